@@ -54,15 +54,30 @@ export function requireSignal(signal: unknown): AbortSignal | undefined {
 }
 
 /**
- * Refuses options that an operation does not have: under another name a condition would be ignored, and a write would
- * change what it was to leave alone.
+ * Rejects options that a call does not have, because a misspelt condition or TTL would otherwise be ignored. Every call
+ * has `timeoutMs` and `signal`; `names` are its other options.
  */
-export function requireOptions(options: object, ...conditions: readonly string[]): void {
-  const known = [...conditions, "timeoutMs", "signal"];
-  for (const [name, option] of Object.entries(options)) {
-    if (option === undefined || known.includes(name)) continue;
-    throw invalid(`there is no option ${name} here, only ${known.join(", ")}`);
+export function requireOptions(options: unknown, ...names: readonly string[]): void {
+  requireOnly(options, [...names, "timeoutMs", "signal"]);
+}
+
+/** Rejects an options object that has anything but `names`, for calls that take neither a timeout nor a signal. */
+export function requireOnly(options: unknown, names: readonly string[]): void {
+  const problem = optionsProblem(options, names);
+  if (problem !== undefined) throw invalid(problem);
+}
+
+/** Why `options` is not an object with only these names, if it is not. An option set to undefined counts as absent. */
+export function optionsProblem(options: unknown, names: readonly string[]): string | undefined {
+  // A signal or a promise passed in place of the options has no enumerable names, and would pass for an empty object.
+  if (Object.prototype.toString.call(options) !== "[object Object]") {
+    return `options must be an object, got ${typeName(options)}`;
   }
+  for (const name in options as object) {
+    if (names.includes(name) || (options as Readonly<Record<string, unknown>>)[name] === undefined) continue;
+    return `there is no option ${name} here${names.length === 0 ? "" : `, only ${names.join(", ")}`}`;
+  }
+  return undefined;
 }
 
 /** An epoch, if there is one. */
