@@ -2,7 +2,7 @@
  * The newest level of formats that this build reads and writes (R26). It rises with every change that an older build
  * could not read in a store, or would take for a mistake. Release 0.1.0 writes level 1.
  */
-export const newestLevel = 3;
+export const newestLevel = 4;
 
 /** The first level at which an epoch may have the members of the one before it. Release 0.1.0 refuses it for ever. */
 export const sameMembersLevel = 2;
