@@ -5,7 +5,10 @@ import { type PageLimits, type PageRange, rangeAbove } from "./records/page.ts";
 /** Runs a read with the engine that is open then. */
 export type Read = <Result>(task: (opened: { readonly engine: Engine }) => Promise<Result>) => Promise<Result>;
 
-/** Keeps what is stored now. LevelDB goes on meanwhile, but does not free the room of what the snapshot still shows. */
+/**
+ * Takes a snapshot of the store. Writes continue, but LevelDB keeps the disk space of every value that the snapshot shows.
+ * Closing it waits for the pages that are being read.
+ */
 export function snapshotOf(
   engine: Engine,
   read: Read,
@@ -16,9 +19,16 @@ export function snapshotOf(
   return {
     list: (after, entriesMax, bytesMax, end) =>
       read(async (opened) => {
-        // Opened anew, LevelDB has no snapshots of before.
+        // Snapshots do not survive when LevelDB is reopened.
         if (!isOpen || opened.engine !== engine) return undefined;
-        return await page({ ...rangeAbove(after, end), snapshot }, { entriesMax, bytesMax });
+        // A page takes several calls to LevelDB. Without this reference, close() could free the snapshot between two of
+        // them, and the next one would fail the whole store.
+        snapshot.ref();
+        try {
+          return await page({ ...rangeAbove(after, end), snapshot }, { entriesMax, bytesMax });
+        } finally {
+          snapshot.unref();
+        }
       }),
     close: async () => {
       isOpen = false;
