@@ -15,23 +15,21 @@ export function snapshotOf(
   page: (range: PageRange, limits: PageLimits) => Promise<StorePage>,
 ): StoreSnapshot {
   const snapshot = engine.database.snapshot();
+  const reading = new Set<Promise<StorePage>>();
   let isOpen = true;
   return {
     list: (after, entriesMax, bytesMax, end) =>
       read(async (opened) => {
         // Snapshots do not survive when LevelDB is reopened.
         if (!isOpen || opened.engine !== engine) return undefined;
-        // A page takes several calls to LevelDB. Without this reference, close() could free the snapshot between two of
-        // them, and the next one would fail the whole store.
-        snapshot.ref();
-        try {
-          return await page({ ...rangeAbove(after, end), snapshot }, { entriesMax, bytesMax });
-        } finally {
-          snapshot.unref();
-        }
+        const pending = page({ ...rangeAbove(after, end), snapshot }, { entriesMax, bytesMax });
+        reading.add(pending);
+        return await pending.finally(() => reading.delete(pending));
       }),
     close: async () => {
       isOpen = false;
+      // A page takes several calls to LevelDB. One that finds the snapshot closed would fail the whole store.
+      await Promise.allSettled(reading);
       await snapshot.close();
     },
   };
