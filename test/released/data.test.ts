@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort } from "@quorate/demo";
@@ -8,7 +8,16 @@ import { openLevelStore } from "@quorate/store-level";
 import { describe, expect, it } from "vitest";
 import { withEmptyCluster } from "../cluster/support/bed.ts";
 import { unpack } from "./support/archive.ts";
-import { contentsOf, type Stored } from "./support/contents.ts";
+import { type Contents, contentsOf, type Stored } from "./support/contents.ts";
+import {
+  authorization,
+  backupFile,
+  call,
+  observeFeatures,
+  passphraseFile,
+  type StoredFeatures,
+  type Target,
+} from "./support/features.ts";
 import { dataOf, releases } from "./support/release.ts";
 
 const preload = join(import.meta.dirname, "support/stored-addresses.ts");
@@ -18,11 +27,25 @@ function storedIn(folder: string): Stored {
   return stored;
 }
 
+function machineFlags(folder: string): readonly string[] {
+  return globSync(join(folder, "*.ts")).flatMap((file) => ["--machines", file]);
+}
+
+async function expectFeatures(target: Target, { lease, fence, observed }: StoredFeatures): Promise<void> {
+  expect(await observeFeatures(target, lease)).toEqual(observed);
+  const next = await call(target, "POST", "locks/free/acquire", { ttlMs: 5_000 });
+  expect(next.body["fence"]).toBeGreaterThan(fence);
+  await call(target, "DELETE", `leases/${lease}`);
+  expect((await call(target, "GET", "kv/leased")).status).toBe(404);
+}
+
 describe.each(releases)("what release %s stored", (release) => {
   it("is served by today's nodes as it was, and can be changed", async () => {
     await withEmptyCluster({ flags: [] }, async (cluster) => {
       await unpack(dataOf(release), cluster.directory);
-      const { members, ...expected } = storedIn(cluster.directory);
+      const { directory } = cluster;
+      const { members, features, ...expected } = storedIn(directory);
+      const root = features === undefined ? {} : authorization(directory);
       const listening = new Map<string, number>();
       for (const name of Object.keys(members)) listening.set(name, await freePort());
       const today = Object.entries(members).map(([name, url]) => [new URL(url).port, listening.get(name)]);
@@ -30,16 +53,26 @@ describe.each(releases)("what release %s stored", (release) => {
       const nodes = await Promise.all(
         Object.entries(members).map(([name, url]) => {
           const urls = ["--listen-url", `http://127.0.0.1:${listening.get(name)}`, "--advertise-url", url];
-          return cluster.start(name, ["--machines", join(cluster.directory, "tally.ts"), ...urls], { env });
+          return cluster.start(name, [...machineFlags(directory), ...urls], { env });
         }),
       );
       const urls = nodes.map(({ info }) => info.httpUrl);
-      expect(await contentsOf(urls, Object.keys(expected.keys))).toEqual(expected);
+      expect(await contentsOf(urls, Object.keys(expected.keys), root)).toEqual(expected);
 
       const [key = "", entry] = Object.entries(expected.keys).find(([, found]) => found !== null) ?? [];
-      const change = { method: "PUT", headers: { "If-Match": entry?.etag ?? "" }, body: "changed" };
+      const change = { method: "PUT", headers: { ...root, "If-Match": entry?.etag ?? "" }, body: "changed" };
       expect((await fetch(`${urls[0]}/v1/kv/${encodeURIComponent(key)}`, change)).ok).toBe(true);
       expect((await fetch(`${urls[1]}/v1/kv/${encodeURIComponent(key)}`, change)).status).toBe(412);
+      if (features === undefined) return;
+
+      await expectFeatures({ directory, ...cluster.node("n4").info }, features);
+      const restore = ["--restore", join(directory, backupFile), "--passphrase-file", join(directory, passphraseFile)];
+      const { info } = await cluster.start("restored", ["--form", ...restore, ...machineFlags(directory)]);
+      // A restore writes each key with a new revision.
+      const valuesOf = ({ keys }: Contents) => new Map(Object.entries(keys).map(([key, entry]) => [key, entry?.value]));
+      const restored = await contentsOf([info.httpUrl], Object.keys(expected.keys), root);
+      expect(valuesOf(restored)).toEqual(valuesOf(expected));
+      await expectFeatures({ directory, ...info }, features);
     });
   });
 

@@ -1,17 +1,18 @@
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { type Client, connect } from "@quorate/client";
 import { packAll } from "../../tools/pack/pack.ts";
 import { readManifest } from "../../tools/workspace.ts";
 import { inParallel, withEmptyCluster } from "../cluster/support/bed.ts";
 import { pack, packPackages } from "./support/archive.ts";
 import { contentsOf, type Stored } from "./support/contents.ts";
+import { writeFeatures } from "./support/features.ts";
 import { dataOf, packagesOf } from "./support/release.ts";
 
 // Keeps the packages of the present version, and what its nodes store, for the tests beside this file. `npm run keep`
 
-const machine = join(import.meta.dirname, "support/tally.ts");
+const machines = ["tally.ts", "order.ts"].map((file) => join(import.meta.dirname, "support", file));
 const [registers, visits, width] = [300, 25, 16];
 
 /** Writes through changes, deletions and a replaced member; returns every key that was written. */
@@ -36,7 +37,7 @@ async function write(client: Client, replace: () => Promise<unknown>): Promise<r
 }
 
 async function keepData(archive: string): Promise<void> {
-  await withEmptyCluster({ flags: ["--machines", machine] }, async (cluster) => {
+  await withEmptyCluster({ flags: machines.flatMap((file) => ["--machines", file]) }, async (cluster) => {
     await cluster.form({ name: "n1" }, { name: "n2" }, { name: "n3" });
     const client = connect({ endpoints: cluster.endpoints() });
     const keys = await write(client, async () => {
@@ -52,10 +53,12 @@ async function keepData(archive: string): Promise<void> {
         cluster.running().map(({ info }) => info.httpUrl),
         keys,
       )),
+      // Last, because it enables authentication.
+      features: await writeFeatures({ directory: cluster.directory, ...cluster.node("n1").info }),
     };
     for (const node of cluster.running()) await node.stop();
     rmSync(join(cluster.directory, "n2"), { recursive: true });
-    copyFileSync(machine, join(cluster.directory, "tally.ts"));
+    for (const file of machines) copyFileSync(file, join(cluster.directory, basename(file)));
     writeFileSync(join(cluster.directory, "expected.json"), JSON.stringify(stored));
     await pack(cluster.directory, archive);
   });

@@ -1,4 +1,5 @@
 import { inParallel } from "../../cluster/support/bed.ts";
+import type { StoredFeatures } from "./features.ts";
 
 /** What the nodes of a cluster answered for everything they held. */
 export interface Contents {
@@ -12,18 +13,24 @@ export interface Contents {
 export interface Stored extends Contents {
   /** The peer URL of each member, as the others have stored it. */
   readonly members: Readonly<Record<string, string>>;
+  /** Absent in release 0.1.0. Where it is present, authentication is enabled. */
+  readonly features?: StoredFeatures;
 }
 
 const readers = 16;
 
 /** Asks the nodes in turn for these keys, and the first one for the machine. */
-export async function contentsOf(urls: readonly string[], keys: readonly string[]): Promise<Contents> {
+export async function contentsOf(
+  urls: readonly string[],
+  keys: readonly string[],
+  headers: Readonly<Record<string, string>> = {},
+): Promise<Contents> {
   const found: Record<string, Contents["keys"][string]> = {};
   await inParallel(keys.entries(), readers, async ([index, key]) => {
-    const answer = await fetch(`${urls[index % urls.length]}/v1/kv/${encodeURIComponent(key)}`);
+    const answer = await fetch(`${urls[index % urls.length]}/v1/kv/${encodeURIComponent(key)}`, { headers });
     const bytes = Buffer.from(await answer.arrayBuffer());
     if (!answer.ok && answer.status !== 404) throw new Error(`${key}: ${answer.status} ${bytes.toString()}`);
     found[key] = answer.ok ? { value: bytes.toString("base64"), etag: answer.headers.get("etag") } : null;
   });
-  return { keys: found, tally: await (await fetch(`${urls[0]}/v1/machines/tally/visits`)).json() };
+  return { keys: found, tally: await (await fetch(`${urls[0]}/v1/machines/tally/visits`, { headers })).json() };
 }

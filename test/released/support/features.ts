@@ -1,0 +1,116 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { quorate } from "../../cluster/support/cli.ts";
+
+// The stored forms that came after release 0.1.0: leases, TTL keys, locks, alarms, idempotency records, users, backups.
+
+/** A node's addresses, and the folder that holds the token files, the passphrase and the backup. */
+export interface Target {
+  readonly directory: string;
+  readonly grpcUrl: string;
+  readonly httpUrl: string;
+}
+
+/** What a release answered about its features, and the handles that a later release must still accept. */
+export interface StoredFeatures {
+  /** The lease that holds the lock `held` and the key `leased`. */
+  readonly lease: string;
+  /** The last fencing token of the lock `free`. */
+  readonly fence: number;
+  readonly observed: Readonly<Record<string, unknown>>;
+}
+
+interface Answer {
+  readonly status: number;
+  readonly body: Readonly<Record<string, unknown>>;
+}
+
+const dayMs = 86_400_000;
+export const backupFile = "backup";
+export const passphraseFile = "passphrase";
+
+/** The header that authenticates a user whose token file is in the folder. */
+export function authorization(directory: string, user = "root"): Readonly<Record<string, string>> {
+  return { authorization: `Bearer ${readFileSync(join(directory, `${user}.token`), "utf8").trim()}` };
+}
+
+/** Makes a REST call as `root`, unless `headers` authenticate another user. A string body is sent as it is. */
+export async function call(
+  { directory, httpUrl }: Target,
+  method: string,
+  path: string,
+  body?: object | string,
+  headers: Readonly<Record<string, string>> = {},
+): Promise<Answer> {
+  const isJson = typeof body === "object";
+  const response = await fetch(`${httpUrl}/v1/${path}`, {
+    method,
+    body: isJson ? JSON.stringify(body) : (body ?? null),
+    headers: { ...authorization(directory), ...(isJson && { "content-type": "application/json" }), ...headers },
+  });
+  const text = await response.text();
+  const hasJson = response.headers.get("content-type")?.includes("json") === true;
+  return { status: response.status, body: hasJson ? JSON.parse(text) : { text } };
+}
+
+/** Enables authentication, uses each feature, and saves an encrypted backup. */
+export async function writeFeatures(target: Target): Promise<StoredFeatures> {
+  const cli = async (line: string): Promise<void> => {
+    const env = { QUORATE_ENDPOINTS: target.grpcUrl };
+    const { code, stderr } = await quorate(line.split(" "), { cwd: target.directory, env });
+    if (code !== 0) throw new Error(`quorate ${line} exited with ${code}: ${stderr}`);
+  };
+  const post = async (path: string, body: object): Promise<Answer["body"]> => {
+    const answer = await call(target, "POST", path, body);
+    if (answer.status >= 300) throw new Error(`POST ${path} answered ${JSON.stringify(answer)}`);
+    return answer.body;
+  };
+  await cli("user add root --role admin --out root.token");
+  await cli("role add app");
+  await cli("role grant app readwrite --prefix config/");
+  await cli("user add app --role app --out app.token");
+  await cli("auth enable --token-file root.token");
+
+  await cli("put expiring for-a-day --ttl 24h --token-file root.token");
+  const lease = String((await post("locks/held/acquire", { ttlMs: dayMs }))["lease"]);
+  await cli(`put leased with-the-lock --lease ${lease} --token-file root.token`);
+  let fence = 0;
+  for (let turn = 0; turn < 5; turn++) {
+    const acquired = await post("locks/free/acquire", { ttlMs: 5_000 });
+    fence = Number(acquired["fence"]);
+    await post("locks/free/release", { lease: acquired["lease"], fence });
+  }
+  await addOnce(target);
+  await post("machines/order/o1/execute", { transition: "add" });
+
+  writeFileSync(join(target.directory, passphraseFile), "test data");
+  await cli(`backup save ${backupFile} --passphrase-file ${passphraseFile} --token-file root.token`);
+  return { lease, fence, observed: await observeFeatures(target, lease) };
+}
+
+/** Reads what `writeFeatures` left, without changing it. */
+export async function observeFeatures(target: Target, lease: string): Promise<StoredFeatures["observed"]> {
+  const get = async (path: string): Promise<Answer["body"]> => (await call(target, "GET", path)).body;
+  const statusFor = async (headers: Readonly<Record<string, string>>, key: string): Promise<number> =>
+    (await call(target, "GET", `kv/${key}`, undefined, headers)).status;
+  const app = authorization(target.directory, "app");
+  const { ttlMs, keys } = await get(`leases/${lease}`);
+  const holder = await get("locks/held");
+  return {
+    repeatedExecute: (await addOnce(target)).body["output"],
+    order: (await get("machines/order/o1"))["state"],
+    alarms: (await get("machines/order/o1/alarms"))["alarms"],
+    values: [await get("kv/expiring"), await get("kv/leased")],
+    lease: { ttlMs, keys },
+    holder: { fence: holder["fence"] },
+    permissions: [
+      await statusFor(app, "config/service-1"),
+      await statusFor(app, "expiring"),
+      await statusFor({ authorization: "" }, "config/service-1"),
+    ],
+  };
+}
+
+function addOnce(target: Target): Promise<Answer> {
+  return call(target, "POST", "machines/order/o1/execute", { transition: "add" }, { "idempotency-key": "first" });
+}
