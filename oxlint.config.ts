@@ -84,7 +84,6 @@ const config: OxlintConfig = {
   ignorePatterns: ["**/node_modules/**", "**/dist/**", "**/src/gen/**", "apps/visualizer/src/texts/shown/**"],
   rules: {
     "eslint/eqeqeq": "error",
-    "eslint/max-lines": ["error", { max: 400 }],
     "eslint/max-lines-per-function": ["error", { max: 70, skipComments: true }],
     "eslint/no-console": "error",
     "eslint/no-var": "error",

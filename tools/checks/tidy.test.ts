@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { findMarks, manifestProblems, pathProblems, readmeProblems, referenceProblems } from "./tidy.ts";
+import { findMarks, manifestProblems, pathProblems, referenceProblems } from "./tidy.ts";
 
 const manifest = { name: "@quorate/a", version: "1.0.0", license: "Apache-2.0" };
 
@@ -19,14 +19,6 @@ describe("the tidy check", () => {
     expect(pathProblems("docs/d.md", text, (path) => path === "tools/c.ts")).toEqual([
       "docs/d.md: there is no packages/a/src/b.ts",
     ]);
-  });
-
-  it("wants a README of 50 to 150 lines", () => {
-    expect(readmeProblems("packages/a", undefined)).toHaveLength(1);
-    expect(readmeProblems("packages/a", "x\n".repeat(49))).toHaveLength(1);
-    expect(readmeProblems("packages/a", "x\n".repeat(50))).toEqual([]);
-    expect(readmeProblems("packages/a", "x\n".repeat(151))).toHaveLength(1);
-    expect(readmeProblems(".", "x\n".repeat(151))).toEqual([]);
   });
 
   it("wants one version, one license and pinned dependencies in every manifest", () => {

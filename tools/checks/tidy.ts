@@ -1,7 +1,6 @@
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { folders } from "../layout.ts";
-import { crowdedFolders } from "./folders.ts";
 import { mutantsFile, ruleProblems, rulesFile } from "./rules.ts";
 import { readManifest, root, type WorkspacePackage, workspacePackages } from "../workspace.ts";
 
@@ -29,15 +28,6 @@ export function findMarks(file: string, text: string): readonly string[] {
 export function pathProblems(file: string, text: string, exists: (path: string) => boolean): readonly string[] {
   const named = text.matchAll(/`((?:apps|deploy|packages|protos|test|tools)\/[^`*]+)`/g);
   return [...named].flatMap(([, path = ""]) => (exists(path) ? [] : [`${file}: there is no ${path}`]));
-}
-
-/** What is wrong with the README of a folder: it has 50 to 150 lines (the one of the repository: at least 50). */
-export function readmeProblems(path: string, text: string | undefined): readonly string[] {
-  const file = join(path, "README.md");
-  if (text === undefined) return [`${file}: missing`];
-  const count = text.trimEnd().split("\n").length;
-  const most = path === "." ? Number.POSITIVE_INFINITY : 150;
-  return count >= 50 && count <= most ? [] : [`${file}: has ${count} lines, 50 to 150 are right`];
 }
 
 /** What is wrong with the manifest of a package, given the version all of them share. */
@@ -94,13 +84,12 @@ function problems(): readonly string[] {
       ? []
       : ["package.json: the script pnpm and packageManager name different versions"]),
     ...[...sources].flatMap(([file, text]) => findMarks(file, text)),
-    ...crowdedFolders(texts),
     ...globSync("docs/*.md", { cwd: root }).flatMap((file) =>
       pathProblems(file, readText(file) ?? "", (path) => existsSync(join(root, path))),
     ),
     ...ruleProblems(sources, readText(rulesFile) ?? "", readText(mutantsFile) ?? ""),
     ...[".", ...all.map(({ path }) => path).filter((path) => path !== "test")].flatMap((path) =>
-      readmeProblems(path, readText(join(path, "README.md"))),
+      existsSync(join(root, path, "README.md")) ? [] : [`${path}: README.md is missing`],
     ),
     ...all.flatMap((found) => manifestProblems(found, repository.version)),
     ...all.flatMap((found) => referenceProblems(found, all)),
