@@ -208,10 +208,10 @@ class OpenReplica implements Replica {
     return this.#core.learner.watch(query);
   }
 
-  async cut(deadline: number): Promise<Cut> {
+  async cut(deadline: number, isWanted = (): boolean => true): Promise<Cut> {
     this.#checkServing();
     this.#checkTime(deadline, "the cut");
-    return await this.#core.cutter.take(deadline);
+    return await this.#core.cutter.take(deadline, () => !this.#stopped && isWanted());
   }
 
   time(): number | undefined {

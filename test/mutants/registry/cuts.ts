@@ -90,6 +90,38 @@ export const cuts: readonly Mutant[] = [
     killer: scripted(taken, "does not keep a change of members from going on"),
   },
   {
+    name: "cut-shared-with-later-request",
+    rule: "R25",
+    breaks: "a backup shares a cut that was proposed before the backup was requested",
+    rewrites: [
+      {
+        file: "packages/replica/src/cuts/cut-queue.ts",
+        from: "this.#share(await this.#options.attempt(), requests);",
+        to: "this.#share(await this.#options.attempt(), [...this.#waiting]);",
+      },
+    ],
+    killer: scripted(
+      "packages/replica/src/cuts/concurrent-cuts.test.ts",
+      "never shares a cut that was proposed before",
+    ),
+  },
+  {
+    name: "cut-confirmed-by-later-cut",
+    rule: "R25",
+    breaks: "a cut counts because its members hold snapshots for a later cut",
+    rewrites: [
+      {
+        file: "packages/replica/src/cuts/cutter.ts",
+        from: "    if (this.#options.inForce.configuration?.id !== next.id) throw overtaken();\n",
+        to: "",
+      },
+    ],
+    killer: scripted(
+      "packages/replica/src/cuts/concurrent-cuts.test.ts",
+      "is not confirmed by the snapshots of a later",
+    ),
+  },
+  {
     name: "chosen-by-other-members",
     rule: "R8",
     breaks: "a value counts as chosen that other members accepted, before the last change of them",

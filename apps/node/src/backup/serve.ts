@@ -42,7 +42,8 @@ async function sendAll(node: Node, call: Stream): Promise<void> {
   await sender.send({ header: header(node) });
   // Before the cut is asked for: whatever is acknowledged by now is in it.
   const takenAtMs = clock.wall?.() ?? Date.now();
-  const cut = await node.replica().cut(deadlineOf(clock, cutMsMax, Number(call.getDeadline()) - Date.now()));
+  const deadline = deadlineOf(clock, cutMsMax, Number(call.getDeadline()) - Date.now());
+  const cut = await node.replica().cut(deadline, () => isOpen(call));
   try {
     const { epoch, members, registers } = cut;
     await sender.send({ begin: { takenAtMs: Math.floor(takenAtMs), epoch, members: [...members], registers } });

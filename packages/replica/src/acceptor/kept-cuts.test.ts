@@ -5,7 +5,7 @@ import type { AnswerBody } from "../api/frame.ts";
 import type { StoreSnapshot } from "../api/ports.ts";
 import { reservedEnd } from "../content/keys.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
-import { type CutQuestion, KeptCuts } from "./kept-cuts.ts";
+import { type CutQuestion, KeptCuts, keptMax } from "./kept-cuts.ts";
 
 const self: Member = { node: "a" as NodeId, store: "a" as StoreId, address: "a" };
 
@@ -64,16 +64,23 @@ describe("what a store keeps for a cut (R25)", () => {
     expect(asked).toEqual([{ after: reservedEnd, entriesMax: 1 }]);
   });
 
-  it("stays while it is read, and makes room for others where nobody does", async () => {
+  it("is never evicted for a later cut, and expires when it is not read", async () => {
     const { clock, adopt, read } = keptCuts();
-    adopt();
-    await clock.advance(10);
-    adopt();
-    await clock.advance(10);
+    for (let cuts = 0; cuts <= keptMax; cuts++) adopt();
+    expect(await read(keptMax + 2)).toMatchObject({ kind: "refused" });
+    await clock.advance(100_000);
     expect(await read(2)).toMatchObject({ kind: "scanned" });
+    await clock.advance(100_000);
     adopt();
     expect(await read(2)).toMatchObject({ kind: "scanned" });
     expect(await read(3)).toMatchObject({ kind: "refused" });
-    expect(await read(4)).toMatchObject({ kind: "scanned" });
+    expect(await read(keptMax + 3)).toMatchObject({ kind: "scanned" });
+  });
+
+  it("is not taken if the cut was released before this store adopted it", async () => {
+    const { adopt, step, read } = keptCuts();
+    await step({ kind: "release", epoch: 2 })();
+    adopt();
+    expect(await read(2)).toMatchObject({ kind: "refused" });
   });
 });

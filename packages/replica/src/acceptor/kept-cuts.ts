@@ -33,10 +33,10 @@ interface Kept {
 
 type CutBody = Extract<ControlBody, { readonly kind: "cut" }>;
 
-/** One that is being read, and one more. */
-const keptMax = 2;
+/** The most snapshots that a store holds. It takes none for a further cut, whose coordinator then retries. */
+export const keptMax = 32;
 
-/** How long one is kept that nobody reads, and how long at all. */
+/** A snapshot is closed when it was not read for `idleMsMax`, and at the latest after `msMax`. */
 const idleMsMax = 120_000;
 const msMax = 6 * 3_600_000;
 const lookMs = 5_000;
@@ -45,6 +45,8 @@ const lookMs = 5_000;
 export class KeptCuts {
   readonly #options: KeptCutsOptions;
   readonly #kept = new Map<number, Kept>();
+  /** The highest epoch that was released. A release can arrive before a lagging store adopts the cut. */
+  #releasedEpoch = 0;
   #cancelLook: (() => void) | undefined;
   #isStopped = false;
 
@@ -61,6 +63,7 @@ export class KeptCuts {
         // Where a later epoch was adopted behind the question, rounds may begin in that one, which says nothing of this.
         answer({ kind: "met", mayBegin: epoch() === asked && mayBegin(), isKept: this.#kept.has(asked) });
       } else if (body.kind === "release") {
+        this.#releasedEpoch = Math.max(this.#releasedEpoch, body.epoch);
         this.#release(body.epoch);
         answer({ kind: "released" });
       } else this.#part(body).then((part) => void (this.#isStopped || answer(part)), onFailure);
@@ -71,9 +74,7 @@ export class KeptCuts {
   keep(self: StoreId, configuration: Configuration, registers: number): void {
     const { store, clock } = this.#options;
     if (store.snapshot === undefined || !cutOf(configuration).includes(self)) return;
-    // Of a cut that was given up nobody reads anything; the one before it may be half read.
-    const [idlest] = [...this.#kept].toSorted(([, one], [, other]) => one.askedAtMs - other.askedAtMs);
-    if (idlest !== undefined && this.#kept.size >= keptMax) this.#release(idlest[0]);
+    if (configuration.epoch === this.#releasedEpoch || this.#kept.size >= keptMax) return;
     const now = clock.now();
     this.#kept.set(configuration.epoch, { snapshot: store.snapshot(), registers, sinceMs: now, askedAtMs: now });
     this.#cancelLook ??= clock.after(lookMs, () => this.#look());

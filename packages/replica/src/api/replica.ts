@@ -258,8 +258,11 @@ export interface Replica {
   ): Promise<Output>;
   /** Tells what a range of keys holds, and from then on what changes in it (R22). */
   watch(query: WatchQuery): Watch;
-  /** Takes a cut through all registers, for a backup (R25). Close it when it is read. */
-  cut(deadline: number): Promise<Cut>;
+  /**
+   * Takes a cut through all registers, for a backup (R25). Close it when it is read. Concurrent requests queue or share a cut;
+   * a request leaves the queue and rejects soon after `isWanted` returns false.
+   */
+  cut(deadline: number, isWanted?: () => boolean): Promise<Cut>;
   /**
    * The time of day in milliseconds since 1970 that the clocks of a majority of the members have passed, as far as this node has
    * heard of them lately (R24). Undefined while it has not heard enough, and where the clock port tells no time of day.

@@ -8,16 +8,15 @@ import {
   withCut,
 } from "@quorate/membership";
 import { type StoreId, isQuorum } from "@quorate/synod";
+import { keptMax } from "../acceptor/kept-cuts.ts";
 import type { Cut } from "../api/cut.ts";
-import { OperationError } from "../api/error.ts";
 import type { AnswerBody } from "../api/frame.ts";
 import type { Failpoint } from "../api/ports.ts";
-import type { CutGate } from "../rounds/cut-gate.ts";
+import { CutQueue, NoCut, type TakenCut, refused } from "./cut-queue.ts";
 import { type GatekeeperOptions, spread } from "./gatekeeper.ts";
-import { inTime } from "../transactions/in-time.ts";
 import { ReadableCut } from "./readable-cut.ts";
 
-export interface CutterOptions extends Omit<GatekeeperOptions, "random" | "onFatal" | "phaseMs"> {
+export interface CutterOptions extends Omit<GatekeeperOptions, "onFatal" | "phaseMs"> {
   /** How many registers there are, about. */
   readonly registers: () => number;
   readonly failpoint: Failpoint;
@@ -26,89 +25,86 @@ export interface CutterOptions extends Omit<GatekeeperOptions, "random" | "onFat
 /** Where tests stop the node that takes a cut. */
 export const cutFailpoints = ["cut-ask", "cut-decide", "cut-adopt", "cut-confirm"] as const;
 
-/** How often a cut is tried that a change of members or a silent member came between. */
-const triesMax = 3;
+/** How many round timeouts an attempt waits for the named members. The gatekeepers give a cut up well before that. */
+const gateRoundsMax = 10;
+
+/** How many failed proposals are remembered. The stores free the snapshots of any others after their idle timeout. */
+const abandonedMax = 16;
 
 type Stable = Extract<Configuration, { readonly kind: "stable" }>;
-
-/** Why a cut was not taken. Nothing that clients wrote or read has changed. */
-class NoCut extends Error {}
 
 /** Takes cuts through all registers (R25). */
 export class Cutter {
   readonly #options: CutterOptions;
-  #isTaking = false;
+  readonly #queue: CutQueue;
+  /** Proposals of failed attempts whose epoch is not adopted here yet. They may still be chosen. */
+  #abandoned: readonly Stable[] = [];
 
   constructor(options: CutterOptions) {
     this.#options = options;
+    this.#queue = new CutQueue({ ...options, attempt: () => this.#attempt() });
+    options.inForce.onAdopted(() => this.#releaseAbandoned());
   }
 
   /** See `Replica.cut`. */
-  async take(deadline: number): Promise<Cut> {
-    if (this.#isTaking) throw refused("RECONFIG_IN_PROGRESS", "this node takes another cut just now; try again");
-    this.#isTaking = true;
-    try {
-      for (let tries = 1; ; tries++) {
-        try {
-          return await this.#take(deadline);
-        } catch (error) {
-          if (!(error instanceof NoCut)) throw error;
-          const isOver = tries === triesMax || this.#options.clock.now() >= deadline;
-          if (isOver) throw refused("MEMBER_UNREACHABLE", `no cut was taken: ${error.message}; try again`);
-        }
-      }
-    } finally {
-      this.#isTaking = false;
-    }
+  take(deadline: number, isWanted: () => boolean): Promise<Cut> {
+    return this.#queue.take(deadline, isWanted);
   }
 
-  async #take(deadline: number): Promise<Cut> {
-    const { inForce, register, newId, failpoint, narrate } = this.#options;
+  async #attempt(): Promise<TakenCut> {
+    const { newId, failpoint } = this.#options;
     await failpoint("cut-ask");
-    const { from, named } = await this.#begun(deadline);
-    const next = withCut(from, named, newId());
+    const from = this.#stable();
+    const next = withCut(from, await this.#present(from), newId());
+    try {
+      await this.#establish(from, next);
+    } catch (error) {
+      this.#abandoned = [...this.#abandoned, next].slice(-abandonedMax);
+      this.#releaseAbandoned();
+      throw error;
+    }
+    const [epoch, level, kept, registers] = [next.epoch, levelOf(next), namedIn(next), this.#options.registers()];
+    return {
+      open: (onClosed) => new ReadableCut({ ...this.#options, epoch, level, kept, registers, onClosed }),
+      release: () => this.#release(next),
+    };
+  }
+
+  async #establish(from: Stable, next: Stable): Promise<void> {
+    const { inForce, register, failpoint, narrate, clock, roundMs } = this.#options;
     await failpoint("cut-decide");
     const decided = await register.decide(from.id, next);
-    if (decided.kind !== "chosen") throw new NoCut(decided.detail);
-    narrate(`takes a cut in epoch ${next.epoch}`);
+    if (decided.kind !== "chosen") throw new NoCut("MEMBER_UNREACHABLE", decided.detail);
+    const isChosen = decided.link.configuration.id === next.id;
+    if (isChosen) narrate(`takes a cut in epoch ${next.epoch}`);
     await failpoint("cut-adopt");
     await spread(this.#options, decided.link);
-    if (decided.link.configuration.id !== next.id) throw new NoCut("the configuration was changed first");
-    const { gate } = inForce;
-    if (inForce.configuration?.id !== next.id || !(await this.#isOpened(gate, deadline))) {
-      throw new NoCut("a member was silent");
+    if (!isChosen || inForce.configuration?.id !== next.id) throw overtaken();
+    if ((await inForce.gate?.opened(clock.now() + gateRoundsMax * roundMs)) === false) {
+      throw new NoCut("MEMBER_UNREACHABLE", "a member did not answer");
     }
     await failpoint("cut-confirm");
-    await this.#confirm(next, deadline);
-    return this.#readable(next);
+    await this.#confirm(next);
   }
 
-  /** A configuration in force that a cut can follow, with a majority of its members. Waits for a change of members to end. */
-  async #begun(deadline: number): Promise<{ readonly from: Stable; readonly named: readonly StoreId[] }> {
-    const { inForce, clock, self } = this.#options;
-    while (clock.now() < deadline) {
-      const { configuration } = inForce;
-      if (configuration !== undefined && memberWith(configuration, self) === undefined) {
-        throw refused("NOT_A_MEMBER", "this node is not a member of the cluster; use another member");
-      }
-      if (configuration?.kind !== "stable") {
-        await inTime(clock, deadline, inForce.reached(inForce.context().epoch + 1), isChanging);
-        continue;
-      }
-      const level = levelOf(configuration);
-      if (level < cutLevel) {
-        const detail = `a cut needs formats of level ${cutLevel}, and the cluster uses level ${level}: raise it first`;
-        throw refused("MEMBER_OUTDATED", detail);
-      }
-      // Asked again until the deadline: members that have gone on to another epoch refuse to answer in this one.
-      const named = await this.#present(configuration, deadline);
-      if (named !== undefined) return { from: configuration, named };
+  /** The configuration in force, if a cut can follow it. */
+  #stable(): Stable {
+    const { inForce, self } = this.#options;
+    const { configuration } = inForce;
+    if (configuration !== undefined && memberWith(configuration, self) === undefined) {
+      throw refused("NOT_A_MEMBER", "this node is not a member of the cluster; use another member");
     }
-    throw refused("NO_QUORUM", "no majority of the members answered; it is safe to try again");
+    if (configuration?.kind !== "stable") throw new NoCut("RECONFIG_IN_PROGRESS", "a membership change is in progress");
+    const level = levelOf(configuration);
+    if (level < cutLevel) {
+      const detail = `a cut needs formats of level ${cutLevel}, and the cluster uses level ${level}: raise it first`;
+      throw refused("MEMBER_OUTDATED", detail);
+    }
+    return configuration;
   }
 
   /** The first members that answer and are a majority with this one. */
-  async #present({ members }: Stable, deadline: number): Promise<readonly StoreId[] | undefined> {
+  async #present({ members }: Stable): Promise<readonly StoreId[]> {
     const { inForce, self } = this.#options;
     const { quorum } = inForce.dataElectorate();
     const present = [self];
@@ -117,36 +113,33 @@ export class Cutter {
       return isQuorum(quorum, present);
     };
     const others = members.filter(({ store }) => store !== self);
-    return isQuorum(quorum, present) || (await this.#ask(others, isEnough, deadline)) ? present : undefined;
-  }
-
-  async #isOpened(gate: CutGate | undefined, deadline: number): Promise<boolean> {
-    return gate === undefined || (await gate.opened(deadline));
+    if (isQuorum(quorum, present) || (await this.#ask(others, isEnough))) return present;
+    throw new NoCut("NO_QUORUM", "no majority of the members answered");
   }
 
   /**
    * A majority is still in the epoch of the cut after all were heard there, and has what it held. Else a later epoch may
    * have begun before, and with it rounds of which only some stores keep anything.
    */
-  async #confirm(next: Stable, deadline: number): Promise<void> {
-    const { cut = [], members } = next;
+  async #confirm(next: Stable): Promise<void> {
+    if (this.#options.inForce.configuration?.id !== next.id) throw overtaken();
     const remained = new Set<StoreId>();
-    let isLost = false;
+    let failure: NoCut | undefined;
     const isDone = (store: StoreId, body: AnswerBody): boolean => {
-      if (body.kind === "met" && body.isKept) remained.add(store);
-      else isLost = true;
-      return isLost || countsAsCut(next, remained);
+      if (body.kind !== "met") failure = overtaken();
+      else if (body.isKept) remained.add(store);
+      else {
+        const detail = `${memberWith(next, store)?.node} restarted, or already holds ${keptMax} snapshots for other backups`;
+        failure = new NoCut("MEMBER_UNREACHABLE", detail);
+      }
+      return failure !== undefined || countsAsCut(next, remained);
     };
-    const named = members.filter(({ store }) => cut.includes(store));
-    if (!(await this.#ask(named, isDone, deadline)) || isLost) throw new NoCut("a member lost what it kept for it");
+    if (!(await this.#ask(namedIn(next), isDone))) throw new NoCut("MEMBER_UNREACHABLE", "a member did not answer");
+    if (failure !== undefined) throw failure;
   }
 
-  /** Asks members whether they are in the epoch in force; false if `isDone` does not say so in time. */
-  #ask(
-    members: readonly Member[],
-    isDone: (store: StoreId, body: AnswerBody) => boolean,
-    deadline: number,
-  ): Promise<boolean> {
+  /** Asks members whether they are in the epoch in force. Resolves to false unless `isDone` is satisfied within a round. */
+  #ask(members: readonly Member[], isDone: (store: StoreId, body: AnswerBody) => boolean): Promise<boolean> {
     const { exchange, inForce, clock, roundMs } = this.#options;
     return new Promise((resolve) => {
       const end = (isAnswered: boolean) => {
@@ -154,7 +147,7 @@ export class Cutter {
         cancel();
         resolve(isAnswered);
       };
-      const cancel = clock.after(Math.max(0, Math.min(roundMs, deadline - clock.now())), () => end(false));
+      const cancel = clock.after(roundMs, () => end(false));
       let forget = () => {};
       let isOver = false;
       forget = exchange.ask(members, inForce.context(), { kind: "meet" }, (store, body) => {
@@ -167,18 +160,33 @@ export class Cutter {
     });
   }
 
-  #readable(configuration: Stable): Cut {
-    const { epoch, members, cut = [] } = configuration;
-    const kept = members.filter(({ store }) => cut.includes(store));
-    const registers = this.#options.registers();
-    return new ReadableCut({ ...this.#options, epoch, level: levelOf(configuration), kept, registers });
+  /** Releases the abandoned proposals that were chosen. If another proposal won the epoch, its snapshots are in use. */
+  #releaseAbandoned(): void {
+    const { inForce } = this.#options;
+    const { epoch } = inForce.context();
+    const chosen = this.#abandoned.filter((cut) => inForce.linkAt(cut.epoch)?.configuration.id === cut.id);
+    this.#abandoned = this.#abandoned.filter((cut) => cut.epoch > epoch);
+    for (const cut of chosen) this.#release(cut);
+  }
+
+  /** Needs no reply: a store that misses the message frees its snapshot after the idle timeout. */
+  #release(cut: Stable): void {
+    const { exchange, inForce } = this.#options;
+    const forget = exchange.ask(
+      namedIn(cut),
+      inForce.context(),
+      { kind: "release", epoch: cut.epoch },
+      () => undefined,
+    );
+    forget();
   }
 }
 
-function isChanging(): OperationError {
-  return refused("RECONFIG_IN_PROGRESS", "the members are being changed; take the cut when that has ended");
+/** The members that keep a snapshot for a cut. */
+function namedIn({ members, cut = [] }: Stable): readonly Member[] {
+  return members.filter(({ store }) => cut.includes(store));
 }
 
-function refused(reason: ConstructorParameters<typeof OperationError>[0], detail: string): OperationError {
-  return new OperationError(reason, "not-applied", detail);
+function overtaken(): NoCut {
+  return new NoCut("MEMBER_UNREACHABLE", "another backup or a membership change came first");
 }

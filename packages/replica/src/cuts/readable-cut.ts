@@ -17,6 +17,8 @@ export interface ReadableCutOptions extends Pick<Cut, "epoch" | "level" | "regis
   readonly roundMs: number;
   /** Those that keep something for it. */
   readonly kept: readonly Member[];
+  /** Called once, when this reader is closed and none of its requests is outstanding. */
+  readonly onClosed: () => void;
 }
 
 type Question = Omit<Extract<ControlBody, { readonly kind: "cut" }>, "kind" | "epoch">;
@@ -55,6 +57,7 @@ export class ReadableCut implements Cut {
   readonly #options: ReadableCutOptions;
   #pageEntries = pageEntries;
   #isClosed = false;
+  readonly #outstanding = new Set<Promise<unknown>>();
 
   constructor(options: ReadableCutOptions) {
     this.#options = options;
@@ -79,10 +82,8 @@ export class ReadableCut implements Cut {
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    const { exchange, inForce, kept, epoch } = this.#options;
-    // Whoever does not hear of it frees it by itself after a while.
-    const forget = exchange.ask(kept, inForce.context(), { kind: "release", epoch }, () => undefined);
-    forget();
+    // A member on release 0.2.0 exits if its snapshot is released while it reads a page.
+    void Promise.all(this.#outstanding).then(this.#options.onClosed);
   }
 
   /** The next pages are read while the caller works on this one. */
@@ -127,7 +128,10 @@ export class ReadableCut implements Cut {
   async #page(member: Member, question: Question): Promise<ScanPage> {
     const { epoch } = this.#options;
     for (let tries = 0; tries < triesMax && !this.#isClosed; tries++) {
-      const answer = await this.#ask(member, { kind: "cut", epoch, ...question });
+      const asked = this.#ask(member, { kind: "cut", epoch, ...question });
+      this.#outstanding.add(asked);
+      const answer = await asked;
+      this.#outstanding.delete(asked);
       if (answer?.kind === "scanned") return answer.page;
       if (answer !== undefined) break;
     }

@@ -1,0 +1,156 @@
+import { afterEach, describe, expect, it } from "vitest";
+import { keptMax } from "../acceptor/kept-cuts.ts";
+import type { Cut } from "../api/cut.ts";
+import type { AcceptorStore, StoreSnapshot } from "../api/ports.ts";
+import { type TestNode, reconfigure } from "../test-support/cluster.test-support.ts";
+import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
+import { waitingMax } from "./cut-queue.ts";
+
+let cluster: VirtualCluster;
+afterEach(() => cluster.close());
+
+/** Starts a cluster whose stores count their open snapshots. */
+async function start(names: readonly string[], seed = 1) {
+  const snapshots = { open: 0, closedWhileRead: 0 };
+  const counted = (snapshot: StoreSnapshot): StoreSnapshot => {
+    let reading = 0;
+    snapshots.open++;
+    return {
+      list: async (...range) => {
+        reading++;
+        await cluster.pause(7);
+        return await snapshot.list(...range).finally(() => reading--);
+      },
+      close: () => {
+        snapshots.open--;
+        if (reading > 0) snapshots.closedWhileRead++;
+        return snapshot.close();
+      },
+    };
+  };
+  const store = (inner: AcceptorStore): AcceptorStore => {
+    const take = (inner.snapshot as () => StoreSnapshot).bind(inner);
+    return Object.assign(inner, { snapshot: () => counted(take()) });
+  };
+  cluster = await startVirtualCluster(names, seed, { store });
+  // Well before the stores would free an unread snapshot by themselves.
+  const allFreed = () => cluster.until("all snapshots are closed", () => snapshots.open === 0);
+  return { snapshots, allFreed };
+}
+
+const cutAt = ({ replica }: TestNode, isWanted?: () => boolean) => replica.cut(cluster.now() + 20_000, isWanted);
+const epochOf = ({ replica }: TestNode) => replica.status().configuration?.epoch ?? 0;
+
+async function keysOf(cut: Cut): Promise<readonly string[]> {
+  const keys: string[] = [];
+  for await (const page of cut.pages()) keys.push(...page.map(({ key }) => key));
+  return keys;
+}
+
+describe("concurrent cuts (R25)", () => {
+  it.each([1, 2, 3, 4])("all succeed when five members request four each at once (seed %i)", async (seed) => {
+    const { allFreed } = await start(["a", "b", "c", "d", "e"], seed);
+    await cluster.put(cluster.node("a"), "key", "1");
+    const cuts = await Promise.all(cluster.nodes.flatMap((node) => [0, 1, 2, 3].map(() => cutAt(node))));
+    expect(new Set(cuts.map(({ epoch }) => epoch)).size).toBeLessThanOrEqual(10);
+    // Closing a shared cut must not affect its other readers.
+    for (const cut of cuts) {
+      expect(await keysOf(cut)).toEqual(["key"]);
+      await cut.close();
+      await cut.close();
+    }
+    await allFreed();
+  });
+
+  it("a request never shares a cut that was proposed before it", async () => {
+    await start(["a", "b"]);
+    const [taken, resume] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const c = await cluster.add("c", async (name) => {
+      if (name !== "cut-confirm") return;
+      taken.resolve();
+      await resume.promise;
+    });
+    await reconfigure(cluster.node("a"), cluster.nodes);
+    const first = cutAt(c);
+    await taken.promise;
+    await cluster.put(c, "acknowledged", "1");
+    const second = cutAt(c);
+    resume.resolve();
+    expect(await keysOf(await first)).toEqual([]);
+    expect(await keysOf(await second)).toEqual(["acknowledged"]);
+  });
+
+  it("a cut is not confirmed by the snapshots of a later cut", async () => {
+    const { allFreed } = await start(["a"]);
+    const [taken, resume] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const b = await cluster.add("b", async (name) => {
+      if (name !== "cut-confirm") return;
+      taken.resolve();
+      await resume.promise;
+    });
+    await reconfigure(cluster.node("a"), cluster.nodes);
+    const overtaken = cutAt(b);
+    await taken.promise;
+    const later = await cutAt(cluster.node("a"));
+    resume.resolve();
+    expect((await overtaken).epoch).toBeGreaterThan(later.epoch);
+    await Promise.all([later.close(), (await overtaken).close()]);
+    await allFreed();
+  });
+
+  it("a request waits while the stores hold their limit of snapshots, and evicts none", async () => {
+    const { allFreed } = await start(["a"]);
+    const a = cluster.node("a");
+    await cluster.put(a, "key", "1");
+    const open: Cut[] = [];
+    while (open.length < keptMax) open.push(await cutAt(a));
+    await expect(a.replica.cut(cluster.now() + 1_000)).rejects.toThrow(`already holds ${keptMax} snapshots`);
+    const queued = cutAt(a);
+    for (const cut of open) expect(await keysOf(cut)).toEqual(["key"]);
+    for (const cut of open) await cut.close();
+    expect(await keysOf(await queued)).toEqual(["key"]);
+    await (await queued).close();
+    await allFreed();
+  });
+
+  it("cancelled requests leave the queue and take no cut later", async () => {
+    const { snapshots } = await start(["a", "b"]);
+    const [a, b] = [cluster.node("a"), cluster.node("b")];
+    const epoch = epochOf(a);
+    b.crash();
+    let isWanted = true;
+    const requests = Promise.allSettled(Array.from({ length: waitingMax }, () => cutAt(a, () => isWanted)));
+    await expect(cutAt(a)).rejects.toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
+    const cancelledAt = cluster.now();
+    isWanted = false;
+    expect((await requests).filter(({ status }) => status === "rejected")).toHaveLength(waitingMax);
+    expect(cluster.now() - cancelledAt).toBeLessThan(2_000);
+    await b.restart();
+    await cluster.pause(3_000);
+    expect([epochOf(a), snapshots.open]).toEqual([epoch, 0]);
+  });
+
+  it("a cut whose request expired meanwhile is released", async () => {
+    const { allFreed } = await start(["a", "b"]);
+    const resume = Promise.withResolvers<void>();
+    const c = await cluster.add("c", async (name) => (name === "cut-confirm" ? await resume.promise : undefined));
+    await reconfigure(cluster.node("a"), cluster.nodes);
+    await expect(c.replica.cut(cluster.now() + 500)).rejects.toMatchObject({ outcome: "not-applied" });
+    resume.resolve();
+    await expect(allFreed()).resolves.toBeUndefined();
+  });
+
+  it("a cut is released only after its pages were answered, because members on 0.2.0 exit otherwise", async () => {
+    const { snapshots, allFreed } = await start(["a", "b", "c"]);
+    const a = cluster.node("a");
+    await Promise.all(Array.from({ length: 600 }, (_, at) => cluster.put(a, `key ${at}`, "1")));
+    for (let waitMs = 0; waitMs < 20; waitMs += 4) {
+      const cut = await cutAt(a);
+      await cut.pages()[Symbol.asyncIterator]().next();
+      await cluster.pause(waitMs);
+      await cut.close();
+      await allFreed();
+    }
+    expect(snapshots.closedWhileRead).toBe(0);
+  });
+});

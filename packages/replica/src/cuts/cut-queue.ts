@@ -1,0 +1,136 @@
+import type { Cut } from "../api/cut.ts";
+import { OperationError, type Reason } from "../api/error.ts";
+import type { Clock, Random } from "../api/ports.ts";
+
+/** An attempt failed for a reason that may pass. Nothing that clients wrote or read has changed. */
+export class NoCut extends Error {
+  readonly reason: Reason;
+
+  constructor(reason: Reason, message: string) {
+    super(message);
+    this.reason = reason;
+  }
+}
+
+/** A confirmed cut, which any number of backups may read. */
+export interface TakenCut {
+  /** Opens a reader, which calls `onClosed` once. */
+  readonly open: (onClosed: () => void) => Cut;
+  /** Tells the members to close their snapshots. */
+  readonly release: () => void;
+}
+
+export interface CutQueueOptions {
+  /** Makes one attempt, which ends in bounded time. Rejects with {@link NoCut} if another attempt may succeed. */
+  readonly attempt: () => Promise<TakenCut>;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly roundMs: number;
+}
+
+interface Request {
+  readonly isWanted: () => boolean;
+  readonly resolve: (cut: Cut) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** The most requests that may wait for a cut on one node. */
+export const waitingMax = 256;
+
+/** The first and the longest backoff, in round timeouts. */
+const backoffMin = 1 / 32;
+const backoffMax = 4;
+
+/**
+ * Queues this node's requests for a cut (R25). One attempt runs at a time, and the requests that were waiting when it began
+ * share its cut. Cuts of different nodes compete for the next epoch, so failed attempts are retried with randomized backoff.
+ */
+export class CutQueue {
+  readonly #options: CutQueueOptions;
+  readonly #waiting = new Set<Request>();
+  #isRunning = false;
+  /** Why the last attempt failed, which is reported to requests that time out. */
+  #failure: NoCut | undefined;
+
+  constructor(options: CutQueueOptions) {
+    this.#options = options;
+  }
+
+  /** See `Replica.cut`. */
+  async take(deadline: number, isWanted: () => boolean): Promise<Cut> {
+    const { clock } = this.#options;
+    this.#dropCancelled();
+    if (this.#waiting.size >= waitingMax) {
+      throw refused("OVERLOADED", `${waitingMax} backups are already waiting on this node; try again later`);
+    }
+    const { promise, resolve, reject } = Promise.withResolvers<Cut>();
+    const request = { isWanted, resolve, reject };
+    this.#waiting.add(request);
+    const expire = (): void => {
+      const { reason = "NO_QUORUM", message = "the members did not answer in time" } = this.#failure ?? {};
+      this.#reject(request, refused(reason, `the backup could not start: ${message}; try again`));
+    };
+    const cancelTimer = Number.isFinite(deadline) ? clock.after(deadline - clock.now(), expire) : undefined;
+    if (!this.#isRunning) void this.#run();
+    return await promise.finally(cancelTimer);
+  }
+
+  async #run(): Promise<void> {
+    this.#isRunning = true;
+    for (let failures = 0; this.#waiting.size > 0; this.#dropCancelled()) {
+      // A later request must wait for the next attempt: this cut may lack a write that was acknowledged before it.
+      const requests = [...this.#waiting];
+      try {
+        this.#share(await this.#options.attempt(), requests);
+        failures = 0;
+        this.#failure = undefined;
+      } catch (error) {
+        if (error instanceof NoCut) {
+          this.#failure = error;
+          await this.#backOff(failures++);
+        } else for (const request of requests) this.#reject(request, error);
+      }
+    }
+    this.#failure = undefined;
+    this.#isRunning = false;
+  }
+
+  #share({ open, release }: TakenCut, requests: readonly Request[]): void {
+    const readers = requests.filter((request) => this.#waiting.delete(request));
+    let unclosed = readers.length;
+    if (unclosed === 0) release();
+    const onClosed = (): void => {
+      if (--unclosed === 0) release();
+    };
+    for (const { resolve } of readers) resolve(open(onClosed));
+  }
+
+  /** Sleeps in short steps, so that no timer outlives the last request by much. */
+  async #backOff(failures: number): Promise<void> {
+    const { clock, random, roundMs } = this.#options;
+    const windowMs = roundMs * Math.min(backoffMax, backoffMin * 2 ** failures);
+    let leftMs = windowMs * (0.5 + random.uint32() / 2 ** 33);
+    for (this.#dropCancelled(); leftMs > 0 && this.#waiting.size > 0; this.#dropCancelled()) {
+      const stepMs = Math.min(leftMs, roundMs / 4);
+      leftMs -= stepMs;
+      await new Promise<void>((resolve) => {
+        clock.after(stepMs, resolve);
+      });
+    }
+  }
+
+  #dropCancelled(): void {
+    for (const request of this.#waiting) {
+      if (!request.isWanted())
+        this.#reject(request, refused("NOT_READY", "the backup was cancelled or the node stopped"));
+    }
+  }
+
+  #reject(request: Request, error: unknown): void {
+    if (this.#waiting.delete(request)) request.reject(error);
+  }
+}
+
+export function refused(reason: Reason, detail: string): OperationError {
+  return new OperationError(reason, "not-applied", detail);
+}
