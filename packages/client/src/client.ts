@@ -46,6 +46,11 @@ import { isTimeout, timeoutForm } from "./input/validate.ts";
 export interface ConnectOptions {
   /** URLs of nodes, `http://host:port`, `https://host:port` or `host:port`. The other members are learnt from them. */
   readonly endpoints: readonly string[];
+  /**
+   * Whether the client also uses the URLs that the members advertise; true by default. Set it to false behind a proxy or
+   * a load balancer. A client with an `https://` endpoint never uses an advertised `http://` URL.
+   */
+  readonly discovery?: boolean | undefined;
   /** For nodes at `https://` URLs: whom to trust, and how to show who this client is. */
   readonly tls?: TlsOptions | undefined;
   /** How long an operation may take unless it says otherwise; 10 s unless given. */
@@ -177,7 +182,7 @@ export interface Client {
 /** A client; it connects when it is first used. Misuse is a TypeError. */
 export function connect(options: ConnectOptions): Client {
   const { endpoints, timeoutMs, clusterId, encryption } = checkOptions(options);
-  const runner = new Runner(endpoints, clusterId, timeoutMs, encryption);
+  const runner = new Runner(endpoints, clusterId, timeoutMs, encryption, checkDiscovery(options.discovery));
   return clientOf(runner, runner, new NetworkSource(runner));
 }
 
@@ -267,6 +272,11 @@ function checkOptions(options: ConnectOptions): {
   }
   const urls = endpoints.map(requireEndpoint);
   return { endpoints: urls, timeoutMs: checkTimeout(timeoutMs), clusterId, encryption: checkTls(tls, token) };
+}
+
+function checkDiscovery(discovery: unknown = true): boolean {
+  if (typeof discovery === "boolean") return discovery;
+  throw new TypeError(`discovery must be true or false, got ${discovery === null ? "null" : typeof discovery}`);
 }
 
 function checkTls(tls: TlsOptions | undefined, token: string | undefined): Renewal {

@@ -64,6 +64,12 @@ export const operationBytesMax = 268_435_456;
 /** A message of a session is not filled beyond this; a larger operation travels alone. */
 export const sessionMessageBytesMax = 1_048_576;
 
+/**
+ * The size limit of a session stream through a proxy, which counts the whole stream as one request body. This is the
+ * default of nginx's `client_max_body_size`.
+ */
+export const proxiedStreamBytesMax = 1_048_576;
+
 /** A call takes no more messages while this much of them has not left. */
 export const unsentBytesMax = 4_194_304;
 

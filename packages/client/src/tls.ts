@@ -9,6 +9,7 @@ export {
   readAuthorities,
   readCredentials,
 } from "./tls/credentials.ts";
+export { isDowngrade } from "./tls/downgrade.ts";
 export type { Encryption } from "./tls/renewal.ts";
 export { type Pem, TlsError, readPem } from "./tls/pem.ts";
 export { type Destination, type Securing, secure } from "./tls/secure.ts";

@@ -8,6 +8,7 @@ const known: ReadonlySet<string> = new Set(
     ...flags.map(({ name }) => name),
     "config-file",
     "endpoints",
+    "discovery",
     "timeout",
     "token",
     "token-file",

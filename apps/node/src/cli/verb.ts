@@ -4,6 +4,7 @@ import { durationArgument, endpointsArgument, type WriteOut, writeOutArgument } 
 import { explain, InvalidInput, writeFailure } from "./failure.ts";
 import type { Shell } from "./shell.ts";
 import { tlsOf, tlsOptions } from "../tls/client-flags.ts";
+import { peerServerName } from "../tls/names.ts";
 import { tokenFor, tokenOptions } from "./identity/token.ts";
 
 /** What a verb does: whether it changes something, and its patience where `--timeout` does not say. */
@@ -26,6 +27,8 @@ export const CHANGE: VerbKind = { effect: "write", timeoutMs: 60_000, findMsMax:
 /** The options every verb has, resolved: flag, else environment, else default. */
 export interface Common {
   readonly endpoints: string[];
+  /** Whether the URLs that the members advertise are used in addition to the endpoints. */
+  readonly discovery: boolean;
   readonly timeoutMs: number;
   /** Undefined where nothing is said of TLS. */
   readonly tls: TlsOptions | undefined;
@@ -55,6 +58,7 @@ export function verb(name: string, description: string, examples: readonly strin
       `nodes to talk to, separated by commas (env QUORATE_ENDPOINTS, default ${DEFAULT_ENDPOINT})`,
     ).argParser(endpointsArgument),
   );
+  command.option("--no-discovery", "use only --endpoints, for example behind a proxy (env QUORATE_DISCOVERY=false)");
   command.addOption(
     new Option(
       "--timeout <duration>",
@@ -68,6 +72,7 @@ export function verb(name: string, description: string, examples: readonly strin
     ).argParser(writeOutArgument),
   );
   for (const option of tlsOptions()) command.addOption(option);
+  command.option("--as-node", "authenticate as a node; --cert must be a node's certificate");
   for (const option of tokenOptions()) command.addOption(option);
   const lines = examples.map((example) => `  $ quorate ${example}`);
   return command.addHelpText("after", `\nExamples:\n${lines.join("\n")}`);
@@ -75,12 +80,14 @@ export function verb(name: string, description: string, examples: readonly strin
 
 /** Resolves the common options of a command: its own flags first, then those before the verb. */
 export function common(command: Command, shell: Shell, kind: VerbKind): Common {
-  const tls = tlsOf((name) => flag<string | true>(command, name), shell.env);
+  const tls = tlsFor(command, shell);
   return {
     endpoints: flag<string[]>(command, "endpoints") ??
       fromEnvironment(command, shell, "QUORATE_ENDPOINTS", endpointsArgument) ?? [
         tls === undefined ? DEFAULT_ENDPOINT : DEFAULT_TLS_ENDPOINT,
       ],
+    discovery:
+      !hasNoDiscovery(command) && (fromEnvironment(command, shell, "QUORATE_DISCOVERY", booleanArgument) ?? true),
     timeoutMs:
       flag<number>(command, "timeout") ??
       fromEnvironment(command, shell, "QUORATE_TIMEOUT", durationArgument) ??
@@ -88,6 +95,24 @@ export function common(command: Command, shell: Shell, kind: VerbKind): Common {
     tls,
     writeOut: flag<WriteOut>(command, "writeOut"),
   };
+}
+
+function tlsFor(command: Command, shell: Shell): TlsOptions | undefined {
+  const tls = tlsOf((name) => flag<string | true>(command, name), shell.env);
+  if (flag(command, "asNode") === undefined) return tls;
+  if (tls?.cert === undefined) command.error("error: --as-node requires --cert and --key", { code: "quorate.usage" });
+  return { ...tls, serverName: peerServerName };
+}
+
+/** Commander gives a negated option the default `true` at every level, so {@link flag} would stop at the innermost. */
+function hasNoDiscovery(command: Command | null): boolean {
+  return command !== null && (command.getOptionValue("discovery") === false || hasNoDiscovery(command.parent));
+}
+
+function booleanArgument(text: string): boolean {
+  if (text === "true" || text === "1") return true;
+  if (text === "false" || text === "0") return false;
+  throw new InvalidArgumentError(`It must be true or false, got "${text}".`);
 }
 
 /** Runs one verb with a client: any failure is written in words and becomes the exit code; the client is closed. */
@@ -107,6 +132,7 @@ export async function run(
     client = await connected(shell, {
       endpoints,
       timeoutMs: Math.min(timeoutMs, kind.findMsMax),
+      ...(options.discovery ? {} : { discovery: false }),
       ...(tls === undefined ? {} : { tls }),
       ...(token === undefined ? {} : { token }),
     });

@@ -33,10 +33,15 @@ export class Visitors {
   }
 
   /** Throws an {@link HttpError} for a request that is not to be served. Answers whether the request asked for no more. */
-  admit({ headers, method, url }: FastifyRequest, reply: FastifyReply): boolean {
+  admit(request: FastifyRequest, reply: FastifyReply): boolean {
+    const { headers, method, url } = request;
     const { host, origin } = headers;
     if (host !== undefined && !this.#welcome.has(host) && !probes.has(url)) this.#checkHost(host);
-    if (origin !== undefined && !isOwn(origin, host)) return this.#admitPage(origin, method, headers, reply);
+    if (origin !== undefined && !isOwn(origin, headers)) {
+      // Browsers send Origin for the UI's scripts, and a proxy may have replaced Host. These files are public.
+      if (!this.#allows(origin) && isSafe({ method }) && request.routeOptions.url === "/ui/*") return false;
+      return this.#admitPage(origin, method, headers, reply);
+    }
     const site = headers["sec-fetch-site"];
     if (site === undefined || site === "same-origin" || site === "none" || this.#origins.has("*")) return false;
     // A link to the page, or to a value, may be followed from anywhere.
@@ -61,8 +66,12 @@ export class Visitors {
     if (this.#welcome.size < rememberedMax) this.#welcome.add(host);
   }
 
+  #allows(origin: string): boolean {
+    return this.#origins.has("*") || this.#origins.has(origin.toLowerCase());
+  }
+
   #admitPage(origin: string, method: string, headers: FastifyRequest["headers"], reply: FastifyReply): boolean {
-    if (!this.#origins.has("*") && !this.#origins.has(origin.toLowerCase())) throw foreign(origin);
+    if (!this.#allows(origin)) throw foreign(origin);
     reply.headers({ "access-control-allow-origin": origin, vary: "Origin", "access-control-expose-headers": "ETag" });
     if (method !== "OPTIONS" || headers["access-control-request-method"] === undefined) return false;
     reply.headers({
@@ -74,8 +83,12 @@ export class Visitors {
   }
 }
 
-/** A page that this node served itself, maybe through a proxy that speaks TLS. */
-function isOwn(origin: string, host: string | undefined): boolean {
+/**
+ * Whether the page has the origin that the request was sent to. A proxy may terminate TLS and replace Host, but it forwards
+ * Sec-Fetch-Site, which only the browser can set.
+ */
+function isOwn(origin: string, { host, "sec-fetch-site": site }: FastifyRequest["headers"]): boolean {
+  if (site === "same-origin") return true;
   return host !== undefined && origin.slice(origin.indexOf("://") + 3).toLowerCase() === host.toLowerCase();
 }
 

@@ -53,7 +53,8 @@ export function checkWords({ method, headers, raw }: FastifyRequest): void {
   if (method === "POST" && (headers["if-match"] ?? headers["if-none-match"]) !== undefined) {
     throw refusal(400, "If-Match: a transition runs on any state; let the transition itself look at it");
   }
-  if (raw.httpVersion === "1.0" && method !== "DELETE" && headers["content-length"] === undefined) {
+  // A proxy forwards a POST without a body like this. For a PUT, a missed body would overwrite the value with nothing.
+  if (raw.httpVersion === "1.0" && method === "PUT" && headers["content-length"] === undefined) {
     throw refusal(411, "HTTP/1.0 without Content-Length does not tell where the body ends");
   }
 }

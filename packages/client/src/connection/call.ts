@@ -13,6 +13,8 @@ export type Ended = { readonly kind: "well" } | { readonly kind: "unsent" } | Se
 export interface CallEvents {
   /** One message of the answer came. What it throws ends the call. */
   message(bytes: Buffer): void;
+  /** The response headers arrived. */
+  responded?(headers: IncomingHttpHeaders): void;
   /** There is room again after a message that left none. */
   drained?(): void;
   /** Told once, last, and never within the call that began it. */
@@ -104,6 +106,7 @@ export class Call {
     }
     stream.on("response", (headers) => {
       this.httpStatus = headers[":status"];
+      this.events.responded?.(headers);
       // A call that ends at once has its trailers there.
       if (headers["grpc-status"] !== undefined) this.trailers = headers;
     });
@@ -136,6 +139,12 @@ export class Call {
     if (trailers !== undefined) return said(trailers);
     // The server promises that it has not begun. One that has answered already had, whatever a proxy makes of its end.
     if (resetCode === constants.NGHTTP2_REFUSED_STREAM && httpStatus === undefined) return { kind: "unsent" };
+    if (httpStatus === 413) {
+      return failure(
+        status.UNKNOWN,
+        "Received HTTP status code 413: the request exceeds the body size limit of a proxy",
+      );
+    }
     if (httpStatus !== undefined && httpStatus !== 200) {
       return failure(codeByHttpStatus.get(httpStatus) ?? status.UNKNOWN, `Received HTTP status code ${httpStatus}`);
     }

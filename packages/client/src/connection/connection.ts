@@ -1,5 +1,10 @@
 import { connect } from "node:http2";
-import type { ClientHttp2Session, ClientSessionOptions, SecureClientSessionOptions } from "node:http2";
+import type {
+  ClientHttp2Session,
+  ClientSessionOptions,
+  IncomingHttpHeaders,
+  SecureClientSessionOptions,
+} from "node:http2";
 import { Call } from "./call.ts";
 import type { CallEvents, Ended } from "./call.ts";
 import { placeOf } from "../input/url.ts";
@@ -18,6 +23,8 @@ export interface Attempt {
 
 /** A connection to a node. It keeps the process alive only while a call runs on it. */
 export class Connection {
+  /** Whether a response came through an HTTP proxy. Known before the first write, which always follows a response. */
+  isProxied = false;
   private readonly session: ClientHttp2Session;
   private readonly identity: Pick<Encryption, "token">;
   private calls = 0;
@@ -105,7 +112,11 @@ export class Connection {
       this.release();
       events.ended(how);
     };
-    return new Call(this.session, path, timeoutMs, { ...events, ended }, this.identity.token, traceparent);
+    // A node sends neither header.
+    const responded = ({ server, via }: IncomingHttpHeaders): void => {
+      this.isProxied ||= server !== undefined || via !== undefined;
+    };
+    return new Call(this.session, path, timeoutMs, { ...events, responded, ended }, this.identity.token, traceparent);
   }
 
   /** Calls back once the other end shows that it is there, if it does. */

@@ -255,9 +255,11 @@ export class Endpoint {
       closed: () => {
         if (this.session === session) this.session = undefined;
       },
+      successor: () => this.opened(connection),
       ended: (how) => {
         if (!isCurrent()) return;
-        if (how === "broken") this.forget();
+        // A proxy keeps the connection open when the node behind it stops, and sends the next stream to another node.
+        if (how === "broken" || (this.leaving && connection.isProxied)) this.forget();
         if (how === "unsupported") this.hasSessions = false;
       },
     });

@@ -17,6 +17,8 @@ export type Unanswered =
 export abstract class SessionCall {
   readonly operation: SessionOperation;
   readonly kind: Kind;
+  /** Set if the session that was given the call was full and passed it on. */
+  movedTo: { stop(call: SessionCall): void } | undefined;
   id = 0;
   beganAt = 0;
   deadline = 0;

@@ -3,11 +3,25 @@ import type { ReceivedResponse, SessionAnswer, SessionHeader } from "@quorate/pr
 import { failure } from "./call.ts";
 import type { Call, Ended } from "./call.ts";
 import type { Connection } from "./connection.ts";
-import { answerReserveMs, doubtMs, sessionIdleMs, sessionMessageBytesMax, silenceMs, sweepMs } from "../limits.ts";
+import {
+  answerReserveMs,
+  doubtMs,
+  proxiedStreamBytesMax,
+  sessionIdleMs,
+  sessionMessageBytesMax,
+  silenceMs,
+  sweepMs,
+  timeoutMsMax,
+} from "../limits.ts";
 import { SessionCall, sizeOf } from "./session-call.ts";
 import { status } from "../status.ts";
 import { traceparentOf } from "./tracing.ts";
 import { now } from "../wait.ts";
+
+/** The prefix of a gRPC message: a compression flag and the length. */
+const frameHeaderBytes = 5;
+/** Encodes requests only to measure them. */
+const scratch = new WireWriter();
 
 /** What a session tells of itself. */
 export interface SessionEvents {
@@ -21,12 +35,15 @@ export interface SessionEvents {
   draining(): void;
   /** It takes no more calls, but may still answer some. */
   closed(): void;
+  /** The session for calls that no longer fit into this one. */
+  successor(): Session;
   /** It is over, and all its calls have been told. Called once, after `closed`. */
   ended(how: "well" | "broken" | "unsupported"): void;
 }
 
 /** The client's end of one `Session.Operate` stream. All calls of a tick travel in one message. */
 export class Session {
+  private readonly connection: Connection;
   private readonly events: SessionEvents;
   private readonly stream: Call;
   private readonly writer = new WireWriter();
@@ -34,6 +51,8 @@ export class Session {
   /** Those of the calls that were not handed to the stream; some of them may have been given up. */
   private queue: SessionCall[] = [];
   private nextId = 1;
+  /** An upper bound of the stream's size once the queue is written. */
+  private streamBytes = 0;
   private scheduled = false;
   private blocked = false;
   private state: "open" | "closed" | "ended" = "open";
@@ -44,6 +63,7 @@ export class Session {
   private wakeAt: number = Number.POSITIVE_INFINITY;
 
   constructor(connection: Connection, events: SessionEvents) {
+    this.connection = connection;
     this.events = events;
     this.stream = connection.call(operatePath, undefined, {
       message: (bytes) => this.receive(bytes),
@@ -63,6 +83,7 @@ export class Session {
 
   /** Takes a call, to be given up at the limit. Its answer comes later, never within. */
   send(call: SessionCall, limitMs: number): void {
+    if (this.connection.isProxied && !this.reserve(call)) return this.passOn(call, limitMs);
     this.usedAt = now();
     call.id = this.nextId++;
     call.beganAt = this.usedAt;
@@ -82,7 +103,8 @@ export class Session {
 
   /** Gives a call up. */
   stop(call: SessionCall): void {
-    if (this.drop(call)) call.failed({ kind: "stopped", sent: call.sent });
+    if (call.movedTo !== undefined && call.movedTo !== this) call.movedTo.stop(call);
+    else if (this.drop(call)) call.failed({ kind: "stopped", sent: call.sent });
   }
 
   /** Gives all calls up, and ends at once. */
@@ -109,6 +131,27 @@ export class Session {
     this.state = "closed";
     this.events.closed();
     this.flush();
+  }
+
+  /**
+   * Whether the call fits into the stream. A proxy resets a stream that exceeds its body size limit, which leaves the
+   * outcome of every pending write unknown. An operation above the limit gets a stream of its own.
+   */
+  private reserve({ operation }: SessionCall): boolean {
+    // Calls that were accepted before the proxy was detected have an unknown size.
+    if (!this.isOpen || (this.streamBytes === 0 && this.nextId > 1)) return false;
+    writeRequest(scratch, this.nextId, timeoutMsMax, operation, traceparentOf(operation));
+    const bytes = scratch.finish().length + frameHeaderBytes;
+    if (this.streamBytes > 0 && this.streamBytes + bytes > proxiedStreamBytesMax) return false;
+    this.streamBytes += bytes;
+    return true;
+  }
+
+  private passOn(call: SessionCall, limitMs: number): void {
+    this.close();
+    const successor = this.events.successor();
+    call.movedTo = successor;
+    successor.send(call, limitMs);
   }
 
   private flush(): void {

@@ -51,8 +51,8 @@ export class Directory {
       return foreignError(endpoint.url, header.clusterId, this.cluster, kind);
     }
     endpoint.familiar = true;
-    if (header.epoch > this.epoch && !this.learning && now() - this.learntAt >= learnIntervalMs)
-      void this.learn(endpoint);
+    const isOutdated = this.pool.discovery && header.epoch > this.epoch;
+    if (isOutdated && !this.learning && now() - this.learntAt >= learnIntervalMs) void this.learn(endpoint);
     return undefined;
   }
 

@@ -1,5 +1,6 @@
 import { Endpoint } from "../connection/endpoint.ts";
 import { awayMs, endpointsMax } from "../limits.ts";
+import { isDowngrade } from "../tls/downgrade.ts";
 import type { Encryption } from "../tls/renewal.ts";
 import { now } from "../wait.ts";
 
@@ -7,6 +8,8 @@ import { now } from "../wait.ts";
 export class Pool {
   /** What its endpoints at `https://` URLs need. */
   readonly encryption: Encryption;
+  /** Whether URLs that the cluster advertises are used in addition to the configured ones. */
+  readonly discovery: boolean;
   private readonly seeds: readonly string[];
   private members: readonly string[] = [];
   private fallback: readonly string[] = [];
@@ -16,7 +19,8 @@ export class Pool {
   /** When to look whether the endpoint that was given first serves again. */
   private lookAt: number = Number.POSITIVE_INFINITY;
 
-  constructor(seeds: readonly string[], encryption: Encryption) {
+  constructor(seeds: readonly string[], encryption: Encryption, discovery: boolean) {
+    this.discovery = discovery;
     this.encryption = encryption;
     this.seeds = [...new Set(seeds)];
     this.settle();
@@ -76,14 +80,14 @@ export class Pool {
 
   /** Uses the members' URLs from now on; those of a set that is about to be in force only if no member serves. */
   learn(members: readonly string[], joining: readonly string[]): void {
-    this.members = members.slice(0, endpointsMax);
-    this.fallback = joining.slice(0, endpointsMax);
+    this.members = this.usable(members).slice(0, endpointsMax);
+    this.fallback = this.usable(joining).slice(0, endpointsMax);
     this.settle();
   }
 
   /** Adds URLs that an endpoint named when it refused to serve. */
   hint(urls: readonly string[]): void {
-    this.fallback = [...new Set([...urls, ...this.fallback])].slice(0, endpointsMax);
+    this.fallback = [...new Set([...this.usable(urls), ...this.fallback])].slice(0, endpointsMax);
     this.settle();
   }
 
@@ -92,6 +96,10 @@ export class Pool {
       endpoint.stop();
       endpoint.retire();
     }
+  }
+
+  private usable(advertised: readonly string[]): readonly string[] {
+    return this.discovery ? advertised.filter((url) => !isDowngrade(url, this.seeds)) : [];
   }
 
   private get home(): Endpoint | undefined {

@@ -77,8 +77,9 @@ export class Runner implements DirectCallOwner, Operator {
     clusterId: string | undefined,
     timeoutMs: number,
     encryption: Encryption = new Renewal(undefined),
+    discovery = true,
   ) {
-    const pool = new Pool(endpoints, encryption);
+    const pool = new Pool(endpoints, encryption, discovery);
     const directory = new Directory(pool, clusterId, this.closing.signal);
     this.network = { pool, directory };
     this.timeoutMs = timeoutMs;

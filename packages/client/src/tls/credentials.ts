@@ -16,6 +16,8 @@ export interface TlsOptions {
   readonly key?: string | Uint8Array | undefined;
   /** Talks to whoever is there, whatever certificate it shows. Encrypts, and protects from nobody who is on the way. */
   readonly insecureSkipVerify?: boolean | undefined;
+  /** The name to send in the handshake (SNI); the endpoint's host by default. The certificate must still match that host. */
+  readonly serverName?: string | undefined;
 }
 
 /** A certificate with the key that belongs to it. */

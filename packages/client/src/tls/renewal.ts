@@ -1,4 +1,6 @@
+import { isIP } from "node:net";
 import { now } from "../wait.ts";
+import { TlsError } from "./pem.ts";
 import { type Credentials, type TlsOptions, readCredentials } from "./credentials.ts";
 
 /** How long what was read counts, in milliseconds. */
@@ -19,6 +21,7 @@ export interface Encryption {
 /** The credentials of a client, read again where new connections are made. */
 export class Renewal implements Encryption {
   readonly token: string | undefined;
+  readonly serverName: string | undefined;
   private readonly options: TlsOptions;
   private credentials: Credentials | undefined;
   private readAt: number = now();
@@ -27,6 +30,7 @@ export class Renewal implements Encryption {
   constructor(options: TlsOptions | undefined, token?: string) {
     this.token = token;
     this.options = options ?? {};
+    this.serverName = checkServerName(options?.serverName);
     // Without any, the list of authorities that Node.js knows is loaded, which is long, only if it is needed.
     if (options !== undefined) this.credentials = readCredentials(options);
   }
@@ -46,4 +50,9 @@ export class Renewal implements Encryption {
     }
     return this.credentials;
   }
+}
+
+function checkServerName(name: unknown): string | undefined {
+  if (name === undefined || (typeof name === "string" && /^[\w.-]{1,253}$/.test(name) && isIP(name) === 0)) return name;
+  throw new TlsError(`serverName must be a host name, got ${typeof name === "string" ? `"${name}"` : typeof name}`);
 }

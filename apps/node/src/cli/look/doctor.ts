@@ -12,6 +12,7 @@ import { explain, isQuorateError, wayToConnect } from "../failure.ts";
 import { cellOf, writeJson, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
 import { READ, run, type Session, verb } from "../verb.ts";
+import { permitted } from "./permitted.ts";
 
 const mayNotAsk: ReadonlySet<string> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED"]);
 
@@ -41,7 +42,7 @@ export function doctorCommand(shell: Shell): Command {
 }
 
 async function examineCluster(
-  { client, shell, timeoutMs }: Session,
+  { client, discovery, shell, timeoutMs }: Session,
   endpoints: readonly string[],
   here?: string,
 ): Promise<readonly Finding[]> {
@@ -56,7 +57,7 @@ async function examineCluster(
     return { ...examined, status, isServing: health === "serving", aheadMs, unsureMs: onTheWayMs / 2 };
   };
   try {
-    return clusterFindings(await survey(endpoints, ask), here);
+    return clusterFindings(await survey(endpoints, permitted(endpoints, discovery, ask)), here);
   } catch (error) {
     // Whoever may not ask is told so, as by any verb: that is no fault of the cluster.
     if (!isQuorateError(error) || mayNotAsk.has(error.reason)) throw error;

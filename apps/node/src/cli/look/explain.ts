@@ -6,6 +6,7 @@ import { valueInJson } from "../../json-value.ts";
 import { type Rows, cellOf, writeJson, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
 import { READ, run, type Session, verb } from "../verb.ts";
+import { permitted } from "./permitted.ts";
 import { type MemberStatus, memberRows } from "../verbs/members.ts";
 
 interface ExplainOptions {
@@ -38,13 +39,14 @@ export function explainCommand(shell: Shell): Command {
 }
 
 async function explainAll(
-  { client, endpoints, shell, timeoutMs, writeOut }: Session,
+  { client, discovery, endpoints, shell, timeoutMs, writeOut }: Session,
   what: Inspectable,
   subject: string,
   withValue: boolean,
 ): Promise<void> {
-  const { answers, silent, newest } = await survey(endpoints, (endpoint) =>
-    client.inspect(endpoint, what, { withValue, timeoutMs }),
+  const { answers, silent, newest } = await survey(
+    endpoints,
+    permitted(endpoints, discovery, (endpoint) => client.inspect(endpoint, what, { withValue, timeoutMs })),
   );
   // Loaded only now: other verbs know nothing of ballots.
   const { explainRegister, registerName } = await import("../../inspect/explanation.ts");
