@@ -2,19 +2,25 @@ import { fromJSON } from "@grpc/proto-loader";
 import type { MessageTypeDefinition, PackageDefinition, ServiceDefinition } from "@grpc/proto-loader";
 import { type Clients, clientsOf } from "./clients.ts";
 import { definitionOf } from "./definitions.ts";
-import { completed } from "./descriptors.ts";
+import { descriptors } from "./gen/descriptors.ts";
 import type { Hello, Hello__Output as HelloReceived } from "./gen/quorate/v1/Hello.ts";
 import { schema } from "./gen/schema.ts";
-import type { Definitions } from "./services.ts";
-import { strict } from "./strict.ts";
+import { type Definitions, requestDeserializerOf } from "./services.ts";
 
 // The options the committed types were generated with (`generate` in package.json). Where a proto file says uint64 a
 // string arrives, and bytes are views on the received frame: copy them before keeping them.
 const loaded = fromJSON(schema, { keepCase: false, longs: String, enums: String, defaults: true, oneofs: true });
 
-// All definitions have the same list of files.
+// The loader merges each package into one file and renames the fields, so its descriptors do not match the proto files.
+// All definitions share this one array.
 const { fileDescriptorProtos: files } = loaded["quorate.v1.Hello"] as MessageTypeDefinition<Hello, HelloReceived>;
-files.splice(0, files.length, ...completed(files));
+files.splice(
+  0,
+  files.length,
+  ...Object.values(descriptors).map((parts) =>
+    Buffer.concat(Object.values(parts).map((part) => Buffer.from(part, "base64"))),
+  ),
+);
 
 /** Every loaded type and service by its full name, as gRPC reflection wants it. Answers are read leniently. */
 export const packageDefinition: PackageDefinition = Object.fromEntries(
@@ -50,11 +56,14 @@ function definition<Definition>(name: string): Definition {
   return found as unknown as Definition;
 }
 
-/** The same service, whose requests are refused unless every byte of them is a field. */
+/**
+ * The same service with the request decoder that nodes use. The loader's decoder accepts truncated text and invalid
+ * UTF-8, and loses its position after a varint of six to nine bytes in a tag, a length, a bool or a 32-bit field.
+ */
 function strictService(name: string, service: ServiceDefinition): ServiceDefinition {
   const types = definitionOf(name)?.methods ?? {};
   const methods = Object.entries(service).map(([method, one]) => {
-    const requestDeserialize = strict(`quorate.v1.${types[method]?.requestType}`, one.requestDeserialize);
+    const requestDeserialize = requestDeserializerOf(`quorate.v1.${types[method]?.requestType}`);
     return [method, { ...one, requestDeserialize }];
   });
   return Object.fromEntries(methods) as ServiceDefinition;

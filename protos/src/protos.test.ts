@@ -51,7 +51,9 @@ describe("the service definitions", () => {
     for (const name of ["quorate.v1.SessionError", "google.rpc.ErrorInfo"]) {
       expect(described[name]?.["type"]).toMatchObject({
         nestedType: [{ name: "MetadataEntry", options: { mapEntry: true } }],
-        field: expect.arrayContaining([expect.objectContaining({ name: "metadata", typeName: "MetadataEntry" })]),
+        field: expect.arrayContaining([
+          expect.objectContaining({ name: "metadata", typeName: expect.stringMatching(/\bMetadataEntry$/) }),
+        ]),
       });
     }
   });
@@ -67,11 +69,18 @@ describe("the service definitions", () => {
       return texts;
     };
     const files = services.KV.Get.requestType.fileDescriptorProtos;
-    expect(Object.fromEntries(files.map((file) => [textsOf(file, 1)[0], textsOf(file, 3)]))).toEqual({
-      "quorate_v1.proto": [],
-      "google_protobuf.proto": [],
-      "google_rpc.proto": ["google_protobuf.proto"],
+    const imports = Object.fromEntries(files.map((file) => [textsOf(file, 1)[0], textsOf(file, 3)]));
+    expect(imports).toMatchObject({
+      "quorate/v1/common.proto": [],
+      "quorate/v1/auth.proto": ["quorate/v1/common.proto"],
+      "google/rpc/status.proto": ["google/protobuf/any.proto"],
+      "grpc/health/v1/health.proto": [],
     });
+    expect(Object.keys(imports)).toEqual(expect.arrayContaining(Object.values(imports).flat()));
+  });
+
+  it("are described with the field names of the proto files and their JSON names", () => {
+    expect(services.KV.Get.requestType.fileDescriptorProtos.join()).toMatch(/\bpeer_url\W+R\W+peerUrl/);
   });
 
   it("tell an empty value from a missing one", () => {

@@ -1,5 +1,6 @@
 /** What the proto files define, as protobufjs writes it in JSON. */
 export interface Namespace {
+  readonly options?: Readonly<Record<string, unknown>>;
   readonly nested?: Readonly<Record<string, Definition>>;
 }
 

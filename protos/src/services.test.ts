@@ -1,7 +1,12 @@
+import { type ServiceDefinition, fromJSON } from "@grpc/proto-loader";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { services } from "./contract.ts";
+import { definitionOf, typeIn } from "./definitions.ts";
+import { checkFields } from "./fields.ts";
+import { schema } from "./gen/schema.ts";
 import { services as loaded } from "./index.ts";
+import { fieldsOf } from "./strict.ts";
 
 type AnyMethod = Readonly<
   Record<"requestSerialize" | "responseSerialize", (message: object) => Buffer> &
@@ -32,6 +37,72 @@ function resultOf(read: () => object): object | string {
   }
 }
 
+/** The decoders of protobufjs, as an independent reference. */
+const library = fromJSON(schema, { longs: String, enums: String, defaults: true, oneofs: true })[
+  "quorate.v1.KV"
+] as ServiceDefinition;
+
+/**
+ * Re-encodes a well-formed message with every bool as 0 or 1 and every varint padded to at least `width` bytes. By the
+ * encoding specification the result means the same.
+ */
+function reencoded(bytes: Buffer, type: string, width: number): Buffer {
+  const fields = Object.values(definitionOf(type)?.fields ?? {});
+  const parts: Buffer[] = [];
+  let at = 0;
+  const take = (length: number): Buffer => bytes.subarray(at, (at += length));
+  const read = (): bigint => {
+    const byte = BigInt(bytes[at++] ?? 0);
+    return byte < 0x80n ? byte : BigInt.asUintN(64, (byte & 0x7fn) | (read() << 7n));
+  };
+  const write = (value: bigint, left = width): void => {
+    const isLast = value < 0x80n && left <= 1;
+    parts.push(Buffer.of(Number(value & 0x7fn) | (isLast ? 0 : 0x80)));
+    if (!isLast) write(value >> 7n, left - 1);
+  };
+  while (at < bytes.length) {
+    const tag = read();
+    write(tag);
+    const wireType = Number(tag & 7n);
+    const declared = fields.find(({ id }) => id === Number(tag >> 3n))?.type ?? "bytes";
+    if (wireType === 0) write(declared === "bool" ? BigInt(read() !== 0n) : read());
+    else if (wireType === 2) {
+      const content = take(Number(read()));
+      const inner = /^[A-Z]/.test(declared) ? reencoded(content, typeIn(type, declared).fullName, width) : content;
+      write(BigInt(inner.length));
+      parts.push(inner);
+    } else parts.push(take(wireType === 1 ? 8 : 4));
+  }
+  return Buffer.concat(parts);
+}
+
+describe.each([
+  ["contract", services],
+  ["main", loaded],
+])("varints in requests to the services of the %s entry point", (_, { KV }) => {
+  it.each([
+    ["six bytes", [0x80, 0x80, 0x80, 0x80, 0x81, 0x2a], true],
+    ["2^32", [0x80, 0x80, 0x80, 0x80, 0x10], true],
+    ["2^63", [0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x01], true],
+    ["a padded zero", [0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x00], false],
+  ])("are read as a bool: %s", (_, varint, snapshot) => {
+    expect(KV.List.requestDeserialize(Buffer.of(0x30, ...varint))).toMatchObject({ snapshot });
+    const followed = Buffer.of(0x30, ...varint, 0x0a, 0x03, ...Buffer.from("abc"));
+    expect(KV.List.requestDeserialize(followed)).toMatchObject({ snapshot, prefix: "abc" });
+  });
+
+  it.each(Object.entries(requests))("mean the same when padded to any length: %s", (name, message) => {
+    const method = KV[name as keyof typeof requests] as unknown as AnyMethod;
+    fc.assert(
+      fc.property(message, fc.integer({ min: 2, max: 10 }), (sent, width) => {
+        const bytes = Buffer.from(method.requestSerialize(sent));
+        const padded = reencoded(bytes, `quorate.v1.${name}Request`, width);
+        expect(method.requestDeserialize(padded)).toEqual(method.requestDeserialize(bytes));
+      }),
+    );
+  });
+});
+
 describe("the services without a library", () => {
   it("are the loaded ones, method by method", () => {
     for (const [name, methods] of Object.entries(loaded)) {
@@ -43,26 +114,35 @@ describe("the services without a library", () => {
     }
   });
 
-  it.each(Object.entries(requests))("read and refuse the requests of %s as the loaded ones do", (name, message) => {
-    const own = services.KV[name as keyof typeof requests] as unknown as AnyMethod;
-    const theirs = loaded.KV[name as keyof typeof requests] as unknown as AnyMethod;
-    const faults = fc.array(fc.record({ at: fc.nat(1_000), byte: fc.nat(255) }), { maxLength: 2 });
-    fc.assert(
-      fc.property(message, faults, fc.nat(3), (sent, changed, missing) => {
-        const bytes = Buffer.from(theirs.requestSerialize(sent));
-        expect(own.requestSerialize(sent)).toEqual(bytes);
-        for (const { at, byte } of changed) if (bytes.length > 0) bytes[at % bytes.length] = byte;
-        const cut = bytes.subarray(0, bytes.length - missing);
-        const [mine, other] = [own, theirs].map((method) => resultOf(() => method.requestDeserialize(cut)));
-        // The library rounds such a number, or cuts it to 32 bits.
-        if (typeof mine === "string" && mine.includes("a number above")) return;
-        // It also keeps what was sent for a choice before the last word, which alone counts.
-        if (typeof mine === "string") expect(mine).toBe(other);
-        else expect(other).toMatchObject({ ...mine });
-      }),
-      { numRuns: 2_000 },
-    );
-  });
+  it.each(Object.entries(requests))(
+    "read damaged requests of %s as protobufjs does, or reject them",
+    (name, message) => {
+      const own = services.KV[name as keyof typeof requests] as unknown as AnyMethod;
+      const theirs = library[name] as unknown as AnyMethod;
+      const type = `quorate.v1.${name}Request`;
+      const faults = fc.array(fc.record({ at: fc.nat(1_000), byte: fc.nat(255) }), { maxLength: 2 });
+      fc.assert(
+        fc.property(message, faults, fc.nat(3), (sent, changed, missing) => {
+          const bytes = Buffer.from(theirs.requestSerialize(sent));
+          expect(own.requestSerialize(sent)).toEqual(bytes);
+          for (const { at, byte } of changed) if (bytes.length > 0) bytes[at % bytes.length] = byte;
+          const cut = bytes.subarray(0, bytes.length - missing);
+          const mine = resultOf(() => own.requestDeserialize(cut));
+          const other = resultOf(() => {
+            checkFields(cut, fieldsOf(type));
+            // protobufjs misreads long varints in tags, lengths, bools and 32-bit fields, so it gets the shortest form.
+            return theirs.requestDeserialize(reencoded(cut, type, 1));
+          });
+          // The library rounds such a number, or cuts it to 32 bits.
+          if (typeof mine === "string" && mine.includes("a number above")) return;
+          // It also keeps what was sent for a choice before the last word, which alone counts.
+          if (typeof mine === "string") expect(mine).toBe(other);
+          else expect(other).toMatchObject({ ...mine });
+        }),
+        { numRuns: 2_000 },
+      );
+    },
+  );
 
   it("carry uint64 without rounding", () => {
     const { responseSerialize, responseDeserialize } = services.KV.Put;

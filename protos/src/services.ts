@@ -59,7 +59,7 @@ function serviceOf<Definition>(service: string): Definition {
         requestStream,
         responseStream,
         requestSerialize: request.serialize,
-        requestDeserialize: named(`quorate.v1.${requestType}`, request.deserialize),
+        requestDeserialize: requestDeserializerOf(`quorate.v1.${requestType}`),
         responseSerialize: response.serialize,
         responseDeserialize: response.deserialize,
       };
@@ -68,8 +68,9 @@ function serviceOf<Definition>(service: string): Definition {
   ) as Definition;
 }
 
-/** The same deserializer, whose errors name the field that is wrong. */
-function named<Message>(type: string, deserialize: (bytes: Buffer) => Message): (bytes: Buffer) => Message {
+/** Returns a decoder for a request type whose errors name the malformed field. */
+export function requestDeserializerOf(type: string): (bytes: Buffer) => object {
+  const { deserialize } = codecOf(type);
   return (bytes) => {
     try {
       return deserialize(bytes);

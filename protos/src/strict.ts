@@ -1,16 +1,5 @@
 import { definitionOf, typeIn } from "./definitions.ts";
-import { type Field, type Fields, type WireType, checkFields } from "./fields.ts";
-
-/**
- * The same deserializer, which throws a RangeError on bytes that are no message of this type, and says which field is
- * wrong, where the given one would guess what was meant.
- */
-export function strict<Message>(fullName: string, deserialize: (bytes: Buffer) => Message): (bytes: Buffer) => Message {
-  return (bytes) => {
-    checkFields(bytes, fieldsOf(fullName));
-    return deserialize(bytes);
-  };
-}
+import type { Field, Fields, WireType } from "./fields.ts";
 
 const wireTypes: Readonly<Record<string, WireType>> = {
   double: 1,

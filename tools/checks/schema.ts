@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
 import { root } from "../workspace.ts";
+import { descriptorsModule } from "./descriptors.ts";
 
 // Writes the proto files as one constant, so that nothing has to be read and parsed when the package is imported. Part
 // of the script `generate` of protos, which says where to; with --check only compares, because a message that is missing
@@ -38,10 +39,13 @@ import type { Namespace } from "../schema.ts";
 
 export const schema: Namespace = ${pretty};
 `;
-const committed = join(folder, "src/gen/schema.ts");
-if (process.argv[2] !== "--check") {
-  writeFileSync(process.argv[2] === undefined ? committed : join(resolve(process.argv[2]), "schema.ts"), text);
-} else if (readFileSync(committed, "utf8") !== text) {
+const modules = { "schema.ts": text, "descriptors.ts": descriptorsModule([...files, "grpc/health/v1/health.proto"]) };
+const [, , target = join(folder, "src/gen")] = process.argv;
+if (target !== "--check") {
+  for (const [name, content] of Object.entries(modules)) writeFileSync(resolve(target, name), content);
+} else if (
+  Object.entries(modules).some(([name, content]) => readFileSync(join(folder, "src/gen", name), "utf8") !== content)
+) {
   console.error(
     "protos/src/gen is older than the proto files: npm run -s pnpm -- --filter @quorate/protos run generate",
   );

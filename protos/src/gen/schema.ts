@@ -7,6 +7,7 @@ export const schema: Namespace = {
     "quorate": {
       "nested": {
         "v1": {
+          "options": { "go_package": "github.com/quorate/quorate/protos/quorate/v1;quoratev1" },
           "nested": {
             "Auth": {
               "methods": {
@@ -1492,7 +1493,8 @@ export const schema: Namespace = {
                 "list": { "type": "ListRequest", "id": 10 },
                 "listStates": { "type": "ListStatesRequest", "id": 11 },
                 "txn": { "type": "TxnRequest", "id": 12 },
-                "traceparent": { "type": "string", "id": 13 }
+                "traceparent": { "type": "string", "id": 13 },
+                "tracestate": { "type": "string", "id": 14 }
               }
             },
             "SessionResponses": {
@@ -1618,6 +1620,7 @@ export const schema: Namespace = {
           }
         },
         "rpc": {
+          "options": { "go_package": "google.golang.org/genproto/googleapis/rpc/status;status" },
           "nested": {
             "ErrorInfo": {
               "fields": {

@@ -74,8 +74,15 @@ export class WireReader {
     return BigInt.asUintN(64, value).toString();
   }
 
+  /** Any non-zero 64-bit varint is true. */
   bool(): boolean {
-    return this.varint() !== 0;
+    this.#expect(varintType);
+    const start = this.#position;
+    this.skip();
+    const first = this.#buffer[start] ?? 0;
+    if (first < 0x80) return first !== 0;
+    this.#position = start;
+    return this.uint64() !== "0";
   }
 
   /** Any double, NaN and the infinities included. */

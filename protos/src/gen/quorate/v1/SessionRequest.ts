@@ -26,6 +26,7 @@ export interface SessionRequest {
   'listStates'?: (_quorate_v1_ListStatesRequest | null);
   'txn'?: (_quorate_v1_TxnRequest | null);
   'traceparent'?: (string);
+  'tracestate'?: (string);
   'operation'?: "get"|"put"|"delete"|"compareAndSet"|"execute"|"readState"|"deleteState"|"list"|"listStates"|"txn";
 }
 
@@ -43,5 +44,6 @@ export interface SessionRequest__Output {
   'listStates'?: (_quorate_v1_ListStatesRequest__Output | null);
   'txn'?: (_quorate_v1_TxnRequest__Output | null);
   'traceparent': (string);
+  'tracestate': (string);
   'operation'?: "get"|"put"|"delete"|"compareAndSet"|"execute"|"readState"|"deleteState"|"list"|"listStates"|"txn";
 }
