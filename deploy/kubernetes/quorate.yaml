@@ -107,7 +107,7 @@ spec:
     spec:
       serviceAccountName: quorate
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 600
+      terminationGracePeriodSeconds: 86400
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
@@ -180,6 +180,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 30
           lifecycle:
             preStop:
               exec:
@@ -201,6 +202,15 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /data
+            - name: admin
+              mountPath: /admin
+              readOnly: true
+      volumes:
+        - name: admin
+          secret:
+            secretName: quorate-admin
+            optional: true
+            defaultMode: 288
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim

@@ -1,16 +1,19 @@
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { root } from "../../tools/workspace.ts";
-import { Kubernetes, type Used } from "./support/cluster.ts";
+import { eventually } from "../cluster/support/bed.ts";
+import { type Credentials, Kubernetes, type Used } from "./support/cluster.ts";
 import { commandsFor } from "./support/readme.ts";
 
 // The manifests in a real Kubernetes with one machine: its scheduler, controllers and kubelet, and pods of the image.
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-kubernetes-"));
 let kubernetes: Kubernetes;
+/** Set once the cluster has TLS and authentication. */
+let credentials: Credentials | undefined;
 
 beforeAll(async () => {
   kubernetes = await Kubernetes.start(folder);
@@ -24,6 +27,9 @@ afterAll(async () => {
 const kubectl = (...words: readonly string[]): Promise<string> => kubernetes.kubectl(...words);
 const settled = (): Promise<string> => kubectl("rollout", "status", "statefulset/quorate", "--timeout=200s");
 
+const quorateIn = (pod: string, ...words: readonly string[]): Promise<string> =>
+  kubectl("exec", pod, "--", "quorate", ...words, ...(credentials === undefined ? [] : ["--token", credentials.token]));
+
 /** The commands of the README, on the machine with the cluster. */
 async function encrypt(): Promise<void> {
   const cli = join(root, "apps/node/dist/main.js");
@@ -32,7 +38,7 @@ async function encrypt(): Promise<void> {
 }
 
 async function members(): Promise<readonly string[]> {
-  const list = await kubectl("exec", "quorate-0", "--", "quorate", "member", "list");
+  const list = await quorateIn("quorate-0", "member", "list");
   return list
     .trim()
     .split("\n")
@@ -113,7 +119,13 @@ it("a drain may take one node, and who is left without a quorum is not restarted
     .split("\n");
   expect(left).toHaveLength(2);
   const [lone = "", other = ""] = left;
-  await kubectl("delete", other);
+  // The pod waits for the drained one until it is stopped as the README describes, which may cut off that command.
+  await kubectl("delete", other, "--wait=false");
+  await kubectl("exec", other, "--", "node", "-e", "process.kill(1)").catch(() => undefined);
+  await eventually("the end of the second pod", 60_000, async () => {
+    const running = await kubectl("get", "pods", "--field-selector=status.phase=Running", "--output=name");
+    return running.trim() === lone || undefined;
+  });
   // Longer than the probe of a node that does not live would wait.
   await sleep(75_000);
   const state = "jsonpath={.status.containerStatuses[0].restartCount} {.status.containerStatuses[0].ready}";
@@ -123,12 +135,58 @@ it("a drain may take one node, and who is left without a quorum is not restarted
   expect(await kubectl("get", lone, `--output=${state}`)).toBe("0 true");
 });
 
-it("speaks TLS with the component and the certificate that the README names", async () => {
-  await encrypt();
-  await kubernetes.deploy(["../kubernetes/tls"]);
-  await settled();
-  const list = await kubectl("exec", "quorate-0", "--", "quorate", "member", "list");
-  expect(list.match(/https:\/\/quorate-\d\.quorate-peers\.default\.svc:4270/g)).toHaveLength(3);
-  await scale(1);
-  expect(await members()).toEqual(["quorate-0"]);
+describe("with TLS and authentication", () => {
+  beforeAll(async () => {
+    await encrypt();
+    await kubernetes.deploy(["../kubernetes/tls"]);
+    await settled();
+    await quorateIn("quorate-0", "user", "add", "alice", "--role", "admin", "--out", "/data/alice.token");
+    await quorateIn("quorate-0", "auth", "enable", "--token-file", "/data/alice.token");
+    const file = join(kubernetes.volumeOf(0), "alice.token");
+    credentials = { tls: { ca: join(folder, "certs/ca.pem") }, token: readFileSync(file, "utf8").trim() };
+    rmSync(file);
+    await quorateIn("quorate-0", "put", "greeting", "hello");
+  });
+
+  it("the members advertise https:// URLs and reject a client without a token", async () => {
+    const list = await quorateIn("quorate-0", "member", "list");
+    expect(list.match(/https:\/\/quorate-\d\.quorate-peers\.default\.svc:4270/g)).toHaveLength(3);
+    await expect(kubectl("exec", "quorate-0", "--", "quorate", "get", "greeting")).rejects.toThrow("UNAUTHENTICATED");
+  });
+
+  it("keeps its quorum when it is scaled to 1 and back to 3", async () => {
+    await scale(1);
+    expect(await members()).toEqual(["quorate-0"]);
+    await quorateIn("quorate-0", "put", "alone", "yes");
+    await scale(3);
+    expect(await members()).toHaveLength(3);
+  });
+
+  it("a pod with an empty volume rejoins", async () => {
+    await kubectl("cordon", "machine");
+    await kubectl("delete", "pod/quorate-0");
+    rmSync(join(kubernetes.volumeOf(0), "store"), { recursive: true });
+    await kubectl("uncordon", "machine");
+    await settled();
+    expect(await members()).toHaveLength(3);
+    expect(await quorateIn("quorate-0", "get", "greeting")).toBe("greeting\nhello\n");
+  });
+
+  it("a rollout stops no second pod while pod 0 is down, and no write fails", { timeout: 600_000 }, async () => {
+    await kubectl("cordon", "machine");
+    await kubectl("delete", "pod/quorate-0");
+    const used = await kubernetes.used(async () => {
+      await kubectl("rollout", "restart", "statefulset/quorate");
+      // Depending on its version and feature gates, Kubernetes itself holds the rollout back.
+      await kubectl("delete", "pod/quorate-2", "--wait=false");
+      await eventually("pod 2 waiting for pod 0", 120_000, async () => {
+        return (await kubectl("logs", "quorate-2")).includes("the quorum needs quorate-2 until quorate-0") || undefined;
+      });
+      await quorateIn("quorate-1", "put", "during", "rollout");
+      await kubectl("uncordon", "machine");
+      await settled();
+    }, credentials);
+    expectWhole(used);
+    expect(await members()).toHaveLength(3);
+  });
 });

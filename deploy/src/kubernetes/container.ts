@@ -40,7 +40,13 @@ export const container: IContainer = {
   startupProbe: { ...probe("/healthz"), periodSeconds: 2, timeoutSeconds: 3, failureThreshold: never },
   readinessProbe: { ...probe("/readyz"), periodSeconds: 5, timeoutSeconds: 3, failureThreshold: 2 },
   // Knows nothing of the quorum: to restart whoever lost it would only take longer.
-  livenessProbe: { ...probe("/livez"), periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 },
+  livenessProbe: {
+    ...probe("/livez"),
+    periodSeconds: 10,
+    timeoutSeconds: 5,
+    failureThreshold: 6,
+    terminationGracePeriodSeconds: 30,
+  },
   lifecycle: { preStop: { exec: { command: ["quorate-pod", "leave"] } } },
   // The node sizes itself by its limit.
   resources: { requests: { cpu: "250m", memory: "512Mi" }, limits: { memory: "512Mi" } },
@@ -49,5 +55,8 @@ export const container: IContainer = {
     readOnlyRootFilesystem: true,
     capabilities: { drop: ["ALL"] },
   },
-  volumeMounts: [{ name: "data", mountPath: "/data" }],
+  volumeMounts: [
+    { name: "data", mountPath: "/data" },
+    { name: "admin", mountPath: "/admin", readOnly: true },
+  ],
 };

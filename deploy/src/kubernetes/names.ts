@@ -7,5 +7,8 @@ export const peerPort = 4270;
 export const httpPort = 4280;
 /** The user of the image. */
 export const user = 65_532;
-/** A restart takes seconds. Whoever leaves waits until its data are with the others. */
-export const gracePeriodSeconds = 600;
+/**
+ * A restart normally takes seconds. This bounds how long a pod can wait for a member that is down before it stops and
+ * costs the quorum, so it must leave an operator time to react.
+ */
+export const gracePeriodSeconds = 86_400;

@@ -71,6 +71,8 @@ const set = new StatefulSet({
         },
         affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: apart } },
         containers: [container],
+        // With authentication but without TLS, a pod with an empty volume has no other credentials.
+        volumes: [{ name: "admin", secret: { secretName: "quorate-admin", optional: true, defaultMode: 0o440 } }],
       },
     },
     volumeClaimTemplates: [

@@ -24,12 +24,12 @@ export type Beginning =
   | { readonly kind: "ask"; readonly member: string }
   | { readonly kind: "wait"; readonly because: string };
 
-function ordinalOf({ name }: Pod): number {
+function ordinalOf({ name }: Pick<Pod, "name">): number {
   return Number(/-(\d+)$/.exec(name)?.[1] ?? Number.NaN);
 }
 
 /** The name without the number: that of the StatefulSet. */
-export function setOf({ name }: Pod): string {
+export function setOf({ name }: Pick<Pod, "name">): string {
   return name.replace(/-\d+$/, "");
 }
 
@@ -58,6 +58,6 @@ export function beginningOf(pod: Pod, set: StatefulSet, stages: ReadonlyMap<stri
  * Whether a pod that ends leaves the cluster: when it is scaled down, not when it is restarted. Nobody leaves a set that
  * is deleted, or scaled to nothing, which is how a cluster is stopped for a while.
  */
-export function isLeaving(pod: Pod, set: StatefulSet | undefined): boolean {
+export function isLeaving(pod: Pick<Pod, "name">, set: StatefulSet | undefined): boolean {
   return set !== undefined && set.replicas > 0 && ordinalOf(pod) >= set.first + set.replicas;
 }

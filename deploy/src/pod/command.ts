@@ -1,7 +1,6 @@
 import { execFile } from "node:child_process";
-
-/** The program in the image. */
-const program = "/usr/local/bin/quorate";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 
 export interface Ended {
   readonly code: number;
@@ -9,13 +8,78 @@ export interface Ended {
   readonly stderr: string;
 }
 
-/** Runs a verb of the command line; it ends by its own `--timeout`, and is killed where it does not. */
-export function quorate(args: readonly string[], timeoutMs: number): Promise<Ended> {
-  return new Promise((resolve) => {
-    const flags = ["--timeout", `${timeoutMs}ms`, "--write-out", "json"];
-    const options = { timeout: timeoutMs + 5_000, killSignal: "SIGKILL" as const };
-    execFile(process.execPath, [program, ...args, ...flags], options, (error, stdout, stderr) => {
-      resolve({ code: error === null ? 0 : typeof error.code === "number" ? error.code : 1, stdout, stderr });
+/** Runs a subcommand with JSON output and the pod's credentials. */
+export type Cli = (args: readonly string[], endpoints: readonly string[], timeoutMs?: number) => Promise<Ended>;
+
+export interface CliOptions {
+  /** The script of `quorate`. */
+  readonly program: string;
+  /** The node's environment. */
+  readonly env: NodeJS.ProcessEnv;
+  readonly directory: string;
+  /** A file with an administrator's token. It need not exist. */
+  readonly adminTokenFile: string;
+}
+
+export interface Member {
+  readonly name: string;
+  readonly peerUrl: string;
+}
+
+const readTimeoutMs = 3_000;
+const changeTimeoutMs = 60_000;
+
+/**
+ * With a CA, the node's certificate authenticates the pod. Otherwise the member token in the data directory does, or, if
+ * the volume is empty, an administrator's token.
+ */
+export function createCli({ program, env, directory, adminTokenFile }: CliOptions): Cli {
+  const run = (args: readonly string[], timeoutMs: number): Promise<Ended> =>
+    new Promise((resolve) => {
+      const flags = [...certificateFlags(env), "--timeout", `${timeoutMs}ms`, "--write-out", "json"];
+      // The margin covers the start of a process whose CPU is throttled.
+      const options = { env, timeout: timeoutMs + 20_000, killSignal: "SIGKILL" as const };
+      execFile(process.execPath, [program, ...args, ...flags], options, (error, stdout, stderr) => {
+        resolve({ code: error === null ? 0 : typeof error.code === "number" ? error.code : 1, stdout, stderr });
+      });
     });
-  });
+  return async (args, endpoints, timeoutMs = readTimeoutMs) => {
+    const command = [...args, "--endpoints", endpoints.join(",")];
+    for (const file of [join(directory, "quorate-pass"), adminTokenFile].filter((path) => existsSync(path))) {
+      const ended = await run([...command, "--token-file", file], timeoutMs);
+      if (!isDenied(ended)) return ended;
+    }
+    return await run(command, timeoutMs);
+  };
+}
+
+function certificateFlags(env: NodeJS.ProcessEnv): readonly string[] {
+  const [ca, cert, key] = ["TRUSTED_CA_FILE", "CERT_FILE", "KEY_FILE"].map(
+    (name) => env[`QUORATE_PEER_${name}`] || env[`QUORATE_${name}`],
+  );
+  return ca && cert && key ? ["--as-node", "--cacert", ca, "--cert", cert, "--key", key] : [];
+}
+
+/** Whether a node rejected the credentials. */
+export function isDenied({ code, stdout, stderr }: Ended): boolean {
+  return code !== 0 && /\b(UNAUTHENTICATED|PERMISSION_DENIED)\b/.test(stdout + stderr);
+}
+
+export async function listMembers(quorate: Cli, endpoints: readonly string[]): Promise<readonly Member[]> {
+  const ended = await quorate(["member", "list"], endpoints);
+  if (ended.code !== 0) throw failure("cannot list the members", ended);
+  return (JSON.parse(ended.stdout) as { readonly members: readonly Member[] }).members;
+}
+
+/** Also resolves if there is no such member. */
+export async function removeMember(quorate: Cli, endpoints: readonly string[], name: string): Promise<void> {
+  const ended = await quorate(["member", "remove", name], endpoints, changeTimeoutMs);
+  if (ended.code !== 0 && !ended.stderr.includes("MEMBER_NOT_FOUND")) throw failure(`cannot remove ${name}`, ended);
+}
+
+function failure(problem: string, ended: Ended): Error {
+  const advice =
+    "the cluster requires authentication; use the TLS component, or run " +
+    "`kubectl create secret generic quorate-admin --from-file token=FILE` with an administrator's token";
+  return new Error(`${problem}: ${isDenied(ended) ? advice : ended.stderr}`);
 }

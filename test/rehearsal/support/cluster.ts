@@ -22,6 +22,12 @@ export interface Used {
   readonly wrong: readonly string[];
 }
 
+/** The client options for a cluster with TLS and authentication. */
+export interface Credentials {
+  readonly tls: { readonly ca: string };
+  readonly token: string;
+}
+
 /** Kubernetes with one machine, the image, and room for the volumes of five pods. */
 export class Kubernetes {
   readonly #machine: Apart;
@@ -138,11 +144,12 @@ export class Kubernetes {
   }
 
   /** What a program sees that writes through the first three nodes for as long as `meanwhile` takes. */
-  async used(meanwhile: () => Promise<void>): Promise<Used> {
+  async used(meanwhile: () => Promise<void>, credentials?: Credentials): Promise<Used> {
     const file = join(this.#folder, `end-${performance.now()}`);
-    const urls = [0, 1, 2].map((ordinal) => `http://quorate-${ordinal}.quorate-peers:4270`).join(",");
+    const scheme = credentials === undefined ? "http" : "https";
+    const urls = [0, 1, 2].map((ordinal) => `${scheme}://quorate-${ordinal}.quorate-peers.default.svc:4270`).join(",");
     const load = [process.execPath, "--conditions=@quorate/source", join(import.meta.dirname, "load.ts"), file, urls];
-    const ended = this.#machine.run(load, 900_000);
+    const ended = this.#machine.run([...load, JSON.stringify(credentials ?? {})], 900_000);
     try {
       await meanwhile();
     } finally {

@@ -3,13 +3,13 @@ import { existsSync } from "node:fs";
 import { clientRead, clientWrite, Ledger, paced, readBack, startWriter } from "../../cluster/support/load.ts";
 import { eventually } from "../../cluster/support/bed.ts";
 
-// A program that uses a cluster until a file appears, and then tells what became of its writes: load.ts FILE URL,URL,…
+// A program that uses a cluster until a file appears, and then tells what became of its writes: load.ts FILE URL,URL,… OPTIONS
 
-const [file = "", urls = ""] = process.argv.slice(2);
+const [file = "", urls = "", options = "{}"] = process.argv.slice(2);
 const endpoints = urls.split(",");
 const ledger = new Ledger();
 const clients = endpoints.map((_, first) =>
-  connect({ endpoints: [...endpoints.slice(first), ...endpoints.slice(0, first)] }),
+  connect({ ...JSON.parse(options), endpoints: [...endpoints.slice(first), ...endpoints.slice(0, first)] }),
 );
 const writers = clients.map((client, index) =>
   startWriter(`w${index}`, (turn) => `w${index}/${turn % 50}`, ledger, paced(clientWrite(client))),

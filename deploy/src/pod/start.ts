@@ -1,0 +1,44 @@
+import { existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { type Stage, beginningOf, setOf } from "./beginning.ts";
+import { type Cli, isDenied, listMembers, removeMember } from "./command.ts";
+import { type Context, retry } from "./context.ts";
+
+/** Waits until the node can start, and returns its bootstrap flags. A member needs none. */
+export async function prepareStart(context: Context): Promise<readonly string[]> {
+  const { pod, directory, quorate, log } = context;
+  if (existsSync(join(directory, "quorate-removed.json"))) {
+    log("this node was removed from its cluster, and joins as a new member");
+    rmSync(directory, { recursive: true });
+  }
+  if (existsSync(join(directory, "quorate-member.json"))) return [];
+  return await retry(context, "not started yet", async () => {
+    const set = await context.readSet();
+    if (set === undefined) throw new Error(`the StatefulSet ${setOf(pod)} is deleted`);
+    const others = context.othersIn(set);
+    const stages = await Promise.all(others.map(async (url) => [url, await stageOf(quorate, url)] as const));
+    const found = beginningOf(pod, set, new Map(stages));
+    if (found.kind === "wait") throw new Error(found.because);
+    if (found.kind === "form") return ["--form"];
+    if (found.kind === "ask") await removeLostStore(context, found.member);
+    return ["--join", others.join(",")];
+  });
+}
+
+async function stageOf(quorate: Cli, url: string): Promise<Stage> {
+  const ended = await quorate(["endpoint", "status"], [url]);
+  // Only a node that belongs to a cluster has users.
+  if (isDenied(ended)) return "member";
+  const [status] = JSON.parse(ended.stdout || "[]") as readonly { readonly stage: Stage }[];
+  return status?.stage;
+}
+
+/** The name of a member whose volume was lost stays taken until its old store is removed. */
+async function removeLostStore({ pod, directory, quorate, log }: Context, member: string): Promise<void> {
+  const members = await listMembers(quorate, [member]);
+  if (!members.some(({ name }) => name === pod.name)) return;
+  log(`${pod.name} is a member, but its volume is empty: removing the lost store before joining again`);
+  await removeMember(quorate, [member], pod.name);
+  // An interrupted start may have left a partial store.
+  rmSync(directory, { recursive: true, force: true });
+}

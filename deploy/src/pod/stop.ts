@@ -1,0 +1,97 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { type StatefulSet, isLeaving, setOf } from "./beginning.ts";
+import { type Cli, type Member, listMembers, removeMember } from "./command.ts";
+import { type Context, retry } from "./context.ts";
+
+/** A single failed health check may be a timeout under load, and does not show that the node is dispensable. */
+const failedChecksMax = 5;
+const failedReadsMax = 5;
+
+/**
+ * Resolves when the node may be stopped. A pod that is scaled away first leaves the cluster. A pod that is restarted first
+ * waits until the other members have a quorum without it: with parallel pod management, a rollout does not check the pods
+ * with lower ordinals, and it ignores the disruption budget.
+ */
+export async function prepareStop(context: Context): Promise<void> {
+  const { pod, directory, quorate, log } = context;
+  const readSet = tolerantReader(context);
+  let failedChecks = 0;
+  await retry(context, "not stopping yet", async () => {
+    const set = await readSet();
+    // Deleting the set or scaling it to zero stops the whole cluster on purpose.
+    if (set === undefined || set.replicas === 0 || existsSync(join(directory, "quorate-removed.json"))) return;
+    if (isLeaving(pod, set)) return await leave(context, set);
+    if (!existsSync(join(directory, "quorate-member.json"))) return;
+    const members = await listMembers(quorate, [pod.url]).catch(() => []);
+    const unhealthy = await unhealthyAmong(quorate, members);
+    const down = unhealthy.filter((name) => name !== pod.name);
+    if (members.length > 0 && canSpareOne(members.length, down.length, set.replicas)) return;
+    const isServing = members.length > 0 && !(await hasNoQuorum(quorate, pod.url));
+    failedChecks = isServing ? 0 : failedChecks + 1;
+    if (failedChecks >= failedChecksMax) return log(`${pod.name} is not serving, so stopping it costs no quorum`);
+    if (!isServing) throw new Error("checking the quorum");
+    throw new Error(`the quorum needs ${pod.name} until ${down.join(", ") || "a third member"} is healthy`);
+  });
+}
+
+/**
+ * Whether a member may stop while `down` others are unhealthy. Waiting cannot help a cluster of one or two, unless it is
+ * that small only until a pod has joined, as after a lost volume.
+ */
+export function canSpareOne(members: number, down: number, replicas: number): boolean {
+  return members - down - 1 > members / 2 || (down === 0 && replicas < 3);
+}
+
+async function leave(context: Context, set: StatefulSet): Promise<void> {
+  const { pod, quorate, log } = context;
+  const endpoints = context.othersIn(set);
+  const members = await listMembers(quorate, endpoints);
+  // A surplus pod that is down never runs this hook, and the cluster refuses to lose a live member before a dead one.
+  const surplus = members.filter(
+    (member) => member.name !== pod.name && setOf(member) === setOf(pod) && isLeaving(member, set),
+  );
+  for (const name of [...(await unhealthyAmong(quorate, surplus)), pod.name]) {
+    await removeMember(quorate, endpoints, name);
+    log(`${name} has left the cluster`);
+  }
+}
+
+/** The names of the members that do not serve or are still catching up. */
+async function unhealthyAmong(quorate: Cli, members: readonly Member[]): Promise<readonly string[]> {
+  const urls = members.map(({ peerUrl }) => peerUrl);
+  const checks = urls.length === 0 ? [] : await checkHealth(quorate, urls);
+  return members.filter((_, index) => checks[index]?.healthy !== true).map(({ name }) => name);
+}
+
+/** A node that is catching up is unhealthy, but it votes. */
+async function hasNoQuorum(quorate: Cli, url: string): Promise<boolean> {
+  const [check] = await checkHealth(quorate, [url]);
+  return check === undefined || !(check.healthy || check.error.includes("CATCHING_UP"));
+}
+
+async function checkHealth(
+  quorate: Cli,
+  urls: readonly string[],
+): Promise<readonly { readonly healthy: boolean; readonly error: string }[]> {
+  return JSON.parse((await quorate(["endpoint", "health"], urls)).stdout || "[]");
+}
+
+/**
+ * Falls back to the last answer while the API server is unavailable. Without any answer the stop counts as a restart:
+ * a member that should have left can be removed later, but a removal cannot be undone.
+ */
+function tolerantReader({ readSet, log }: Context): Context["readSet"] {
+  let last: StatefulSet | undefined;
+  let failures = 0;
+  return async () => {
+    try {
+      last = await readSet();
+    } catch (error) {
+      if (last === undefined && ++failures < failedReadsMax) throw error;
+      if (last === undefined) log(`cannot read the StatefulSet, so this node stays a member: ${String(error)}`);
+      last ??= { first: 0, replicas: Number.POSITIVE_INFINITY };
+    }
+    return last;
+  };
+}

@@ -1,0 +1,116 @@
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type Client, connect } from "@quorate/client";
+import { type Cluster, createCluster, freePort, quorateScript } from "@quorate/demo";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { createCli } from "../../deploy/src/pod/command.ts";
+import type { Context } from "../../deploy/src/pod/context.ts";
+import { prepareStart } from "../../deploy/src/pod/start.ts";
+import { prepareStop } from "../../deploy/src/pod/stop.ts";
+
+// The start and stop logic of the Kubernetes pods, with real nodes and the real CLI. The test plays the kubelet.
+
+describe.each([
+  { name: "TLS and authentication", tls: true },
+  { name: "authentication without TLS", tls: false },
+])("pods with $name", { timeout: 240_000 }, ({ tls }) => {
+  let cluster: Cluster;
+  let admin: Client;
+  let token: string;
+  let replicas = 3;
+  const urls: string[] = [];
+  const logs: string[] = [];
+  const adminTokenFile = (): string => join(cluster.directory, "admin.token");
+  const names = async (): Promise<string[]> => (await admin.members()).members.map(({ name }) => name).toSorted();
+
+  function contextOf(ordinal: number): Context {
+    const pod = { name: `quorate-${ordinal}`, url: urls[ordinal] ?? "" };
+    const directory = join(cluster.directory, pod.name);
+    const certificates = {
+      QUORATE_TRUSTED_CA_FILE: join(cluster.directory, "certs/ca.pem"),
+      QUORATE_CERT_FILE: join(cluster.directory, "certs/node.pem"),
+      QUORATE_KEY_FILE: join(cluster.directory, "certs/node.key"),
+    };
+    const env = tls ? certificates : {};
+    return {
+      pod,
+      directory,
+      quorate: createCli({ program: quorateScript(), env, directory, adminTokenFile: adminTokenFile() }),
+      readSet: async () => ({ first: 0, replicas }),
+      othersIn: (set) => urls.slice(0, set.replicas).filter((url) => url !== pod.url),
+      log: (message) => logs.push(message),
+    };
+  }
+
+  async function start(ordinal: number): Promise<void> {
+    const context = contextOf(ordinal);
+    const flags = await prepareStart(context);
+    const env = existsSync(adminTokenFile()) ? { QUORATE_TOKEN_FILE: adminTokenFile() } : {};
+    await cluster.start(context.pod.name, ["--listen-url", context.pod.url, ...flags], { env });
+  }
+
+  async function stop(ordinal: number): Promise<void> {
+    const node = cluster.node(`quorate-${ordinal}`);
+    await prepareStop(contextOf(ordinal));
+    await node.stop();
+  }
+
+  beforeAll(async () => {
+    cluster = await createCluster({ flags: [], tls });
+    while (urls.length < 3) urls.push(`${tls ? "https" : "http"}://127.0.0.1:${await freePort()}`);
+    await cluster.form(...urls.map((url, ordinal) => ({ name: `quorate-${ordinal}`, flags: ["--listen-url", url] })));
+    const { quorate } = contextOf(0);
+    const file = join(cluster.directory, "alice.token");
+    expect(await quorate(["user", "add", "alice", "--role", "admin", "--out", file], urls, 20_000)).toMatchObject({
+      code: 0,
+    });
+    token = readFileSync(file, "utf8").trim();
+    admin = connect({ endpoints: urls, tls: cluster.tls, token, timeoutMs: 30_000 });
+    await admin.auth.change({ enabled: true });
+    await admin.put("greeting", "hello");
+  });
+
+  afterAll(async () => {
+    admin?.close();
+    await cluster?.close();
+  });
+
+  it("a restart waits while pod 0 is down, and continues when pod 0 is back", async () => {
+    await cluster.node("quorate-0").kill();
+    const stopping = stop(2);
+    await expect
+      .poll(() => logs.join("\n"), { timeout: 60_000 })
+      .toContain("needs quorate-2 until quorate-0 is healthy");
+    await admin.put("during", "rollout");
+    expect(cluster.node("quorate-2").running()).toBe(true);
+    await start(0);
+    await stopping;
+    await admin.get("greeting");
+    await start(2);
+  });
+
+  it("a pod with an empty volume rejoins", async () => {
+    const lost = cluster.node("quorate-0");
+    await lost.kill();
+    rmSync(lost.directory, { recursive: true });
+    const starting = start(0);
+    if (!tls) {
+      await expect.poll(() => logs.join("\n"), { timeout: 60_000 }).toContain("secret generic quorate-admin");
+      writeFileSync(adminTokenFile(), token);
+    }
+    await starting;
+    rmSync(adminTokenFile(), { force: true });
+    const { members } = await admin.members();
+    expect(members).toHaveLength(3);
+    expect(members.map(({ storeId }) => storeId)).not.toContain(lost.info.storeId);
+  });
+
+  it(`scaling from 3 to 1 keeps the quorum${tls ? ", even if a surplus pod is down" : ""}`, async () => {
+    replicas = 1;
+    if (tls) await cluster.node("quorate-1").kill();
+    await Promise.all((tls ? [2] : [1, 2]).map(stop));
+    await admin.put("alone", "yes");
+    expect(await names()).toEqual(["quorate-0"]);
+    expect(Buffer.from((await admin.get("greeting"))?.value ?? []).toString()).toBe("hello");
+  });
+});
