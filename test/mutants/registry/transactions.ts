@@ -137,6 +137,19 @@ export const transactions: readonly Mutant[] = [
     killer: scripted("packages/replica/src/membership/copy-rounds.test.ts", "asks for the note"),
   },
   {
+    name: "decision-cached-by-revision",
+    rule: "R15",
+    breaks: "a single-key transaction reuses its decision for another value with the same tentative revision",
+    rewrites: [
+      {
+        file: "packages/replica/src/transactions/one-key.ts",
+        from: " && isSameBytes(a.payload, b.payload)",
+        to: "",
+      },
+    ],
+    killer: scripted("packages/replica/src/transactions/one-key.test.ts", "keeps every acknowledged write"),
+  },
+  {
     name: "list-shows-held",
     rule: "R23",
     breaks: "a list shows what a key held before a transaction that is decided",

@@ -4,7 +4,11 @@
  */
 export interface Current {
   readonly payload: Uint8Array;
-  /** Opaque, printable, strictly growing over the life of the key; what compare-and-set compares. */
+  /**
+   * Opaque, printable, strictly growing over the life of the key; what compare-and-set compares. Inside a change or a
+   * transform it may be tentative: two runs can see the same revision with different payloads, so it must not be used
+   * as a cache key there (R15).
+   */
   readonly revision: string;
   /** Changes since creation, 1 for a fresh value. Informative. */
   readonly version: number;

@@ -8,23 +8,48 @@ export type Transformed<Output> =
   | { readonly kind: "made"; readonly output: Output }
   | { readonly kind: "threw"; readonly error: unknown };
 
-/** One key alone needs no holds: its transaction is an ordinary change. */
+/**
+ * Turns a single-key transaction into an ordinary change, which needs no holds.
+ *
+ * The decision of an asynchronous transform is reused only for the exact input it was computed from. The revision
+ * alone does not identify that input: a round may rebuild its chain at the same ballot, for example after an operation
+ * timed out, and then gives the same revision to a different value (R15).
+ */
 export function changeOf<Output>(key: string, transform: Transform<Output>): Change<Transformed<Output>> {
-  /** What was made last, and of which content. */
-  let last: { readonly revision: string | undefined; readonly decision: Decision<Transformed<Output>> } | undefined;
+  let last: { readonly input: Current | undefined; readonly decision: Decision<Transformed<Output>> } | undefined;
+  /** One run at a time: concurrent runs on different inputs could keep discarding each other's results. */
+  let running: Unready<Transformed<Output>> | undefined;
   return (current) => {
     if (current instanceof Unready) return current as Unready<Transformed<Output>>;
-    const revision = current?.revision;
-    const made = last?.revision === revision ? last?.decision : undefined;
-    if (made !== undefined) return made;
+    if (last !== undefined && isSameInput(last.input, current)) return last.decision;
+    if (running !== undefined) return running;
+    // Copied first, because the transform may modify the payload in place.
+    const input = current && copyOfCurrent(current);
     const decision = decisionOf(key, transform, current);
     if (!(decision instanceof Promise)) return decision;
-    return new Unready(
+    running = new Unready(
       decision.then((made) => {
-        last = { revision, decision: made };
+        last = { input, decision: made };
+        running = undefined;
       }),
     );
+    return running;
   };
+}
+
+function copyOfCurrent({ payload, revision, version, tag }: Current): Current {
+  return { payload: new Uint8Array(payload), revision, version, tag };
+}
+
+function isSameInput(a: Current | undefined, b: Current | undefined): boolean {
+  if (a === undefined || b === undefined) return a === b;
+  return a.revision === b.revision && a.version === b.version && a.tag === b.tag && isSameBytes(a.payload, b.payload);
+}
+
+function isSameBytes(a: Uint8Array, b: Uint8Array): boolean {
+  if (a.length !== b.length) return false;
+  for (let index = 0; index < a.length; index++) if (a[index] !== b[index]) return false;
+  return true;
 }
 
 /** The output; throws what the transform threw. */
