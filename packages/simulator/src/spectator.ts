@@ -101,7 +101,7 @@ export class Spectator {
         // What is told again after a reset is no news.
         const isOld = newest !== undefined && compareRevisions(revision, newest) < (this.#state.has(key) ? 1 : 0);
         const [epoch, counter] = revision.split(".").map(Number) as [number, number];
-        const chosen = watch.witness.chosen.get(key);
+        const chosen = watch.witness.possiblyChosen(key);
         const isChosen = chosen !== undefined && (chosen.epoch - epoch || chosen.counter - counter) >= 0;
         if (!isChosen)
           watch.accuse("watchers hear only of what is chosen", "R22", `${this.name}: ${revision} of ${key}`);

@@ -1,6 +1,7 @@
 import type { Operation } from "@quorate/linearizability";
 import { type Envelope, type Finish, decodeEnvelope } from "@quorate/replica/steps";
 import type { CutEntry } from "@quorate/replica";
+import { isZeroBallot } from "@quorate/synod";
 import { compareRevisions } from "../invariants/revisions-grow.ts";
 import { textOf } from "../text.ts";
 import type { Content } from "./model.ts";
@@ -28,6 +29,9 @@ export function settled(entries: readonly CutEntry[]): ReadonlyMap<string, Held>
   for (const [key, envelope] of envelopes) {
     const finish = finishOf(key, envelope, envelopes);
     const payload = finish?.write === undefined ? envelope.payload : finish.write.payload;
+    // A round that finds no register may write an empty one, without a revision. After a collection that stands for
+    // the collected tombstone, exactly as a missing register does; it is not a state older than the key's writes.
+    if (payload === undefined && isZeroBallot(envelope.ballot)) continue;
     const { epoch, counter, proposer } = envelope.ballot;
     const revision = `${epoch}.${counter}.${proposer}.${envelope.index}`;
     held.set(key, { revision, content: payload && textOf(payload) });

@@ -66,13 +66,15 @@ export class Witness {
   readonly stores: Map<StoreId, StoreView> = new Map();
   /** The first configuration that any store adopted of each epoch. */
   readonly links: Map<number, Link> = new Map();
-  /** The highest ballot that was chosen, by key. */
+  /** The highest ballot that was certainly chosen, by key. See also {@link possiblyChosen}. */
   readonly chosen: Map<string, Ballot> = new Map();
   readonly #byDisk = new Map<Disk, StoreView>();
   /** The highest ballot of a tombstone that any store removed, by key. */
   readonly #collected = new Map<string, Ballot>();
   /** Who accepted what: stores by key and ballot. */
   readonly #accepted = new Map<string, Acceptances>();
+  /** Writes that shared a batch with the adoption of a joint configuration, by key: each is a vote or a copy. */
+  readonly #ambiguous = new Map<string, { readonly ballot: Ballot; readonly store: StoreId }[]>();
   /** Sets that a change may go to and leave a newcomer behind (R31): the names of their nodes. */
   readonly #degradable = new Set<string>();
   /** What each process asked, by its attempt. */
@@ -103,13 +105,8 @@ export class Witness {
     if (store === undefined) throw new Error(`${disk.node}: a store without an identity was written`);
     for (const link of links) this.#adopt(store, link);
     for (const [key, was, is] of writes) {
-      if (is?.value !== undefined) {
-        const { configuration } = store;
-        // What a catch-up copied is no vote for it (R7); what came with a joint configuration may be the one or the other.
-        const least = configuration?.kind === "joint" ? configuration.epoch : sinceIn(store, before.epoch);
-        if (key === configurationKey || is.accepted.epoch >= least) this.accepted(key, is.accepted, store.id);
-        else if (is.accepted.epoch >= before.epoch) this.#storesThatAccepted(key, is.accepted);
-      } else if (was?.value !== undefined && isTombstone(was.value)) this.#collect(key, was.accepted);
+      if (is?.value !== undefined) this.#stored(store, key, is.accepted, before.epoch);
+      else if (was?.value !== undefined && isTombstone(was.value)) this.#collect(key, was.accepted);
     }
     return { store, writes, links, before };
   }
@@ -146,15 +143,30 @@ export class Witness {
 
   /** A store accepted a ballot: once enough did, it is chosen. */
   accepted(key: string, ballot: Ballot, store: StoreId): void {
-    const configuration = this.links.get(ballot.epoch)?.configuration;
-    if (configuration === undefined) return;
+    if (!this.links.has(ballot.epoch)) return;
     const stores = this.#storesThatAccepted(key, ballot);
     if (stores.has(store)) return;
     stores.add(store);
     const highest = this.chosen.get(key);
     if (highest !== undefined && compareBallots(ballot, highest) <= 0) return;
-    const quorum = key === configurationKey ? registerQuorum(configuration) : dataQuorum(configuration);
-    if (isQuorum(quorum, [...stores])) this.chosen.set(key, ballot);
+    if (this.#isQuorum(key, ballot, stores)) this.chosen.set(key, ballot);
+  }
+
+  /**
+   * The highest ballot of a key that is chosen if every ambiguous write was a vote. A batch does not show whether a
+   * write preceded the adoption in it. The store's answer does, but a local learner hears of the vote before that is
+   * sent.
+   */
+  possiblyChosen(key: string): Ballot | undefined {
+    let highest = this.chosen.get(key);
+    const writes = this.#ambiguous.get(key) ?? [];
+    for (const { ballot } of writes) {
+      if (highest !== undefined && compareBallots(ballot, highest) <= 0) continue;
+      const unsure = writes.filter((write) => sameBallot(write.ballot, ballot)).map(({ store }) => store);
+      const sure = this.#accepted.get(key)?.byBallot.get(formatBallot(ballot)) ?? [];
+      if (this.#isQuorum(key, ballot, new Set([...sure, ...unsure]))) highest = ballot;
+    }
+    return highest;
   }
 
   /** Whether any store accepted this ballot of a key. */
@@ -172,6 +184,24 @@ export class Witness {
   holds({ image, floor }: StoreView, key: string, ballot: Ballot): boolean {
     const accepted = image.registers.get(key)?.accepted ?? zeroBallot;
     return compareBallots(accepted, ballot) >= 0 || compareBallots(floor, ballot) >= 0;
+  }
+
+  /** Classifies a value that became durable as a vote, a catch-up copy, which is no vote (R7), or ambiguous. */
+  #stored(store: StoreView, key: string, ballot: Ballot, epochBefore: number): void {
+    const { configuration } = store;
+    const since = sinceIn(store, epochBefore);
+    const least = configuration?.kind === "joint" ? configuration.epoch : since;
+    if (key === configurationKey || ballot.epoch >= least) return this.accepted(key, ballot, store.id);
+    if (ballot.epoch >= epochBefore) this.#storesThatAccepted(key, ballot);
+    // A newcomer was not a member before this batch, so it cannot have voted.
+    if (epochBefore === 0 || ballot.epoch < since) return;
+    this.#ambiguous.set(key, [...(this.#ambiguous.get(key) ?? []), { ballot, store: store.id }]);
+  }
+
+  #isQuorum(key: string, ballot: Ballot, stores: ReadonlySet<StoreId>): boolean {
+    const configuration = this.links.get(ballot.epoch)?.configuration;
+    if (configuration === undefined) return false;
+    return isQuorum(key === configurationKey ? registerQuorum(configuration) : dataQuorum(configuration), [...stores]);
   }
 
   #collect(key: string, ballot: Ballot): void {
