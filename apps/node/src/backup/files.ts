@@ -47,6 +47,7 @@ const nextByCode: Readonly<Record<string, string>> = {
   ENOENT: "check the path",
   EACCES: "let this user have it, or choose another path",
   EISDIR: "name a file, and not a folder",
+  EPIPE: "the backup is incomplete; check why the program that reads it exited",
   ENOSPC: "make room there, or write to another disk",
   EDQUOT: "make room there, or write to another disk",
 };

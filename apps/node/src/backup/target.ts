@@ -1,5 +1,5 @@
-import { type FileHandle, link, open, rename, rm, stat } from "node:fs/promises";
-import { basename, dirname } from "node:path";
+import { type FileHandle, link, open, readlink, realpath, rename, rm, stat } from "node:fs/promises";
+import { basename, dirname, resolve } from "node:path";
 import { syncDirectory } from "@quorate/store-level";
 import { fileError, standard } from "./files.ts";
 import { BackupError } from "./format/problem.ts";
@@ -16,8 +16,8 @@ export interface BackupTarget extends BackupSink {
 export interface TargetOptions {
   /** Replace what is there, once the new one is whole. */
   readonly overwrite: boolean;
-  /** Takes what is written to `-`, and resolves when there is room for more. */
-  readonly stdout: (bytes: Uint8Array) => Promise<void>;
+  /** Where `-` leads. Both methods fail with the system's error. */
+  readonly stdout: { readonly write: (bytes: Uint8Array) => Promise<void>; readonly sync: () => void };
 }
 
 /** Everything is in a backup: only its owner reads it. */
@@ -25,15 +25,17 @@ const mode = 0o600;
 
 /** Opens the target before anything is asked for. Rejects with a BackupError. */
 export async function openTarget(file: string, { overwrite, stdout }: TargetOptions): Promise<BackupTarget> {
-  const nothing = async (): Promise<void> => {};
-  if (file === standard) return { write: stdout, finish: nothing, abandon: nothing };
-  const there = await stat(file).catch(() => undefined);
+  if (file === standard) return standardOutput(stdout);
+  const there = await stat(file).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== "ENOENT") throw fileError("write", file, error);
+  });
   // Pipes and devices have no place to be put in.
   if (there !== undefined && !there.isFile() && !there.isDirectory()) return await streamTo(file);
   if (there?.isDirectory() === true)
     throw fileError("write", file, Object.assign(new Error("it is a folder"), { code: "EISDIR" }));
   if (there !== undefined && !overwrite) throw taken(file);
-  const path = `${file}.${process.pid}.part`;
+  const destination = await followLinks(file);
+  const path = `${destination}.${process.pid}.part`;
   const handle = await opened(path, file);
   return {
     write: (bytes) => written(handle, bytes, file),
@@ -41,8 +43,8 @@ export async function openTarget(file: string, { overwrite, stdout }: TargetOpti
       try {
         await handle.sync();
         await handle.close();
-        await (overwrite ? rename(path, file) : place(path, file));
-        await syncDirectory(dirname(file));
+        await (overwrite ? rename(path, destination) : place(path, destination));
+        await syncDirectory(dirname(destination));
       } catch (error) {
         throw fileError("write", file, error);
       }
@@ -52,6 +54,23 @@ export async function openTarget(file: string, { overwrite, stdout }: TargetOpti
       await rm(path, { force: true }).catch(() => undefined);
     },
   };
+}
+
+function standardOutput({ write, sync }: TargetOptions["stdout"]): BackupTarget {
+  const fail = (error: unknown): never => {
+    throw fileError("write", standard, error);
+  };
+  return {
+    write: (bytes) => write(bytes).catch(fail),
+    finish: () => Promise.resolve().then(sync).catch(fail),
+    abandon: async () => {},
+  };
+}
+
+/** Where a chain of symbolic links ends, even if no file is there yet. The caller's `stat` has ruled out a loop. */
+async function followLinks(path: string): Promise<string> {
+  const next = await readlink(path).catch(() => undefined);
+  return next === undefined ? path : await followLinks(resolve(await realpath(dirname(path)), next));
 }
 
 async function streamTo(file: string): Promise<BackupTarget> {

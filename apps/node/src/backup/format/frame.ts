@@ -73,6 +73,9 @@ async function firstLineIn(input: Input): Promise<Buffer> {
     const what = `the backup has format ${format}, and this release reads up to format ${newestFormat}`;
     throw new BackupError("NEWER_FORMAT", what, "use the release that wrote it, or a later one");
   }
+  if (text.startsWith(firstWords) && text.endsWith("\r\n")) {
+    throw damaged("its line ends were converted, probably by a terminal (ssh -t, docker -t) or a text-mode transfer");
+  }
   const isBeginning = firstWords.startsWith(text) || (text.startsWith(firstWords) && end === "");
   if (line.length > 0 && isBeginning) throw cutShort("within its first line");
   const what = line.length === 0 ? "the file is empty" : "the file is no backup of quorate: it does not begin like one";

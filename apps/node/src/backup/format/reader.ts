@@ -4,7 +4,7 @@ import { zstdDecompress } from "node:zlib";
 import { type About, type Totals, readAbout, readEnd } from "./about.ts";
 import { type Entry, decodeBlock } from "./block.ts";
 import { type Frame, firstLine, framesIn, kinds } from "./frame.ts";
-import { cutShort, damaged } from "./problem.ts";
+import { BackupError, cutShort, damaged } from "./problem.ts";
 import { Seal } from "./seal.ts";
 
 const decompress = promisify(zstdDecompress);
@@ -67,6 +67,7 @@ class Parts {
   readonly #hash = createHash("sha256").update(firstLine);
   #seal: Seal | undefined;
   #count = 0;
+  #bytes = firstLine.length;
   #totals: Totals | undefined;
 
   constructor(chunks: AsyncIterable<Uint8Array>, passphrase: Uint8Array | undefined) {
@@ -86,12 +87,15 @@ class Parts {
 
   /** The next part, which has to be of this kind; undefined at the end of a whole backup. */
   async next(kind: number): Promise<Buffer | undefined> {
-    const frame = await this.#frame();
-    if (frame.kind === kinds.seal && this.#count === 0 && this.#seal === undefined) {
-      this.#seal = await Seal.of(this.#passphrase, frame.body.toString());
-      return await this.next(kind);
+    let frame = await this.#frame();
+    if (frame.kind === kinds.seal && this.#count === 0) {
+      const [parameters, first] = [frame.body.toString(), await this.#frame()];
+      const opens = (seal: Seal): boolean => seal.open(0, first.kind, first.body) !== undefined;
+      this.#seal = await Seal.of(this.#passphrase, parameters, opens);
+      frame = first;
     }
-    const body = this.#seal?.open(this.#count, frame.kind, frame.body) ?? frame.body;
+    const body = this.#seal === undefined ? frame.body : this.#seal.open(this.#count, frame.kind, frame.body);
+    if (body === undefined) throw damaged("an encrypted part of it was modified");
     this.#count++;
     if (frame.kind === kind) return body;
     if (frame.kind !== kinds.end || kind !== kinds.contents) throw damaged(`a part of it has the kind ${frame.kind}`);
@@ -103,6 +107,7 @@ class Parts {
     const { done, value } = await this.#frames.next();
     if (done === true) throw cutShort("before its last part");
     if (value.kind !== kinds.end) this.#hash.update(value.bytes);
+    this.#bytes += value.bytes.length;
     return value;
   }
 
@@ -110,7 +115,19 @@ class Parts {
     const end = readEnd(body.toString());
     if (end === undefined) throw damaged("its end cannot be read");
     if (end.sha256 !== this.#hash.digest("hex")) throw damaged("its parts are whole, but not the ones it was made of");
-    if ((await this.#frames.next()).done !== true) throw damaged("something follows its end");
+    if (await this.#hasMore()) {
+      const what = `the backup is complete, but other data follows its ${this.#bytes} bytes, probably a command's output`;
+      throw new BackupError("DAMAGED", what, `remove that data: head -c ${this.#bytes} FILE >FIXED`);
+    }
     this.#totals = end.totals;
+  }
+
+  async #hasMore(): Promise<boolean> {
+    try {
+      return (await this.#frames.next()).done !== true;
+    } catch (error) {
+      if (error instanceof BackupError && (error.reason === "DAMAGED" || error.reason === "CUT_SHORT")) return true;
+      throw error;
+    }
   }
 }

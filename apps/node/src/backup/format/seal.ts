@@ -38,15 +38,21 @@ export class Seal {
     return new Seal(await keyOf(passphrase, parameters), JSON.stringify(parameters));
   }
 
-  /** The seal of a file, by its parameters. */
-  static async of(passphrase: Uint8Array | undefined, text: string): Promise<Seal> {
+  /** The seal of a file, by its parameters. `opens` tests a key against the file's first encrypted part. */
+  static async of(passphrase: Uint8Array | undefined, text: string, opens: (seal: Seal) => boolean): Promise<Seal> {
     const found = v.safeParse(v.pipe(v.string(), v.parseJson(), params), text);
     if (!found.success) throw damaged("how it is encrypted cannot be read");
     if (passphrase === undefined) {
       const next = "name the file that has its passphrase or key: --passphrase-file FILE";
       throw new BackupError("PASSPHRASE_MISSING", "the backup is encrypted", next);
     }
-    return new Seal(await keyOf(passphrase, found.output), text);
+    for (const spelling of spellingsOf(passphrase)) {
+      const seal = new Seal(await keyOf(spelling, found.output), text);
+      if (opens(seal)) return seal;
+    }
+    const next =
+      "use the file that the backup was saved with; spaces, a byte order mark and further lines are part of the passphrase";
+    throw new BackupError("PASSPHRASE_WRONG", "the passphrase does not open the backup", next);
   }
 
   close(number: number, kind: number, plain: Uint8Array): Buffer {
@@ -54,19 +60,30 @@ export class Seal {
     return Buffer.concat([cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
   }
 
-  /** The checksum of the part was right, so that nothing but another passphrase, or somebody's hand, makes it fail. */
-  open(number: number, kind: number, sealed: Buffer): Buffer {
+  /** Returns undefined if the key is wrong or the part was tampered with. */
+  open(number: number, kind: number, sealed: Buffer): Buffer | undefined {
     const end = sealed.length - tagBytes;
     if (end < 0) throw damaged("a part of it is too short");
     const cipher = createDecipheriv("aes-256-gcm", this.#key, nonceOf(number)).setAAD(Buffer.of(kind));
     cipher.setAuthTag(sealed.subarray(end));
     try {
       return Buffer.concat([cipher.update(sealed.subarray(0, end)), cipher.final()]);
-    } catch (error) {
-      const next = "give the passphrase, or the key, that it was made with: --passphrase-file FILE";
-      throw new BackupError("PASSPHRASE_WRONG", "the passphrase does not open the backup", next, error);
+    } catch {
+      return undefined;
     }
   }
+}
+
+/**
+ * The passphrase as given, then with other line ends. Editors add and remove blank lines at the end of a file, and these are
+ * part of the key: a binary key may end in such bytes, so they cannot be stripped when a backup is written.
+ */
+function spellingsOf(passphrase: Uint8Array): readonly Uint8Array[] {
+  const given = Buffer.from(passphrase).toString("latin1");
+  let end = given.length;
+  while (end > 0 && "\r\n".includes(given.charAt(end - 1))) end--;
+  const others = ["", "\n", "\r\n", "\n\n", "\r\n\r\n"].map((lineEnds) => given.slice(0, end) + lineEnds);
+  return [...new Set([given, ...others])].map((spelling) => Buffer.from(spelling, "latin1"));
 }
 
 async function keyOf(passphrase: Uint8Array, { N, r, p, salt }: Parameters): Promise<Buffer> {

@@ -1,18 +1,53 @@
+import { type Stats, fstatSync, fsyncSync, writeFileSync } from "node:fs";
+import { stat } from "node:fs/promises";
+import { Writable } from "node:stream";
 import type { Command } from "commander";
 import { BackupError } from "../../../backup/format/problem.ts";
 import type { BackupTarget } from "../../../backup/target.ts";
 import type { Shell, Sink } from "../../shell.ts";
 
-/** The flags of whatever writes a backup. */
+/** The flags of the commands that write a backup. */
 export interface OutputFlags {
   readonly overwrite?: true;
+  readonly since?: string;
+  readonly passphraseFile?: string;
 }
 
 export function withOverwrite(command: Command): Command {
-  return command.option("--overwrite", "replace a file that is there, once the new one is whole");
+  return command.option("--overwrite", "replace an existing file once the new backup is complete");
 }
 
-/** Runs what writes a backup. The file is there afterwards as a whole, or not at all. */
+/**
+ * Checks that a backup written to `file` could be restored. Returns the name to write to, which is "-" for every path that
+ * leads to standard output, so that the caller prints nothing else there.
+ */
+export async function checkOutput(shell: Shell, file: string, { since, passphraseFile }: OutputFlags): Promise<string> {
+  const stdout = statOfSink(shell.stdout);
+  const output = file === "-" ? stdout : await statOf(file);
+  const isStdout = file === "-" || isSame(output, stdout);
+  if (shell.stdout.isTTY === true && (file === "-" || (output !== undefined && output.rdev === stdout?.rdev))) {
+    throw unusable("standard output is a terminal, which would corrupt the backup", "redirect it, or name a file");
+  }
+  if (isSame(output, statOfSink(shell.stderr))) {
+    throw unusable("standard error goes to the same place as the backup and would corrupt it", "remove 2>&1");
+  }
+  for (const [flag, input] of [
+    ["--since", since],
+    ["--passphrase-file", passphraseFile],
+  ]) {
+    if (input === undefined || !isSame(output, await statOf(input))) continue;
+    throw unusable(`the backup would replace the ${flag} file ${input}, which a restore needs`, "choose another name");
+  }
+  if (isStdout && output?.isFile() === true && output.size > 0) {
+    throw unusable(
+      `standard output is a file that already holds ${output.size} bytes`,
+      "redirect with > instead of >>",
+    );
+  }
+  return isStdout ? "-" : file;
+}
+
+/** Runs `write` on the output. A regular file appears atomically, once the backup is complete. */
 export async function writeTo<Result>(
   shell: Shell,
   file: string,
@@ -22,14 +57,20 @@ export async function writeTo<Result>(
   const { openTarget } = await import("../../../backup/target.ts");
   const target = await openTarget(file, {
     overwrite: overwrite === true,
-    stdout: async (bytes) => {
-      interrupted.throwIfAborted();
-      await written(shell.stdout, bytes);
+    stdout: {
+      write: async (bytes) => {
+        interrupted.throwIfAborted();
+        await written(shell.stdout, bytes);
+      },
+      sync: () => {
+        if (statOfSink(shell.stdout)?.isFile() === true) fsyncSync(descriptorOf(shell.stdout) as number);
+      },
     },
   });
   const interrupted = shell.interruption();
   const cancel = new Promise<never>((_, reject) => {
-    const stop = (): void => reject(new BackupError("INTERRUPTED", `stopped; ${file} is as it was`, "run it again"));
+    const state = file === "-" ? "the output is incomplete" : `${file} is unchanged`;
+    const stop = (): void => reject(new BackupError("INTERRUPTED", `interrupted; ${state}`, "run it again"));
     interrupted.addEventListener("abort", stop, { once: true });
   });
   try {
@@ -41,12 +82,35 @@ export async function writeTo<Result>(
   }
 }
 
-/** Resolves when there is room for more. */
+/** Resolves when the system has taken the bytes, and rejects if it refused them. */
 async function written(sink: Sink, bytes: Uint8Array): Promise<void> {
-  if (sink.write(bytes) !== false || !("once" in sink)) return;
-  const stream = sink as unknown as NodeJS.WriteStream;
-  await new Promise<void>((resolve) => {
-    stream.once("drain", resolve);
-    stream.once("close", resolve);
+  // Node.js ignores a short write when standard output is a file, for example on a full disk.
+  if (statOfSink(sink)?.isFile() === true) return writeFileSync(descriptorOf(sink) as number, bytes);
+  if (!(sink instanceof Writable)) return void sink.write(bytes);
+  await new Promise<void>((resolve, reject) => {
+    sink.write(bytes, (error) => (error ? reject(error) : resolve()));
   });
+}
+
+function descriptorOf(sink: Sink): number | undefined {
+  return "fd" in sink && typeof sink.fd === "number" ? sink.fd : undefined;
+}
+
+function statOfSink(sink: Sink): Stats | undefined {
+  const descriptor = descriptorOf(sink);
+  return descriptor === undefined ? undefined : fstatSync(descriptor);
+}
+
+function statOf(path: string): Promise<Stats | undefined> {
+  return stat(path).catch(() => undefined);
+}
+
+/** Whether both are one file, pipe or socket. Devices do not count: every stream may go to /dev/null. */
+function isSame(one: Stats | undefined, other: Stats | undefined): boolean {
+  if (one === undefined || other === undefined || one.isCharacterDevice()) return false;
+  return one.ino !== 0 && one.dev === other.dev && one.ino === other.ino;
+}
+
+function unusable(why: string, next: string): BackupError {
+  return new BackupError("FILE_FAILED", why, next);
 }

@@ -8,7 +8,7 @@ import { packageVersion } from "../version.ts";
 import { countLine } from "./count-line.ts";
 import { type Passphrase, withPassphrase } from "./inspect.ts";
 import { offline } from "./offline.ts";
-import { type OutputFlags, withOverwrite, writeTo } from "./output-file.ts";
+import { type OutputFlags, checkOutput, withOverwrite, writeTo } from "./output-file.ts";
 import { writeBackup } from "./words.ts";
 
 interface RescueFlags extends Passphrase, OutputFlags {
@@ -32,16 +32,18 @@ export function rescueCommand(shell: Shell): Command {
     .option("--unsafe", "say that what is missing may be lost")
     .option("--out <file>", 'the backup to write; "-" is standard output');
   return command.action(async (given: readonly string[], flags: RescueFlags) => {
-    const { out, unsafe, passphraseFile } = flags;
+    const { unsafe, passphraseFile } = flags;
     const refuse = (why: string): never => command.error(`error: ${why}`, { code: "quorate.usage" });
     if (unsafe !== true) refuse(whyUnsafe);
-    if (out === undefined) return refuse("--out is missing: the file for the backup");
+    if (flags.out === undefined) return refuse("--out is missing: the file for the backup");
+    let { out } = flags;
     await offline(command, shell, `directories ${given.join(", ")}`, async (writeOut) => {
       const [{ passphraseIn }, { rescue }, { StoreError }] = await Promise.all([
         import("../../../backup/files.ts"),
         import("../../../backup/rescue.ts"),
         import("@quorate/store-level"),
       ]);
+      out = await checkOutput(shell, out, flags);
       const line = countLine(shell, "rescued");
       const onProgress = (registers: number): void => line.show(registers, undefined);
       const passphrase = await passphraseIn(passphraseFile);

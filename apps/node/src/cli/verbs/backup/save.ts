@@ -8,7 +8,7 @@ import { type VerbKind, run, verb } from "../../verb.ts";
 import { packageVersion } from "../version.ts";
 import { countLine } from "./count-line.ts";
 import { type Passphrase, withPassphrase } from "./inspect.ts";
-import { type OutputFlags, withOverwrite, writeTo } from "./output-file.ts";
+import { type OutputFlags, checkOutput, withOverwrite, writeTo } from "./output-file.ts";
 import { writeBackup } from "./words.ts";
 
 interface SaveFlags extends Passphrase, OutputFlags {
@@ -36,13 +36,14 @@ export function saveCommand(shell: Shell): Command {
     await run(command, shell, SAVE, `backup ${file}`, async ({ client, timeoutMs, writeOut }) => {
       const { passphraseIn } = await import("../../../backup/files.ts");
       const passphrase = await passphraseIn(flags.passphraseFile);
+      const output = await checkOutput(shell, file, flags);
       const line = countLine(shell, "saved");
-      const described = await writeTo(shell, file, flags, async (target) => {
+      const described = await writeTo(shell, output, flags, async (target) => {
         const backup = await client.backup({ timeoutMs });
         const onProgress = (count: number): void => line.show(count, backup.registers);
         return await write(backup, { target, passphrase, since: flags.since, onProgress });
       }).finally(() => line.finish());
-      writeBackup(file === "-" ? shell.stderr : shell.stdout, writeOut, file, described);
+      writeBackup(output === "-" ? shell.stderr : shell.stdout, writeOut, file, described);
     });
   });
 }

@@ -1,0 +1,102 @@
+import { execFile } from "node:child_process";
+import { appendFile, lstat, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { quorate } from "../../fake-cluster.test-support.ts";
+import { backup } from "./save.test-support.ts";
+
+let folder: string;
+const at = (name: string): string => join(folder, name);
+
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), "quorate-backup-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+});
+
+const answers = { backup: () => backup(10) };
+const save = (name: string, ...flags: string[]) => quorate(["backup", "save", at(name), ...flags], { answers });
+const inspect = (name: string, ...flags: string[]) => quorate(["backup", "inspect", at(name), ...flags]);
+
+/** Runs a shell command in which `save` is `quorate backup save` in a process of its own. */
+function shell(command: string): Promise<{ readonly code: unknown; readonly stderr: string }> {
+  const script = fileURLToPath(new URL("save.test-support.ts", import.meta.url));
+  const prelude = 'set -o pipefail; save() { "$0" --conditions=@quorate/source "$SCRIPT" backup save "$@"; }';
+  const options = { cwd: folder, env: { ...process.env, SCRIPT: script } };
+  return new Promise((resolve) => {
+    execFile("bash", ["-c", `${prelude}; ${command}`, process.execPath], options, (error, _, stderr) =>
+      resolve({ code: error?.code ?? 0, stderr }),
+    );
+  });
+}
+
+describe("a backup on standard output", { timeout: 30_000 }, () => {
+  it.each(["save /dev/stdout | cat >out", "save /dev/fd/1 >out"])("can be restored: %s", async (command) => {
+    expect(await shell(command)).toEqual({ code: 0, stderr: expect.stringContaining("2000 keys") });
+    expect(await inspect("out")).toMatchObject({ code: 0, stdout: expect.stringContaining("2000 keys") });
+  });
+
+  it.each([
+    ["save - | head -c 10 >out", "EPIPE"],
+    ["save - 2>&1 | cat >&2", "remove 2>&1"],
+    ["echo old >out; save - >>out", "already holds 4 bytes"],
+  ])("fails if it could not be restored: %s", async (command, cause) => {
+    expect(await shell(command)).toEqual({ code: 3, stderr: expect.stringContaining(cause) });
+  });
+
+  it("is not written to a terminal", async () => {
+    const saved = await quorate(["backup", "save", "-"], { answers, isTTY: true });
+    expect(saved).toMatchObject({ code: 3, stdout: "", calls: [], stderr: expect.stringContaining("terminal") });
+  });
+});
+
+describe("a backup in a file", () => {
+  it("is written through symbolic links, which stay", async () => {
+    await mkdir(at("disk"));
+    await symlink("disk/link", at("latest"));
+    await symlink("monday", at("disk/link"));
+    expect((await save("latest")).code).toBe(0);
+    const first = await readFile(at("disk/monday"));
+    expect((await save("latest")).code).toBe(4);
+    expect((await save("latest", "--overwrite")).code).toBe(0);
+    expect(await readFile(at("disk/monday"))).not.toEqual(first);
+    for (const name of ["latest", "disk/link"]) expect((await lstat(at(name))).isSymbolicLink()).toBe(true);
+    await symlink("loop", at("loop"));
+    expect(await save("loop", "--overwrite")).toMatchObject({ code: 3, calls: [] });
+  });
+
+  it.each(["--since", "--passphrase-file"])("does not replace its own %s file", async (flag) => {
+    await save("needed");
+    await symlink("needed", at("alias"));
+    const before = await readFile(at("needed"));
+    const saved = await save("alias", "--overwrite", flag, at("needed"));
+    expect(saved).toMatchObject({ code: 3, stderr: expect.stringContaining("which a restore needs") });
+    expect(await readFile(at("needed"))).toEqual(before);
+  });
+
+  it.each(["\n", "cluster c1 as of 2026-12-24\n"])("names the cause and the fix if %j was appended", async (text) => {
+    await save("out");
+    const { length } = await readFile(at("out"));
+    await appendFile(at("out"), text);
+    expect(await inspect("out")).toMatchObject({ code: 3, stderr: expect.stringContaining(`head -c ${length} `) });
+  });
+
+  it("names the cause if its line ends were converted", async () => {
+    await save("out");
+    await writeFile(at("out"), (await readFile(at("out"), "latin1")).replaceAll("\n", "\r\n"), "latin1");
+    expect(await inspect("out")).toMatchObject({ code: 3, stderr: expect.stringContaining("line ends") });
+  });
+
+  it.each([
+    ["secret\n", "secret\n\n", 0],
+    ["secret\n\n", "secret", 0],
+    ["secret\n", "secret \n", 3],
+  ])("saved with the passphrase %j and read with %j exits %i", { timeout: 30_000 }, async (saved, read, code) => {
+    await writeFile(at("key"), saved);
+    await save("out", "--passphrase-file", at("key"));
+    await writeFile(at("key"), read);
+    const opened = await inspect("out", "--passphrase-file", at("key"));
+    expect([opened.code, opened.stderr.includes("spaces")]).toEqual([code, code !== 0]);
+  });
+});
