@@ -13,6 +13,8 @@ const parameters: readonly (readonly [path: RegExp, names: readonly string[]])[]
   [/^\/v1\/registers$/, ["prefix", "after", "limit"]],
   [/^\/v1\/machines\/[^/]+$/, ["prefix", "after", "limit", "reverse", "snapshot", "mark"]],
 ];
+/** The routes that honour Idempotency-Key. Replaying a renewal or an acquisition would claim a lease or a lock that may be lost. */
+const idempotentPaths = /^\/v1\/(kv\/|machines\/|txn$)/;
 const listsOfKeys = "that belongs to a list of keys, GET /v1/kv?prefix=";
 /** Words that have a meaning at comparable stores, or are to have one here. */
 const wished: Readonly<Record<string, string>> = {
@@ -36,6 +38,10 @@ export function checkWords({ method, headers, raw }: FastifyRequest): void {
   const { path, query } = splitTarget(raw.url ?? "");
   if (query !== undefined && path.startsWith("/v1/")) checkQuery(method, path, query);
   if (isSafe({ method })) return;
+  if (headers["idempotency-key"] !== undefined && !idempotentPaths.test(path)) {
+    const detail = `Idempotency-Key is not supported by ${method} ${path.slice(0, 100)}, only by keys, machines and /v1/txn`;
+    throw refusal(400, detail);
+  }
   if (headers["content-range"] !== undefined) {
     throw refusal(400, "Content-Range: a value is written whole, not in parts; send all of it without this header");
   }

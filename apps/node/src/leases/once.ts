@@ -1,88 +1,118 @@
-import { createHash } from "node:crypto";
-import {
-  type Txn,
-  type TxnAnswer,
-  type TxnStep,
-  type TxnStepAnswer,
-  services,
-  txnResponseOf,
-} from "@quorate/protos/contract";
-import { txnAnswerOf, txnRequestOf } from "@quorate/protos/calls";
-import type { Current } from "@quorate/replica";
-import { type Lease, encoded, leaseRoom } from "./content.ts";
+import { levelOf } from "@quorate/membership";
+import { txnRequestOf } from "@quorate/protos/calls";
+import { type Txn, type TxnStep, type TxnStepAnswer, services } from "@quorate/protos/contract";
 import { EdgeError } from "../service/error.ts";
-import { checkText } from "../service/kv.ts";
+import { type Condition, checkText } from "../service/kv.ts";
 import type { Node } from "../service/node.ts";
-import { type Record, transact } from "../service/txn.ts";
-
-/** How long an answer is remembered: a lease that nobody renews. */
-const rememberedMs = 10 * 60_000;
+import { type Operation, type Plan, planOf } from "../service/txn-plan.ts";
+import { type Answer, type Recorder, answerOf, transactRecorded } from "../service/txn.ts";
+import { isFinal, recorderOf } from "./once-record.ts";
 
 const keyBytesMax = 255;
-/** What is remembered of an answer takes room for as long. */
-const answerBytesMax = 64 * 1024;
 
-/** What is remembered of a transaction that was done. */
-interface Done extends Lease {
-  /** A digest of what was asked for. */
-  readonly request: string;
-  /** The answer as a message, in base64. */
-  readonly answer: string;
-}
+/** Members and the programs that embed them share one scope of keys. No user has this id. */
+const nodeScope = "~node";
+
+type AnswerTo<Kind> = Extract<TxnStepAnswer, { readonly kind: Kind }>;
 
 /**
- * Does a transaction once for its key, however often and wherever it is asked for: what is remembered of it is written with it,
- * at one instant (R23).
+ * Runs a transaction at most once for its idempotency key, on whichever nodes its retries arrive: the result is recorded
+ * atomically with the writes (R23). `node` must be the caller's view, because keys are scoped to the user.
  */
-export function transactOnce(
+export async function transactOnce(
   node: Node,
   idempotencyKey: string,
   txn: Txn<TxnStep>,
   deadline: number,
-): Promise<TxnAnswer<TxnStepAnswer>> {
-  checkText("idempotency_key", idempotencyKey, keyBytesMax);
-  if (txn.preview)
-    throw new EdgeError("INVALID_ARGUMENT", "a preview changes nothing, and needs no key", { field: "preview" });
-  return transact(node, txn, deadline, recordOf(idempotencyKey, txn));
+): Promise<Answer> {
+  if (txn.preview) {
+    throw new EdgeError("INVALID_ARGUMENT", "a preview cannot have an idempotency key", { field: "preview" });
+  }
+  const recorder = recorderFor(node, idempotencyKey, contentOf(txn));
+  return await runOnce(node, recorder, planOf(node, txn, deadline), deadline);
 }
 
-/** The same for one operation. */
+/** Runs one operation at most once for its idempotency key. */
 export async function stepOnce<Kind extends TxnStepAnswer["kind"]>(
   node: Node,
   idempotencyKey: string,
   step: TxnStep & { readonly kind: Kind },
   deadline: number,
-): Promise<Extract<TxnStepAnswer, { readonly kind: Kind }>> {
-  const txn: Txn<TxnStep> = { kind: "txn", compare: [], success: [step], failure: [], preview: false };
-  const { results } = await transactOnce(node, idempotencyKey, txn, deadline);
-  return results[0] as Extract<TxnStepAnswer, { readonly kind: Kind }>;
+): Promise<AnswerTo<Kind>> {
+  const { results } = await transactOnce(node, idempotencyKey, txnOf(step), deadline);
+  return results[0] as AnswerTo<Kind>;
 }
 
-function recordOf(idempotencyKey: string, txn: Txn<TxnStep>): Record {
-  const { requestSerialize, responseSerialize, responseDeserialize } = services.KV.Txn;
-  const request = digestOf(requestSerialize(txnRequestOf(txn)));
+/** A precondition, and the text that identifies it in a retry. */
+export interface Precondition extends Condition {
+  readonly text: string;
+}
+
+/** Like {@link stepOnce}, if the precondition holds. A precondition that failed once fails for every retry. */
+export async function stepOnceIf<Kind extends TxnStepAnswer["kind"]>(
+  node: Node,
+  idempotencyKey: string,
+  step: TxnStep & { readonly kind: Kind },
+  precondition: Precondition | undefined,
+  deadline: number,
+): Promise<AnswerTo<Kind>> {
+  if (precondition === undefined) return await stepOnce<Kind>(node, idempotencyKey, step, deadline);
+  const txn = txnOf(step);
+  const content = Buffer.concat([Buffer.from(JSON.stringify(precondition.text)), contentOf(txn)]);
+  const recorder = recorderFor(node, idempotencyKey, content);
+  const planning = planOf(node, txn, deadline).then((plan) => conditional(plan, precondition));
+  const { succeeded, results } = await runOnce(node, recorder, planning, deadline);
+  if (succeeded) return results[0] as AnswerTo<Kind>;
+  const { revision } = results[0] as AnswerTo<"get">;
+  const found = revision === "" ? "nothing was stored" : `the revision was ${revision}`;
+  const facts = revision === "" ? {} : { currentRevision: revision };
+  throw new EdgeError(precondition.refusal, `the precondition failed: ${found}${precondition.never ?? ""}`, facts);
+}
+
+/** A failed comparison, unlike a rejection, can be recorded at every format level. Its result is the revision it found. */
+function conditional({ success }: Plan, condition: Condition): Plan {
+  const [{ register }] = success as readonly [Operation];
+  const revisionOnly: Operation = {
+    register,
+    mayChange: false,
+    make: (current) => ({ answer: { kind: "get", value: undefined, revision: current?.revision ?? "", version: 0 } }),
+  };
   return {
-    // Among the leases that no user can name.
-    register: `${leaseRoom}~done.${digestOf(idempotencyKey)}`,
-    answerIn(current: Current | undefined) {
-      if (current === undefined) return undefined;
-      const done = JSON.parse(Buffer.from(current.payload).toString()) as Done;
-      if (done.request === request) return txnAnswerOf(responseDeserialize(Buffer.from(done.answer, "base64")));
-      const detail = "the idempotency key was used for something else; choose a new one for each operation";
-      throw new EdgeError("INVALID_ARGUMENT", detail, { field: "idempotency_key" });
-    },
-    of(answer) {
-      const bytes = responseSerialize(txnResponseOf(answer));
-      if (bytes.length > answerBytesMax) {
-        const facts = { limit: String(answerBytesMax), actual: String(bytes.length) };
-        throw new EdgeError("VALUE_TOO_LARGE", "the answer is too large to be remembered; read less in it", facts);
-      }
-      const done: Done = { ttlMs: rememberedMs, registers: [], request, answer: bytes.toString("base64") };
-      return encoded(done);
-    },
+    compare: [{ register, holds: (current) => condition.holds(current?.revision) }],
+    success,
+    failure: [revisionOnly],
   };
 }
 
-function digestOf(text: string | Uint8Array): string {
-  return createHash("sha256").update(text).digest("base64url").slice(0, 32);
+function runOnce(node: Node, recorder: Recorder, planning: Promise<Plan>, deadline: number): Promise<Answer> {
+  return planning.then(
+    (plan) => transactRecorded(node, plan, recorder, deadline),
+    (error: unknown) => rejectOnce(node, recorder, error, deadline),
+  );
+}
+
+/**
+ * Validation depends on the node's limits and machines, so another node may accept a request that this one rejects.
+ * Such a rejection therefore goes through the recorder too.
+ */
+async function rejectOnce(node: Node, recorder: Recorder, error: unknown, deadline: number): Promise<Answer> {
+  if (!isFinal(error)) throw error;
+  const rejecting = recorder.around(() => Promise.reject(error));
+  return answerOf(await node.replica().transact(recorder.registers, rejecting, deadline));
+}
+
+function recorderFor(node: Node, idempotencyKey: string, content: string | Uint8Array): Recorder {
+  checkText("idempotency_key", idempotencyKey, keyBytesMax);
+  const { configuration } = node.replica().status();
+  const { caller, access } = node;
+  const user = caller !== undefined && access.roll.users.isEnabled ? (caller.actor ?? nodeScope) : undefined;
+  return recorderOf({ idempotencyKey, content, user, level: configuration === undefined ? 1 : levelOf(configuration) });
+}
+
+function txnOf(step: TxnStep): Txn<TxnStep> {
+  return { kind: "txn", compare: [], success: [step], failure: [], preview: false };
+}
+
+function contentOf(txn: Txn<TxnStep>): Buffer {
+  return services.KV.Txn.requestSerialize(txnRequestOf(txn));
 }

@@ -1,5 +1,5 @@
 import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/contract";
-import type { Contents, Current, Resolution } from "@quorate/replica";
+import type { Contents, Current, Resolution, Transform } from "@quorate/replica";
 import { smallBytes } from "./byte-budget.ts";
 import { EdgeError } from "./error.ts";
 import { readRegister } from "./kv.ts";
@@ -12,39 +12,45 @@ const answerBytesMax = 3 * 1024 * 1024;
 /** How often registers are read again that have changed meanwhile, before they are held to be read. */
 const readingTriesMax = 3;
 
-type Answer = TxnAnswer<TxnStepAnswer>;
+export type Answer = TxnAnswer<TxnStepAnswer>;
 
-/** Where it is noted that a transaction was done, and with what answer, at the same instant. */
-export interface Record {
-  readonly register: string;
-  /** The answer that is noted there; undefined if there is none. Throws if that was another transaction. */
-  readonly answerIn: (current: Current | undefined) => Answer | undefined;
-  readonly of: (answer: Answer) => Uint8Array;
+/** Stores the result of a transaction atomically with its writes, and replays a result that is already stored. */
+export interface Recorder {
+  /** The registers that `around` reads and writes. */
+  readonly registers: readonly string[];
+  readonly around: (transform: Transform<Answer | Refusal>) => Transform<Answer | Refusal>;
 }
 
 /**
- * Does one of two lists of operations, by what the comparisons say, at one instant (R23). All of it is checked before
- * anything is read, and where one operation is refused none is done.
+ * Atomically runs one of two lists of operations, chosen by the comparisons (R23). All input is validated before
+ * anything is read, and if one operation is rejected none is applied.
  */
-export async function transact(node: Node, txn: Txn<TxnStep>, deadline: number, record?: Record): Promise<Answer> {
+export async function transact(node: Node, txn: Txn<TxnStep>, deadline: number): Promise<Answer> {
   const plan = await planOf(node, txn, deadline);
-  const operations = [...plan.success, ...plan.failure];
-  const registers = [...new Set([...plan.compare, ...operations].map(({ register }) => register))];
-  const isReading = txn.preview || !operations.some(({ mayChange }) => mayChange);
-  const outcome = await run(node, registers, plan, isReading && record === undefined, deadline, record);
+  const isReading = txn.preview || ![...plan.success, ...plan.failure].some(({ mayChange }) => mayChange);
+  return answerOf(await run(node, plan, isReading, deadline));
+}
+
+/** Runs a validated transaction through a recorder. */
+export async function transactRecorded(node: Node, plan: Plan, recorder: Recorder, deadline: number): Promise<Answer> {
+  return answerOf(await run(node, plan, false, deadline, recorder));
+}
+
+/** Throws the error of a transaction that was rejected. */
+export function answerOf(outcome: Answer | Refusal): Answer {
   if (typeof outcome === "function") throw outcome();
   return outcome;
 }
 
 async function run(
   node: Node,
-  registers: readonly string[],
   plan: Plan,
   isReading: boolean,
   deadline: number,
-  record?: Record,
+  recorder?: Recorder,
 ): Promise<Answer | Refusal> {
-  if (registers.length === 0) return { kind: "txn", succeeded: true, results: [] };
+  const registers = [...new Set([...plan.compare, ...plan.success, ...plan.failure].map(({ register }) => register))];
+  if (registers.length === 0 && recorder === undefined) return { kind: "txn", succeeded: true, results: [] };
   const together = isReading ? await readTogether(node, registers, deadline) : undefined;
   if (together !== undefined) return (await resolve(plan, together)).output;
   const replica = node.replica();
@@ -53,14 +59,11 @@ async function run(
   if (isLarge) await node.answering.take(bytes, deadline);
   try {
     const transform = async (contents: Contents): Promise<Resolution<Answer | Refusal>> => {
-      const known = record?.answerIn(contents.get(record.register));
-      if (known !== undefined) return { writes: new Map(), output: known };
-      const { writes, tags, output } = await resolve(plan, contents);
-      if (isReading) return { writes: new Map(), output };
-      if (record === undefined || typeof output === "function") return { writes, tags, output };
-      return { writes: new Map([...writes, [record.register, record.of(output)]]), tags, output };
+      const resolution = await resolve(plan, contents);
+      return isReading ? { writes: new Map(), output: resolution.output } : resolution;
     };
-    return await replica.transact(record ? [...registers, record.register] : registers, transform, deadline);
+    if (recorder === undefined) return await replica.transact(registers, transform, deadline);
+    return await replica.transact([...registers, ...recorder.registers], recorder.around(transform), deadline);
   } finally {
     if (isLarge) node.answering.give(bytes);
   }

@@ -3,10 +3,11 @@ import { type Life, putWithLease } from "../../leases/put.ts";
 import { EdgeError } from "../../service/error.ts";
 import { type Condition, type Written, deleteKey, getKey, putKey, putKeyIf } from "../../service/kv.ts";
 import type { Node } from "../../service/node.ts";
-import { stepOnce } from "../../leases/once.ts";
+import { nodeFor } from "../../access/view.ts";
+import { type Precondition, stepOnceIf } from "../../leases/once.ts";
 import { bodyOf, idempotencyKeyOf, operate } from "../adapter.ts";
 import { conditionOf, entityTag } from "../etag.ts";
-import { durationIn, parametersOf } from "../query.ts";
+import { allIn, durationIn, parametersOf } from "../query.ts";
 import { keyOf } from "../target.ts";
 
 const prefix = "/v1/kv/";
@@ -50,16 +51,17 @@ async function get(node: Node, request: FastifyRequest, reply: FastifyReply, dea
 
 async function put(node: Node, request: FastifyRequest, reply: FastifyReply, deadline: number): Promise<FastifyReply> {
   const key = keyOf(request);
-  const condition = conditionOf(request.headers);
+  const condition = preconditionOf(request);
   const value = bodyOf(request);
   const life = lifeOf(request);
   const idempotencyKey = idempotencyKeyOf(request);
   if (idempotencyKey !== undefined) {
-    if (condition !== undefined || life !== undefined) {
-      const detail = "an Idempotency-Key goes with neither a condition nor a time to live";
+    if (life !== undefined) {
+      const detail = "Idempotency-Key cannot be combined with ttl or lease";
       throw new EdgeError("INVALID_ARGUMENT", detail, { field: "idempotency_key" });
     }
-    const { created: isNew } = await stepOnce(node, idempotencyKey, { kind: "put", key, value }, deadline);
+    const step = { kind: "put", key, value } as const;
+    const { created: isNew } = await stepOnceIf(nodeFor(node, request), idempotencyKey, step, condition, deadline);
     return reply.code(isNew ? 201 : 204).send();
   }
   const { revision, created } = await putAs(node, { key, value, condition, life }, deadline);
@@ -86,6 +88,9 @@ async function putAs(
 /** `?ttl=30s` or `?lease=ID`. */
 function lifeOf(request: FastifyRequest): Life | undefined {
   const parameter = parametersOf(request);
+  // An empty parameter counts as absent elsewhere; here that would write a key that never expires.
+  const empty = ["ttl", "lease"].find((name) => allIn(request, name).includes(""));
+  if (empty !== undefined) throw new EdgeError("INVALID_ARGUMENT", `${empty} must not be empty`, { field: empty });
   const [ttl, lease] = [parameter("ttl"), parameter("lease")];
   if (ttl === undefined) return lease === undefined ? undefined : { lease };
   if (lease !== undefined) throw new EdgeError("INVALID_ARGUMENT", "give ttl or lease, not both", { field: "ttl" });
@@ -99,14 +104,26 @@ async function remove(
   deadline: number,
 ): Promise<FastifyReply> {
   const key = keyOf(request);
-  const condition = conditionOf(request.headers);
-  if ((await deleteKey(node, key, condition && ofWhatIsThere(condition), deadline)) === 0) throw noSuchKey();
+  const condition = deletePreconditionOf(request);
+  const idempotencyKey = idempotencyKeyOf(request);
+  const step = { kind: "delete", key, ifRevision: undefined } as const;
+  const deleted =
+    idempotencyKey === undefined
+      ? await deleteKey(node, key, condition, deadline)
+      : (await stepOnceIf(nodeFor(node, request), idempotencyKey, step, condition, deadline)).deleted;
+  if (deleted === 0) throw noSuchKey();
   return reply.code(204).send();
 }
 
-/** A missing key is missing whatever was expected of it. */
-export function ofWhatIsThere(condition: Condition): Condition {
-  return { ...condition, holds: (revision) => revision === undefined || condition.holds(revision) };
+function preconditionOf({ headers }: FastifyRequest): Precondition | undefined {
+  const condition = conditionOf(headers);
+  return condition && { ...condition, text: `${headers["if-match"] ?? ""}\n${headers["if-none-match"] ?? ""}` };
+}
+
+/** Deleting something that is missing answers 404, whatever the precondition. */
+export function deletePreconditionOf(request: FastifyRequest): Precondition | undefined {
+  const condition = preconditionOf(request);
+  return condition && { ...condition, holds: (revision) => revision === undefined || condition.holds(revision) };
 }
 
 function noSuchKey(): EdgeError {

@@ -5,10 +5,10 @@ import { pendingAlarms } from "../../alarms/ring.ts";
 import { EdgeError } from "../../service/error.ts";
 import { deleteState, execute, parseJson, readState } from "../../service/machine.ts";
 import type { Node } from "../../service/node.ts";
-import { stepOnce } from "../../leases/once.ts";
+import { stepOnce, stepOnceIf } from "../../leases/once.ts";
 import { bodyOf, idempotencyKeyOf, operate } from "../adapter.ts";
-import { conditionOf, entityTag } from "../etag.ts";
-import { ofWhatIsThere } from "./kv.ts";
+import { entityTag } from "../etag.ts";
+import { deletePreconditionOf } from "./kv.ts";
 
 interface Address {
   readonly machine: string;
@@ -46,8 +46,13 @@ export function machineRoutes(server: FastifyInstance, node: Node): void {
   server.delete<{ Params: Address }>("/v1/machines/:machine/:id", (request, reply) =>
     operate(node, reply, async (deadline) => {
       const { machine, id } = request.params;
-      const condition = conditionOf(request.headers);
-      const deleted = await deleteState(node, machine, id, condition && ofWhatIsThere(condition), deadline);
+      const condition = deletePreconditionOf(request);
+      const idempotencyKey = idempotencyKeyOf(request);
+      const step = { kind: "deleteState", machine, id, ifRevision: undefined } as const;
+      const deleted =
+        idempotencyKey === undefined
+          ? await deleteState(node, machine, id, condition, deadline)
+          : (await stepOnceIf(nodeFor(node, request), idempotencyKey, step, condition, deadline)).deleted;
       if (deleted === 0) throw new EdgeError("KEY_NOT_FOUND", "nothing is stored there: it has its initial state");
       return reply.code(204).send();
     }),

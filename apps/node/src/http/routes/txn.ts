@@ -2,12 +2,13 @@ import { TxnError, type Txn, type TxnStep, readTxnDocument, txnOutcomes } from "
 import type { FastifyInstance } from "fastify";
 import { allowTxn } from "../../access/operation.ts";
 import { nodeFor } from "../../access/view.ts";
+import { transactOnce } from "../../leases/once.ts";
 import { EdgeError } from "../../service/error.ts";
 import { parseJson } from "../../service/machine.ts";
 import type { Node } from "../../service/node.ts";
 import { transact } from "../../service/txn.ts";
 import { txnResultInJson } from "../../txn-json.ts";
-import { bodyOf, operate } from "../adapter.ts";
+import { bodyOf, idempotencyKeyOf, operate } from "../adapter.ts";
 import { textOf } from "./machines.ts";
 
 /** `POST /v1/txn`: `{ compare, then, else }`, done at one instant. */
@@ -17,7 +18,11 @@ export function txnRoute(server: FastifyInstance, node: Node): void {
       const txn = txnIn(parseJson("body", textOf(bodyOf(request))));
       const own = nodeFor(node, request);
       allowTxn(own, txn);
-      const answer = await transact(own, txn, deadline);
+      const idempotencyKey = idempotencyKeyOf(request);
+      const answer =
+        idempotencyKey === undefined
+          ? await transact(own, txn, deadline)
+          : await transactOnce(own, idempotencyKey, txn, deadline);
       const results = txnOutcomes(txn, answer).map(({ stateJson, outputJson, ...outcome }) => {
         const state = stateJson === undefined ? {} : { state: JSON.parse(stateJson) };
         const output = outputJson === undefined ? {} : { output: JSON.parse(outputJson) };
