@@ -6,7 +6,7 @@ import type { ChangeOptions, Members, Progress, ReconfigurationStatus } from "./
 import type { Health } from "./connection/health.ts";
 import { type Inspectable, type InspectOptions, type Inspected, inspect } from "./inspection/register.ts";
 import { type Examined, examine } from "./inspection/surroundings.ts";
-import { KeyValue, putOnce } from "./kv.ts";
+import { KeyValue } from "./kv.ts";
 import type { DeleteOptions, Entry, ExpectedEntry, Written } from "./kv.ts";
 import { type Election, electionOf } from "./leases/election.ts";
 import { type Lease, type LeaseOptions, beginLease } from "./leases/lease.ts";
@@ -80,7 +80,7 @@ export interface Client {
     key: string,
     expected: ExpectedEntry,
     value: string | Uint8Array,
-    options?: CallOptions,
+    options?: CallOptions & OnceOptions,
   ): Promise<Written>;
   /**
    * Lists keys with what they hold, in their order, for `for await`. Each entry is what its key held at some moment since
@@ -127,7 +127,7 @@ export interface Client {
     options?: CallOptions,
   ): Promise<Written & { readonly value: Value }>;
   /** A transaction that is known beforehand: comparisons, then one of two lists of operations. */
-  txn(request: TxnRequest, options?: CallOptions): Promise<TxnResponse>;
+  txn(request: TxnRequest, options?: CallOptions & OnceOptions): Promise<TxnResponse>;
   /**
    * Waits until this process has the lock: first come, first served. `await using` gives it back. Whatever it protects is to
    * check `lock.fence`, since a process that was frozen goes on after it has lost the lock.
@@ -188,7 +188,7 @@ export function connect(options: ConnectOptions): Client {
 
 /** A client whose operations on keys and machines are run by the operator, and everything else but watches by the runner. */
 export function clientOf(runner: Runner, operator: Operator, source: Source): Client {
-  const [kv, cluster, nodes] = [new KeyValue(operator), new Cluster(runner), new Nodes(runner)];
+  const [kv, cluster, nodes] = [new KeyValue(runner, operator), new Cluster(runner), new Nodes(runner)];
   const watch = watchOf(runner, source);
   const locks = new Locks(runner);
   function machine<Machine extends AnyMachine>(definition: Machine, id: string): TypedMachine<Machine>;
@@ -218,8 +218,7 @@ export function clientOf(runner: Runner, operator: Operator, source: Source): Cl
     get: (key, options) => kv.get(key, options),
     put: (key, value, options) => {
       const isFor = options?.lease !== undefined || options?.ttlMs !== undefined;
-      if (isFor) return putFor(runner, key, value, options);
-      return options?.idempotencyKey === undefined ? kv.put(key, value, options) : putOnce(runner, key, value, options);
+      return isFor ? putFor(runner, key, value, options) : kv.put(key, value, options);
     },
     delete: (key, options) => kv.delete(key, options),
     compareAndSet: (key, expected, value, options) => kv.compareAndSet(key, expected, value, options),
@@ -233,7 +232,7 @@ export function clientOf(runner: Runner, operator: Operator, source: Source): Cl
       alarmsOf(runner, typeof definition === "string" ? definition : definition.name, id, options),
     transaction: (act, options) => transaction(runner, operator, act, options),
     update: (key, act, options) => update(runner, operator, key, act, options),
-    txn: (request, options) => transact(operator, request, options),
+    txn: (request, options) => transact(runner, operator, request, options),
     lock: (name, options) => locks.acquire(name, options),
     election: (name) => electionOf(runner, locks, name),
     lease: (options) => beginLease(runner, options),

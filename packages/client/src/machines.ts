@@ -4,7 +4,7 @@ import { decodeJson, encodeInput } from "./input/json.ts";
 import type { DeleteOptions } from "./kv.ts";
 import type { CallOptions, Operator, Runner } from "./operations/runner.ts";
 import { requireText, requireOptions } from "./input/validate.ts";
-import { type OnceOptions, stepOnce } from "./transactions/once.ts";
+import { type OnceOptions, deleteOnce, stepOnce } from "./transactions/once.ts";
 
 /** What a transition answered, and the register after it. The revision is empty if nothing was ever stored. */
 export interface Executed<Output> {
@@ -63,6 +63,7 @@ export async function alarmsOf(
   id: string,
   options: CallOptions = {},
 ): Promise<readonly PendingAlarm[]> {
+  requireOptions(options);
   const request = { machine: requireText("the machine's name", machine), id: requireText("the machine's id", id) };
   const method = services.Machine.Alarms;
   const { alarms } = await runner.unary({ name: "alarms", kind: "read", method, request }, options);
@@ -93,6 +94,7 @@ export function untypedMachine(operator: Operator, name: string, id: string, run
       return { output: decodeJson(outputJson, "applied") as Json, revision, version };
     },
     async get(options = {}) {
+      requireOptions(options);
       const operation = {
         kind: "readState",
         machine: requireText("the machine's name", name),
@@ -103,7 +105,7 @@ export function untypedMachine(operator: Operator, name: string, id: string, run
       return { state, revision: revision === "" ? undefined : revision, version };
     },
     async delete(options = {}) {
-      requireOptions(options, "ifRevision");
+      requireOptions(options, "ifRevision", "idempotencyKey");
       const { ifRevision } = options;
       const operation = {
         kind: "deleteState",
@@ -111,7 +113,10 @@ export function untypedMachine(operator: Operator, name: string, id: string, run
         id: requireText("the machine's id", id),
         ifRevision: ifRevision === undefined ? undefined : requireText("ifRevision", ifRevision),
       } as const;
-      const { deleted } = await operator.operate("delete", "write", operation, options);
+      const { deleted } =
+        options.idempotencyKey === undefined
+          ? await operator.operate("delete", "write", operation, options)
+          : await deleteOnce(runner, operation, options);
       return { deleted };
     },
   };

@@ -14,6 +14,8 @@ import type { Pool } from "./pool.ts";
 /** One operation as it is tried on one endpoint after the other. */
 export interface Operation<Response> {
   readonly kind: Kind;
+  /** It is retried like a read, but must not reach a node of another cluster. */
+  readonly isIdempotentWrite?: boolean;
   /** How long a call may take once it is sent. */
   readonly timeoutMs: number;
   /** How long it may take to find an endpoint to send it to. */
@@ -42,7 +44,9 @@ type Attempt<Response> =
   | { readonly kind: "over"; readonly error: QuorateError }
   | { readonly kind: "refused"; readonly judgement: Judgement }
   | { readonly kind: "unreachable" }
-  | { readonly kind: "silent" };
+  | { readonly kind: "silent" }
+  /** It was sent, and not answered in time. */
+  | { readonly kind: "late" };
 
 /**
  * Runs an operation until it is answered, refused for good, or out of time. It is repeated only while it is certain
@@ -89,7 +93,7 @@ export async function perform<Response>(
       }
       if (last.kind === "over") throw last.error;
       refusal = mostTelling(refusal, last);
-      // An attempt that the time limit cut off says nothing about its endpoint.
+      // A connection attempt that the timeout cut short says nothing about its endpoint.
       const isCutOff = last.kind === "silent" && attempts > 1 && now() >= startBy;
       onlyUnreachable &&= last.kind === "unreachable" || isCutOff;
       if (last.kind === "refused" && last.judgement.pause) await rest(round, startBy, stop);
@@ -135,7 +139,7 @@ async function attempt<Response>(
     endpoint.failed();
     return { kind: connection === "failed" ? "unreachable" : "silent" };
   }
-  if (operation.kind === "write") {
+  if (operation.kind === "write" || (operation.isIdempotentWrite === true && !endpoint.familiar)) {
     const doubt = await prove(network, endpoint, progress);
     if (doubt !== undefined) return doubt;
   }
@@ -205,7 +209,7 @@ function settle<Response>(
     }
     case "late":
       endpoint.failed();
-      return kind === "read" ? { kind: "silent" } : { kind: "over", error: lateError(timeoutMs, endpoint) };
+      return kind === "read" ? { kind: "late" } : { kind: "over", error: lateError(timeoutMs, endpoint) };
     case "stopped":
       return { kind: "over", error: interruption(kind === "read" || !answer.sent ? "not-applied" : "unknown") };
   }

@@ -20,8 +20,9 @@ import { type Encryption, Renewal } from "../tls/renewal.ts";
 import { now } from "../wait.ts";
 import { type Asked, type Attempted, type DirectCallOwner, DirectCall } from "./direct-call.ts";
 import { Directory } from "./directory.ts";
-import { type Begun, type Network, perform, takeNote } from "./operation.ts";
+import { type Begun, type Network, type Operation as Performed, perform, takeNote } from "./operation.ts";
 import { Pool } from "./pool.ts";
+import { SentAttempts } from "./sent-attempts.ts";
 
 /** What every operation takes. */
 export interface CallOptions {
@@ -34,7 +35,8 @@ export interface CallOptions {
 /** One operation of one answer. */
 export interface Unary<Request, Response> {
   readonly name: string;
-  readonly kind: Kind;
+  /** `idempotent` is a write that is safe to retry whatever became of it. */
+  readonly kind: Kind | "idempotent";
   readonly method: Method<Request, Response>;
   readonly request: Request;
 }
@@ -228,20 +230,26 @@ export class Runner implements DirectCallOwner, Operator {
   ): Promise<Response> {
     const { name, kind, method, request } = operation;
     const run = (): Promise<Response> =>
-      this.stoppable(name, options, (timeoutMs, stop, interruption) =>
-        perform(
-          this.network,
-          {
-            kind,
-            timeoutMs,
-            startMs: timeoutMs,
-            call: (endpoint, limitMs) => endpoint.unary(method, request, limitMs, stop),
-            header: (response) => headerOf(response.header),
+      this.stoppable(name, options, async (timeoutMs, stop, interruption) => {
+        const sent = kind === "idempotent" ? new SentAttempts() : undefined;
+        const attempts: Performed<Response> = {
+          kind: kind === "idempotent" ? "read" : kind,
+          isIdempotentWrite: sent !== undefined,
+          timeoutMs,
+          startMs: timeoutMs,
+          async call(endpoint, limitMs) {
+            const answer = await endpoint.unary(method, request, limitMs, stop);
+            sent?.add(answer);
+            return answer;
           },
-          stop,
-          interruption,
-        ),
-      );
+          header: (response) => headerOf(response.header),
+        };
+        try {
+          return await perform(this.network, attempts, stop, interruption);
+        } catch (error) {
+          throw sent !== undefined && error instanceof QuorateError ? sent.conclude(name, error) : error;
+        }
+      });
     return isTraced() ? traced(name, request as object, run) : run();
   }
 

@@ -1,17 +1,67 @@
-import { expect, it } from "vitest";
-import { QuorateError } from "../error.ts";
-import type { Runner } from "../operations/runner.ts";
-import { stepOnce } from "./once.ts";
+import { status } from "@grpc/grpc-js";
+import { describe, expect, it } from "vitest";
+import { Refusal, never } from "../fake-node.test-support.ts";
+import { clientOf, failureOf, nodes } from "../harness.test-support.ts";
 
-it.each([
-  ["DEADLINE", "unknown"],
-  ["NO_QUORUM", "unknown"],
-  ["CANCELLED", "unknown"],
-  ["REJECTED_BY_TRANSITION", "not-applied"],
-  ["UNREACHABLE", "not-applied"],
-])("R16: an operation with a key whose repetitions end with %s is %s", async (reason, outcome) => {
-  const failure = new QuorateError("over", { reason, outcome: "not-applied", retryable: true, code: 14 });
-  const runner = { unary: () => Promise.reject(failure) } as unknown as Runner;
-  const put = stepOnce(runner, "put", { kind: "put", key: "k", value: new Uint8Array(1) }, { idempotencyKey: "a" });
-  await expect(put).rejects.toMatchObject({ reason, outcome, retryable: true });
+const once = { idempotencyKey: "a" };
+
+describe("R16: the outcome of a write with an idempotency key", () => {
+  it("is unknown if one node is down and the other received it and never answered", async () => {
+    const [down, frozen] = await nodes(2);
+    down.kill();
+    frozen.on["TxnOnce"] = never;
+    const error = await failureOf(clientOf([down, frozen]).put("k", "v", { ...once, timeoutMs: 1_000 }));
+    expect(frozen.calls).toContain("TxnOnce");
+    expect(error).toMatchObject({ reason: "DEADLINE", outcome: "unknown", retryable: true });
+    expect(error.message).not.toContain("nothing was applied");
+  });
+
+  it("is not-applied if it was never sent", async () => {
+    const [down] = await nodes(1);
+    down.kill();
+    const error = await failureOf(clientOf([down]).put("k", "v", { ...once, timeoutMs: 200 }));
+    expect(error).toMatchObject({ reason: "UNREACHABLE", outcome: "not-applied" });
+  });
+
+  it("is unknown if it is cancelled after it was sent", async () => {
+    const [node] = await nodes(1);
+    const cancel = new AbortController();
+    node.on["TxnOnce"] = () => {
+      cancel.abort();
+      return never();
+    };
+    const error = await failureOf(clientOf([node]).put("k", "v", { ...once, signal: cancel.signal }));
+    expect(error).toMatchObject({ reason: "CANCELLED", outcome: "unknown" });
+  });
+
+  const lost = new Refusal(status.UNAVAILABLE);
+  const declined = new Refusal(status.UNAVAILABLE, "NO_QUORUM", "not-applied");
+  const rejection = (reason: string, facts = {}) =>
+    new Refusal(status.FAILED_PRECONDITION, reason, "not-applied", facts);
+  const rejected = "REJECTED_BY_TRANSITION";
+
+  it.each([
+    [
+      "a lost answer, then a recorded rejection",
+      lost,
+      rejection(rejected, { recorded: "true" }),
+      rejected,
+      "not-applied",
+    ],
+    ["a lost answer, then an unrecorded rejection", lost, rejection(rejected), "OUTCOME_UNKNOWN", "unknown"],
+    ["a lost answer, then a revoked permission", lost, rejection("PERMISSION_DENIED"), "PERMISSION_DENIED", "unknown"],
+    ["a declined attempt, then an unrecorded rejection", declined, rejection(rejected), rejected, "not-applied"],
+  ])("after %s", async (_, first, second, reason, outcome) => {
+    const [node] = await nodes(1);
+    node.on["TxnOnce"] = () => Promise.reject(node.count("TxnOnce") === 1 ? first : second);
+    const error = await failureOf(clientOf([node]).machine("m", "1").execute("t", undefined, once));
+    expect(error).toMatchObject({ reason, outcome });
+  });
+
+  it("is not-applied on a node of another cluster, which never receives it", async () => {
+    const [node] = await nodes(1);
+    const error = await failureOf(clientOf([node], { clusterId: "other" }).put("k", "v", once));
+    expect(error).toMatchObject({ reason: "CLUSTER_ID_MISMATCH", outcome: "not-applied" });
+    expect(node.count("TxnOnce")).toBe(0);
+  });
 });

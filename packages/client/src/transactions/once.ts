@@ -1,52 +1,69 @@
 import { type Txn, type TxnStep, type TxnStepAnswer, services, txnAnswerOf, txnRequestOf } from "@quorate/protos/calls";
+import type { ExpectedContent, TxnAnswer, TxnComparison } from "@quorate/protos/contract";
 import { QuorateError } from "../error.ts";
 import { requireText } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
+import { status } from "../status.ts";
 
-/** An operation that may be sent again, whatever became of it. */
+/** The option that makes a write safe to retry. */
 export interface OnceOptions {
   /**
-   * Chosen anew for each operation, and the same for each repetition of it: within ten minutes the cluster does it once, through
-   * whichever node it comes, and answers again what it answered the first time. The client then repeats it by itself where its
-   * outcome would be unknown. Its answer has no revision.
+   * Unique to one request, and the same for each retry of it. For ten minutes the cluster applies the request at most once,
+   * through any node, and repeats its first result, including a rejection. The client then retries by itself where the
+   * outcome would be unknown. Each user has its own keys. The result has no revision.
    */
   readonly idempotencyKey?: string | undefined;
 }
 
-/**
- * With these a node says no to every repetition alike, or nothing was ever sent. Whatever else ends the repetitions, one of them may
- * have done it.
- */
-const certain: ReadonlySet<string> = new Set([
-  "INVALID_ARGUMENT",
-  "REJECTED_BY_TRANSITION",
-  "TRANSITION_FAILED",
-  "UNKNOWN_MACHINE",
-  "UNKNOWN_TRANSITION",
-  "UNREACHABLE",
-  "VALUE_TOO_LARGE",
-]);
+/** A write of one key or one machine instance. */
+type Write = TxnStep & { readonly kind: "put" | "delete" | "execute" | "deleteState" };
 
-function inDoubt(error: QuorateError): QuorateError {
-  if (certain.has(error.reason)) return error;
-  const { reason, retryable, code, metadata } = error;
-  const message = `${error.message}; with its key it can be repeated`;
-  return new QuorateError(message, { reason, outcome: "unknown", retryable, code, metadata, cause: error });
-}
-
-/** Does one step once. */
-export async function stepOnce<Kind extends TxnStepAnswer["kind"]>(
+/** Runs a transaction at most once for its idempotency key. */
+export async function transactOnce(
   runner: Runner,
   name: string,
-  step: TxnStep & { readonly kind: Kind },
+  txn: Txn<TxnStep>,
   { idempotencyKey, ...options }: CallOptions & OnceOptions,
+): Promise<TxnAnswer<TxnStepAnswer>> {
+  const request = { idempotencyKey: requireText("idempotencyKey", idempotencyKey), txn: txnRequestOf(txn) };
+  return txnAnswerOf(await runner.unary({ name, kind: "idempotent", method: services.KV.TxnOnce, request }, options));
+}
+
+/** Runs one write at most once. With `expected` it rejects with REVISION_MISMATCH or KEY_EXISTS if the content differs. */
+export async function stepOnce<Kind extends Write["kind"]>(
+  runner: Runner,
+  name: string,
+  step: Write & { readonly kind: Kind },
+  options: CallOptions & OnceOptions,
+  expected?: ExpectedContent,
 ): Promise<Extract<TxnStepAnswer, { readonly kind: Kind }>> {
-  const txn: Txn<TxnStep> = { kind: "txn", compare: [], success: [step], failure: [], preview: false };
-  const request = { idempotencyKey: requireText("the idempotencyKey", idempotencyKey), txn: txnRequestOf(txn) };
-  // Like a read it can be repeated whatever became of it.
-  const operation = { name, kind: "read", method: services.KV.TxnOnce, request } as const;
-  const answer = await runner.unary(operation, options).catch((error: unknown) => {
-    throw error instanceof QuorateError ? inDoubt(error) : error;
-  });
-  return txnAnswerOf(answer).results[0] as Extract<TxnStepAnswer, { readonly kind: Kind }>;
+  const compare: readonly TxnComparison[] =
+    expected === undefined ? [] : [{ ...subjectOf(step), result: "EQUAL", target: expected }];
+  const txn: Txn<TxnStep> = { kind: "txn", compare, success: [step], failure: [], preview: false };
+  const { succeeded, results } = await transactOnce(runner, name, txn, options);
+  if (expected !== undefined && !succeeded) throw mismatch(step, expected);
+  return results[0] as Extract<TxnStepAnswer, { readonly kind: Kind }>;
+}
+
+/** Runs a delete at most once. In a transaction its condition has to be a comparison. */
+export function deleteOnce(
+  runner: Runner,
+  { ifRevision, ...step }: Write & { readonly kind: "delete" | "deleteState" },
+  options: CallOptions & OnceOptions,
+): Promise<{ readonly deleted: number }> {
+  const expected = ifRevision === undefined ? undefined : ({ kind: "revision", revision: ifRevision } as const);
+  return stepOnce(runner, "delete", { ...step, ifRevision: undefined }, options, expected);
+}
+
+function subjectOf(step: Write): Pick<TxnComparison, "key" | "machine" | "id"> {
+  return "key" in step ? { key: step.key, machine: "", id: "" } : { key: "", machine: step.machine, id: step.id };
+}
+
+function mismatch(step: Write, expected: ExpectedContent): QuorateError {
+  const subject = "key" in step ? `key ${JSON.stringify(step.key)}` : `${step.machine} ${JSON.stringify(step.id)}`;
+  const [found, reason, code] =
+    expected.kind === "absent"
+      ? ["already existed", "KEY_EXISTS", status.ALREADY_EXISTS]
+      : [`did not have revision ${expected.revision}`, "REVISION_MISMATCH", status.FAILED_PRECONDITION];
+  return new QuorateError(`${subject} ${found}`, { reason, outcome: "not-applied", retryable: false, code });
 }

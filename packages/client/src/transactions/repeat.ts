@@ -5,6 +5,7 @@ import { reserveMs } from "../operations/operation.ts";
 import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 import { now, pause, within } from "../wait.ts";
+import type { OnceOptions } from "./once.ts";
 
 /**
  * The longest pause before a function runs again. It is as long as its last run at most, and shorter with each: whoever was
@@ -20,8 +21,8 @@ export type Ended<Result> = { readonly kind: "done"; readonly result: Result } |
 
 /** The time and the patience that all runs of a function share. */
 export interface Attempt {
-  /** Runs the caller's function. Rejects with what it throws, or when time is out, however long it goes on. */
-  act<Result>(act: () => Result | Promise<Result>): Promise<Result>;
+  /** Runs the caller's function. Rejects only on a timeout or cancellation, even if the function is still running. */
+  act<Result>(act: () => Result | Promise<Result>): Promise<PromiseSettledResult<Awaited<Result>>>;
   /** Runs an operation with what is left of the time. */
   ask<Result>(operate: (options: CallOptions) => Promise<Result>): Promise<Result>;
 }
@@ -32,6 +33,9 @@ export async function repeat<Result>(
   options: CallOptions,
   runOnce: (attempt: Attempt) => Promise<Ended<Result>>,
 ): Promise<Result> {
+  if ((options as OnceOptions | null)?.idempotencyKey !== undefined) {
+    throw invalid(`${name} cannot take an idempotencyKey, because a function's result cannot be replayed; use txn`);
+  }
   requireOptions(options);
   const outer = around.getStore();
   if (outer?.isOver === false && outer.operator === operator) {
@@ -48,15 +52,9 @@ export async function repeat<Result>(
       async act(act) {
         const mark = { operator, isOver: false };
         const acting = around.run(mark, async () => act());
-        const ended = acting.then(
-          (result) => () => result,
-          (error: unknown) => () => {
-            throw error;
-          },
-        );
-        const waited = await within(ended, startBy - now(), stop);
+        const waited = await within(Promise.allSettled([acting]), startBy - now(), stop);
         mark.isOver = true;
-        if (waited.kind === "value") return waited.value();
+        if (waited.kind === "value") return waited.value[0];
         throw waited.kind === "stopped" ? interruption("not-applied") : late("its function has not returned");
       },
       async ask(operate) {

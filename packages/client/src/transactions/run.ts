@@ -2,7 +2,7 @@ import type { AnyMachine, InputOf, Json, OutputOf, StateOf, TransitionName } fro
 import type { TxnComparison, TxnStep, TxnStepAnswer } from "@quorate/protos/contract";
 import { QuorateError } from "../error.ts";
 import { decodeJson, encodeInput } from "../input/json.ts";
-import { invalid, requireText, requireValue } from "../input/validate.ts";
+import { invalid, requireOnly, requireText, requireValue } from "../input/validate.ts";
 import type { Entry } from "../kv.ts";
 import type { Executed, MachineState } from "../machines.ts";
 import { status } from "../status.ts";
@@ -115,8 +115,8 @@ export class Run implements Transaction {
     await Promise.allSettled(this.pending);
   }
 
-  get(key: string): Promise<Entry | undefined> {
-    return this.act(async () => {
+  get(key: string, options?: unknown): Promise<Entry | undefined> {
+    return this.act(options, async () => {
       const subject = this.keyed(key);
       const last = subject.steps.at(-1);
       if (last !== undefined)
@@ -127,12 +127,12 @@ export class Run implements Transaction {
     });
   }
 
-  put(key: string, value: string | Uint8Array): Promise<void> {
-    return this.act(async () => this.add(this.keyed(key), { kind: "put", key, value: requireValue(value) }));
+  put(key: string, value: string | Uint8Array, options?: unknown): Promise<void> {
+    return this.act(options, async () => this.add(this.keyed(key), { kind: "put", key, value: requireValue(value) }));
   }
 
-  delete(key: string): Promise<void> {
-    return this.act(async () => this.add(this.keyed(key), { kind: "delete", key, ifRevision: undefined }));
+  delete(key: string, options?: unknown): Promise<void> {
+    return this.act(options, async () => this.add(this.keyed(key), { kind: "delete", key, ifRevision: undefined }));
   }
 
   machine<Machine extends AnyMachine>(definition: Machine, id: string): TransactionMachine<Machine>;
@@ -140,10 +140,11 @@ export class Run implements Transaction {
   machine(machine: AnyMachine | string, id: string): UntypedTransactionMachine | TransactionMachine<AnyMachine> {
     const name = typeof machine === "string" ? machine : machine.name;
     return {
-      execute: (transition: string, input?: unknown) => this.act(() => this.execute(name, id, transition, input)),
-      get: () => this.act(() => this.state(name, id)),
-      delete: () =>
-        this.act(async () =>
+      execute: (transition: string, input?: unknown, options?: unknown) =>
+        this.act(options, () => this.execute(name, id, transition, input)),
+      get: (options?: unknown) => this.act(options, () => this.state(name, id)),
+      delete: (options?: unknown) =>
+        this.act(options, async () =>
           this.add(this.instance(name, id), { kind: "deleteState", machine: name, id, ifRevision: undefined }),
         ),
     };
@@ -225,10 +226,16 @@ export class Run implements Transaction {
     return subject;
   }
 
-  /** Begins it at once, so that the order is the caller's whether each is awaited or not. */
-  private act<Result>(act: () => Promise<Result>): Promise<Result> {
+  /**
+   * Starts an operation at once, so that operations keep the caller's order whether or not each is awaited. No operation of
+   * a transaction has options; those that the same call takes outside of one, such as `ttlMs`, are rejected.
+   */
+  private act<Result>(options: unknown, act: () => Promise<Result>): Promise<Result> {
     if (this.isOver) return Promise.reject(tooLate());
-    const result = this.guard(act);
+    const result = this.guard(() => {
+      if (options !== undefined) requireOnly(options, []);
+      return act();
+    });
     this.pending.add(result);
     // Whoever does not wait for it hears of it from the transaction.
     result.catch(() => undefined);

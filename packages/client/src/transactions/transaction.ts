@@ -2,6 +2,7 @@ import type { Txn, TxnStep } from "@quorate/protos/contract";
 import { QuorateError } from "../error.ts";
 import { invalid } from "../input/validate.ts";
 import type { AnswerTo, CallOptions, Operator, Runner } from "../operations/runner.ts";
+import { status } from "../status.ts";
 import { type Attempt, type Ended, repeat } from "./repeat.ts";
 import { type Known, Run, type Transaction } from "./run.ts";
 import { kindOf } from "./txn.ts";
@@ -10,7 +11,7 @@ type Ask = (txn: Partial<Txn<TxnStep>>) => Promise<AnswerTo<Txn<TxnStep>>>;
 
 /**
  * Runs a function whose reads and writes happen at one instant. It runs again when something that it read has changed
- * meanwhile. What it throws ends the transaction, with nothing changed.
+ * meanwhile, even if it threw. Otherwise an exception ends the transaction, with nothing changed.
  */
 export async function transaction<Result>(
   runner: Runner,
@@ -37,24 +38,17 @@ export async function transaction<Result>(
   });
 }
 
-/** How the function ends. Throws what went wrong, unless that may be for what was read. */
+/** Runs the function once. A rejection or exception is thrown only if everything that the run read is still current. */
 async function ending<Result>(
   run: Run,
   ask: Ask,
   attempt: Attempt,
   act: (transaction: Transaction) => Result | Promise<Result>,
 ): Promise<Ended<Result>> {
-  try {
-    const result = await attempt.act(() => act(run));
-    await run.end();
-    if (run.failure !== undefined) throw run.failure;
-    return { kind: "done", result };
-  } catch (error) {
-    await run.end();
-    // It may have seen what never was there at one time, and complain of nothing else.
-    if (run.isStale || !(await isSound(run, ask))) return { kind: "changed" };
-    throw error;
-  }
+  const acted = await attempt.act(() => act(run)).finally(() => run.end());
+  if (acted.status === "fulfilled" && run.failure === undefined) return { kind: "done", result: acted.value };
+  if (run.isStale || !(await isCurrent(run, ask))) return { kind: "changed" };
+  throw acted.status === "rejected" ? acted.reason : run.failure;
 }
 
 /** Makes the changes if all that was read is there still, else reads it anew, at one instant: so others are less often faster. */
@@ -68,11 +62,19 @@ async function commit({ compare, steps, looks }: Run, ask: Ask): ReturnType<Ask>
   }
 }
 
-/** Whether all that was read is there still. Where nobody can tell, what went wrong is told. */
-async function isSound({ compare }: Run, ask: Ask): Promise<boolean> {
-  if (compare.length <= 1) return true;
-  return await ask({ compare, preview: true }).then(
-    ({ succeeded }) => succeeded,
-    () => true,
-  );
+/** Whether everything that the run read is unchanged. Rejects if an outage or a cancellation leaves that open. */
+async function isCurrent({ compare, failure }: Run, ask: Ask): Promise<boolean> {
+  // An outage that ended the run has nothing to do with its reads.
+  if (compare.length === 0 || isTransient(failure)) return true;
+  try {
+    return (await ask({ compare, preview: true })).succeeded;
+  } catch (error) {
+    if (isTransient(error) || (error instanceof QuorateError && error.code === status.CANCELLED)) throw error;
+    // For example too many reads for one transaction: a rerun would fail in the same way.
+    return true;
+  }
+}
+
+function isTransient(error: unknown): boolean {
+  return error instanceof QuorateError && error.retryable;
 }

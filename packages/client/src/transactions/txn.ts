@@ -4,7 +4,8 @@ import type { Txn, TxnStep } from "@quorate/protos/contract";
 import type { Kind } from "../failure.ts";
 import { decodeJson, encodeInput } from "../input/json.ts";
 import { invalid, requireOptions, requireSize } from "../input/validate.ts";
-import type { CallOptions, Operator } from "../operations/runner.ts";
+import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
+import { type OnceOptions, transactOnce } from "./once.ts";
 
 /** A key, or an instance of a machine. */
 export type TxnSubject = { readonly key: string } | { readonly machine: string; readonly id: string };
@@ -66,13 +67,17 @@ export interface TxnResponse {
 
 /** Does a whole transaction that is known beforehand. */
 export async function transact(
+  runner: Runner,
   operator: Operator,
   request: TxnRequest,
-  options: CallOptions = {},
+  options: CallOptions & OnceOptions = {},
 ): Promise<TxnResponse> {
-  requireOptions(options);
+  requireOptions(options, "idempotencyKey");
   const txn = txnOf(request);
-  const answer = await operator.operate("transaction", kindOf(txn), txn, options);
+  const answer =
+    options.idempotencyKey === undefined
+      ? await operator.operate("transaction", kindOf(txn), txn, options)
+      : await transactOnce(runner, "transaction", txn, options);
   return { succeeded: answer.succeeded, results: txnOutcomes(txn, answer).map(resultOf) };
 }
 

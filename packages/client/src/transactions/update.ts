@@ -15,7 +15,7 @@ const utf8 = new TextDecoder("utf-8", { fatal: true });
 
 /**
  * Changes the JSON of one key by a function of what it holds, undefined if there is no such key. The function runs again when
- * somebody else was faster.
+ * the key has changed meanwhile, even if it threw.
  */
 export async function update<Value>(
   runner: Runner,
@@ -25,11 +25,17 @@ export async function update<Value>(
   options: CallOptions = {},
 ): Promise<Written & { readonly value: Value }> {
   if (typeof act !== "function") throw invalid("update takes a key and a function: (old) => ({ … })");
-  const kv = new KeyValue(operator);
+  const kv = new KeyValue(runner, operator);
   return await repeat({ runner, operator, name: "update" }, options, async (attempt) => {
     const entry = await attempt.ask((within) => kv.get(key, within));
     const old = entry && jsonIn(key, entry);
-    const value = await attempt.act(() => act(old as Value | undefined));
+    const acted = await attempt.act(() => act(old as Value | undefined));
+    if (acted.status === "rejected") {
+      const current = await attempt.ask((within) => kv.get(key, within));
+      if (current?.revision !== entry?.revision) return { kind: "changed" };
+      throw acted.reason;
+    }
+    const { value } = acted;
     const text = encodeInput(value);
     if (text === "")
       throw invalid("the function of an update returned nothing; return the old value to leave it as it is");

@@ -1,0 +1,36 @@
+import type { Answer } from "../connection/method.ts";
+import { QuorateError } from "../error.ts";
+import { judge } from "../failure.ts";
+import { status } from "../status.ts";
+
+/** Callers take these reasons to mean that nothing changed, without looking at the outcome. */
+const machineReasons: ReadonlySet<string> = new Set(["REJECTED_BY_TRANSITION", "TRANSITION_FAILED"]);
+
+/**
+ * The attempts of a write that is safe to retry. It is retried like a read, but an attempt that got no answer may still
+ * be applied, so the last attempt alone does not determine the outcome (R16).
+ */
+export class SentAttempts {
+  private isSent = false;
+  private isInDoubt = false;
+
+  /** Notes how an attempt ended. */
+  add(answer: Answer<unknown>): void {
+    if (answer.kind === "unsent" || (answer.kind === "stopped" && !answer.sent)) return;
+    this.isSent = true;
+    this.isInDoubt ||= answer.kind !== "refused" || judge(answer.error, "write", "").error.outcome !== "not-applied";
+  }
+
+  /** The error for the caller, given the one that ended the retries. */
+  conclude(name: string, error: QuorateError): QuorateError {
+    // A rejection that is recorded under the idempotency key is the result of every attempt.
+    if (error.metadata["recorded"] === "true") return error;
+    // A node that gave up could not look up the key, so an earlier call with it may have been applied.
+    if (!this.isInDoubt && !(this.isSent && error.retryable)) return error;
+    const message = `the outcome of the ${name} is unknown: it was sent, and its last attempt ended with ${error.reason}; it is safe to retry`;
+    const { reason, retryable, code, metadata } = machineReasons.has(error.reason)
+      ? { reason: "OUTCOME_UNKNOWN", retryable: true, code: status.UNKNOWN, metadata: {} }
+      : error;
+    return new QuorateError(message, { reason, outcome: "unknown", retryable, code, metadata, cause: error });
+  }
+}
