@@ -11,6 +11,7 @@ export function localWatch(node: Node, target: Target, after: string): LocalWatc
   let watched: Watched | undefined;
   return {
     close: () => watched?.close(),
+    progress: () => watched?.progress(),
     next: async () => {
       try {
         watched ??= beginWatch(node, { ...wanted(target), keysOnly: false, after });

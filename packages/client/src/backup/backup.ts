@@ -64,7 +64,17 @@ const silenceMs = 90_000;
 
 /** Asks for a backup. `timeoutMs` is how long it may take to find a node for it; `signal` ends it until all of it was read. */
 export async function backup(runner: Runner, options: CallOptions = {}): Promise<Backup> {
-  const stream = await runner.open("backup", options, Stream.open);
+  let opened: Stream | undefined;
+  const open: typeof Stream.open = async (...where) => {
+    const answer = await Stream.open(...where);
+    if (answer.kind === "answered") opened = answer.response;
+    return answer;
+  };
+  const stream = await runner.open("backup", options, open).catch((error: unknown) => {
+    // The stream of a different cluster was open when its header was rejected.
+    opened?.leave();
+    throw error;
+  });
   stream.heed(options.signal);
   const fail = ({ message, ...rest }: SessionFailure): QuorateError =>
     runner.judge(stream.endpoint, { ...rest, message }).error;

@@ -23,6 +23,8 @@ export class FakeWatches {
   failure: Partial<ServiceError> | undefined;
   /** Refuses watches. */
   refusal: SessionError | undefined;
+  /** False for a node without a quorum, which sends heartbeats but cannot confirm progress. */
+  hasQuorum = true;
   readonly streams: Set<Stream> = new Set();
   private readonly values: Values;
   private readonly header: () => SessionHeader | undefined;
@@ -63,8 +65,11 @@ export class FakeWatches {
     const beating = setInterval(() => say({}), heartbeatMs);
     say({});
     watching.get(this.values)?.add(tell);
-    call.on("data", ({ create, cancel }: WatchRequestReceived) => {
+    call.on("data", ({ create, cancel, progress }: WatchRequestReceived) => {
       if (cancel !== undefined) watches.delete(cancel);
+      if (progress !== undefined && this.hasQuorum) {
+        say({ watches: [{ id: progress, events: [{ kind: "PROGRESS", position: "p" }] }] });
+      }
       if (!create) return;
       this.created.push(create);
       const { id, key, prefix = "", after } = create;

@@ -5,7 +5,7 @@ import type { ListedState } from "../lists.ts";
 import type { CallOptions } from "../operations/runner.ts";
 import { status } from "../status.ts";
 import type { KeyEvent, StateEvent } from "./events.ts";
-import type { Watching } from "./watcher.ts";
+import { Watcher, type Watching } from "./watcher.ts";
 import type { Watch } from "./watches.ts";
 import type { WatchOptions, Watchable, WatchedKeys, WatchedMachines } from "./what.ts";
 
@@ -13,8 +13,16 @@ import type { WatchOptions, Watchable, WatchedKeys, WatchedMachines } from "./wh
 export interface Followed<Held, Event> extends ReadonlyMap<string, Held> {
   /** Resolves when everything is there; rejects if that cannot be. */
   readonly ready: Promise<void>;
-  /** Resolves when the map is current no longer, with why; with nothing if it was closed. Never rejects. */
+  /**
+   * Resolves when the map is no longer updated: with the error, or with undefined after `close()`. Never rejects. An outage does
+   * not close the map; a different cluster at its endpoints, as after a restore, closes it with `CLUSTER_ID_MISMATCH`.
+   */
   readonly closed: Promise<QuorateError | undefined>;
+  /**
+   * When the map was last known to be current, by this process's clock: it reflects every write acknowledged before then.
+   * Advances about once a second and stands still during an outage. Undefined until the map is ready.
+   */
+  readonly currentAt: Date | undefined;
   /** Calls back after each change of the map, until the returned function is called. */
   on(name: "change", listener: (change: Event) => void): () => void;
   /** Keeps the map as it is, and follows no longer. */
@@ -40,7 +48,8 @@ export interface Follow {
 
 export function followBy(watch: Watch): Follow {
   const watchAny = watch as (what: Watchable, options?: WatchOptions) => Watching<AnyEvent>;
-  const follow = (what: Watchable, options?: WatchOptions): Following => new Following(watchAny(what, options));
+  const follow = (what: Watchable, options?: WatchOptions): Following =>
+    new Following(new Date(), watchAny(what, options));
   return follow as unknown as Follow;
 }
 
@@ -52,10 +61,14 @@ class Following extends Map<string, Entry | FollowedState<Json>> {
   readonly closed: Promise<QuorateError | undefined>;
   private readonly watching: Watching<AnyEvent>;
   private readonly listeners = new Set<(change: Change) => void>();
+  private readonly startedAt: Date;
+  private isReady = false;
 
-  constructor(watching: Watching<AnyEvent>) {
+  constructor(startedAt: Date, watching: Watching<AnyEvent>) {
     super();
+    this.startedAt = startedAt;
     this.watching = watching;
+    if (watching instanceof Watcher) watching.trackProgress();
     let synced = (): void => {};
     let failed: (error: QuorateError) => void = () => {};
     this.ready = new Promise((resolve, reject) => {
@@ -72,6 +85,11 @@ class Following extends Map<string, Entry | FollowedState<Json>> {
     void this.closed.then((error) => failed(error ?? closedEarly()));
   }
 
+  get currentAt(): Date | undefined {
+    if (!this.isReady || !(this.watching instanceof Watcher)) return undefined;
+    return this.watching.currentAt ?? this.startedAt;
+  }
+
   on(_: "change", listener: (change: Change) => void): () => void {
     this.listeners.add(listener);
     return () => void this.listeners.delete(listener);
@@ -83,8 +101,10 @@ class Following extends Map<string, Entry | FollowedState<Json>> {
 
   private async follow(synced: () => void): Promise<void> {
     for await (const event of this.watching) {
-      if (event.type === "synced") synced();
-      else this.change(event);
+      if (event.type === "synced") {
+        this.isReady = true;
+        synced();
+      } else this.change(event);
     }
   }
 

@@ -2,12 +2,15 @@ import type { SessionFailure } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
 import { judge } from "../failure.ts";
 import { rest } from "../operations/operation.ts";
+import { ProgressPoll } from "./progress.ts";
 import type { Listener, Source, Target, Told } from "./told.ts";
 
 /** A watch at a node of this process. */
 export interface LocalWatch {
   /** The next events, or why there are none; undefined once it is closed, or the node stops. Never rejects. */
   next(): Promise<readonly Told[] | SessionFailure | undefined>;
+  /** Requests a `PROGRESS` event. */
+  progress?(): void;
   close(): void;
 }
 
@@ -22,6 +25,11 @@ export interface WatchableNode {
 export class LocalSource implements Source {
   private readonly node: WatchableNode;
   private readonly listeners = new Map<Listener, AbortController>();
+  private readonly watches = new WeakMap<Listener, LocalWatch>();
+  private readonly poll = new ProgressPoll((listener) => {
+    listener.awaitedMark = { kind: "PROGRESS", requestedAt: new Date() };
+    this.watches.get(listener)?.progress?.();
+  });
 
   constructor(node: WatchableNode) {
     this.node = node;
@@ -36,6 +44,11 @@ export class LocalSource implements Source {
   remove(listener: Listener): void {
     this.listeners.get(listener)?.abort();
     this.listeners.delete(listener);
+    this.poll.remove(listener);
+  }
+
+  trackProgress(listener: Listener): void {
+    this.poll.add(listener);
   }
 
   private async tell(listener: Listener, stop: AbortSignal): Promise<void> {
@@ -51,7 +64,9 @@ export class LocalSource implements Source {
   }
 
   private async tellOnce(listener: Listener, stop: AbortSignal): Promise<SessionFailure | undefined> {
+    listener.awaitedMark = { kind: "SYNCED", requestedAt: new Date() };
     const watch = this.node.watch(listener.target, listener.position);
+    this.watches.set(listener, watch);
     const close = (): void => watch.close();
     onAbort(stop, close);
     try {

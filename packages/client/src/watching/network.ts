@@ -7,11 +7,15 @@ import { rest } from "../operations/operation.ts";
 import type { Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 import { now } from "../wait.ts";
+import { ProgressPoll } from "./progress.ts";
 import { Stream, type StreamEvents } from "./stream.ts";
 import type { Listener, Source } from "./told.ts";
 
 /** A stream that ended sooner does not count as one that worked. */
 const shortMs = 1_000;
+
+/** How long the other endpoints are tried while one of them belongs to a different cluster. */
+const foreignMs = 5_000;
 
 /** Has one node at a time tell all watches of a client, and another one go on where that one is lost. */
 export class NetworkSource implements Source, StreamEvents {
@@ -25,6 +29,9 @@ export class NetworkSource implements Source, StreamEvents {
   private openedAt = 0;
   /** Nodes that do not know what a watch is. */
   private readonly lacking = new Set<string>();
+  /** Endpoints that answered for a different cluster since this one last answered, and when the first of them did. */
+  private foreign: { readonly since: number; readonly urls: Set<string | undefined> } | undefined;
+  private readonly poll = new ProgressPoll((listener) => this.stream?.requestProgress(listener));
 
   constructor(runner: Runner) {
     this.runner = runner;
@@ -38,17 +45,24 @@ export class NetworkSource implements Source, StreamEvents {
 
   remove(listener: Listener): void {
     this.listeners.delete(listener);
+    this.poll.remove(listener);
     this.stream?.cancel(listener);
     if (this.listeners.size > 0) return;
     // Whoever comes next does not wait for what others did.
     this.round = 0;
+    this.foreign = undefined;
     this.search?.abort();
     this.stream?.leave();
     this.stream = undefined;
   }
 
-  moved({ endpoint, header }: Stream): void {
-    this.runner.isOurs(endpoint, header);
+  trackProgress(listener: Listener): void {
+    this.poll.add(listener);
+  }
+
+  moved(stream: Stream): void {
+    // A node that had no cluster when the stream opened may have joined a different one.
+    if (!this.runner.isOurs(stream.endpoint, stream.header)) this.goOn(stream);
   }
 
   refused(stream: Stream, listener: Listener, failure: SessionFailure): void {
@@ -103,15 +117,21 @@ export class NetworkSource implements Source, StreamEvents {
     const waiting = [...this.listeners].filter(({ hasBegun }) => !hasBegun);
     const timeoutMs =
       waiting.length === 0 ? undefined : Math.max(1, Math.min(...waiting.map(({ deadline }) => deadline)) - now());
+    let opened: Stream | undefined;
     try {
-      return await this.runner.open("watch", { timeoutMs, signal }, (endpoint, limitMs, stop) =>
-        this.openAt(endpoint, limitMs, stop),
-      );
+      const stream = await this.runner.open("watch", { timeoutMs, signal }, async (endpoint, limitMs, stop) => {
+        const answer = await this.openAt(endpoint, limitMs, stop);
+        if (answer.kind === "answered") opened = answer.response;
+        return answer;
+      });
+      if (stream.header?.clusterId) this.foreign = undefined;
+      return stream;
     } catch (error) {
+      // The stream of a different cluster was open when its header was rejected.
+      opened?.leave();
       if (signal.aborted) return undefined;
       if (!(error instanceof QuorateError)) throw error;
-      // Another cluster may have one of the addresses; the others are looked for as long as it takes.
-      const isFinal = !error.retryable && error.reason !== "CLUSTER_ID_MISMATCH";
+      const isFinal = error.reason === "CLUSTER_ID_MISMATCH" ? this.isReplaced(error) : !error.retryable;
       for (const listener of this.listeners) {
         const isLate = !listener.hasBegun && listener.deadline <= now();
         if (isFinal || (!listener.hasBegun && !error.retryable)) listener.end(error);
@@ -119,6 +139,17 @@ export class NetworkSource implements Source, StreamEvents {
       }
       return undefined;
     }
+  }
+
+  /**
+   * Whether a different cluster has replaced this one, as after a restore. A single address may also have been reassigned, so
+   * the remaining endpoints get some time to answer.
+   */
+  private isReplaced({ metadata }: QuorateError): boolean {
+    this.foreign ??= { since: now(), urls: new Set() };
+    const { since, urls } = this.foreign;
+    urls.add(metadata["endpoint"]);
+    return now() - since >= foreignMs || this.runner.urls().every((url) => urls.has(url));
   }
 
   private async openAt(endpoint: Endpoint, limitMs: number, stop: AbortSignal): Promise<Answer<Stream>> {

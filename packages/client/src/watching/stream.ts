@@ -14,7 +14,7 @@ const { path, requestSerialize, responseDeserialize } = services.Watch.Watch;
 
 /** What a stream tells its owner once it has begun. */
 export interface StreamEvents {
-  /** The node has another configuration than before. */
+  /** The node reports another configuration or cluster than before. The owner may leave the stream. */
   moved(stream: Stream): void;
   /** The node refuses a watch, or can tell of it no longer. The stream goes on without it. */
   refused(stream: Stream, listener: Listener, error: SessionFailure): void;
@@ -79,7 +79,15 @@ export class Stream {
     this.listeners.set(id, listener);
     this.ids.set(listener, id);
     const { target, position: after } = listener;
+    listener.awaitedMark = { kind: "SYNCED", requestedAt: new Date() };
     this.call?.write(requestSerialize({ create: { ...target, id, after } }));
+  }
+
+  requestProgress(listener: Listener): void {
+    const id = this.ids.get(listener);
+    if (id === undefined) return;
+    listener.awaitedMark = { kind: "PROGRESS", requestedAt: new Date() };
+    this.call?.write(requestSerialize({ progress: id }));
   }
 
   cancel(listener: Listener): void {
@@ -108,9 +116,11 @@ export class Stream {
     this.timer ??= setInterval(() => this.beat(), heartbeatMs).unref();
     this.endpoint.heardAt = now();
     const { header, watches, draining } = responseDeserialize(bytes);
-    const epoch = this.header?.epoch;
+    const { epoch, clusterId } = this.header ?? {};
     this.header = headerOf(header);
-    if (this.hasBegun && this.header?.epoch !== epoch) this.events.moved(this);
+    if (this.hasBegun && (this.header?.epoch !== epoch || this.header?.clusterId !== clusterId))
+      this.events.moved(this);
+    if (this.isOver) return;
     for (const { id, events, error } of watches) {
       const listener = this.listeners.get(id);
       // It was cancelled.

@@ -18,6 +18,12 @@ export interface Told {
   readonly position: string;
 }
 
+/** A request for a mark. Once the mark arrives, the listener has every write that was acknowledged before `requestedAt`. */
+export interface AwaitedMark {
+  readonly kind: "SYNCED" | "PROGRESS";
+  readonly requestedAt: Date;
+}
+
 /** Somebody who watches, whichever node tells. */
 export interface Listener {
   readonly target: Target;
@@ -27,6 +33,8 @@ export interface Listener {
   readonly deadline: number;
   /** Whether it took any. From then on it waits as long as it takes. */
   readonly hasBegun: boolean;
+  /** Set by the source when it creates the watch or requests progress; cleared by the listener when the mark arrives. */
+  awaitedMark: AwaitedMark | undefined;
   take(told: readonly Told[]): void;
   /** Undefined while it may be told more; otherwise resolves when it may again. */
   room(): Promise<void> | undefined;
@@ -40,4 +48,6 @@ export interface Listener {
 export interface Source {
   add(listener: Listener): void;
   remove(listener: Listener): void;
+  /** Requests progress marks for a listener until it is removed. */
+  trackProgress(listener: Listener): void;
 }

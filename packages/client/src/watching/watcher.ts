@@ -5,7 +5,7 @@ import { status } from "../status.ts";
 import { now } from "../wait.ts";
 import { Memory, type News } from "./memory.ts";
 import { Queue } from "./queue.ts";
-import type { Listener, Source, Target, Told } from "./told.ts";
+import type { AwaitedMark, Listener, Source, Target, Told } from "./told.ts";
 
 /**
  * What there is, then `synced`, then what changes, for `for await`. It goes on until it is closed, whichever nodes come and
@@ -40,6 +40,11 @@ export class Watcher<Event> implements Watching<Event>, Listener {
   readonly deadline: number;
   hasBegun = false;
   trouble: QuorateError | undefined;
+  awaitedMark: AwaitedMark | undefined;
+  /** The consumer has handled every write that was acknowledged before this time. */
+  currentAt: Date | undefined;
+  /** The same for the events received so far, some of which may still be queued. */
+  private receivedAt: Date | undefined;
   private readonly source: Source;
   private readonly options: WatcherOptions<Event>;
   private readonly memory = new Memory();
@@ -79,6 +84,16 @@ export class Watcher<Event> implements Watching<Event>, Listener {
     // What arrives is a view on what was received, which it would keep alive.
     for (const one of this.memory.take(told)) this.queue.push({ ...one, value: new Uint8Array(one.value) });
     while (this.takers.length > 0 && this.queue.length > 0) this.takers.shift()?.(this.taken());
+    const mark = this.awaitedMark;
+    if (mark === undefined || !told.some(({ kind }) => kind === mark.kind)) return;
+    this.awaitedMark = undefined;
+    this.receivedAt = mark.requestedAt;
+    if (this.takers.length > 0) this.currentAt = this.receivedAt;
+  }
+
+  /** Keeps {@link currentAt} advancing while no key changes. */
+  trackProgress(): void {
+    if (!this.isOver) this.source.trackProgress(this);
   }
 
   room(): Promise<void> | undefined {
@@ -101,6 +116,7 @@ export class Watcher<Event> implements Watching<Event>, Listener {
   async next(): Promise<Taken<Event>> {
     if (this.queue.length > 0) return this.taken();
     if (this.isOver) return await this.last();
+    this.currentAt = this.receivedAt;
     return await new Promise((resolve) => this.takers.push(resolve));
   }
 

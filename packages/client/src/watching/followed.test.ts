@@ -1,0 +1,75 @@
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { clientOf, nodes } from "../harness.test-support.ts";
+import type { Followed } from "./followed.ts";
+
+const patient = { timeout: 15_000 };
+const textOf = (map: ReadonlyMap<string, { readonly value: Uint8Array }>) =>
+  Buffer.from(map.get("a")?.value ?? []).toString();
+const currentMs = ({ currentAt }: Followed<unknown, unknown>): number => currentAt?.getTime() ?? Number.NaN;
+
+describe("client.follow when a different cluster answers", patient, () => {
+  it("closes with CLUSTER_ID_MISMATCH, and leaves no stream open there", async () => {
+    const [node] = await nodes(1);
+    const map = clientOf([node]).follow("a");
+    await map.ready;
+    node.clusterId = "restored";
+    node.watches.drain();
+    expect(await map.closed).toMatchObject({ reason: "CLUSTER_ID_MISMATCH", metadata: { found: "restored" } });
+    await expect.poll(() => [...node.watches.streams].filter(({ writableEnded }) => !writableEnded)).toEqual([]);
+  });
+
+  it("closes too if the other members stay down, and takes no value from the new cluster", async () => {
+    const [first, second] = await nodes(2);
+    const client = clientOf([first, second]);
+    await client.put("a", "old");
+    const map = client.follow("a");
+    await map.ready;
+    second.kill();
+    first.clusterId = "restored";
+    await clientOf([first]).put("a", "new");
+    expect(await map.closed).toMatchObject({ reason: "CLUSTER_ID_MISMATCH" });
+    expect(textOf(map)).toBe("old");
+  });
+
+  it("continues at a member of its own cluster if only one address was reassigned", async () => {
+    const [first, second] = await nodes(2);
+    const map = clientOf([first, second]).follow("a");
+    await map.ready;
+    first.clusterId = "other";
+    first.watches.drain();
+    await clientOf([second]).put("a", "new");
+    await expect.poll(() => textOf(map), patient).toBe("new");
+  });
+});
+
+describe("currentAt of a followed map", patient, () => {
+  it("advances without changes, and not on heartbeats of a node without a quorum", async () => {
+    vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const [node] = await nodes(1);
+    const client = clientOf([node]);
+    const startedAt = Date.now();
+    const map = client.follow("a");
+    expect(map.currentAt).toBeUndefined();
+    await map.ready;
+    expect(currentMs(map)).toBeGreaterThanOrEqual(startedAt);
+
+    await client.put("b", "not followed");
+    const polledAt = Date.now();
+    vi.advanceTimersByTime(1_000);
+    await expect.poll(() => currentMs(map)).toBeGreaterThanOrEqual(polledAt);
+
+    node.watches.hasQuorum = false;
+    await client.put("a", "1");
+    await expect.poll(() => textOf(map)).toBe("1");
+    const lastKnown = map.currentAt;
+    vi.advanceTimersByTime(2_000);
+    await client.put("a", "2");
+    await expect.poll(() => textOf(map)).toBe("2");
+    expect(map.currentAt).toBe(lastKnown);
+
+    const recoveredAt = Date.now();
+    node.watches.drain();
+    await expect.poll(() => currentMs(map), patient).toBeGreaterThanOrEqual(recoveredAt);
+  });
+});
