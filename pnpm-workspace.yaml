@@ -4,9 +4,29 @@ packages:
   - protos
   - deploy
   - test
+  - tools
 pmOnFail: ignore
 nodeVersion: 24.21.0
 extendNodePath: false
+# The root package has no dependencies, so that npm can install it from its git URL. The tools that all packages share are
+# dependencies of `tools`, and are hoisted to the root.
+publicHoistPattern:
+  - "@arethetypeswrong/cli"
+  - "@biomejs/biome"
+  - "@changesets/cli"
+  - "@types/node"
+  - "@vitest/coverage-v8"
+  - fast-check
+  - knip
+  - oxlint
+  - oxlint-tsgolint
+  - publint
+  - turbo
+  - typescript
+  - vite
+  - vitest
+  - node-darwin-*
+  - node-linux-*
 allowBuilds:
   classic-level: false
   esbuild: false
@@ -57,6 +77,7 @@ catalog:
   publint: 0.3.25
   typescript: 7.0.2
   reflect-metadata: 0.2.2
+  turbo: 2.11.11
   uplot: 1.6.32
   valibot: ^1.0.0
   vite: 8.3.8
@@ -64,7 +85,3 @@ catalog:
   xstate: 5.33.4
   yaml: 2.9.1
   zod: 4.6.7
-catalogs:
-  # Whoever gives the URL of this repository to npm or pnpm is shown this name, which only this workspace resolves.
-  "not to be installed by its URL - clone it and run `npm run pack` there":
-    turbo: 2.11.11

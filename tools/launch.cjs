@@ -18,8 +18,13 @@ var FLAGS = /--max[-_]semi[-_]space[-_]size/.test(process.env.NODE_OPTIONS || ""
 function findNode() {
   var pinned = path.join(root, "node_modules", "node-" + process.platform + "-" + process.arch, "bin", "node");
   if (fs.existsSync(pinned)) return fs.realpathSync(pinned);
-  var version = process.versions.node.split(".").map(Number);
-  return version[0] > 22 || (version[0] === 22 && version[1] >= 18) ? process.execPath : undefined;
+  return isSupported(process.versions.node) ? process.execPath : undefined;
+}
+
+/** Whether a version of Node can run the server: `engines` of apps/node. */
+function isSupported(version) {
+  var parts = version.split(".").map(Number);
+  return parts[0] >= 24 || (parts[0] === 22 && parts[1] >= 18) || (parts[0] === 23 && parts[1] >= 8);
 }
 
 /**
@@ -29,7 +34,9 @@ function findNode() {
 function launch(script, args, flags) {
   var node = findNode();
   if (node === undefined) {
-    process.stderr.write("quorate: Node " + process.versions.node + " is too old: Node 22.18 or newer is needed\n");
+    process.stderr.write(
+      "quorate: Node.js must be 22.18 or later (23.x: 23.8 or later), got " + process.versions.node + "\n",
+    );
     process.exitCode = 1;
     return;
   }
@@ -77,5 +84,7 @@ function spawn(node, args) {
 }
 
 module.exports = launch;
+module.exports.findNode = findNode;
+module.exports.isSupported = isSupported;
 
 if (require.main === module) launch(process.argv[2], process.argv.slice(3), FLAGS);

@@ -15,6 +15,8 @@ export interface RunOptions {
   readonly cwd?: string;
   readonly env?: Readonly<Record<string, string>>;
   readonly input?: string;
+  /** Receives stdout and stderr as they are written. */
+  readonly onOutput?: (text: string) => void;
 }
 
 const running = new Set<ChildProcess>();
@@ -38,10 +40,12 @@ export function run(command: string, args: readonly string[], options: RunOption
     }, options.deadlineMs);
     child.stdout.setEncoding("utf8").on("data", (text: string) => {
       output += text;
+      options.onOutput?.(text);
       stdout += text;
     });
     child.stderr.setEncoding("utf8").on("data", (text: string) => {
       output += text;
+      options.onOutput?.(text);
     });
     child.stdin.on("error", () => {}).end(options.input ?? "");
     const end = (code: number, note: string): void => {
@@ -62,6 +66,13 @@ export function run(command: string, args: readonly string[], options: RunOption
       end(late ? 124 : (code ?? 1), late ? `${command}: killed after ${options.deadlineMs} ms\n` : "");
     });
   });
+}
+
+/** Runs a short command and returns its stdout. Throws if it fails. */
+export async function outputOf(command: string, args: readonly string[]): Promise<string> {
+  const { code, stdout, output } = await run(command, args, { deadlineMs: 120_000 });
+  if (code !== 0) throw new Error(`${command} ${args.join(" ")} exited with ${code}:\n${output}`);
+  return stdout;
 }
 
 /** Runs the pinned pnpm. */

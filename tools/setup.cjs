@@ -15,6 +15,11 @@ var WORK = /^(Packages: |Progress: |Downloading |Recreating )|: cache (miss|bypa
  * stderr, because stdout belongs to the command that it is for.
  */
 function setup(build, done) {
+  if (process.platform === "win32") {
+    process.stderr.write("quorate: the repository's scripts need Linux or macOS; on Windows, use WSL\n");
+    done(1);
+    return;
+  }
   var pnpm = require("../package.json").packageManager;
   var install = "pnpm install --frozen-lockfile --prefer-offline --reporter=append-only";
   // Without --prefer-offline npx waits long for the registry when there is no network.

@@ -4,12 +4,14 @@ import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { layOutImage } from "./image.ts";
 import { packAll } from "./pack.ts";
-import { run } from "../run.ts";
+import { layOutProgram } from "./program.ts";
+import { outputOf, run } from "../run.ts";
 import { type Manifest, root } from "../workspace.ts";
 
 // Packs every published package into a tarball that installs by itself, with any package manager and without a registry
 // that has the others: those of this repository that it needs lie in it. `npm run pack [-- FOLDER]`
 // With `--branch NAME` the program is also committed to a branch of this clone, from whose URL npm installs it.
+// With `--program` the folder `program` beside the tarballs gets `@quorate/node` with all its dependencies.
 // With `--image` what a container image is built from is laid out in the folder `image` beside the tarballs.
 
 /** What was packed as it would be published: its folder and its manifest, whose versions are real ones. */
@@ -18,7 +20,7 @@ interface Unpacked {
   readonly manifest: Manifest;
 }
 
-const options = { branch: { type: "string" }, image: { type: "boolean" } } as const;
+const options = { branch: { type: "string" }, image: { type: "boolean" }, program: { type: "boolean" } } as const;
 const { values, positionals } = parseArgs({ allowPositionals: true, options });
 const target = resolve(positionals[0] ?? join(root, "packed"));
 const work = mkdtempSync(join(tmpdir(), "quorate-pack-"));
@@ -27,13 +29,17 @@ try {
   for (const tarball of await packAll(work)) {
     const folder = join(work, basename(tarball, ".tgz"));
     mkdirSync(folder);
-    await tar(["-xzf", tarball, "-C", folder, "--strip-components=1"]);
+    await outputOf("tar", ["-xzf", tarball, "-C", folder, "--strip-components=1"]);
     const manifest: Manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
     packages.set(manifest.name, { folder, manifest });
   }
   mkdirSync(target, { recursive: true });
   for (const one of packages.values()) console.log(await packWhole(one, packages));
   if (values.branch !== undefined) console.log(await commitProgram(values.branch));
+  if (values.program === true) {
+    rmSync(join(target, "program"), { recursive: true, force: true });
+    await layOutProgram(join(target, "quorate-node.tgz"), join(target, "program"));
+  }
   if (values.image === true) {
     const context = join(target, "image");
     rmSync(context, { recursive: true, force: true });
@@ -60,7 +66,7 @@ async function packWhole({ manifest }: Unpacked, packages: ReadonlyMap<string, U
   const whole = { ...manifest, scripts: {}, dependencies, bundleDependencies };
   writeFileSync(join(staging, "package/package.json"), `${JSON.stringify(whole, null, 2)}\n`);
   const tarball = join(target, `${manifest.name.replace("@", "").replace("/", "-")}.tgz`);
-  await tar(["-czf", tarball, "-C", staging, "package"]);
+  await outputOf("tar", ["-czf", tarball, "-C", staging, "package"]);
   return tarball;
 }
 
@@ -68,7 +74,7 @@ async function packWhole({ manifest }: Unpacked, packages: ReadonlyMap<string, U
 async function commitProgram(branch: string): Promise<string> {
   const folder = join(work, "program");
   mkdirSync(folder);
-  await tar(["-xzf", join(target, "quorate-node.tgz"), "-C", folder, "--strip-components=1"]);
+  await outputOf("tar", ["-xzf", join(target, "quorate-node.tgz"), "-C", folder, "--strip-components=1"]);
   // An index of its own: neither the files of this clone nor what is staged there is touched.
   const [name, email] = ["quorate", "quorate@localhost"];
   // Nobody need have told git who they are: nobody wrote this.
@@ -101,9 +107,4 @@ function withNeeded(name: string, packages: ReadonlyMap<string, Unpacked>): Read
   };
   add(name);
   return needed;
-}
-
-async function tar(args: readonly string[]): Promise<void> {
-  const { code, output } = await run("tar", args, { deadlineMs: 60_000 });
-  if (code !== 0) throw new Error(`tar ${args.join(" ")} ended with ${code}:\n${output}`);
 }

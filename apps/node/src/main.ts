@@ -1,8 +1,9 @@
 #!/usr/bin/env node
 const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
 
-if (major < 22 || (major === 22 && minor < 18)) {
-  process.stderr.write(`quorate needs Node 22.18 or later; this is ${process.versions.node}\n`);
+// The same range as `engines`. Node 22.18 brought type stripping, and 23.8 the Zstandard that backups need.
+if (major < 22 || (major === 22 && minor < 18) || (major === 23 && minor < 8)) {
+  process.stderr.write(`quorate: Node.js must be 22.18 or later (23.x: 23.8 or later), got ${process.versions.node}\n`);
   process.exitCode = 1;
 } else {
   if (process.argv[2] === "start") {

@@ -1,0 +1,54 @@
+import { cpSync, existsSync, mkdirSync, readFileSync, realpathSync } from "node:fs";
+import { join } from "node:path";
+import { outputOf } from "../run.ts";
+import { type Manifest, root, workspacePackages } from "../workspace.ts";
+
+/** Unpacks the tarball of `@quorate/node` into a folder and adds its dependencies, as the lockfile pins them. */
+export async function layOutProgram(tarball: string, folder: string): Promise<void> {
+  mkdirSync(folder, { recursive: true });
+  await outputOf("tar", ["-xzf", tarball, "-C", folder, "--strip-components=1"]);
+  const manifest: Manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+  const modules = join(folder, "node_modules");
+  for (const name of Object.keys(manifest.dependencies ?? {})) {
+    if (!existsSync(join(modules, name))) copyPackage(inWorkspace(name), name, modules, modules);
+  }
+}
+
+/**
+ * Copies a package and its dependencies: into the common folder if the name is free there, otherwise into the folder of
+ * the package that depends on it. `path` is the package's place in pnpm's store, which has its dependencies beside it.
+ */
+function copyPackage(path: string, name: string, common: string, own: string): void {
+  const place = join(existsSync(join(common, name)) ? own : common, name);
+  if (existsSync(place)) return;
+  cpSync(path, place, { recursive: true, dereference: true, filter: (file) => isUsed(file, path) });
+  const { dependencies = {}, optionalDependencies = {} } = JSON.parse(
+    readFileSync(join(path, "package.json"), "utf8"),
+  ) as Manifest;
+  const beside = path.slice(0, -name.length - 1);
+  const installed = Object.keys(optionalDependencies).filter((optional) => existsSync(join(beside, optional)));
+  for (const needed of [...Object.keys(dependencies), ...installed]) {
+    const found = realpathSync(join(beside, needed));
+    const known = join(common, needed, "package.json");
+    if (existsSync(known) && versionIn(known) === versionIn(join(found, "package.json"))) continue;
+    copyPackage(found, needed, common, join(place, "node_modules"));
+  }
+}
+
+/** Leaves out the binaries of other platforms and pnpm's own links. */
+function isUsed(file: string, path: string): boolean {
+  const [, folder, platform] = /^\/([^/]+)(?:\/([^/]+))?/.exec(file.slice(path.length)) ?? [];
+  if (folder === "prebuilds") return platform === undefined || platform === `${process.platform}-${process.arch}`;
+  return folder !== "node_modules";
+}
+
+function versionIn(manifest: string): string {
+  return (JSON.parse(readFileSync(manifest, "utf8")) as Manifest).version;
+}
+
+function inWorkspace(name: string): string {
+  const places = workspacePackages().map(({ path }) => join(root, path, "node_modules", name));
+  const found = places.find((place) => existsSync(place));
+  if (found === undefined) throw new Error(`no package of the workspace has ${name}`);
+  return realpathSync(found);
+}
