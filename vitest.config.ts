@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { type Plugin, defineConfig } from "vitest/config";
 import { chosenMutant, rewritten } from "./test/mutants/rewriting.ts";
 import { folders } from "./tools/layout.ts";
+import { chooseSeed } from "./tools/seed.ts";
 
 // Workspace packages resolve to their sources, so no test needs a build of what it tests.
 const conditions = ["@quorate/source", "module", "node", "development|production"];
@@ -15,7 +16,14 @@ const mutation: Plugin = {
   transform: (code, id) => mutant && rewritten(mutant, id, code),
 };
 
-const excluded = ["**/node_modules/**", "**/dist/**"];
+// This file is loaded once per project; writing the seed back makes all of them agree on a random one.
+process.env["SEED"] = String(chooseSeed(process.env["SEED"]));
+
+// The rehearsals need a machine to themselves, and have their own configuration.
+const excluded = ["**/node_modules/**", "**/dist/**", "test/rehearsal/**"];
+
+/** The tests of `npm run test:long`: slow ones, and those that need root or a system package. */
+const long = ["**/*.long.test.ts", "test/{browser,consume}/**/*.test.ts"];
 
 /**
  * The tests of folders without a state or a platform, of which one leaves nothing behind for the next. What replaces a
@@ -24,6 +32,16 @@ const excluded = ["**/node_modules/**", "**/dist/**"];
 const pure = [...folders.filter((folder) => folder.pure).map(({ path }) => path), "protos", "apps/visualizer"]
   .flatMap((path) => globSync(`${path}/src/**/*.test.ts`, { cwd: import.meta.dirname }))
   .filter((file) => !readFileSync(join(import.meta.dirname, file), "utf8").includes("vi.mock("));
+
+/** Real processes wait for each other half of the time: two files run at once, after all other tests. */
+const realProcesses = {
+  testTimeout: 120_000,
+  hookTimeout: 120_000,
+  maxWorkers: 2,
+  // Each concurrent test of a file starts several nodes of its own.
+  maxConcurrency: 2,
+  sequence: { groupOrder: 1 },
+};
 
 export default defineConfig({
   plugins: mutant === undefined ? [] : [mutation],
@@ -36,7 +54,8 @@ export default defineConfig({
     execArgv: ["--conditions=@quorate/source"],
     pool: "forks",
     teardownTimeout: 5_000,
-    setupFiles: ["tools/patience.ts"],
+    setupFiles: ["tools/test-setup.ts"],
+    env: { SEED: process.env["SEED"] },
     expect: { poll: { timeout: 30_000 } },
     projects: [
       {
@@ -47,6 +66,7 @@ export default defineConfig({
           isolate: false,
           maxWorkers: "100%",
           include: pure,
+          exclude: long,
           testTimeout: 60_000,
           hookTimeout: 60_000,
           sequence: { groupOrder: 0 },
@@ -59,28 +79,14 @@ export default defineConfig({
           // One for each core: many wait for timers, and by default one core is left free.
           maxWorkers: "100%",
           include: ["{packages,apps,tools}/**/*.test.ts", "{protos,deploy}/**/*.test.ts"],
-          exclude: [...excluded, ...pure],
+          exclude: [...long, ...pure],
           testTimeout: 60_000,
           hookTimeout: 60_000,
           sequence: { groupOrder: 0 },
         },
       },
-      {
-        // Real processes, which wait for each other half of the time: two files at once, after everything else.
-        extends: true,
-        test: {
-          name: "cluster",
-          include: ["test/**/*.test.ts"],
-          // They need a machine to themselves.
-          exclude: [...excluded, "test/rehearsal/**"],
-          testTimeout: 120_000,
-          hookTimeout: 120_000,
-          maxWorkers: 2,
-          // A test that runs beside others of its file has several nodes of its own, which take long to start together.
-          maxConcurrency: 2,
-          sequence: { groupOrder: 1 },
-        },
-      },
+      { extends: true, test: { name: "cluster", include: ["test/**/*.test.ts"], exclude: long, ...realProcesses } },
+      { extends: true, test: { name: "long", include: long, ...realProcesses } },
     ],
   },
 });

@@ -1,10 +1,12 @@
 import { join } from "node:path";
+import { parseArgs } from "node:util";
 import { type Ended, inParallel, killAll, run, runPnpm } from "./run.ts";
+import { chooseSeed } from "./seed.ts";
 import { runTests } from "./test-run.ts";
 import { root } from "./workspace.ts";
 
-// Runs every check and every test of the repository. The last line of stdout is "N passed, N failed": each test counts
-// one, each check counts one. The exit code is 0 exactly if nothing failed. Names as arguments select some of them.
+// Runs the checks and tests of `npm test`, or with --long those of `npm run test:long`. Names as arguments select some of
+// them. The last line of stdout is "N passed, N failed", where each test and each check counts once.
 
 process.chdir(root);
 const minutes = (count: number): { readonly deadlineMs: number } => ({ deadlineMs: count * 60_000 });
@@ -21,6 +23,12 @@ const checks: Readonly<Record<string, () => Promise<Ended>>> = {
   packages: script("checks/packages.ts"),
   readmes: script("checks/readmes.ts"),
 };
+
+const longChecks = new Set(["packages", "readmes"]);
+
+const { values, positionals: selected } = parseArgs({ allowPositionals: true, options: { long: { type: "boolean" } } });
+const isLong = values.long === true;
+const seed = chooseSeed(process.env["SEED"]);
 
 interface Count {
   readonly passed: number;
@@ -44,10 +52,10 @@ async function check(name: string, body: () => Promise<Ended>): Promise<Count> {
 
 async function tests(): Promise<Count> {
   const startedAtMs = performance.now();
-  const { passed, failed, skipped, failures, output } = await runTests();
-  const summary = `tests (${passed} passed, ${failed} failed, ${skipped} skipped, ${seconds(startedAtMs)})`;
-  // The names first: whoever reads only the beginning of a long log shall find them.
-  console.log(failed === 0 ? `ok    ${summary}` : `FAIL  ${summary}\n${failures.join("\n")}\n${output}`);
+  console.log(`run   tests (SEED=${seed})`);
+  const { passed, failed, skipped, failures } = await runTests(isLong ? "long" : "quick", seed);
+  const summary = `tests (SEED=${seed}, ${passed} passed, ${failed} failed, ${skipped} skipped, ${seconds(startedAtMs)})`;
+  console.log(failed === 0 ? `ok    ${summary}` : `FAIL  ${summary}\n${failures.join("\n")}`);
   return { passed, failed };
 }
 
@@ -58,13 +66,13 @@ for (const signal of ["SIGINT", "SIGTERM"] as const) {
   });
 }
 
-const selected = process.argv.slice(2);
 const unknown = selected.filter((name) => !["build", "tests"].includes(name) && !(name in checks));
 if (unknown.length > 0) {
   console.error(`unknown check ${unknown.join(", ")}; there are build, ${Object.keys(checks).join(", ")}, tests`);
   process.exit(64);
 }
-const wanted = (name: string): boolean => selected.length === 0 || selected.includes(name);
+const inSuite = (name: string): boolean => !(name in checks) || longChecks.has(name) === isLong;
+const wanted = (name: string): boolean => (selected.length === 0 ? inSuite(name) : selected.includes(name));
 
 const counts = [
   // First: the packages, the applications and half of the checks stand on what it makes.

@@ -20,6 +20,17 @@ describe("the count of tests", () => {
     expect(failing).toMatchObject({ passed: 3, failed: 2, skipped: 1 });
   });
 
+  it("fails and names a skipped test where skips are not allowed", () => {
+    const assertionResults = [{ fullName: "a proxy works", status: "skipped" }];
+    const text = report({ testResults: [{ name: "proxy.test.ts", status: "passed", assertionResults }] });
+    expect(countTests(text, 0, true)).toEqual({
+      passed: 3,
+      failed: 1,
+      skipped: 0,
+      failures: [expect.stringContaining("a proxy works")],
+    });
+  });
+
   it("names what failed", () => {
     const assertionResults = [
       { fullName: "a thing works", status: "passed" },

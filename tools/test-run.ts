@@ -29,8 +29,11 @@ interface FileReport {
   readonly assertionResults: readonly { readonly fullName: string; readonly status: string }[];
 }
 
-/** Counts a report of vitest; `text` is undefined if none was written, `code` is the exit code. */
-export function countTests(text: string | undefined, code: number): TestCount {
+/**
+ * Counts a report of vitest; `text` is undefined if none was written, `code` is the exit code. With `skipsFail`, a
+ * skipped test counts as failed.
+ */
+export function countTests(text: string | undefined, code: number, skipsFail = false): TestCount {
   const broken = { passed: 0, failed: 1, skipped: 0, failures: ["the run as a whole"] };
   if (text === undefined) return broken;
   let report: Report;
@@ -45,7 +48,19 @@ export function countTests(text: string | undefined, code: number): TestCount {
   // Errors outside of any test, and a run that found no test at all, fail only the run as a whole.
   const asWhole = failed === 0 && (code !== 0 || !report.success || passed === 0) ? 1 : 0;
   const failures = asWhole === 1 ? broken.failures : report.testResults.flatMap(failuresIn);
-  return { passed, failed: failed + asWhole, skipped: report.numPendingTests + report.numTodoTests, failures };
+  const skipped = report.numPendingTests + report.numTodoTests;
+  if (!skipsFail) return { passed, failed: failed + asWhole, skipped, failures };
+  return {
+    passed,
+    failed: failed + asWhole + skipped,
+    skipped: 0,
+    failures: [...failures, ...report.testResults.flatMap(skipsIn)],
+  };
+}
+
+function skipsIn({ name, assertionResults }: FileReport): readonly string[] {
+  const skipped = assertionResults.filter(({ status }) => status !== "passed" && status !== "failed");
+  return skipped.map(({ fullName }) => `${name}: ${fullName} (skipped, which CI does not allow)`);
 }
 
 function failuresIn({ name, status, assertionResults }: FileReport): readonly string[] {
@@ -53,18 +68,36 @@ function failuresIn({ name, status, assertionResults }: FileReport): readonly st
   return assertionResults.filter((test) => test.status === "failed").map(({ fullName }) => `${name}: ${fullName}`);
 }
 
-/** Runs all tests and counts them; `output` is what vitest printed. */
-export async function runTests(): Promise<TestCount & { readonly output: string }> {
+/** The projects of vitest.config.ts that each suite runs, and its deadline. */
+const suites = {
+  quick: { projects: ["pure", "unit", "cluster"], deadlineMs: 20 * 60_000 },
+  long: { projects: ["long"], deadlineMs: 60 * 60_000 },
+};
+
+/** Runs a suite with this seed, printing a line for each file as it ends, and counts its tests. */
+export async function runTests(suite: keyof typeof suites, seed: number): Promise<TestCount> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-tests-"));
   const file = join(folder, "report.json");
+  const { projects, deadlineMs } = suites[suite];
+  const reporting = [
+    "--reporter=default",
+    "--silent=passed-only",
+    "--slowTestThreshold=20000",
+    "--reporter=json",
+    `--outputFile.json=${file}`,
+  ];
   try {
-    const { code, output } = await run(
+    const { code } = await run(
       join(root, "node_modules/.bin/vitest"),
-      ["run", "--allowOnly=false", "--reporter=default", "--reporter=json", `--outputFile.json=${file}`],
-      // Nodes are started hundreds of times; from the second time on they need not be compiled.
-      { deadlineMs: 40 * 60_000, env: { NODE_COMPILE_CACHE: join(folder, "compiled") } },
+      ["run", "--allowOnly=false", ...projects.map((name) => `--project=${name}`), ...reporting],
+      {
+        deadlineMs,
+        // Nodes start hundreds of times; the cache saves compiling them after the first.
+        env: { NODE_COMPILE_CACHE: join(folder, "compiled"), SEED: String(seed) },
+        onOutput: (text) => process.stdout.write(text),
+      },
     );
-    return { ...countTests(readReport(file), code), output };
+    return countTests(readReport(file), code, process.env["CI"] === "true");
   } finally {
     rmSync(folder, { recursive: true, maxRetries: 5 });
   }

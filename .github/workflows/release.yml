@@ -1,4 +1,4 @@
-# Keeps a pull request open that gathers the changesets into versions and changelogs; merged, it publishes the packages.
+# Keeps a pull request open that turns the changesets into versions and changelogs. Merging it publishes the packages.
 name: release
 on:
   push:
@@ -20,12 +20,14 @@ jobs:
         with:
           node-version: 24
           registry-url: https://registry.npmjs.org
+          # The default looks for the pnpm of `packageManager`, which only npx installs, later.
+          package-manager-cache: false
       - run: npm test
-      - uses: changesets/action@v1
+      # Version 2 of the action belongs to version 3 of the Changesets CLI.
+      - uses: changesets/action@v2
         with:
-          version: npm run -s versions
-          publish: npm run -s pnpm -- run release
+          github-token: ${{ secrets.GITHUB_TOKEN }}
+          version-script: npm run -s pnpm -- run versions
+          publish-script: npm run -s pnpm -- run release
         env:
-          GITHUB_TOKEN: ${{ secrets.GITHUB_TOKEN }}
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
-          NPM_CONFIG_PROVENANCE: "true"

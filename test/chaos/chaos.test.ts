@@ -4,13 +4,13 @@ import { readSeed } from "./random.ts";
 import { reportInWords } from "./report.ts";
 import { runChaos } from "./run.ts";
 
-const seed = readSeed(process.env["CHAOS_SEED"]);
+const seed = readSeed(process.env["SEED"]);
 const DURATION_MS = 14_000;
 /** On a busy machine it takes its time until all is well again. */
 const TEST_MS = 240_000;
 
 // A slice; `npm run chaos -- --minutes 10` is the whole.
-it(`loses nothing while nodes crash and hang, links fail and members change (CHAOS_SEED=${seed})`, {
+it(`loses nothing while nodes crash and hang, links fail and members change (SEED=${seed})`, {
   timeout: TEST_MS,
 }, async () => {
   const report = await runChaos({ seed, durationMs: DURATION_MS, echo: () => undefined }, keepEvidence);

@@ -6,7 +6,7 @@ import { damageStores } from "./images/store.ts";
 import { cutTail } from "./images/tail.ts";
 import { readSeed, seeded } from "./random.ts";
 
-const seed = readSeed(process.env["CHAOS_SEED"]);
+const seed = readSeed(process.env["SEED"]);
 const random = seeded(seed);
 const CASES_OF_KIND = 4;
 const NODES = 8;
@@ -21,7 +21,7 @@ afterAll(async () => {
   await images?.cluster.close();
 });
 
-describe(`a data directory that a crash left and that was damaged then (CHAOS_SEED=${seed})`, () => {
+describe(`a data directory that a crash left and that was damaged then (SEED=${seed})`, () => {
   it("is refused or read exactly right, whatever file is damaged how", async () => {
     const results = new Results();
     const problems = await damageStores(images, "n1", CASES_OF_KIND, random.fork(), results);

@@ -18,7 +18,7 @@ import { type Dice, diceOf, pick, type RealObject, realHistory, type Shape } fro
 import { list, realCounter, realList, realRegister } from "./real-objects.test-support.ts";
 
 // SEED replays a run; history i of a run has the seed SEED + i.
-const firstSeed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 31));
+const firstSeed = Number(process.env["SEED"]);
 console.info(`generated histories: SEED=${firstSeed}`);
 const statesMax = 1_000_000;
 const historiesPerTest = 10_000;

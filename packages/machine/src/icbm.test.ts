@@ -4,7 +4,7 @@ import icbm from "../examples/icbm.ts";
 import type { Current } from "./change.ts";
 import { decodeState, transitionChange } from "./transition.ts";
 
-const seed = Number(process.env["SEED"] ?? Date.now() % 2 ** 31);
+const seed = Number(process.env["SEED"]);
 
 describe("the launch machine", () => {
   type Step = readonly ["sign" | "unsign", string];

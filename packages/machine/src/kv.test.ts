@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Change, Current } from "./change.ts";
 import { compareAndSetChange, deleteChange, putChange } from "./kv.ts";
 
-const seed = Number(process.env["SEED"] ?? Date.now() % 2 ** 31);
+const seed = Number(process.env["SEED"]);
 const value = Uint8Array.of(1, 2, 3);
 const current: Current = { payload: Uint8Array.of(9), revision: "r7", version: 7 };
 

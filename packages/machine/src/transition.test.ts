@@ -10,7 +10,7 @@ import { reject } from "./refusal.ts";
 import type { StandardSchema } from "./schema.ts";
 import { checkTransition, decodeState, runTransition, transitionChange } from "./transition.ts";
 
-const seed = Number(process.env["SEED"] ?? Date.now() % 2 ** 31);
+const seed = Number(process.env["SEED"]);
 const text = new TextDecoder();
 
 function holding(payload: Uint8Array): Current {

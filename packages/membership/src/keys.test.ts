@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { compareByCodePoint } from "./keys.ts";
 
-const seed = Number(process.env["SEED"] ?? Date.now() % 2 ** 31);
+const seed = Number(process.env["SEED"]);
 
 describe(`the order of keys (seed ${seed})`, () => {
   it("puts code points above U+FFFF last, unlike the order of UTF-16 units", () => {

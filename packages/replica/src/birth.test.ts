@@ -16,7 +16,7 @@ import type { ControlBody, Frame } from "./api/frame.ts";
 import { configurationKey } from "./content/keys.ts";
 import { startScripted } from "./test-support/scripted.test-support.ts";
 
-const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
+const seed = Number(process.env["SEED"]);
 console.info(`birth tests: SEED=${seed}`);
 
 describe("a cluster of one", () => {

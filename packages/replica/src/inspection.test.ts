@@ -6,7 +6,7 @@ import type { AcceptorStore } from "./api/ports.ts";
 import type { RegisterPage, RegistersQuery } from "./api/replica.ts";
 import { type VirtualCluster, startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";
 
-const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
+const seed = Number(process.env["SEED"]);
 console.info(`inspection tests: SEED=${seed}`);
 
 const settleMs = 1_000;

@@ -3,7 +3,7 @@ import { type TestNode, targets } from "./test-support/cluster.test-support.ts";
 import { slowLinkTo } from "./test-support/slow-link.test-support.ts";
 import { type VirtualCluster, startVirtualCluster } from "./test-support/virtual-cluster.test-support.ts";
 
-const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
+const seed = Number(process.env["SEED"]);
 console.info(`slow link tests: SEED=${seed}`);
 
 const mebibyte = 1024 * 1024;

@@ -14,7 +14,7 @@ import type { Random } from "./api/ports.ts";
 import { type Weather, slowStore, unreliableTransport } from "./test-support/unreliable.test-support.ts";
 
 // Virtual time: a seed replays the same run. SOAK_MS runs one seed after the other for that long.
-const firstSeed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
+const firstSeed = Number(process.env["SEED"]);
 console.info(`soak: SEED=${firstSeed}`);
 const soakMs = Number(process.env["SOAK_MS"] ?? 6_000);
 /** How long the weather is bad, and when a run is taken to hang. */

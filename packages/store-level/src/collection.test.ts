@@ -19,6 +19,8 @@ const clock: Clock = {
 /** Three members on LevelDB, in this process. */
 async function startCluster(directories: readonly string[]): Promise<readonly Replica[]> {
   const network = createMemoryNetwork({ clock });
+  let state = Number(process.env["SEED"]);
+  const uint32 = (): number => (state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0);
   const open = (node: NodeId, index: number): Promise<Replica> =>
     openReplica({
       node,
@@ -26,7 +28,7 @@ async function startCluster(directories: readonly string[]): Promise<readonly Re
       store: openLevelStore({ directory: directories[index] ?? "" }),
       transport: network.transport(`memory://${node}`),
       clock,
-      random: { uint32: () => Math.floor(Math.random() * 2 ** 32) },
+      random: { uint32 },
       limits: {
         change: {
           probeMs: 1_000,

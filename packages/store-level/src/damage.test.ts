@@ -6,9 +6,9 @@ import { describe, expect, it } from "vitest";
 import { openLevelStore, StoreError } from "./index.ts";
 import { batchOf, copyStore, present, registerAt, scratchDirectory } from "./level-store.test-support.ts";
 
-// Damages the files of a store on the disk and looks at what it answers afterwards. Set DAMAGE_SEED to
+// Damages the files of a store on the disk and looks at what it answers afterwards. Set SEED to
 // repeat a run and DAMAGE_CASES to look longer.
-const seed = Number(process.env["DAMAGE_SEED"] ?? Math.floor(Math.random() * 2 ** 32));
+const seed = Number(process.env["SEED"]);
 const casesPerKind = Number(process.env["DAMAGE_CASES"] ?? 24);
 
 /** A store's directory after its last close, and every batch that was acknowledged. */

@@ -21,7 +21,7 @@ import {
 
 // The rules of ballots and acceptors, in the order of R1, Acceptor, R3, R15.
 
-const seed = Number(process.env["SEED"] ?? Date.now() % 2 ** 31);
+const seed = Number(process.env["SEED"]);
 const p = "p" as ProposerId;
 const q = "q" as ProposerId;
 

@@ -16,7 +16,7 @@ import {
 
 // R14: what a store may forget, and the floor it remembers instead.
 
-const seed = Number(process.env["SEED"] ?? Date.now() % 2 ** 31);
+const seed = Number(process.env["SEED"]);
 const tombstone = Uint8Array.of(0);
 
 function ballot(counter: number, proposer = "p"): Ballot {

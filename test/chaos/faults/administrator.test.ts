@@ -7,7 +7,7 @@ import { seeded } from "../random.ts";
 import { Administrator } from "./administrator.ts";
 import { Tally } from "./tally.ts";
 
-const seed = Math.floor(Math.random() * 2 ** 32);
+const seed = Number(process.env["SEED"]);
 const DEADLINE = { timeout: 20_000, interval: 20 };
 
 it(`keeps whom a change of unknown end may have made a member, until a later epoch tells (seed ${seed})`, async () => {

@@ -7,7 +7,7 @@ import { type Joint, type Link, storesIn } from "../configuration.ts";
 import { type ChangeStep, beginChange, resumeChange, stepChange } from "./coordinator.ts";
 import { World, ballot, cluster, idsOf, limits, member, members, request, stable } from "./world.test-support.ts";
 
-const seed = Number(process.env["SEED"] ?? Date.now() % 2 ** 31);
+const seed = Number(process.env["SEED"]);
 
 const shapes = [
   ["1", "2", "1 2"],

@@ -6,7 +6,7 @@ import { Opening } from "./opening.ts";
 import type { MetaName } from "../api/ports.ts";
 import { decodeText } from "../content/text.ts";
 
-const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
+const seed = Number(process.env["SEED"]);
 console.info(`opening tests: SEED=${seed}`);
 
 const random = seededRandom(seed);

@@ -3,7 +3,7 @@ import type { Transport } from "./ports.ts";
 import type { Delays, SlowOperation, SlowStep } from "./delays.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
-const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
+const seed = Number(process.env["SEED"]);
 console.info(`tests of what took long: SEED=${seed}`);
 
 let cluster: VirtualCluster;

@@ -9,7 +9,7 @@ import { type VirtualCluster, startVirtualCluster } from "../test-support/virtua
 
 // R14 among whole replicas, on the in-memory store and network.
 
-const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
+const seed = Number(process.env["SEED"]);
 console.info(`collection tests: SEED=${seed}`);
 
 // Shorter than a round's patience: a retry meets what was collected before it.

@@ -6,7 +6,7 @@ import { type TestNode, reconfigure, targets } from "../test-support/cluster.tes
 import { cutFailpoints } from "./cutter.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
-const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
+const seed = Number(process.env["SEED"]);
 console.info(`cut tests: SEED=${seed}`);
 
 let cluster: VirtualCluster;

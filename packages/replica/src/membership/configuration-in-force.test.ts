@@ -14,7 +14,7 @@ import {
 } from "../test-support/cluster.test-support.ts";
 import { startScriptedMember } from "../test-support/scripted.test-support.ts";
 
-const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
+const seed = Number(process.env["SEED"]);
 console.info(`inForce tests: SEED=${seed}`);
 
 let cluster: TestCluster | undefined;

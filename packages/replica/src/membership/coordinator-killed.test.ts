@@ -5,7 +5,7 @@ import { type VirtualCluster, startVirtualCluster } from "../test-support/virtua
 
 // R9: whoever coordinates a change of the members may die at any of its steps.
 
-const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
+const seed = Number(process.env["SEED"]);
 console.info(`killed coordinator tests: SEED=${seed}`);
 
 const keysTotal = 60;

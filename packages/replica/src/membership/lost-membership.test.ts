@@ -3,7 +3,7 @@ import { type TestNode, reconfigure } from "../test-support/cluster.test-support
 import { type MemoryDisk, createMemoryDisk, createMemoryStore } from "../memory/index.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
-const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
+const seed = Number(process.env["SEED"]);
 console.info(`lost membership tests: SEED=${seed}`);
 
 let cluster: VirtualCluster;

@@ -5,7 +5,7 @@ import { type VirtualCluster, startVirtualCluster } from "../test-support/virtua
 
 // R31: all new members hold everything, or all old ones do, and the message names who was lost.
 
-const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
+const seed = Number(process.env["SEED"]);
 console.info(`lost newcomer tests: SEED=${seed}`);
 
 const keysTotal = 120;

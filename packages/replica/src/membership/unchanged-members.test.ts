@@ -4,7 +4,7 @@ import { type VirtualCluster, startVirtualCluster } from "../test-support/virtua
 
 // R11, for a request whose target another node has put in force already.
 
-const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
+const seed = Number(process.env["SEED"]);
 console.info(`unchanged change tests: SEED=${seed}`);
 
 let cluster: VirtualCluster;

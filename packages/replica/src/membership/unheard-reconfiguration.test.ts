@@ -4,7 +4,7 @@ import { type VirtualCluster, startVirtualCluster } from "../test-support/virtua
 
 // R9, for the abort of a change that its coordinator chose and told nobody about.
 
-const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
+const seed = Number(process.env["SEED"]);
 console.info(`unheard change tests: SEED=${seed}`);
 
 let cluster: VirtualCluster;

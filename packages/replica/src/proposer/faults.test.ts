@@ -14,7 +14,7 @@ import {
 import type { Change } from "../api/change.ts";
 import { OperationError } from "../api/error.ts";
 
-const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
+const seed = Number(process.env["SEED"]);
 console.info(`fault tests: SEED=${seed}`);
 
 let cluster: TestCluster;

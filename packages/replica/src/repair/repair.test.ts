@@ -5,7 +5,7 @@ import type { Message } from "../api/frame.ts";
 import type { Clock, Link } from "../api/ports.ts";
 import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
 
-const seed = Math.floor(Math.random() * 2 ** 32);
+const seed = Number(process.env["SEED"]);
 let cluster: VirtualCluster;
 afterEach(() => cluster.close());
 
