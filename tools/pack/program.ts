@@ -35,11 +35,11 @@ function copyPackage(path: string, name: string, common: string, own: string): v
   }
 }
 
-/** Leaves out the binaries of other platforms and pnpm's own links. */
+/** Leaves out pnpm's own links, the binaries of other platforms, type declarations and source maps. */
 function isUsed(file: string, path: string): boolean {
   const [, folder, platform] = /^\/([^/]+)(?:\/([^/]+))?/.exec(file.slice(path.length)) ?? [];
   if (folder === "prebuilds") return platform === undefined || platform === `${process.platform}-${process.arch}`;
-  return folder !== "node_modules";
+  return folder !== "node_modules" && !/\.(d\.[cm]?ts|map)$/.test(file);
 }
 
 function versionIn(manifest: string): string {
