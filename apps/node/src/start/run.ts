@@ -16,7 +16,7 @@ import { readOptions } from "./settings/options.ts";
 import { restoreFailpoint } from "./joining/restoring.ts";
 import { StartRefusal } from "./refusal.ts";
 import { type CommandLine, type Environment, UsageError, gather } from "./settings/sources.ts";
-import { requireWordIfEmpty } from "./settings/word.ts";
+import { isEmpty, requireWordIfEmpty } from "./settings/word.ts";
 
 const failpoints = [...stepNames, ...upgradeStepNames, repairFailpoint, ...transactionFailpoints, restoreFailpoint];
 
@@ -30,8 +30,12 @@ export async function start(commandLine: CommandLine, environment: Environment):
     return;
   }
   const given = readOptions(gather(commandLine, environment));
+  // Only joining needs the token, and its file is often deleted afterwards.
+  let unreadToken: UsageError | undefined;
   const token = await tokenFor(() => undefined, { env: environment, stdin: process.stdin }).catch((error: Error) => {
-    throw new UsageError(error.message);
+    unreadToken = new UsageError(error.message);
+    if (isEmpty(given.dataDirectory)) throw unreadToken;
+    return undefined;
   });
   const options = { ...given, token };
   const failpoint = readFailpoint(environment, failpoints);
@@ -59,6 +63,10 @@ export async function start(commandLine: CommandLine, environment: Environment):
     });
     stopOnSignals(parts.exits, processClock, log);
     const node = await openNode(parts, options, failpoint);
+    if (unreadToken !== undefined) {
+      if (mustJoin(node)) throw unreadToken;
+      log.warn(`${unreadToken.message}; starting without it, because a token is only needed to join`);
+    }
     letYoungGrow(true);
     // It is there before the node is a member of anything.
     log.info({ url: `${node.httpUrl}/ui/` }, "the page that shows this node");
@@ -82,6 +90,11 @@ export async function start(commandLine: CommandLine, environment: Environment):
     process.stderr.write(`quorate start: ${error.reason}: ${error.message}\n`);
     process.exit(error.exitCode);
   }
+}
+
+function mustJoin({ replica, options }: RunningNode): boolean {
+  const { kind } = replica.status().stage;
+  return options.word.kind === "join" && (kind === "blank" || kind === "retired");
 }
 
 /** The one line on stdout that tells a script the node can be used. */

@@ -1,0 +1,53 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Client } from "@quorate/client";
+import { onTestFinished } from "vitest";
+import { type OpenNode, open } from "./open.ts";
+import type { OpenOptions } from "./options.ts";
+
+export interface TestNodes {
+  /** Opens a node on a free port, or reopens it on its directory and its previous port. */
+  readonly start: (name: string, options?: OpenOptions) => Promise<OpenNode>;
+  readonly directoryOf: (name: string) => string;
+  /** All messages that the node has logged. */
+  readonly logOf: (name: string) => string;
+}
+
+/** Real nodes in this process, closed and removed after the test. */
+export function testNodes(): TestNodes {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-nodes-"));
+  const urls = new Map<string, string>();
+  const logs = new Map<string, string>();
+  const opening: Promise<OpenNode>[] = [];
+  const finished = new AbortController();
+  onTestFinished(async () => {
+    finished.abort();
+    await Promise.allSettled(opening.map(async (node) => (await node).close()));
+    rmSync(folder, { recursive: true });
+  });
+  const directoryOf = (name: string): string => join(folder, name);
+  const logOf = (name: string): string => logs.get(name) ?? "";
+  const start: TestNodes["start"] = async (name, options = {}) => {
+    const pending = open({
+      name,
+      dir: directoryOf(name),
+      listen: urls.get(name) ?? `${options.tls === undefined ? "http" : "https"}://127.0.0.1:0`,
+      log: (entry) => void logs.set(name, `${logOf(name)}${JSON.stringify(entry)}\n`),
+      signal: finished.signal,
+      ...options,
+    });
+    opening.push(pending);
+    const node = await pending;
+    urls.set(name, node.url);
+    return node;
+  };
+  return { start, directoryOf, logOf };
+}
+
+/** Adds the administrator `root` and returns a token for it. */
+export async function addAdministrator({ auth }: Pick<Client, "auth">): Promise<string> {
+  await auth.change({ addUser: "root" });
+  await auth.change({ giveRole: { user: "root", role: "admin" } });
+  return (await auth.change({ addToken: "root" })).token ?? "";
+}
