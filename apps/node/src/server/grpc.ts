@@ -5,6 +5,7 @@ import type { PeerService } from "@quorate/transport-grpc";
 import { guardedServer } from "../access/guard.ts";
 import { authHandlers } from "../access/handlers.ts";
 import type { Crowd } from "../listen/crowd.ts";
+import { isolated } from "../listen/isolate.ts";
 import { Listener } from "../listen/listener.ts";
 import type { Node } from "../service/node.ts";
 import type { Certificates } from "../tls/certificates.ts";
@@ -102,7 +103,7 @@ export function createGrpcServer(
     else places[place](socket);
   };
   // Half open, the connection of a process that has ended would keep its streams until the next ping.
-  const listener = new Listener(take, { allowHalfOpen: false });
+  const listener = new Listener(isolated(node.log, take), { allowHalfOpen: false });
   const setHealth = (status: ServingStatus): void => {
     for (const service of ["", ...clientServices]) health.setStatus(service, status);
   };

@@ -1,6 +1,6 @@
 import type { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
-import { hostsOf, named, refusal } from "@quorate/client/tls";
+import { commonNamesOf, hostsOf, named, refusal } from "@quorate/client/tls";
 import type { Identity } from "./certificates.ts";
 
 /** What is to be thought of a caller whose handshake is done. */
@@ -45,7 +45,7 @@ export function judgePeer(
   if (judgement.kind === "refused") return judgement;
   const lack = whyNoServer(certificate);
   if (lack !== undefined) return refused(`${named(certificate)} is a client's and cannot speak as a node: it ${lack}`);
-  const names = certificate.subject.split("\n").flatMap((line) => /^CN=(.*)$/.exec(line)?.[1] ?? []);
+  const names = commonNamesOf(certificate);
   if (allowedNames === undefined || names.some((name) => allowedNames.includes(name))) return welcome;
   return refused(
     `${named(certificate)} has a name that --peer-cert-allowed-cn does not allow: ${allowedNames.join(", ")}`,

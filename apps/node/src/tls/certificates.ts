@@ -141,6 +141,7 @@ export class Certificates {
           secureOptions: constants.SSL_OP_NO_TICKET,
           // Without an authority no certificate says who somebody is, whoever has signed it.
           ca: authorities?.text ?? [],
+          allowPartialTrustChain: authorities !== undefined,
           ...(own === undefined ? {} : { cert: own.chain, key: own.key }),
         },
       };

@@ -1,6 +1,7 @@
 import type { X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
-import { type Server, type TLSSocket, type TlsOptions, createSecureContext } from "node:tls";
+import { type SecureContextOptions, type Server, type TLSSocket, type TlsOptions, createSecureContext } from "node:tls";
+import { isolated } from "../listen/isolate.ts";
 import type { Logger } from "../observe/log.ts";
 import { type Judgement, judgeClient, judgePeer, showingOf } from "./callers.ts";
 import type { Certificates } from "./certificates.ts";
@@ -49,7 +50,8 @@ export function doorOf({ certificates, log, protocols, takesPeers }: DoorOptions
     SNICallback: (name, answer) => answer(null, name === peerServerName ? peers : undefined),
     ALPNCallback(this: TLSSocket, { protocols: offered }) {
       const from = `${this.remoteAddress}:${this.remotePort}`;
-      this.prependOnceListener("secure", () => shown.set(this, { certificate: this.getPeerX509Certificate(), from }));
+      const note = isolated(log, () => void shown.set(this, { certificate: this.getPeerX509Certificate(), from }));
+      this.prependOnceListener("secure", () => note(this));
       return protocols.find((protocol) => offered.includes(protocol));
     },
   };
@@ -65,8 +67,9 @@ export function doorOf({ certificates, log, protocols, takesPeers }: DoorOptions
   return {
     options,
     guard(server) {
-      before<Socket>(server, "connection", (socket, goOn) =>
-        byFirstByte(socket, {
+      trustIntermediates(server, first.server);
+      before<Socket>(server, "connection", log, (socket, goOn) =>
+        byFirstByte(socket, log, {
           secure: goOn,
           plain: (one) => {
             refusals.tell(
@@ -77,7 +80,7 @@ export function doorOf({ certificates, log, protocols, takesPeers }: DoorOptions
           },
         }),
       );
-      before<TLSSocket>(server, "secureConnection", (socket, goOn) => {
+      before<TLSSocket>(server, "secureConnection", log, (socket, goOn) => {
         const judgement = judge(socket);
         if (judgement.kind === "welcome") return goOn(socket);
         refusals.tell(socket.remoteAddress, judgement.why);
@@ -85,20 +88,34 @@ export function doorOf({ certificates, log, protocols, takesPeers }: DoorOptions
       });
       // That of an HTTP server would answer who has not finished the handshake.
       server.removeAllListeners("tlsClientError");
-      server.on("tlsClientError", (error: NodeJS.ErrnoException, socket: TLSSocket) => {
+      const report = (error: NodeJS.ErrnoException, socket: TLSSocket): void => {
         const { certificate, from } = shown.get(socket) ?? {};
         const { authorizationError } = socket as { readonly authorizationError?: Error | string | null };
         const failed = { code: error.code, problem: authorizationError?.toString(), certificate };
         const { clients, peers: others } = certificates.now;
         const why = whyFailed(failed, isPeer(socket) ? others : clients);
         if (why !== undefined) refusals.tell(from ?? socket.remoteAddress, why);
-      });
+      };
+      server.on("tlsClientError", (error, socket) => isolated(log, () => report(error, socket))(socket));
       certificates.onRenewal(() => {
         server.setSecureContext(certificates.now.clients.server);
+        trustIntermediates(server, certificates.now.clients.server);
         if (takesPeers) peers = peerContext();
       });
     },
   };
+}
+
+/**
+ * `tls.Server` does not pass `allowPartialTrustChain` on to its default context, and has no public way to reach it. If a
+ * release of Node.js renames the field, intermediate CAs are rejected again, and the test of them fails.
+ */
+function trustIntermediates(server: Server, { allowPartialTrustChain }: SecureContextOptions): void {
+  if (allowPartialTrustChain !== true) return;
+  const shared = Reflect.get(server, "_sharedCreds") as
+    | { context?: { setAllowPartialTrustChain?(): void } }
+    | undefined;
+  shared?.context?.setAllowPartialTrustChain?.();
 }
 
 /** Whether the other end called this one as a node does. */
@@ -106,9 +123,18 @@ export function isPeer(socket: TLSSocket): boolean {
   return socket.servername === peerServerName;
 }
 
-/** Has a look at what comes, which decides whether the server's own listeners hear of it. */
-function before<Each>(server: Server, event: string, look: (each: Each, goOn: (each: Each) => void) => void): void {
+/** Runs `look` ahead of the server's own listeners, which hear of the connection only if it calls `goOn`. */
+function before<Each extends Socket>(
+  server: Server,
+  event: string,
+  log: Logger,
+  look: (each: Each, goOn: (each: Each) => void) => void,
+): void {
   const listeners = server.listeners(event);
+  const goOn = (each: Each): void => listeners.forEach((listener) => listener.call(server, each));
   server.removeAllListeners(event);
-  server.on(event, (each: Each) => look(each, (one) => listeners.forEach((listener) => listener.call(server, one))));
+  server.on(
+    event,
+    isolated(log, (each: Each) => look(each, goOn)),
+  );
 }

@@ -1,5 +1,6 @@
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
+import { isolated } from "../listen/isolate.ts";
 import type { Logger } from "../observe/log.ts";
 import { Refusals } from "./refusals.ts";
 
@@ -13,7 +14,7 @@ export interface Ways {
 }
 
 /** Waits for the first byte, which stays to be read, and hands the connection on. */
-export function byFirstByte(socket: Socket, { secure, plain }: Ways): void {
+export function byFirstByte(socket: Socket, log: Logger, { secure, plain }: Ways): void {
   // Who leaves without a word is none of anybody's business.
   socket.on("error", () => undefined);
   // Half open, the connection of who has left would stay.
@@ -23,8 +24,7 @@ export function byFirstByte(socket: Socket, { secure, plain }: Ways): void {
     if (!Buffer.isBuffer(first)) return;
     socket.off("readable", look).off("end", leave);
     socket.unshift(first);
-    if (first[0] === handshake) secure(socket);
-    else plain(socket);
+    isolated(log, first[0] === handshake ? secure : plain)(socket);
   };
   socket.on("readable", look).once("end", leave);
 }
@@ -47,7 +47,7 @@ export function plainly(log: Logger, handOn: (socket: Socket) => void): (socket:
     // Whatever is no TLS tells its client the same.
     refusePlain(socket, "this port speaks no TLS: write http:// instead of https://\n");
   };
-  return (socket) => byFirstByte(socket, { secure, plain: handOn });
+  return (socket) => byFirstByte(socket, log, { secure, plain: handOn });
 }
 
 /** Tells a caller that he speaks plainly where TLS is spoken. Every client shows some of it. */

@@ -12,6 +12,13 @@ function nameIn(subject: string | undefined): string {
   return lines.find((line) => line.startsWith("CN=")) ?? lines.join(", ");
 }
 
+/** The common names of a certificate. Node.js reports an empty subject as undefined, whatever its types say. */
+export function commonNamesOf(certificate: X509Certificate): readonly string[] {
+  // The legacy object has the names without the escapes of the `subject` string.
+  const { subject } = certificate.toLegacyObject() as { readonly subject?: { readonly CN?: string | string[] } };
+  return [subject?.CN ?? []].flat();
+}
+
 /** The addresses that a certificate is for. */
 export function hostsOf({ subjectAltName = "" }: Pick<X509Certificate, "subjectAltName">): readonly string[] {
   return subjectAltName

@@ -59,7 +59,8 @@ export function credentialsOf(
   const context = createSecureContext({
     minVersion,
     ...(own === undefined ? {} : { cert: own.chain, key: own.key }),
-    ...(authorities === undefined ? {} : { ca: authorities.text }),
+    // An intermediate CA is trusted without its root.
+    ...(authorities === undefined ? {} : { ca: authorities.text, allowPartialTrustChain: true }),
   });
   return { context, own, authorities: authorities?.origin ?? "the list of authorities of Node.js", verifies };
 }
@@ -94,7 +95,25 @@ export function pairOf(cert: Pem, key: Pem): Pair {
     );
   }
   const chain = [texts[own], ...texts.filter((_, index) => index !== own)].join("\n");
-  return { certificate, origin: cert.origin, chain, key: secret.export({ type: "pkcs8", format: "pem" }).toString() };
+  const pkcs8 = secret.export({ type: "pkcs8", format: "pem" }).toString();
+  return usable({ certificate, origin: cert.origin, chain, key: pkcs8 });
+}
+
+/** OpenSSL rejects weak keys and signatures only when it loads them, and does not name the file. */
+function usable(pair: Pair): Pair {
+  const { certificate, origin, chain, key } = pair;
+  try {
+    createSecureContext({ cert: chain, key });
+    return pair;
+  } catch (error) {
+    const { code, reason, message } = error as Error & { readonly code?: string; readonly reason?: string };
+    const bits = certificate.publicKey.asymmetricKeyDetails?.modulusLength;
+    const why =
+      code === "ERR_SSL_EE_KEY_TOO_SMALL" && bits !== undefined
+        ? `has a ${bits}-bit RSA key; TLS needs at least 2048 bits`
+        : `cannot be used for TLS: ${reason ?? message}`;
+    throw new TlsError(`${named(certificate, origin)} ${why}`, { cause: error });
+  }
 }
 
 function parsed(text: string, origin: string): X509Certificate {
