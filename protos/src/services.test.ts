@@ -43,12 +43,14 @@ const library = fromJSON(schema, { longs: String, enums: String, defaults: true,
 ] as ServiceDefinition;
 
 /**
- * Re-encodes a well-formed message with every bool as 0 or 1 and every varint padded to at least `width` bytes. By the
- * encoding specification the result means the same.
+ * Re-encodes a well-formed message with every bool as 0 or 1, only the last member of each oneof, and every varint padded
+ * to at least `width` bytes. By the encoding specification the result means the same.
  */
 function reencoded(bytes: Buffer, type: string, width: number): Buffer {
-  const fields = Object.values(definitionOf(type)?.fields ?? {});
-  const parts: Buffer[] = [];
+  const { fields = {}, oneofs = {} } = definitionOf(type) ?? {};
+  /** The encoded fields, by their oneof or else their position. */
+  const kept = new Map<unknown, Buffer[]>();
+  let parts: Buffer[] = [];
   let at = 0;
   const take = (length: number): Buffer => bytes.subarray(at, (at += length));
   const read = (): bigint => {
@@ -62,9 +64,11 @@ function reencoded(bytes: Buffer, type: string, width: number): Buffer {
   };
   while (at < bytes.length) {
     const tag = read();
+    const [name = "", { type: declared = "bytes" } = {}] =
+      Object.entries(fields).find(([, { id }]) => id === Number(tag >> 3n)) ?? [];
+    kept.set(Object.values(oneofs).find(({ oneof }) => oneof.includes(name)) ?? at, (parts = []));
     write(tag);
     const wireType = Number(tag & 7n);
-    const declared = fields.find(({ id }) => id === Number(tag >> 3n))?.type ?? "bytes";
     if (wireType === 0) write(declared === "bool" ? BigInt(read() !== 0n) : read());
     else if (wireType === 2) {
       const content = take(Number(read()));
@@ -73,25 +77,31 @@ function reencoded(bytes: Buffer, type: string, width: number): Buffer {
       parts.push(inner);
     } else parts.push(take(wireType === 1 ? 8 : 4));
   }
-  return Buffer.concat(parts);
+  return Buffer.concat([...kept.values()].flat());
 }
 
 describe.each([
   ["contract", services],
   ["main", loaded],
-])("varints in requests to the services of the %s entry point", (_, { KV }) => {
+])("requests to the services of the %s entry point", (_, { KV }) => {
   it.each([
     ["six bytes", [0x80, 0x80, 0x80, 0x80, 0x81, 0x2a], true],
     ["2^32", [0x80, 0x80, 0x80, 0x80, 0x10], true],
     ["2^63", [0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x01], true],
     ["a padded zero", [0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x00], false],
-  ])("are read as a bool: %s", (_, varint, snapshot) => {
+  ])("may have any varint as a bool: %s", (_, varint, snapshot) => {
     expect(KV.List.requestDeserialize(Buffer.of(0x30, ...varint))).toMatchObject({ snapshot });
     const followed = Buffer.of(0x30, ...varint, 0x0a, 0x03, ...Buffer.from("abc"));
     expect(KV.List.requestDeserialize(followed)).toMatchObject({ snapshot, prefix: "abc" });
   });
 
-  it.each(Object.entries(requests))("mean the same when padded to any length: %s", (name, message) => {
+  it("keep only the last member of a oneof", () => {
+    const parts = [{ absent: {} }, { revision: "r" }].map((part) => KV.CompareAndSet.requestSerialize(part));
+    const request = KV.CompareAndSet.requestDeserialize(Buffer.concat(parts));
+    expect([request.expected, request.revision, request.absent]).toEqual(["revision", "r", undefined]);
+  });
+
+  it.each(Object.entries(requests))("mean the same with varints padded to any length: %s", (name, message) => {
     const method = KV[name as keyof typeof requests] as unknown as AnyMethod;
     fc.assert(
       fc.property(message, fc.integer({ min: 2, max: 10 }), (sent, width) => {
@@ -130,14 +140,12 @@ describe("the services without a library", () => {
           const mine = resultOf(() => own.requestDeserialize(cut));
           const other = resultOf(() => {
             checkFields(cut, fieldsOf(type));
-            // protobufjs misreads long varints in tags, lengths, bools and 32-bit fields, so it gets the shortest form.
+            // protobufjs misreads long varints in tags, lengths, bools and 32-bit fields, and keeps every member of a oneof.
             return theirs.requestDeserialize(reencoded(cut, type, 1));
           });
           // The library rounds such a number, or cuts it to 32 bits.
           if (typeof mine === "string" && mine.includes("a number above")) return;
-          // It also keeps what was sent for a choice before the last word, which alone counts.
-          if (typeof mine === "string") expect(mine).toBe(other);
-          else expect(other).toMatchObject({ ...mine });
+          expect(mine).toEqual(other);
         }),
         { numRuns: 2_000 },
       );
