@@ -1,3 +1,4 @@
+import { checkFields, warnOnce } from "./fields.ts";
 import { encodeJson } from "./json.ts";
 
 /** When a machine wants to be called, and with what. */
@@ -22,13 +23,15 @@ export interface SetAlarm {
 /** What a transition does to the alarms of its machine. */
 export type AlarmChanges = Readonly<Record<string, SetAlarm | null>>;
 
+const alarmFields = ["transition", "input", "afterMs", "at"];
 const nameLengthMax = 512;
 /** The latest time that a Date can be. */
 const atMax = 8.64e15;
 
-/** The changes that a transition wants, or what is wrong with them. */
+/** Returns the alarm changes in a transition's result, or an error message. `owner` is "machine.transition". */
 export function alarmChanges(
   alarms: unknown,
+  owner: string,
   now: () => number,
   isTransition: (name: string) => boolean,
 ): AlarmChanges | string {
@@ -44,7 +47,12 @@ export function alarmChanges(
       continue;
     }
     if (typeof alarm !== "object") return `the alarm ${JSON.stringify(name)} is no object`;
-    const { transition, input, afterMs, at = now() + Number(afterMs) } = alarm;
+    const misspelt = checkFields(alarm, alarmFields, () => `an alarm of ${owner}`);
+    if (misspelt !== undefined) return misspelt;
+    if (alarm.at !== undefined && alarm.afterMs !== undefined) {
+      warnOnce(`an alarm of ${owner} has both at and afterMs; afterMs is ignored`);
+    }
+    const { transition, input, afterMs, at = now() + millisecondsOf(afterMs) } = alarm;
     if (typeof transition !== "string" || !isTransition(transition)) {
       return `the alarm ${JSON.stringify(name)} calls ${String(transition)}, which is no transition of the machine`;
     }
@@ -58,4 +66,10 @@ export function alarmChanges(
   }
   // An assignment to "__proto__" would lose that one.
   return Object.fromEntries(changes);
+}
+
+/** `Number` alone would read null, false and "" as 0, and the alarm would fire at once. */
+function millisecondsOf(afterMs: unknown): number {
+  const isNumeric = typeof afterMs === "number" || typeof afterMs === "bigint";
+  return isNumeric || (typeof afterMs === "string" && afterMs.trim() !== "") ? Number(afterMs) : Number.NaN;
 }

@@ -42,5 +42,7 @@ const timeless: TransitionContext = {
 };
 
 function noMoment(): TypeError {
-  return new TypeError("this transition is applied again later, and has no time and no random numbers of its own");
+  return new TypeError(
+    "this transition runs without a moment, so it has no time and no random numbers: now, random and afterMs need one",
+  );
 }

@@ -2,6 +2,7 @@ export { inexactNumber } from "./exact-number.ts";
 export type { Alarm, AlarmChanges, Alarms, SetAlarm } from "./alarms.ts";
 export type { Moment, TransitionContext } from "./context.ts";
 export type { Change, Current, Decision } from "./change.ts";
+export { checkOptions } from "./fields.ts";
 export { encodeJson } from "./json.ts";
 export type { Encoded, Json } from "./json.ts";
 export { compareAndSetChange, deleteChange, putChange } from "./kv.ts";
@@ -25,5 +26,13 @@ export { reject } from "./refusal.ts";
 export type { Rejection } from "./refusal.ts";
 export { typed } from "./typed.ts";
 export type { StandardIssue, StandardResult, StandardSchema } from "./schema.ts";
-export { checkTransition, decodeState, migrated, runTransition, transitionChange, versionOf } from "./transition.ts";
+export {
+  checkTransition,
+  decodeState,
+  migrated,
+  replayTransition,
+  runTransition,
+  transitionChange,
+  versionOf,
+} from "./transition.ts";
 export type { CheckedTransition, Migrated, TransitionResult, TransitionRun } from "./transition.ts";

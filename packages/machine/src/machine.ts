@@ -1,5 +1,6 @@
 import type { Alarms } from "./alarms.ts";
 import type { TransitionContext } from "./context.ts";
+import { checkOptions } from "./fields.ts";
 import { encodeJson } from "./json.ts";
 import type { StandardSchema } from "./schema.ts";
 
@@ -66,6 +67,17 @@ export type OutputOf<Machine extends AnyMachine, Name extends TransitionName<Mac
 
 type Validated<Schema> = Schema extends StandardSchema<infer _Input, infer Output> ? Output : undefined;
 
+/**
+ * TypeScript infers what `apply` and `migrate` return before it knows `State`, and would widen "paid" to string and a
+ * pair to an array. It keeps literals and tuples where the expected type mentions any, at every depth.
+ */
+type Literal = "" | 0 | boolean | readonly [Literal?, ...Literal[]] | { readonly [key: string]: Literal };
+
+declare const impossible: unique symbol;
+
+/** Accepts the same values as `State`: the second member has none, and only guides inference. */
+type KeepingLiterals<State> = State | (State & Literal & { readonly [impossible]: never });
+
 /** What {@link defineMachine} takes. `Schemas` and `Transitions` are two views of the same object, both inferred. */
 export interface MachineOptions<State, Schemas, Transitions> {
   readonly name: string;
@@ -74,7 +86,7 @@ export interface MachineOptions<State, Schemas, Transitions> {
   readonly version?: number;
   /** Needed from version 2 on: makes an earlier state, with the version that wrote it, one of this version. */
   // oxlint-disable-next-line typescript/no-explicit-any -- what an earlier version wrote has a type that is gone
-  readonly migrate?: (state: any, version: number) => NoInfer<State>;
+  readonly migrate?: (state: any, version: number) => KeepingLiterals<NoInfer<State>>;
   readonly transitions: {
     readonly [Name in keyof Schemas]: {
       /** Any synchronous Standard Schema; leave it out for a transition without input. */
@@ -84,16 +96,18 @@ export interface MachineOptions<State, Schemas, Transitions> {
         state: NoInfer<State>,
         input: Validated<Schemas[Name]>,
         context: TransitionContext,
-      ) => TransitionStep<NoInfer<State>>;
+      ) => TransitionStep<KeepingLiterals<NoInfer<State>>>;
     };
   } & Transitions;
 }
 
 const nameLengthMax = 128;
+const optionNames = ["name", "initial", "transitions", "version", "migrate"];
 
 /**
  * Defines a machine. Throws a TypeError for a name that is empty, longer than 128, not printable or with a "/", for
- * an initial state that is not JSON, and for transitions of the wrong shape.
+ * an initial state that is not JSON, for transitions of the wrong shape, and for a misspelt option. Logs a warning for
+ * any other unknown option.
  */
 export function defineMachine<State, Schemas, Transitions>(
   options: MachineOptions<State, Schemas, Transitions>,
@@ -101,6 +115,9 @@ export function defineMachine<State, Schemas, Transitions>(
   const given: unknown = options;
   if (!isRecord(given)) throw new TypeError("defineMachine takes { name, initial, transitions }");
   const name = checkName("a machine's name", given["name"]);
+  // A definition may be spread into the options of another, which brings its `kind` along.
+  const fields = given["kind"] === "quorate-machine" ? { ...given, kind: undefined } : given;
+  checkOptions(fields, optionNames, `machine ${JSON.stringify(name)}`);
   const machine: AnyMachine = {
     kind: "quorate-machine",
     name,
@@ -152,6 +169,7 @@ function checkTransitions(transitions: unknown, owner: string): AnyTransitions {
       const shape = "{ apply: (state, input) => ({ state, output }), input?: a Standard Schema v1 }";
       throw new TypeError(`transition ${JSON.stringify(name)} of ${owner} is not ${shape}`);
     }
+    checkOptions(transition, ["input", "apply"], `transition ${JSON.stringify(name)} of ${owner}`);
     copy[name] = transition;
   }
   return Object.freeze(copy);

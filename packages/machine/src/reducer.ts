@@ -1,3 +1,4 @@
+import { checkOptions } from "./fields.ts";
 import { type MachineDefinition, type MachineOptions, type TransitionStep, defineMachine } from "./machine.ts";
 import type { StandardSchema } from "./schema.ts";
 import { typed } from "./typed.ts";
@@ -29,14 +30,17 @@ export interface FromReducerOptions<State>
 export function fromReducer<State, Action extends { readonly type: string }>(
   reducer: Reducer<State, Action>,
   initial: State = reducer(undefined, { type: "@@quorate/INIT" } as Action),
-  { name = "reducer", ...versions }: FromReducerOptions<State> = {},
+  options: FromReducerOptions<State> = {},
 ): FromReducer<State, Action> {
+  checkOptions(options, ["name", "version", "migrate"], "the options of fromReducer");
+  const { name = "reducer", version, migrate } = options;
   const apply = (before: State, action: Action) => {
     const state = reducer(before, action);
     return { state, output: state };
   };
   return defineMachine({
-    ...versions,
+    ...(version === undefined ? {} : { version }),
+    ...(migrate === undefined ? {} : { migrate }),
     name,
     initial,
     transitions: { dispatch: { input: typed<Action>("action"), apply } },

@@ -1,6 +1,7 @@
 import { type AlarmChanges, alarmChanges } from "./alarms.ts";
 import type { Change, Decision } from "./change.ts";
 import { type Moment, type TransitionContext, contextOf } from "./context.ts";
+import { checkFields, warnOnce } from "./fields.ts";
 import { encodeJson } from "./json.ts";
 import type { Json } from "./json.ts";
 import { findTransition } from "./machine.ts";
@@ -23,6 +24,8 @@ export type TransitionRun =
     }
   | Rejection;
 
+const resultFields = ["state", "output", "alarms"];
+
 /** As much of a machine as its states need. */
 type Stateful = Pick<AnyMachine, "name" | "initial">;
 
@@ -42,7 +45,8 @@ export function checkTransition(machine: AnyMachine, transition: string, input: 
 /**
  * A transition as a pure change of a register's payload. `input` is what {@link checkTransition} answered; the change
  * rejects whatever `apply` throws or returns that is not JSON. Throws a TypeError for an unknown transition and for an
- * input that is not JSON, both of which the check finds first. Without a moment the machine cannot ask for the time.
+ * input that is not JSON, both of which the check finds first. `now`, `random` and `afterMs` need a moment. Alarms are
+ * not stored, which is logged once; {@link runTransition} returns them.
  */
 export function transitionChange(
   machine: AnyMachine,
@@ -52,7 +56,14 @@ export function transitionChange(
 ): Change<TransitionResult> {
   const found = transitionOf(machine, transition);
   const inputText = input === undefined ? undefined : textOf(input, "input");
-  return (current) => decide(() => step(machine, found, stateText(machine, current?.payload), inputText, moment));
+  return (current) =>
+    decide(() => {
+      const made = step(found, stateText(machine, current?.payload), inputText, moment);
+      if (made.kind === "applied" && made.alarms !== undefined) {
+        warnOnce(`transitionChange does not store alarms, so those of ${machine.name}.${transition} are ignored`);
+      }
+      return made;
+    });
 }
 
 /**
@@ -69,12 +80,43 @@ export function runTransition(
   moment?: Moment,
   version: number = versionOf(machine),
 ): TransitionRun {
-  const found = transitionOf(machine, transition);
+  return run(transitionOf(machine, transition), state, input, moment, version);
+}
+
+/**
+ * Like {@link runTransition} without a moment, for a transition that was accepted before, such as an event of a log. A
+ * misspelt field in its result is only logged, because failing now would make the log unreadable.
+ */
+export function replayTransition(
+  machine: AnyMachine,
+  transition: string,
+  state: string | undefined,
+  input: string | undefined,
+): TransitionRun {
+  return run({ ...transitionOf(machine, transition), isReplay: true }, state, input, undefined, versionOf(machine));
+}
+
+/** A transition that is about to run. */
+interface Found {
+  readonly machine: AnyMachine;
+  readonly name: string;
+  readonly transition: AnyTransition;
+  readonly isReplay?: true;
+}
+
+function run(
+  found: Found,
+  state: string | undefined,
+  input: string | undefined,
+  moment: Moment | undefined,
+  version: number,
+): TransitionRun {
+  const { machine } = found;
   try {
     const start = state === undefined ? undefined : migrated(machine, state, version);
     if (start?.kind === "rejected") return start;
     const before = start?.state ?? textOf(machine.initial, "initial");
-    const made = step(machine, found, before, input, moment);
+    const made = step(found, before, input, moment);
     // What was migrated is stored, whether or not the transition changes it.
     const isNew = state !== undefined && version !== versionOf(machine);
     return made.kind === "applied" && isNew ? { ...made, state: made.state ?? before } : made;
@@ -121,16 +163,16 @@ export function decodeState<State>(
   return parsed(machine, stateText(machine, payload)) as State;
 }
 
-function transitionOf(machine: AnyMachine, name: string): AnyTransition {
-  const found = findTransition(machine, name);
-  if (found !== undefined) return found;
+function transitionOf(machine: AnyMachine, name: string): Found {
+  const transition = findTransition(machine, name);
+  if (transition !== undefined) return { machine, name, transition };
   throw new TypeError(`machine ${JSON.stringify(machine.name)} has no transition ${JSON.stringify(name)}`);
 }
 
-function decide(run: () => TransitionRun): Decision<TransitionResult> {
+function decide(make: () => TransitionRun): Decision<TransitionResult> {
   let made: TransitionRun;
   try {
-    made = run();
+    made = make();
   } catch (thrown) {
     made = rejectionOf(thrown);
   }
@@ -144,8 +186,7 @@ function decide(run: () => TransitionRun): Decision<TransitionResult> {
 
 /** Decoded afresh in every run: `apply` may keep or mutate what it gets, and a change may run more than once. */
 function step(
-  machine: AnyMachine,
-  transition: AnyTransition,
+  { machine, name, transition, isReplay }: Found,
   before: string,
   input: string | undefined,
   moment: Moment | undefined,
@@ -159,6 +200,11 @@ function step(
   if (typeof made !== "object" || made === null || !("state" in made)) {
     return mistaken("apply did not return an object { state, output }");
   }
+  const misspelt = checkFields(made, resultFields, () => `the result of ${machine.name}.${name}`);
+  if (misspelt !== undefined) {
+    if (!isReplay) return mistaken(misspelt);
+    warnOnce(misspelt);
+  }
   const state = encodeJson(made.state, "state");
   if (state.kind === "not-json") return mistaken(state.message);
   const output = encodeJson("output" in made ? made.output : null, "output");
@@ -168,8 +214,9 @@ function step(
   }
   const alarms = alarmChanges(
     made.alarms,
+    `${machine.name}.${name}`,
     () => context.now,
-    (name) => findTransition(machine, name) !== undefined,
+    (called) => findTransition(machine, called) !== undefined,
   );
   if (typeof alarms === "string") return mistaken(alarms);
   return { kind: "applied", state: state.text, output: output.text, alarms };

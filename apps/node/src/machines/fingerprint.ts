@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { AnyMachine } from "@quorate/machine";
 
 /** Counts up when the same file would run differently in this release: in the package `machine` or around it. */
-const semantics = 3;
+const semantics = 4;
 
 const known = new WeakMap<AnyMachine, string>();
 

@@ -1,0 +1,111 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { defineMachine } from "./machine.ts";
+import { fromReducer } from "./reducer.ts";
+import { replayTransition, runTransition, transitionChange } from "./transition.ts";
+
+const moment = { now: 1_000, seed: 7 };
+const alarms = { expire: { afterMs: 5, transition: "t" } };
+const transitions = { t: { apply: (state: number) => ({ state }) } };
+const warnings: unknown[] = [];
+let machines = 0;
+
+beforeEach(() => {
+  warnings.length = 0;
+  vi.spyOn(console, "warn").mockImplementation((message) => warnings.push(message));
+});
+afterEach(() => void vi.restoreAllMocks());
+
+/** Each machine has its own name, because a warning is logged only once. */
+function returning(fields: object) {
+  const apply = () => ({ state: 1, ...fields });
+  return defineMachine({ name: `m${++machines}`, initial: 0, transitions: { t: { apply } } });
+}
+
+const run = (fields: object) => runTransition(returning(fields), "t", undefined, undefined, moment);
+const mistake = (message: string) => ({ kind: "rejected", isMistake: true, message: expect.stringContaining(message) });
+
+describe("the result of a transition", () => {
+  it.each([
+    ["alarm", "alarms"],
+    ["Alarms", "alarms"],
+    ["alamrs", "alarms"],
+    ["outputs", "output"],
+    ["ouput", "output"],
+    ["out_put", "output"],
+  ])("fails with %s for %s", (field, meant) => {
+    expect(run({ [field]: alarms })).toEqual(mistake(`did you mean "${meant}"?`));
+    const decision = transitionChange(returning({ [field]: alarms }), "t", undefined, moment)(undefined);
+    expect(decision).toEqual({ kind: "keep", output: mistake(`unknown field "${field}"`) });
+  });
+
+  it.each([{ timers: alarms }, { status: "paid" }, { stats: 1 }, { output: 1, outputs: 2 }])(
+    "is applied with one warning for %j",
+    (fields) => {
+      const machine = returning(fields);
+      for (const state of ["0", "2"]) {
+        expect(runTransition(machine, "t", state, undefined, moment)).toMatchObject({ kind: "applied", state: "1" });
+      }
+      const field = Object.keys(fields).at(-1);
+      expect(warnings).toEqual([expect.stringContaining(`"${field}" in the result of ${machine.name}.t is ignored`)]);
+    },
+  );
+
+  it("causes no warning with known or undefined fields", () => {
+    expect(run({ output: 1, alarms, alarm: undefined })).toMatchObject({ kind: "applied" });
+    expect(warnings).toEqual([]);
+  });
+
+  it("is replayed in spite of a misspelt field, because it was accepted before", () => {
+    expect(replayTransition(returning({ alarm: alarms }), "t", "0", undefined)).toMatchObject({ state: "1" });
+    expect(warnings).toEqual([expect.stringContaining('did you mean "alarms"?')]);
+  });
+
+  it("causes a warning if it has alarms that transitionChange cannot store", () => {
+    expect(transitionChange(returning({ alarms }), "t", undefined, moment)(undefined).kind).toBe("write");
+    expect(warnings).toEqual([expect.stringContaining("transitionChange does not store alarms")]);
+  });
+});
+
+describe("an alarm", () => {
+  const setting = (alarm: object) => run({ alarms: { expire: { transition: "t", ...alarm } } });
+
+  it.each([
+    [{ afterMs: 5, inputs: 1 }, 'did you mean "input"?'],
+    [{ after_ms: 5 }, 'did you mean "afterMs"?'],
+    [{ afterMs: null }, "has no time"],
+    [{ afterMs: "" }, "has no time"],
+    [{ afterMs: true }, "has no time"],
+  ])("fails with %j", (alarm, message) => {
+    expect(setting(alarm)).toEqual(mistake(message));
+  });
+
+  it.each([
+    [{ afterMs: 5, repeat: true }, 1_005, 'unknown field "repeat" in an alarm'],
+    [{ afterMs: 5, at: 9_000 }, 9_000, "afterMs is ignored"],
+  ])("is set with a warning for %j", (alarm, at, message) => {
+    expect(setting(alarm)).toMatchObject({ alarms: { expire: { at } } });
+    expect(warnings).toEqual([expect.stringContaining(message)]);
+  });
+});
+
+describe("options", () => {
+  const define = (options: object) => defineMachine({ name: `m${++machines}`, initial: 0, transitions, ...options });
+  const adapt = (options: object) => fromReducer((state: number = 0) => state, 0, options);
+
+  it("throw if they are misspelt", () => {
+    expect(() => define({ verison: 2 })).toThrow('did you mean "version"?');
+    expect(() => define({ transitions: { t: { ...transitions.t, inputs: {} } } })).toThrow('did you mean "input"?');
+    expect(() => adapt({ Name: "todos" })).toThrow('in the options of fromReducer; did you mean "name"?');
+  });
+
+  it("cause a warning if they are unknown", () => {
+    define({ description: "x", transitions: { t: { ...transitions.t, guard: () => true } } });
+    expect(adapt({ initial: 5 }).initial).toBe(0);
+    expect(warnings).toEqual(["description", "guard", "initial"].map((field) => expect.stringContaining(`"${field}"`)));
+  });
+
+  it("may be copied from another machine", () => {
+    define({ ...define({}), name: "copy" });
+    expect(warnings).toEqual([]);
+  });
+});

@@ -1,0 +1,53 @@
+import { bounded } from "./text.ts";
+
+// Every JavaScript host has a console, but this package compiles without the types of any host.
+declare const console: { warn(message: string): void };
+
+/** Field names can come from callers' input, so the number of distinct warnings is bounded. */
+const warningsMax = 1_000;
+const warned = new Set<string>();
+
+/**
+ * Reports the fields of `value` that are not in `known`; `where` names the object in messages.
+ *
+ * A field that resembles a missing known one, such as `alarm` without `alarms`, is a misspelling, and the error message
+ * is returned. Any other field is logged once with `console.warn`, because working programs carry fields of their own.
+ */
+export function checkFields(value: object, known: readonly string[], where: () => string): string | undefined {
+  const fields = value as Readonly<Record<string, unknown>>;
+  for (const field of Object.keys(fields)) {
+    if (known.includes(field) || fields[field] === undefined) continue;
+    const problem = bounded(`unknown field ${JSON.stringify(field)} in ${where()}`);
+    const meant = known.find((name) => fields[name] === undefined && resembles(field, name));
+    if (meant !== undefined) return `${problem}; did you mean "${meant}"?`;
+    warnOnce(`${problem} is ignored; the fields are ${known.join(", ")}`);
+  }
+  return undefined;
+}
+
+/** Like {@link checkFields}, but throws a TypeError for a misspelt field. For options, also those of adapters. */
+export function checkOptions(options: object, known: readonly string[], where: string): void {
+  const problem = checkFields(options, known, () => where);
+  if (problem !== undefined) throw new TypeError(problem);
+}
+
+/** Logs a warning unless this process has logged the same one before. */
+export function warnOnce(message: string): void {
+  if (warned.size >= warningsMax || warned.has(message)) return;
+  warned.add(message);
+  // oxlint-disable-next-line eslint/no-console -- the only channel that nodes, embedded programs and logs all have
+  console.warn(`quorate: ${message}`);
+}
+
+/** Whether two names are equal apart from case, separators, and one added, missing, changed or swapped letter. */
+function resembles(field: string, name: string): boolean {
+  const [a, b] = [field.toLowerCase().replaceAll(/[-_]/g, ""), name.toLowerCase()];
+  if (a === b) return true;
+  // One letter away from a name as short as "at" is another word.
+  if (b.length < 4) return false;
+  let same = 0;
+  while (a[same] === b[same]) same++;
+  const restsMatch = (skipA: number, skipB: number): boolean => a.slice(same + skipA) === b.slice(same + skipB);
+  const isSwapped = a[same] === b[same + 1] && a[same + 1] === b[same];
+  return restsMatch(1, 0) || restsMatch(0, 1) || restsMatch(1, 1) || (isSwapped && restsMatch(2, 2));
+}
