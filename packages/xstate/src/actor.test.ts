@@ -1,85 +1,8 @@
-import { type SetAlarm, runTransition } from "@quorate/machine";
+import { runTransition } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
-import {
-  type AnyMachineSnapshot,
-  type AnyStateMachine,
-  SimulatedClock,
-  and,
-  assign,
-  cancel,
-  createActor,
-  createMachine,
-  enqueueActions,
-  not,
-  raise,
-  setup,
-} from "xstate";
+import { and, assign, cancel, createMachine, enqueueActions, not, raise, setup } from "xstate";
+import { expectSame } from "./actor.test-support.ts";
 import { fromXState } from "./xstate.ts";
-
-/** An event, or so many milliseconds that pass. */
-type Happening = { readonly type: string; readonly value?: string } | number;
-
-/** The machine as a cluster runs it: from one stored state to the next, with alarms that ring in time. */
-class Hosted {
-  readonly #machine: ReturnType<typeof fromXState>;
-  readonly alarms = new Map<string, SetAlarm>();
-  #state: string | undefined;
-  #now = 1_700_000_000_000;
-  #seed = 0;
-
-  constructor(machine: AnyStateMachine) {
-    this.#machine = fromXState(machine);
-    this.run("start");
-  }
-
-  get state(): AnyMachineSnapshot {
-    return JSON.parse(this.#state ?? "null") as AnyMachineSnapshot;
-  }
-
-  run(transition: string, event?: string): void {
-    const moment = { now: this.#now, seed: this.#seed++ };
-    const result = runTransition(this.#machine, transition, this.#state, event, moment);
-    if (result.kind === "rejected") throw new Error(result.message);
-    this.#state = result.state ?? this.#state;
-    for (const [name, alarm] of Object.entries(result.alarms ?? {})) {
-      this.alarms.delete(name);
-      if (alarm !== null) this.alarms.set(name, alarm);
-    }
-  }
-
-  pass(ms: number): void {
-    for (const end = this.#now + ms; ; ) {
-      const [next] = [...this.alarms].toSorted(([, a], [, b]) => a.at - b.at);
-      this.#now = Math.min(end, next?.[1].at ?? end);
-      if (next === undefined || next[1].at > end) return;
-      this.alarms.delete(next[0]);
-      this.run(next[1].transition, next[1].input);
-    }
-  }
-}
-
-function shown({ value, context, status, output }: AnyMachineSnapshot): object {
-  return { value, context, status, output };
-}
-
-/** Lets the same happen to an actor of XState, and expects the same of both after each. */
-function expectSame(machine: AnyStateMachine, happenings: readonly Happening[]): Hosted {
-  const clock = new SimulatedClock();
-  const actor = createActor(machine, { clock }).start();
-  const hosted = new Hosted(machine);
-  for (const happening of [0, ...happenings]) {
-    if (typeof happening === "number") {
-      hosted.pass(happening);
-      // What a timer begins counts from the end of a step.
-      for (let ms = 0; ms < happening; ms++) clock.increment(1);
-    } else {
-      hosted.run("send", JSON.stringify(happening));
-      actor.send(happening);
-    }
-    expect([happening, shown(hosted.state)]).toEqual([happening, shown(actor.getSnapshot())]);
-  }
-  return hosted;
-}
 
 // All as the documentation of XState teaches it.
 describe("a machine of XState does what its actor does", () => {
@@ -209,6 +132,41 @@ describe("a machine of XState does what its actor does", () => {
       output: ({ context }) => ({ score: context.score }),
     });
     expectSame(quiz, [{ type: "ANSWER" }]);
+  });
+
+  it("in a final state, where it ignores events of the root", () => {
+    const order = createMachine({
+      id: "order",
+      initial: "open",
+      on: { CANCEL: { target: ".cancelled", actions: "refund" } },
+      states: {
+        open: { entry: raise({ type: "CANCEL" }, { delay: 50 }), on: { PAY: "paid" } },
+        paid: { type: "final" },
+        cancelled: {},
+      },
+    });
+    expect(expectSame(order, [{ type: "PAY" }, { type: "CANCEL" }, 100]).state.value).toBe("paid");
+  });
+
+  it("with self.getSnapshot()", () => {
+    const counter = createMachine({
+      context: { count: 0 },
+      on: { ADD: { actions: assign({ count: ({ self }): number => self.getSnapshot().context.count + 1 }) } },
+    });
+    expect(expectSame(counter, [{ type: "ADD" }, { type: "ADD" }]).state.context).toEqual({ count: 2 });
+  });
+
+  it("with two pending events of the same id", () => {
+    const counter = createMachine({
+      context: { count: 0 },
+      on: {
+        LATER: { actions: raise({ type: "ADD" }, { id: "x", delay: 100 }) },
+        ADD: { actions: assign({ count: ({ context }) => context.count + 1 }) },
+      },
+    });
+    const hosted = expectSame(counter, [{ type: "LATER" }, 10, { type: "LATER" }, 200]);
+    expect(hosted.state.context).toEqual({ count: 2 });
+    expect(hosted.state).not.toHaveProperty("timers");
   });
 
   it("with events that it raises later, with and without an id, and cancels", () => {

@@ -1,6 +1,6 @@
 import { checkTransition, runTransition } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
-import { assign, createMachine, fromPromise, setup } from "xstate";
+import { assign, createMachine, enqueueActions, fromPromise, sendTo, setup, spawnChild } from "xstate";
 import { fromXState } from "./xstate.ts";
 
 /** As the documentation of XState teaches it. */
@@ -93,4 +93,49 @@ describe("a machine of XState", () => {
     const result = runTransition(fromXState(broken), "send", undefined, '{"type":"GO"}', { now: 0, seed: 0 });
     expect(result).toMatchObject({ kind: "rejected", message: expect.stringContaining("a mistake") });
   });
+});
+
+describe("features that need a running actor", () => {
+  const load = fromPromise(async () => 1);
+  const send = (actions: unknown) => {
+    const chart = setup({ actors: { load } }).createMachine({ context: {}, on: { GO: { actions: actions as never } } });
+    return runTransition(fromXState(chart), "send", undefined, '{"type":"GO"}', { now: 0, seed: 0 });
+  };
+
+  it.each([
+    ["spawn is not supported", assign(({ spawn }) => ({ child: spawn("load") }))],
+    ["spawn is not supported", assign(({ spawn }) => (spawn(load), {}))],
+    ["xstate.spawnChild is not supported", spawnChild("load")],
+    ["xstate.sendTo is not supported", sendTo(({ self }) => self, { type: "GO" })],
+    ["self.send is not supported", assign(({ self }) => (self.send({ type: "GO" }), {}))],
+    ["inline action without a name", enqueueActions(({ enqueue }) => enqueue(() => undefined))],
+  ])("fail the transition: %s", (message, action) => {
+    expect(send(action)).toMatchObject({ isMistake: true, message: expect.stringContaining(message) });
+  });
+
+  it("fail the definition if the initial state spawns", () => {
+    const chart = createMachine({ context: ({ spawn }) => ({ child: spawn(load) }) });
+    expect(() => fromXState(chart)).toThrow("spawn is not supported");
+  });
+
+  it.each([
+    { entry: () => undefined },
+    { exit: [() => undefined] },
+    { on: { GO: { actions: () => undefined } } },
+    { after: { 10: { actions: () => undefined } } },
+    { always: { guard: () => false, actions: () => undefined } },
+  ])("fail the definition with a nameless inline action in %o", (a) => {
+    const chart = createMachine({ id: "m", initial: "a", states: { a } });
+    expect(() => fromXState(chart)).toThrow("m.a has an inline action without a name");
+  });
+
+  it("do not include actions with a name", () => {
+    const ship = () => undefined;
+    const result = send([ship, "entry"]);
+    expect(result).toMatchObject({ output: expect.stringContaining('"actions":[{"type":"ship"},{"type":"entry"}]') });
+  });
+});
+
+it("rejects a misspelt option", () => {
+  expect(() => fromXState(light, { inputs: 1 } as never)).toThrow('did you mean "input"?');
 });

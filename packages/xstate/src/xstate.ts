@@ -1,24 +1,27 @@
 import {
-  type Alarm,
   type Json,
   type MachineDefinition,
   type MachineOptions,
   type StandardSchema,
   type TransitionContext,
   type TransitionStep,
+  checkOptions,
   defineMachine,
   typed,
 } from "@quorate/machine";
 import {
+  type AnyActorScope,
+  type AnyEventObject,
   type AnyMachineSnapshot,
   type AnyStateMachine,
-  type AnyStateNode,
   type EventFromLogic,
   type InputFrom,
   type SnapshotFrom,
+  createActor,
   initialTransition,
-  transition,
 } from "xstate";
+import { type PendingTimers, Timers } from "./timers.ts";
+import { type Action, checkAction, checkMachine, unsupported } from "./unsupported.ts";
 
 /** What is stored of an instance: a persisted snapshot of XState, and whether its delays run yet. */
 export interface StoredSnapshot<Machine extends AnyStateMachine> {
@@ -28,16 +31,19 @@ export interface StoredSnapshot<Machine extends AnyStateMachine> {
   readonly output?: unknown;
   /** False until the first event, with which the instance starts. */
   readonly isStarted: boolean;
+  /** Bookkeeping for pending delayed events that have an id; absent if there are none. */
+  readonly timers?: PendingTimers;
 }
 
-/** An action of the machine, for whoever sent the event to carry out. */
+/** An action of the machine, which the sender of the event must carry out. */
 export interface SentAction {
   readonly type: string;
   readonly params?: Json;
 }
 
 /** What an event answers. */
-export interface XStateOutput<Machine extends AnyStateMachine> extends Omit<StoredSnapshot<Machine>, "isStarted"> {
+export interface XStateOutput<Machine extends AnyStateMachine>
+  extends Omit<StoredSnapshot<Machine>, "isStarted" | "timers"> {
   readonly actions: readonly SentAction[];
 }
 
@@ -68,80 +74,98 @@ export interface FromXStateOptions<Machine extends AnyStateMachine>
 
 type Stored = StoredSnapshot<AnyStateMachine>;
 
-/** As much of an executable action as is needed here. */
-type Actions = readonly { readonly type: string; readonly params?: unknown }[];
+/** A snapshot, and the actions that XState chose on the way to it. */
+type Outcome = readonly [AnyMachineSnapshot, readonly Action[]];
 
 /**
- * A machine of XState 5, as it is, on every node. Delayed transitions are alarms of the cluster; actions come back to whoever
- * sent the event. Throws for a machine that invokes or spawns other actors: there is nothing that could run them.
+ * Adapts an XState 5 machine. Delays become alarms, and named actions are returned to the sender of the event. Throws a
+ * TypeError for what a pure transition cannot do: other actors, and inline actions without a name.
  */
 export function fromXState<Machine extends AnyStateMachine>(
   machine: Machine,
-  { name = machine.id, input, ...versions }: FromXStateOptions<Machine> = {},
+  options: FromXStateOptions<Machine> = {},
 ): FromXState<Machine> {
-  const invoking = [...nodesFrom(machine.root)].find(({ invoke }) => invoke.length > 0);
-  if (invoking !== undefined) {
-    throw new TypeError(
-      `${invoking.id} invokes an actor, which a pure machine cannot run; call it, and send what came of it`,
-    );
-  }
-  const begin = (): readonly [AnyMachineSnapshot, Actions] => initialTransition(machine as AnyStateMachine, input);
-  const send = (state: Stored, event: { readonly type: string } | undefined, { random }: TransitionContext) => {
-    const started = state.isStarted ? undefined : begin();
-    const before = started?.[0] ?? restored(machine, state);
-    const [after, actions] = event === undefined ? [before, []] : transition(machine as AnyStateMachine, before, event);
-    if (after.status === "error") throw after.error;
-    return stepTo(machine, after, [...(started?.[1] ?? []), ...actions], random);
+  checkOptions(options, ["name", "input", "version", "migrate"], "the options of fromXState");
+  checkMachine(machine);
+  const { name = machine.id, input, version, migrate } = options;
+  const send = (state: Stored, given: AnyEventObject | undefined, { random }: TransitionContext) => {
+    const timers = new Timers(state.timers, random);
+    const event = given && timers.received(given);
+    const [initial, initialActions] = state.isStarted ? [undefined, []] : start(machine, input);
+    const { isStarted: _, timers: _timers, ...persisted } = initial ? stored(machine, initial, true) : state;
+    const [snapshot, actions] = next(machine, persisted, event);
+    const sent = [...initialActions, ...actions].flatMap((action) => route(machine, action, timers));
+    const { isStarted, ...shown } = stored(machine, snapshot, true);
+    const { pending, alarms } = timers;
+    return { state: { ...shown, isStarted, timers: pending }, output: { ...shown, actions: sent }, alarms };
   };
   return defineMachine({
-    ...versions,
+    ...(version === undefined ? {} : { version }),
+    ...(migrate === undefined ? {} : { migrate }),
     name,
-    initial: stored(machine, begin()[0], false),
+    initial: stored(machine, start(machine, input)[0], false),
     transitions: {
       send: { input: typed("event"), apply: send },
       start: { apply: (state: Stored, _: undefined, context: TransitionContext) => send(state, undefined, context) },
-      // What an alarm calls: nobody else has a reason to.
+      // Only alarms call this.
       delayed: { input: typed("event"), apply: send },
     },
-  }) as unknown as FromXState<Machine>;
+  } as never) as FromXState<Machine>;
 }
 
-function* nodesFrom(node: AnyStateNode): Generator<AnyStateNode> {
-  yield node;
-  for (const child of Object.values(node.states)) yield* nodesFrom(child);
+function start(machine: AnyStateMachine, input: unknown): Outcome {
+  const [snapshot, actions]: Outcome = initialTransition(machine, input);
+  if (Object.keys(checked(snapshot).children).length > 0) throw unsupported("spawn");
+  return [snapshot, actions];
 }
 
-function stepTo(machine: AnyStateMachine, snapshot: AnyMachineSnapshot, actions: Actions, random: () => number) {
-  const alarms: Record<string, Alarm | null> = {};
-  const sent: SentAction[] = [];
-  for (const { type, params } of actions) {
-    const { id, event, delay, sendId } = (params ?? {}) as Readonly<Record<string, unknown>>;
-    if (type === "xstate.cancel") alarms[String(sendId)] = null;
-    else if (type === "xstate.raise" && typeof delay === "number") {
-      // Two events without an id are two alarms, and nothing cancels them.
-      alarms[typeof id === "string" ? id : `xstate.raise.${random()}`] = {
-        afterMs: delay,
-        transition: "delayed",
-        input: event,
-      };
-    } else if (type.startsWith("xstate.spawn") || type.startsWith("xstate.sendTo")) {
-      throw new TypeError(
-        `${type} needs other actors, which a pure machine does not have; to itself it can raise events`,
-      );
-    } else sent.push(params === undefined ? { type } : { type, params: params as Json });
-  }
-  const state = stored(machine, snapshot, true);
-  const { isStarted: _, ...shown } = state;
-  const step = { state, output: { ...shown, actions: sent } };
-  return Object.keys(alarms).length === 0 ? step : { ...step, alarms };
+/**
+ * Runs one event. XState's own `transition` would also run it in a final state, accept `spawn`, and give the machine a
+ * `self` that is still in the initial state.
+ */
+function next(machine: AnyStateMachine, persisted: object, event: AnyEventObject | undefined): Outcome {
+  // This actor is never started, so it executes nothing.
+  const self = createActor(machine, { snapshot: persisted as never });
+  const before = checked(self.getSnapshot());
+  if (event === undefined || before.status !== "active") return [before, []];
+  const refuse = (what: string) => (): never => {
+    throw unsupported(what);
+  };
+  self.send = refuse("self.send");
+  const actions: Action[] = [];
+  const scope: AnyActorScope = {
+    self,
+    id: self.id,
+    sessionId: self.sessionId,
+    system: self.system,
+    actionExecutor: (action) => actions.push(action),
+    // Actions are only collected, so nothing but `spawn` defers work, and the other three are never called.
+    defer: refuse("spawn"),
+    stopChild: refuse("stopChild"),
+    emit: refuse("emit"),
+    logger: refuse("log"),
+  };
+  return [checked(machine.transition(before, event, scope)), actions];
+}
+
+function checked(snapshot: AnyMachineSnapshot): AnyMachineSnapshot {
+  if (snapshot.status === "error") throw snapshot.error;
+  return snapshot;
+}
+
+/** Applies an action to the timers, or returns it for the sender of the event. */
+function route(machine: AnyStateMachine, action: Action, timers: Timers): readonly SentAction[] {
+  checkAction(machine, action);
+  const { type, params } = action;
+  const { id, event, delay, sendId } = (params ?? {}) as Readonly<Record<string, unknown>>;
+  if (type === "xstate.cancel") timers.cancel(String(sendId));
+  else if (type === "xstate.raise") {
+    // Without a delay, XState has already processed the event.
+    if (typeof delay === "number") timers.set(event as AnyEventObject, delay, id as string | undefined);
+  } else if (type !== "xstate.stopChild") return [params === undefined ? { type } : { type, params: params as Json }];
+  return [];
 }
 
 function stored(machine: AnyStateMachine, snapshot: AnyMachineSnapshot, isStarted: boolean): Stored {
   return { ...(machine.getPersistedSnapshot(snapshot) as unknown as Stored), isStarted };
-}
-
-function restored(machine: AnyStateMachine, state: Stored): AnyMachineSnapshot {
-  const { isStarted: _, ...snapshot } = state;
-  // There are no children that a scope would be needed for.
-  return machine.restoreSnapshot(snapshot as never, {} as never) as AnyMachineSnapshot;
 }
