@@ -43,14 +43,23 @@ export class Archivist {
   /** Takes the cuts of the plan, and resolves when the last one ended. */
   async run(isOver: () => boolean): Promise<void> {
     const { plan, stream, time, cluster, watch } = this.#options;
+    const overlaps = stream.fork("overlaps");
     for (let left = plan.cuts; left > 0 && !isOver(); left--) {
       await time.sleep(stream.between(10, 600));
       const able = cluster.nodes.filter((node) => node.isUp && !node.isEarlier);
       if (able.length === 0) continue;
-      const taken = await this.#take(stream.pick(able));
-      if (taken === undefined) continue;
-      this.#taken.push(taken);
-      watch.reach("a cut was taken");
+      const first = stream.pick(able);
+      // Backups that overlap share a cut on one node, and compete for the next epoch on different ones.
+      const others = Array.from({ length: overlaps.pick([0, 0, 2, 3]) }, async () => {
+        const node = overlaps.chance(0.7) ? first : overlaps.pick(able);
+        await time.sleep(overlaps.between(0, 30));
+        return node.isUp && !node.isEarlier ? await this.#take(node) : undefined;
+      });
+      for (const taken of await Promise.all([this.#take(first), ...others])) {
+        if (taken === undefined) continue;
+        this.#taken.push(taken);
+        watch.reach("a cut was taken");
+      }
     }
   }
 
