@@ -100,6 +100,7 @@ class OpenReplica implements Replica {
       room: this.#options.store.room?.() ?? "ample",
       pendingOperations: proposer.pending + reader.pending + transactions.pending,
       held: transactions.held,
+      cuts: { snapshots: host.snapshots, waiting: this.#core.cutter.waiting },
       collection: collection.status,
       standings: repair.members,
     };

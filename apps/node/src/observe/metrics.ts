@@ -24,6 +24,8 @@ export interface MetricsSources {
   readonly damaged?: () => number;
   /** Who watches; nobody unless given. */
   readonly watchers?: WatchCounts;
+  /** How many client requests are not answered yet. */
+  readonly inFlight?: () => number;
   /** How many reads were the node's own, to see whether it is ready. */
   readonly probes?: () => number;
   /** False where nobody can scrape them: those of the process are measured all the time, and cost something. */
@@ -133,7 +135,10 @@ function histogram<Label extends string>(
   return new Histogram({ name, help, labelNames, buckets, registers: [registry] });
 }
 
-function addGauges(registry: Registry, { version, status, damaged = () => 0 }: MetricsSources): void {
+function addGauges(
+  registry: Registry,
+  { version, status, damaged = () => 0, inFlight = () => 0 }: MetricsSources,
+): void {
   const registers = [registry];
   new Gauge({ name: "quorate_build_info", help: "Always 1", labelNames: ["version", "node_version"], registers }).set(
     { version, node_version: process.versions.node },
@@ -157,6 +162,9 @@ function addGauges(registry: Registry, { version, status, damaged = () => 0 }: M
   );
   gauge("quorate_store_level", "Level of formats that the store has noted", ({ level }) => level ?? 1);
   gauge("quorate_proposer_pending", "Operations waiting or in flight", ({ pendingOperations }) => pendingOperations);
+  gauge("quorate_requests_in_flight", "Client requests not answered yet, lock waiters included", () => inFlight());
+  gauge("quorate_backup_snapshots", "Store snapshots held open for backups", ({ cuts }) => cuts?.snapshots ?? 0);
+  gauge("quorate_backup_waiting", "Backups that wait for their snapshots", ({ cuts }) => cuts?.waiting ?? 0);
   gauge("quorate_store_keys", "Registers in the store, tombstones included", ({ registers: stored }) => stored);
   gauge("quorate_store_tombstones", "Deleted keys that wait to be collected", ({ collection }) => collection.waiting);
   gauge("quorate_store_batch_sequence", "Number of the last durable batch", ({ durableSequence }) => durableSequence);

@@ -13,6 +13,11 @@ export class InFlight {
     }
   }
 
+  /** How many are not answered yet. */
+  get count(): number {
+    return this.#count;
+  }
+
   /** How many were taken since the node started. */
   get total(): number {
     return this.#total;

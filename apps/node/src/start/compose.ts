@@ -89,6 +89,7 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
     status,
     peers: () => peers.among(status()),
     watchers: node.watchers,
+    inFlight: () => node.inFlight.count,
     probes: () => node.access.ownReads,
     damaged: () => damagedIn(options.dataDirectory).length,
     isAsked: options.listenHttp !== undefined,

@@ -115,6 +115,11 @@ export class AcceptorHost {
     return (this.#options.store.room?.() ?? "ample") !== "ample";
   }
 
+  /** How many snapshots the store holds for backups (R25). */
+  get snapshots(): number {
+    return this.#cuts.size;
+  }
+
   /** How many registers the store holds. */
   get registers(): number {
     return this.#registers;

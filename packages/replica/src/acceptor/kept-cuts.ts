@@ -54,6 +54,11 @@ export class KeptCuts {
     this.#options = options;
   }
 
+  /** How many snapshots are open. */
+  get size(): number {
+    return this.#kept.size;
+  }
+
   /** Answers once the batch is durable: an adoption in it is in force then. */
   vote(body: CutQuestion): Vote {
     const { mayBegin, epoch, onFailure } = this.#options;

@@ -122,6 +122,8 @@ export interface ReplicaStatus {
   readonly pendingOperations: number;
   /** Registers in this store that are part of a transaction that has not ended (R23); none where it is left out. */
   readonly held?: number;
+  /** Snapshots that this store holds for backups, and this node's requests that wait for a cut (R25). */
+  readonly cuts?: { readonly snapshots: number; readonly waiting: number };
   readonly collection: CollectionStatus;
   /** How far each member in force is behind, this one among them; none while two sets decide (R29). */
   readonly standings: readonly MemberStanding[];

@@ -56,6 +56,10 @@ export class CutQueue {
     this.#options = options;
   }
 
+  get waiting(): number {
+    return this.#waiting.size;
+  }
+
   /** See `Replica.cut`. */
   async take(deadline: number, isWanted: () => boolean): Promise<Cut> {
     const { clock } = this.#options;

@@ -46,6 +46,11 @@ export class Cutter {
     options.inForce.onAdopted(() => this.#releaseAbandoned());
   }
 
+  /** How many requests wait for a cut. */
+  get waiting(): number {
+    return this.#queue.waiting;
+  }
+
   /** See `Replica.cut`. */
   take(deadline: number, isWanted: () => boolean): Promise<Cut> {
     return this.#queue.take(deadline, isWanted);
