@@ -1,22 +1,29 @@
 import type { ServerHttp2Stream } from "node:http2";
+import { Duplex } from "node:stream";
 import { type ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
 import { smallBytes } from "../service/byte-budget.ts";
 import { deadlineOf } from "../service/deadline.ts";
 import type { Node } from "../service/node.ts";
 import { errorResponse } from "./adapter.ts";
+import { warnOfMissingField } from "./private-fields.ts";
 
 /** A flag whether it is compressed, and its length in four bytes. */
 const prefixBytes = 5;
 
 /**
- * Lets large requests in as the node has memory for them, before they are read: what waits stays with its sender. Counts
- * large answers until they are sent. Streams of many messages have their own ways.
+ * Admission control for unary calls. A large request is read only when the node has memory for it, and a large response is
+ * counted until it is sent. Streaming calls have their own limits. This must get the library's own call: an interceptor before
+ * it must not wrap the call.
  */
 export function paced(node: Node): ServerInterceptor {
   return ({ path, requestStream, responseStream }, call) => {
-    // The library shows neither the length of a message nor what waits to be sent.
-    const { stream } = call as unknown as { readonly stream?: ServerHttp2Stream };
-    if (requestStream || responseStream || stream === undefined) return call as ServerInterceptingCall;
+    if (requestStream || responseStream) return call as ServerInterceptingCall;
+    // grpc-js exposes neither the length of an incoming message nor its send buffer.
+    const { stream } = call as unknown as { readonly stream?: unknown };
+    if (!isStream(stream)) {
+      warnOfMissingField(node, "the HTTP/2 stream of a grpc-js call");
+      return call as ServerInterceptingCall;
+    }
     const { arriving, answering, clock, requestTimeoutMs } = node;
     stream.once("data", (first: Buffer) => {
       const bytes = lengthIn(first, node.valueBytesMax);
@@ -46,6 +53,10 @@ export function paced(node: Node): ServerInterceptor {
     };
     return call as ServerInterceptingCall;
   };
+}
+
+function isStream(value: unknown): value is ServerHttp2Stream {
+  return value instanceof Duplex;
 }
 
 function lengthIn(first: Buffer, most: number): number {

@@ -7,6 +7,7 @@ import type { Node } from "../service/node.ts";
 import { errorResponse, malformedError } from "./adapter.ts";
 import { operateFor } from "../access/operation.ts";
 import { bytesOf, failureOf } from "./operate.ts";
+import { warnOfMissingField } from "./private-fields.ts";
 import { Responses } from "./responses.ts";
 
 /** How many operations of one stream run at a time. The rest of a message waits, and nothing more is read. */
@@ -51,7 +52,7 @@ export class Session {
     this.#call = call;
     this.#onEnded = onEnded;
     this.#responses = new Responses(node, call, () => this.#goOn());
-    readOneAhead(call);
+    readOneAhead(node, call);
     // Without a listener an error of the stream would end the process.
     call.on("error", (error) => {
       node.log.debug({ err: error, method: call.getPath() }, "a stream broke");
@@ -226,7 +227,8 @@ function noOperation(): EdgeError {
  * A stream of objects reads sixteen ahead while it is paused, and each may have a megabyte. What is not read stays with its
  * sender. Streams have an option for it, which the library does not pass on.
  */
-function readOneAhead(call: ServerDuplexStream<Buffer, Buffer>): void {
+function readOneAhead(node: Node, call: ServerDuplexStream<Buffer, Buffer>): void {
   const { _readableState: state } = call as unknown as { readonly _readableState?: { highWaterMark: number } };
   if (state !== undefined) state.highWaterMark = 1;
+  if (call.readableHighWaterMark !== 1) warnOfMissingField(node, "the read-ahead of a Node.js stream");
 }
