@@ -1,0 +1,29 @@
+import type { Cluster } from "@quorate/demo";
+import { expect } from "vitest";
+
+/** The gauges of what a call may hold on a node. All are 0 on a node without clients. */
+const held = [
+  "quorate_backup_snapshots",
+  "quorate_backup_waiting",
+  "quorate_requests_in_flight",
+  "quorate_watch_streams",
+  "quorate_watch_watchers",
+];
+
+/** Reads metrics without labels from one node. Rejects if the node has exited or lacks one of them. */
+export async function gaugesOf(cluster: Cluster, name: string, gauges: readonly string[]): Promise<readonly number[]> {
+  const text = await (await fetch(`${cluster.node(name).info.httpUrl}/metrics`)).text();
+  return gauges.map((gauge) => {
+    const value = new RegExp(`^${gauge} (\\S+)$`, "m").exec(text)?.[1];
+    if (value === undefined) throw new Error(`${name} has no metric ${gauge}`);
+    return Number(value);
+  });
+}
+
+/** Expects the nodes to be running and to hold nothing for any call, sooner than an idle timeout would free it. */
+export async function expectIdle(cluster: Cluster, names: readonly string[]): Promise<void> {
+  expect(names.filter((name) => !cluster.node(name).running())).toEqual([]);
+  const busy = async (name: string): Promise<readonly string[]> =>
+    (await gaugesOf(cluster, name, held)).flatMap((value, at) => (value === 0 ? [] : `${name} ${held[at]} ${value}`));
+  await expect.poll(async () => (await Promise.all(names.map(busy))).flat(), { timeout: 8_000 }).toEqual([]);
+}
