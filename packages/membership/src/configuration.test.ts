@@ -28,7 +28,7 @@ const stores = (names: string): readonly ReturnType<typeof member>["store"][] =>
 describe("Birth", () => {
   it("forms a cluster of one at epoch 1 without a parent, with the newest formats unless told otherwise", () => {
     const first = { kind: "stable", epoch: 1, id: "first", parent: undefined, members: [member("1")] };
-    expect(formed(member("1"), id("first"))).toEqual({ ...first, level: newestLevel });
+    expect(formed(member("1"), id("first"))).toEqual({ ...first, level: newestLevel, since: 1, joined: [1] });
     expect(formed(member("1"), id("first"), 1)).toEqual(first);
   });
 });

@@ -1,5 +1,5 @@
 import { type Ballot, type Brand, type Quorum, type StoreId, assert, isQuorum, quorumOf } from "@quorate/synod";
-import { cutLevel, levelFields, newestLevel } from "./level.ts";
+import { cutLevel, levelFields, newestLevel, truncationLevel } from "./level.ts";
 
 /** The name an operator gives a node. A name is not an identity: the store id is (R12). */
 export type NodeId = Brand<"NodeId">;
@@ -22,7 +22,17 @@ interface Common {
   readonly parent: ConfigurationId | undefined;
   /** The level of formats that every member has noted in its store (R26); 1 where it is left out. */
   readonly level?: number;
+  /** The first epoch with these members (R8, T1). Present from `truncationLevel` on. */
+  readonly since?: number;
+  /**
+   * For each member, in the order of `membersOf`, the first epoch of its uninterrupted membership (T1). Present from
+   * `truncationLevel` on.
+   */
+  readonly joined?: readonly number[];
 }
+
+/** What a configuration records of its predecessors, so that their links can be deleted (T1). */
+export type Lineage = Pick<Common, "since" | "joined">;
 
 /** One set of members; a majority of it decides. */
 export interface Stable extends Common {
@@ -49,7 +59,16 @@ export interface Link {
 
 /** The first configuration of a new cluster (Birth), which has nothing to wait for: it uses the newest formats. */
 export function formed(self: Member, id: ConfigurationId, level: number = newestLevel): Stable {
-  return checked({ kind: "stable", epoch: 1, id, parent: undefined, ...levelFields(level), members: [self] });
+  const lineage = level < truncationLevel ? {} : { since: 1, joined: [1] };
+  return checked({
+    kind: "stable",
+    epoch: 1,
+    id,
+    parent: undefined,
+    ...levelFields(level),
+    ...lineage,
+    members: [self],
+  });
 }
 
 /** The level of formats that a configuration allows (R26). */
@@ -57,12 +76,16 @@ export function levelOf({ level = 1 }: Configuration): number {
   return level;
 }
 
-/** `stable(O)@k → stable(O)@k+1`, at another level of formats (R26). */
-export function withLevel(from: Configuration, level: number, id: ConfigurationId): Stable {
+/**
+ * `stable(O)@k → stable(O)@k+1`, at another format level (R26). `since` is the first epoch with these members, for a
+ * parent that does not record it.
+ */
+export function withLevel(from: Configuration, level: number, id: ConfigurationId, since?: number): Stable {
   checked(from);
   assert(from.kind === "stable", "the level changes from a stable configuration");
   const { epoch, members } = from;
-  return checked({ kind: "stable", epoch: epoch + 1, id, parent: from.id, ...levelFields(level), members });
+  const next: Stable = { kind: "stable", epoch: epoch + 1, id, parent: from.id, ...levelFields(level), members };
+  return withLineage(from, next, since);
 }
 
 /** `stable(O)@k → joint(O, N)@k+1`. */
@@ -70,7 +93,7 @@ export function enterJoint(from: Configuration, members: readonly Member[], id: 
   checked(from);
   assert(from.kind === "stable", "a change starts from a stable configuration");
   const common = { epoch: from.epoch + 1, id, parent: from.id, ...levelFields(from.level) };
-  return checked({ kind: "joint", ...common, old: from.members, new: members });
+  return withLineage(from, { kind: "joint", ...common, old: from.members, new: members });
 }
 
 /** `joint(O, N)@k+1 → stable(N)@k+2`. */
@@ -81,6 +104,31 @@ export function leaveJoint(from: Configuration, id: ConfigurationId): Stable {
 /** `joint(O, N)@k+1 → stable(O)@k+2`. */
 export function abortJoint(from: Configuration, id: ConfigurationId): Stable {
   return leave(from, (joint) => joint.old, id);
+}
+
+/**
+ * The lineage that `child` inherits from `parent` (T1). The members of a parent below `truncationLevel` count as having
+ * joined in its epoch: each of them noted the new level in that epoch, so none is further behind (T5).
+ */
+export function lineageAfter(parent: Configuration, child: Configuration, since: number = parent.epoch): Lineage {
+  if (levelOf(child) < truncationLevel) return {};
+  const keepsMembers = parent.kind === "stable" && child.kind === "stable";
+  return {
+    since: keepsMembers ? (parent.since ?? Math.min(since, parent.epoch)) : child.epoch,
+    joined: membersOf(child).map(({ store }) =>
+      memberWith(parent, store) === undefined ? child.epoch : (joinedIn(parent, store) ?? parent.epoch),
+    ),
+  };
+}
+
+/** `child` with the lineage that it inherits, checked. */
+export function withLineage<C extends Configuration>(parent: Configuration, child: C, since?: number): C {
+  return checked({ ...child, ...lineageAfter(parent, child, since) });
+}
+
+/** The first epoch of a store's uninterrupted membership; undefined for a non-member and below `truncationLevel`. */
+export function joinedIn(configuration: Configuration, store: StoreId): number | undefined {
+  return configuration.joined?.[membersOf(configuration).findIndex((member) => member.store === store)];
 }
 
 /** Every member of either set, a store once; where a store is in both, as the new set has it. */
@@ -167,8 +215,23 @@ export function configurationProblem(configuration: Configuration): string | und
   if (id.length === 0) return "a configuration has an id";
   if ((parent === undefined) !== (epoch === 1)) return "exactly the first configuration has no parent";
   if (parent === id) return "a configuration is not its own parent";
-  if (configuration.kind === "stable") return membersProblem(configuration.members) ?? cutProblem(configuration);
-  return membersProblem(configuration.old) ?? membersProblem(configuration.new);
+  const problem =
+    configuration.kind === "stable"
+      ? (membersProblem(configuration.members) ?? cutProblem(configuration))
+      : (membersProblem(configuration.old) ?? membersProblem(configuration.new));
+  return problem ?? lineageProblem(configuration);
+}
+
+function lineageProblem(configuration: Configuration): string | undefined {
+  const { epoch, since, joined } = configuration;
+  if (levelOf(configuration) < truncationLevel) {
+    const isAbsent = since === undefined && joined === undefined;
+    return isAbsent ? undefined : `since and joined need format level ${truncationLevel}`;
+  }
+  const isEpoch = (value = 0): boolean => Number.isSafeInteger(value) && value >= 1 && value <= epoch;
+  if (!isEpoch(since)) return `since must be an epoch from 1 to ${epoch}, got ${since}`;
+  const isComplete = joined?.length === membersOf(configuration).length && joined.every((each) => isEpoch(each));
+  return isComplete ? undefined : `joined must hold an epoch from 1 to ${epoch} for each member`;
 }
 
 function cutProblem({ members, cut, level = 1 }: Stable): string | undefined {
@@ -190,5 +253,5 @@ function leave(from: Configuration, side: (joint: Joint) => readonly Member[], i
   checked(from);
   assert(from.kind === "joint", "only a joint configuration can be left");
   const common = { epoch: from.epoch + 1, id, parent: from.id, ...levelFields(from.level) };
-  return checked({ kind: "stable", ...common, members: side(from) });
+  return withLineage(from, { kind: "stable", ...common, members: side(from) });
 }

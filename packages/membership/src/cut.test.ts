@@ -16,7 +16,7 @@ const linkOf = (configuration: Link["configuration"]): Link => {
   };
 };
 
-const first = formed(a, id());
+const first = formed(a, id(), 3);
 const joint = enterJoint(first, [a, b, c], id());
 const grown = leaveJoint(joint, id());
 const cut = withCut(grown, [a.store, b.store], id());

@@ -1,6 +1,6 @@
 import { type StoreId, isQuorum, quorumOf } from "@quorate/synod";
 import type { Chain } from "./chain.ts";
-import { type Configuration, type Stable, checked, levelOf, storesIn } from "./configuration.ts";
+import { type Configuration, type Stable, checked, levelOf, storesIn, withLineage } from "./configuration.ts";
 import { cutLevel } from "./level.ts";
 
 /** The stores that keep what they held when they adopted this configuration, for a backup; none if it is no cut (R25). */
@@ -29,7 +29,7 @@ export function withCut(from: Stable, cut: readonly StoreId[], id: Configuration
   const { epoch, members, level } = checked(from);
   const next: Stable = { kind: "stable", epoch: epoch + 1, id, parent: from.id, members };
   const leveled = level === undefined ? next : { ...next, level };
-  return checked(cut.length === 0 ? leveled : { ...leveled, cut });
+  return withLineage(from, cut.length === 0 ? leveled : { ...leveled, cut });
 }
 
 /**
@@ -40,6 +40,7 @@ export function unchangedSince(chain: Chain): number {
   let at = chain.length - 1;
   const last = chain[at]?.configuration;
   if (last === undefined) return 0;
+  if (last.since !== undefined) return last.since;
   if (levelOf(last) < cutLevel) return last.epoch;
   // Between two sets there is always a joint configuration.
   while (chain[at]?.configuration.kind === "stable" && chain[at - 1]?.configuration.kind === "stable") at--;

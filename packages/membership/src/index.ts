@@ -1,4 +1,14 @@
-export { type Chain, type ChainStep, extendChain, follows, isAbort, linksFrom } from "./chain.ts";
+export {
+  type Chain,
+  type ChainStep,
+  defaultRetainedLinks,
+  extendChain,
+  follows,
+  isAbort,
+  linksFrom,
+  rejoinedAfter,
+  truncateChain,
+} from "./chain.ts";
 export { copyKeysMax } from "./coordinator/catch-up.ts";
 export { newcomersIn } from "./commit-rule.ts";
 export type {
@@ -30,6 +40,7 @@ export {
   type Configuration,
   type ConfigurationId,
   type Joint,
+  type Lineage,
   type Link,
   type Member,
   type NodeId,
@@ -40,6 +51,7 @@ export {
   dataQuorum,
   enterJoint,
   formed,
+  joinedIn,
   leaveJoint,
   levelOf,
   memberWith,
@@ -58,6 +70,6 @@ export {
   resumeChange,
   stepChange,
 } from "./coordinator/coordinator.ts";
-export { cutLevel, levelFields, newestLevel, transactionsLevel } from "./level.ts";
+export { cutLevel, levelFields, newestLevel, transactionsLevel, truncationLevel } from "./level.ts";
 export { type Plan, type PlanEntry, planChange } from "./plan.ts";
 export { compareByCodePoint } from "./keys.ts";

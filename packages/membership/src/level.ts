@@ -13,6 +13,12 @@ export const transactionsLevel = 2;
 /** The first level at which a configuration may be a cut (R25). Who does not know it would begin rounds too early. */
 export const cutLevel = 3;
 
+/**
+ * The first level at which configurations carry `since` and `joined`, stores truncate their chain, and a store may skip
+ * epochs (T5). Older releases need every link to catch up.
+ */
+export const truncationLevel = 4;
+
 /** A level as it is stored and sent: the first one is left out, as release 0.1.0 does. */
 export function levelFields(level: number | undefined): { readonly level?: number } {
   return level === undefined || level === 1 ? {} : { level };

@@ -216,7 +216,12 @@ function createVoting(
     { self, ballots, host },
     () => inForce.configuration,
   );
-  const inForce: ConfigurationInForce = new ConfigurationInForce({ host, exchange, clock });
+  const inForce: ConfigurationInForce = new ConfigurationInForce({
+    host,
+    exchange,
+    clock,
+    frameBytesMax: limits.frameBytesMax,
+  });
   const restartCheck: RestartCheck = new RestartCheck({
     self,
     isNew,

@@ -1424,7 +1424,8 @@ export const schema: Namespace = {
               "oneofs": {
                 "_parent": { "oneof": [ "parent" ] },
                 "members": { "oneof": [ "stable", "joint" ] },
-                "_level": { "oneof": [ "level" ] }
+                "_level": { "oneof": [ "level" ] },
+                "_since": { "oneof": [ "since" ] }
               },
               "fields": {
                 "epoch": { "type": "double", "id": 1 },
@@ -1440,7 +1441,13 @@ export const schema: Namespace = {
                   "type": "double",
                   "id": 6,
                   "options": { "proto3_optional": true }
-                }
+                },
+                "since": {
+                  "type": "double",
+                  "id": 7,
+                  "options": { "proto3_optional": true }
+                },
+                "joined": { "rule": "repeated", "type": "double", "id": 8 }
               }
             },
             "MemberSet": {

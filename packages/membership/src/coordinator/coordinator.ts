@@ -47,6 +47,8 @@ interface Coordinator {
 export interface BeginChange extends Coordinator {
   /** The last link of the adopted chain. */
   readonly current: Link;
+  /** The first epoch with the members of `current`, which an upgrade records (T1). Its own epoch unless given. */
+  readonly since?: number;
   readonly request: ChangeRequest;
   readonly cluster: string;
   /** The version of the protocol that newcomers have to speak. */

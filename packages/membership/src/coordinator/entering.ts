@@ -51,7 +51,9 @@ function decided(state: ChangeState, stage: Entering, { configuration, ballot }:
   }
   const successor = successorOf(joint, { configuration, ballot });
   if (successor !== undefined) return beginLeaving(joint, successor, "by another coordinator");
-  if (configuration.epoch > joint.epoch + 1) {
+  // If the members have not changed since `current`, no joint configuration was chosen, however many epochs have passed.
+  const hasSameMembers = configuration.since !== undefined && configuration.since <= current.configuration.epoch;
+  if (configuration.epoch > joint.epoch + 1 && !hasSameMembers) {
     return end(state, { kind: "unknown", detail: `the cluster has moved on to epoch ${configuration.epoch}` });
   }
   return refuse(state, lostTo(configuration));

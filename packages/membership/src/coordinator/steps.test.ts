@@ -163,6 +163,17 @@ describe("R9, what the register says", () => {
     expect(finish(step)).toMatchObject({ result: { kind: "refused", refusal: { reason: "EPOCH_MISMATCH" } } });
   });
 
+  it("is a lost race after any number of epochs if the members have not changed since, and else unknown (T4)", () => {
+    const resultAfter = (since: number) => {
+      const lineage = { level: 4, since, joined: [7, 7, 7] };
+      const configuration = { ...current.configuration, ...lineage, epoch: 500, id: "s-x" as ConfigurationId };
+      const link = { configuration, ballot: ballot(499, 1) };
+      return finish(stepChange(deciding.state, { kind: "decided", link }, 0));
+    };
+    expect(resultAfter(7)).toMatchObject({ result: { kind: "refused", refusal: { reason: "EPOCH_MISMATCH" } } });
+    expect(resultAfter(9)).toMatchObject({ result: { kind: "unknown" } });
+  });
+
   it("is unknown when the cluster is further than a change of ours explains", () => {
     const configuration = { ...current.configuration, epoch: 11, id: "s-x", parent: "j-x" } as Link["configuration"];
     const link = { configuration, ballot: ballot(10, 1) };

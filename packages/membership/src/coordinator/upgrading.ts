@@ -19,11 +19,11 @@ type Task<Kind extends UpgradeTask["kind"]> = Extract<UpgradeTask, { readonly ki
 
 /** Begins to raise the level of formats to the newest one (R26). This build knows it, so its own node need not be asked. */
 export function beginUpgrading(
-  { self, ids, now }: Pick<ChangeState, "self" | "ids"> & { readonly now: number },
+  { self, ids, now, since }: Pick<ChangeState, "self" | "ids"> & { readonly now: number; readonly since?: number },
   current: StableLink,
   asksOnly: boolean,
 ): Upgrading {
-  const next = withLevel(current.configuration, newestLevel, ids.stable);
+  const next = withLevel(current.configuration, newestLevel, ids.stable, since);
   const task: UpgradeTask = { kind: "ask", known: new Map([[self, newestLevel]]), silences: new Map() };
   return { kind: "upgrading", current, next, asksOnly, task, sinceMs: now };
 }

@@ -34,6 +34,7 @@ export interface AcceptorHostOptions extends Pick<KeptCutsOptions, "mayBegin"> {
   readonly cachedRegistersBytesMax: number;
   readonly packedRegistersBytesMax?: number;
   readonly waitingBytesMax?: number;
+  readonly retainedLinks?: number;
   readonly pageEntriesMax: number;
   readonly pageBytesMax: number;
   /** Whether questions under the fence of a configuration are stepped yet (R19). */
@@ -84,6 +85,11 @@ export class AcceptorHost {
   #registers: number;
 
   constructor(options: AcceptorHostOptions) {
+    const { retainedLinks = 1 } = options;
+    assert(
+      Number.isSafeInteger(retainedLinks) && retainedLinks >= 1,
+      `retainedLinks must be a positive integer, got ${retainedLinks}`,
+    );
     this.#options = options;
     this.#state = options.state;
     this.#seen = new SeenBatches(options.state.seen, options.clock);
@@ -368,7 +374,8 @@ export class AcceptorHost {
   }
 
   #adopt(transaction: Transaction, cluster: string, links: readonly Link[]): AnswerBody {
-    const { state, answer, link } = adopt(transaction, this.#options, this.#state, { cluster, links });
+    const { retainedLinks } = this.#options;
+    const { state, answer, link } = adopt(transaction, this.#options, this.#state, { cluster, links }, retainedLinks);
     this.#state = state;
     if (link === undefined) return answer;
     this.#seen.keepMembers(link.configuration);

@@ -1,4 +1,4 @@
-import { type ConfigurationId, type Link, abortJoint } from "@quorate/membership";
+import { type ConfigurationId, type Link, abortJoint, enterJoint, formed, leaveJoint } from "@quorate/membership";
 import { type ProposerId, type Register, type StoreId, absurdJump, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { ballotOf, changeTo, cluster, growthTo, memberOf } from "../test-support/acceptor.test-support.ts";
@@ -14,6 +14,11 @@ import { Transaction } from "./transaction.ts";
 const [self, b, c] = [memberOf("self"), memberOf("b"), memberOf("c")];
 const { first, joint, last } = growthTo([b, c, self]);
 const next = changeTo(last, [b, self]);
+
+/** The same three epochs at level 3, where no gap can be crossed. */
+const firstAtLevel3 = { ...first, configuration: formed(b, first.configuration.id, 3) };
+const jointAtLevel3 = enterJoint(firstAtLevel3.configuration, [b, c, self], joint.configuration.id);
+const lastAtLevel3 = { ...last, configuration: leaveJoint(jointAtLevel3, last.configuration.id) };
 
 const stateOf = (chain: readonly Link[], reservation?: Reservation): DurableState => ({
   identity: { store: self.store, cluster: chain.length === 0 ? undefined : cluster, forming: undefined, reservation },
@@ -37,12 +42,12 @@ function adopted(state: DurableState, links: readonly Link[], register?: Registe
 const epochOf = ({ state }: { readonly state: DurableState }) => state.chain.at(-1)?.configuration.epoch;
 
 describe("R3: along the chain of chosen configurations", () => {
-  it("goes to the next link, and jumps to the last one after checking each", () => {
-    expect(adopted(stateOf([first]), [joint]).answer).toEqual({ kind: "adopted", epoch: 2 });
-    const jump = adopted(stateOf([first]), [joint, last, next.joint]);
-    expect(jump.answer).toEqual({ kind: "adopted", epoch: 4 });
-    expect(jump.link).toBe(next.joint);
-    expect(jump.state.chain).toEqual([first, joint, last, next.joint]);
+  it("goes to the next link, or to the last one after checking each", () => {
+    expect(adopted(stateOf([first, joint]), [last]).answer).toEqual({ kind: "adopted", epoch: 3 });
+    const step = adopted(stateOf([first, joint]), [last, next.joint]);
+    expect(step.answer).toEqual({ kind: "adopted", epoch: 4 });
+    expect(step.link).toBe(next.joint);
+    expect(step.state.chain).toEqual([first, joint, last, next.joint]);
   });
 
   it("takes links it has and goes on with those it lacks", () => {
@@ -59,10 +64,10 @@ describe("R3: along the chain of chosen configurations", () => {
     expect(step.meta.size).toBe(0);
   });
 
-  it("asks for earlier links where there is a gap", () => {
-    const step = adopted(stateOf([first]), [last]);
+  it("asks for earlier links where there is a gap below level 4", () => {
+    const step = adopted(stateOf([firstAtLevel3]), [lastAtLevel3]);
     expect(step).toMatchObject({ answer: { kind: "refused", why: "behind", epoch: 1 }, link: undefined });
-    expect(step.state.chain).toEqual([first]);
+    expect(step.state.chain).toEqual([firstAtLevel3]);
   });
 
   it("raises the fatal alarm at an epoch it knows under another id", () => {
@@ -150,8 +155,12 @@ describe("R3, R12: a store without a configuration", () => {
     expect(step.state.identity.cluster).toBeUndefined();
   });
 
-  it("adopts nothing from links with a gap", () => {
-    expect(adopted(stateOf([]), [first, last]).answer).toEqual({ kind: "refused", why: "behind", epoch: 0 });
+  it("adopts nothing from links with a gap below level 4", () => {
+    expect(adopted(stateOf([]), [firstAtLevel3, lastAtLevel3]).answer).toEqual({
+      kind: "refused",
+      why: "behind",
+      epoch: 0,
+    });
   });
 
   const reservedBy = (former: StoreId) => stateOf([], { token: "t", list: [], former });

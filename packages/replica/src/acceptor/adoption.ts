@@ -1,5 +1,24 @@
-import { type Chain, type Link, extendChain, levelOf, membersOf, memberWith, newestLevel } from "@quorate/membership";
-import { type DurableState, adoptedIn, identityMeta, linkMeta, stageOf } from "../content/durable-state.ts";
+import {
+  type Chain,
+  type Link,
+  defaultRetainedLinks,
+  extendChain,
+  levelOf,
+  membersOf,
+  memberWith,
+  newestLevel,
+  rejoinedAfter,
+  truncateChain,
+} from "@quorate/membership";
+import {
+  type DurableState,
+  type Retirement,
+  adoptedIn,
+  identityMeta,
+  linkMeta,
+  linkName,
+  stageOf,
+} from "../content/durable-state.ts";
 import type { AnswerBody, ControlBody } from "../api/frame.ts";
 import { type Reporters, absurdity, unfitLink } from "./reporters.ts";
 import type { Transaction } from "./transaction.ts";
@@ -13,15 +32,17 @@ export interface AdoptionStep {
 }
 
 /**
- * Steps an adoption (R3): follows the chain of chosen configurations to its last link, checking each, and writes
- * links, identity and the configuration register in one batch. Throws on a fork: the fatal alarm. Links that do not
- * follow, or were chosen at an absurd ballot (R20), are refused and reported.
+ * Steps an adoption (R3): follows the chain of chosen configurations to its last link, checking each, or jumps across a
+ * gap (T3). One batch writes the new links, the identity and the configuration register, and deletes the links that are
+ * no longer retained (T4). Throws on a fork, which is fatal. Links that do not follow, or were chosen at an absurd ballot
+ * (R20), are refused and reported.
  */
 export function adopt(
   transaction: Transaction,
   reporters: Reporters,
   state: DurableState,
   offer: { readonly cluster: string; readonly links: readonly Link[] },
+  retainedLinks: number = defaultRetainedLinks,
 ): AdoptionStep {
   const { identity } = state;
   const start = state.chain.length === 0 ? firstLinks(state, offer.links) : state.chain;
@@ -38,7 +59,7 @@ export function adopt(
   }
   const extended = step.kind === "extended" ? step.chain : start;
   const chain = state.chain.length === 0 ? ownHistory(state, extended) : extended;
-  const added = chain.slice(state.chain.length);
+  const added = chain.filter(({ configuration }) => configuration.epoch > epoch);
   const link = added.at(-1);
   if (link === undefined) return { state, answer: answerIn(state), link: undefined };
 
@@ -52,12 +73,39 @@ export function adopt(
     const refusal = absurdity(reporters, ballot);
     if (refusal !== undefined) return { state, answer: refusal, link: undefined };
   }
-  for (const each of added) transaction.putMeta(linkMeta(each));
+  const retained = truncateChain(chain, retainedLinks);
+  replaceChain(transaction, state.chain, retained);
   installLink(transaction, link);
-  const settled = { ...identity, cluster: offer.cluster, reservation: undefined };
+  const retired = retirementAfter(state, chain);
+  const settled = { ...identity, cluster: offer.cluster, reservation: undefined, ...(retired && { retired }) };
   transaction.putMeta(identityMeta(settled));
-  const after = noteLevel(transaction, { ...state, identity: settled, chain }, levelOf(link.configuration));
+  const after = noteLevel(transaction, { ...state, identity: settled, chain: retained }, levelOf(link.configuration));
   return { state: after, answer: answerIn(after), link };
+}
+
+/** Writes the difference between the stored chain and a later one. */
+function replaceChain(transaction: Transaction, stored: Chain, next: Chain): void {
+  const storedUntil = stored.at(-1)?.configuration.epoch ?? 0;
+  const retainedFrom = next[0]?.configuration.epoch ?? 0;
+  for (const link of stored)
+    if (link.configuration.epoch < retainedFrom) transaction.putMeta([linkName(link), undefined]);
+  for (const link of next) if (link.configuration.epoch > storedUntil) transaction.putMeta(linkMeta(link));
+}
+
+/** The store's retirement once it has adopted `chain`, which is not truncated yet; undefined if it may still vote (R12). */
+function retirementAfter(state: DurableState, chain: Chain): Retirement | undefined {
+  const { identity } = state;
+  const before = stageOf(state);
+  if (before.kind === "retired") return { removed: before.removed };
+  const wasMember = before.kind === "member" || before.kind === "forming";
+  const [adopted, first] = [adoptedIn(state), chain[0]?.configuration];
+  if (adopted !== undefined && first !== undefined && first.epoch > adopted.epoch) {
+    // A jump: one of the skipped configurations may have left the store out (T3).
+    const isNamed = memberWith(first, identity.store) !== undefined;
+    if (!isNamed || rejoinedAfter(first, identity.store, adopted.epoch)) return { removed: wasMember };
+  }
+  const after = stageOf({ identity, chain });
+  return after.kind === "retired" ? { removed: wasMember || after.removed } : undefined;
 }
 
 const knownLevels = `this release knows up to level ${newestLevel}`;

@@ -48,6 +48,11 @@ export interface ReplicaLimits {
   readonly watchMs: number;
   /** How fast a store compares itself with the others (R29); 256 registers a second unless given. */
   readonly repair?: Tempo;
+  /**
+   * How many links of the configuration chain the store retains from format level 4 on (T4); 256 unless given. A member
+   * that is further behind jumps to the latest configuration.
+   */
+  readonly retainedLinks?: number;
 }
 
 export interface ReplicaOptions {

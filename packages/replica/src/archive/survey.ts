@@ -1,7 +1,7 @@
-import { type Configuration, type Member, dataQuorum, memberWith, membersOf } from "@quorate/membership";
+import { type Configuration, type Member, dataQuorum, memberWith, membersOf, rejoinedAfter } from "@quorate/membership";
 import { isQuorum } from "@quorate/synod";
 import type { StoreHead, StorePage } from "../api/ports.ts";
-import { type DurableState, adoptedIn, readDurableState } from "../content/durable-state.ts";
+import { type DurableState, adoptedIn, readDurableState, stageOf } from "../content/durable-state.ts";
 
 /** A store whose process has ended. */
 export interface Remains {
@@ -45,7 +45,8 @@ export function surveyOf<Store extends Remains>(stores: readonly Store[]): Surve
     .reduce((newest, each) => (each.epoch > newest.epoch ? each : newest));
   const members = born.flatMap(({ store, state }) => {
     const member = memberWith(configuration, state.identity.store);
-    return member === undefined ? [] : [{ store, member, lostBatches: lostOf(store, state, born) }];
+    if (member === undefined || wasLeftOut(state, configuration)) return [];
+    return [{ store, member, lostBatches: lostOf(store, state, born) }];
   });
   const twice = members.find(({ member }, index) => members.findIndex((each) => each.member === member) < index);
   if (twice !== undefined) return `two of these stores are copies of the same, that of ${twice.member.node}`;
@@ -60,6 +61,12 @@ export function surveyOf<Store extends Remains>(stores: readonly Store[]): Surve
     isMajority:
       isQuorum(dataQuorum(configuration), [...there]) && members.every(({ lostBatches }) => lostBatches === 0),
   };
+}
+
+/** Whether a store that the configuration names was left out of an earlier one, which retires it (R12, T3). */
+function wasLeftOut(state: DurableState, configuration: Configuration): boolean {
+  const epoch = adoptedIn(state)?.epoch ?? 0;
+  return stageOf(state).kind === "retired" || rejoinedAfter(configuration, state.identity.store, epoch);
 }
 
 function namesOf(configuration: Configuration): string {

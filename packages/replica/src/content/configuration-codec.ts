@@ -1,4 +1,4 @@
-import { type Configuration, type Link, type Member, checked, levelFields } from "@quorate/membership";
+import { type Configuration, type Lineage, type Link, type Member, checked, levelFields } from "@quorate/membership";
 import { type Ballot, type StoreId, assert, isBallot } from "@quorate/synod";
 import { decodeText, encodeText } from "./text.ts";
 
@@ -26,17 +26,39 @@ export function decodeLink(bytes: Uint8Array): Link {
 
 /** A checked copy with its properties in one order. */
 function configurationFrom(value: unknown): Configuration {
-  const { kind, epoch, id, parent, level, members, cut, old, new: joining } = value as Record<string, unknown>;
-  const common = { epoch, id, parent, ...levelFields(level as number | undefined) } as Pick<
-    Configuration,
-    "epoch" | "id" | "parent" | "level"
-  >;
+  const {
+    kind,
+    epoch,
+    id,
+    parent,
+    level,
+    since,
+    joined,
+    members,
+    cut,
+    old,
+    new: joining,
+  } = value as Record<string, unknown>;
+  const common = {
+    epoch,
+    id,
+    parent,
+    ...levelFields(level as number | undefined),
+    ...lineageFrom(since, joined),
+  } as Pick<Configuration, "epoch" | "id" | "parent" | "level" | "since" | "joined">;
   assert(kind === "stable" || kind === "joint", `a configuration is stable or joint, not ${String(kind)}`);
   return checked(
     kind === "stable"
       ? { ...common, kind, members: membersFrom(members), ...cutFrom(cut) }
       : { ...common, kind, old: membersFrom(old), new: membersFrom(joining) },
   );
+}
+
+/** The values are checked with the rest of the configuration. */
+function lineageFrom(since: unknown, joined: unknown): Lineage {
+  if (since === undefined && joined === undefined) return {};
+  assert(Array.isArray(joined), "joined must be a list of epochs");
+  return { since: since as number, joined: [...(joined as number[])] };
 }
 
 function cutFrom(value: unknown): { readonly cut?: readonly StoreId[] } {

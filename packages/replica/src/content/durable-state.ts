@@ -21,12 +21,19 @@ export interface Identity {
   /** The initial list the former has yet to commit; until then it serves no client (Birth). */
   readonly forming: { readonly token: string; readonly list: readonly string[] } | undefined;
   readonly reservation: Reservation | undefined;
+  /** Set by the adoption that retires the store, because the link that left it out may be deleted (T2). */
+  readonly retired?: Retirement;
+}
+
+/** `removed` distinguishes a former member from the newcomer of an aborted change. */
+export interface Retirement {
+  readonly removed: boolean;
 }
 
 /** Everything of a replica that survives a restart, beside registers. */
 export interface DurableState {
   readonly identity: Identity;
-  /** Every chosen configuration this store adopted, oldest first (R3). */
+  /** The chosen configurations that this store adopted and retains, oldest first (R3, T4). */
   readonly chain: Chain;
   /** The highest durable batches that were seen of each other store (R19). */
   readonly seen: ReadonlyMap<StoreId, readonly Sighting[]>;
@@ -48,7 +55,11 @@ export function identityMeta(identity: Identity): MetaEntry {
 }
 
 export function linkMeta(link: Link): MetaEntry {
-  return [`${linkPrefix}${String(link.configuration.epoch).padStart(16, "0")}`, encodeLink(link)];
+  return [linkName(link), encodeLink(link)];
+}
+
+export function linkName({ configuration }: Link): MetaName {
+  return `${linkPrefix}${String(configuration.epoch).padStart(16, "0")}`;
 }
 
 export function seenMeta(seen: ReadonlyMap<StoreId, readonly Sighting[]>): MetaEntry {
@@ -83,6 +94,7 @@ export function readDurableState({ meta, level = 1 }: Pick<StoreHead, "meta" | "
       cluster: identity.cluster,
       forming: identity.forming,
       reservation: identity.reservation,
+      ...(identity.retired === undefined ? {} : { retired: identity.retired }),
     },
     chain,
     seen: new Map(pairs),
@@ -127,9 +139,11 @@ export function stageOf({ identity, chain }: Pick<DurableState, "identity" | "ch
 function findStage(identity: Identity, chain: Chain): Stage {
   const configuration = chain.at(-1)?.configuration;
   if (configuration === undefined) return { kind: "blank" };
+  if (identity.retired !== undefined) return { kind: "retired", removed: identity.retired.removed };
   const names = (link: Link): boolean => memberWith(link.configuration, identity.store) !== undefined;
   // A store that was left out once stays retired, even if a later configuration names it again: its data is out of
-  // date. Links before the first one that names the store are only history that it was given.
+  // date. Links before the first one that names the store are only history that it was given. Releases up to 0.2.0 do
+  // not store the retirement, but never delete a link.
   const joined = chain.findIndex(names);
   if (joined < 0 || !chain.slice(joined).every(names)) {
     return { kind: "retired", removed: chain.some((link) => link.configuration.kind === "stable" && names(link)) };

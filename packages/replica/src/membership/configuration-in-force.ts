@@ -21,11 +21,15 @@ import { CutGate } from "../rounds/cut-gate.ts";
 /** The least time between two answers to refusals of a member that is behind. */
 const helpEveryMs = 100;
 
-/**
- * The most links of history sent to a newcomer. Members that are further behind get the missing ones from older
- * members.
- */
-const historyMax = 256;
+/** The history that is sent to a newcomer takes at most this share of a frame. */
+const historyShare = 1 / 2;
+
+export interface ConfigurationInForceOptions {
+  readonly host: AcceptorHost;
+  readonly exchange: Exchange;
+  readonly clock: Clock;
+  readonly frameBytesMax: number;
+}
 
 /**
  * Knows the configuration in force for this node's own rounds: the last one its store adopted durably. Brings
@@ -35,6 +39,7 @@ export class ConfigurationInForce {
   readonly #host: AcceptorHost;
   readonly #exchange: Exchange;
   readonly #clock: Clock;
+  readonly #historyBytesMax: number;
   readonly #helpedAt = new Map<string, number>();
   readonly #listeners = new Set<(link: Link) => void>();
   #adopted: Link | undefined;
@@ -46,10 +51,11 @@ export class ConfigurationInForce {
   /** Stores that were heard of in a later epoch than the one in force here. */
   readonly #ahead = new Map<StoreId, number>();
 
-  constructor(options: { readonly host: AcceptorHost; readonly exchange: Exchange; readonly clock: Clock }) {
+  constructor(options: ConfigurationInForceOptions) {
     this.#host = options.host;
     this.#exchange = options.exchange;
     this.#clock = options.clock;
+    this.#historyBytesMax = options.frameBytesMax * historyShare;
     this.#adopted = options.host.state.chain.at(-1);
     this.#adopting = this.#adopted?.configuration.epoch ?? 0;
     this.#close();
@@ -69,7 +75,7 @@ export class ConfigurationInForce {
     return this.#adopted?.configuration;
   }
 
-  /** The adopted configuration of an epoch, if this node has it. */
+  /** The adopted configuration of an epoch, if this node retains it. */
   linkAt(epoch: number): Link | undefined {
     const { epoch: last } = this.#adopted?.configuration ?? { epoch: 0 };
     if (epoch > last) return undefined;
@@ -195,13 +201,16 @@ export class ConfigurationInForce {
   }
 
   /**
-   * A link, after the links that lead to it. A store that adopts it keeps them all, to bring others forward in turn
-   * (R3).
+   * A link, after as many of the links that lead to it as fit into one message. Below `truncationLevel` no member can
+   * jump, so a newcomer needs this history to bring forward a member that was down when it joined (R3).
    */
   linksTo(link: Link): readonly Link[] {
     const { epoch } = link.configuration;
     const before = this.#host.state.chain.filter(({ configuration }) => configuration.epoch < epoch);
-    return [...before.slice(-historyMax), link];
+    let bytes = 0;
+    // A link is smaller on the wire than as JSON.
+    const lastOmitted = before.findLastIndex((each) => (bytes += JSON.stringify(each).length) > this.#historyBytesMax);
+    return [...before.slice(lastOmitted + 1), link];
   }
 
   /** Sends a member the chain from its epoch on, not more often than it can use it. */
@@ -213,7 +222,7 @@ export class ConfigurationInForce {
     this.#exchange.tell(member, this.context(), { kind: "adopt", links: this.linksFor(epoch) });
   }
 
-  /** The member with this store, from the last configuration that names it. */
+  /** The member with this store, from the last retained configuration that names it. */
   memberOf(store: StoreId): Member | undefined {
     const named = this.#host.state.chain.findLast(({ configuration }) => memberWith(configuration, store));
     return named && memberWith(named.configuration, store);

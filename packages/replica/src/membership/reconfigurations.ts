@@ -51,7 +51,8 @@ export class Reconfigurations {
   ): Promise<ChangeResult> {
     const { self, limits, clock, inForce, look } = this.#options;
     const options = { self, limits, ids: this.#ids(), now: clock.now() };
-    const step = beginChange({ ...options, current, request, cluster, version: formatVersion });
+    const { since } = inForce.dataElectorate();
+    const step = beginChange({ ...options, current, since, request, cluster, version: formatVersion });
     const result = await this.#run(step, onProgress);
     if (result.kind !== "refused" || result.refusal.reason !== "EPOCH_MISMATCH") return result;
     await look();

@@ -6,7 +6,7 @@ import { Ballots } from "../acceptor/ballots.ts";
 import { decodeConfiguration, encodeConfiguration } from "../content/configuration-codec.ts";
 import { ConfigurationRegister } from "./register.ts";
 
-const { first } = growthTo([memberOf("a"), memberOf("b")]);
+const { first, last } = growthTo([memberOf("a"), memberOf("b")]);
 const stable = first.configuration;
 
 function jointWith(node: string, id: string): Configuration {
@@ -56,6 +56,20 @@ describe("R9: the configuration register", () => {
     const result = await register.decide(stable.id, jointWith("b", "mine"));
     expect(result).toMatchObject({ kind: "chosen", link: { configuration: theirs } });
     expect(written).toEqual([theirs]);
+  });
+
+  it("answers with the configuration in force, without a round, once the successor's link is deleted (T4)", async () => {
+    const context = { cluster: "cluster", epoch: last.configuration.epoch, configuration: last.configuration.id };
+    const noRound = () => Promise.reject(new Error("no round is expected"));
+    const register = new ConfigurationRegister({
+      inForce: {
+        linkAt: (epoch) => (epoch === context.epoch ? last : undefined),
+        registerElectorate: () => ({ context, members: [], quorum: { groups: [] }, since: context.epoch }),
+      },
+      rounds: { prepare: noRound, accept: noRound, read: noRound },
+      ballots: new Ballots("p" as ProposerId, 1, () => {}),
+    });
+    expect(await register.decide(stable.id, jointWith("b", "mine"))).toEqual({ kind: "chosen", link: last });
   });
 
   it("is written again unchanged by whoever consults it", async () => {

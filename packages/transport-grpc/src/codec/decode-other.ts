@@ -166,12 +166,14 @@ function linkFrom(link: wire.ConfigurationLinkReceived, processes: Processes): C
 }
 
 function configurationFrom(received: wire.ConfigurationReceived): Configuration {
-  const { members, stable, joint } = received;
+  const { members, stable, joint, since, joined } = received;
   const common = {
     epoch: count(received.epoch, "epoch"),
     id: received.id as Configuration["id"],
     parent: received.parent as Configuration["parent"],
     ...levelFrom(received.level),
+    ...(since === undefined ? {} : { since: count(since, "since") }),
+    ...(joined.length === 0 ? {} : { joined: joined.map((each) => count(each, "joined")) }),
   };
   if (members === "stable") {
     const { members: named, cut } = there(stable, "stable");

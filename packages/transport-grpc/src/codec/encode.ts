@@ -187,13 +187,15 @@ function linkOf({ configuration, ballot }: ConfigurationLink, processes: Process
 }
 
 function configurationOf(configuration: Configuration): wire.Configuration {
-  const { id, parent, level } = configuration;
+  const { id, parent, level, since, joined } = configuration;
   const epoch = count(configuration.epoch);
   const common = {
     epoch,
     id,
     ...(parent === undefined ? {} : { parent }),
     ...(level === undefined ? {} : { level: count(level) }),
+    ...(since === undefined ? {} : { since: count(since) }),
+    ...(joined === undefined ? {} : { joined: joined.map((each) => count(each)) }),
   };
   return configuration.kind === "stable"
     ? { ...common, stable: stableOf(configuration) }

@@ -10,9 +10,12 @@ export interface Configuration {
   'stable'?: (_quorate_v1_MemberSet | null);
   'joint'?: (_quorate_v1_JointSets | null);
   'level'?: (number | string);
+  'since'?: (number | string);
+  'joined'?: (number | string)[];
   '_parent'?: "parent";
   'members'?: "stable"|"joint";
   '_level'?: "level";
+  '_since'?: "since";
 }
 
 export interface Configuration__Output {
@@ -22,7 +25,10 @@ export interface Configuration__Output {
   'stable'?: (_quorate_v1_MemberSet__Output | null);
   'joint'?: (_quorate_v1_JointSets__Output | null);
   'level'?: (number);
+  'since'?: (number);
+  'joined': (number)[];
   '_parent'?: "parent";
   'members'?: "stable"|"joint";
   '_level'?: "level";
+  '_since'?: "since";
 }

@@ -1,0 +1,72 @@
+import { describe, expect, it } from "vitest";
+import { follows, linksFrom } from "./chain.ts";
+import {
+  type Configuration,
+  type ConfigurationId,
+  type Link,
+  type Stable,
+  configurationProblem,
+  enterJoint,
+  joinedIn,
+  leaveJoint,
+  withLevel,
+} from "./configuration.ts";
+import { ballot, member, members, stable } from "./coordinator/world.test-support.ts";
+import { withCut } from "./cut.ts";
+
+const id = (name: string): ConfigurationId => name as ConfigurationId;
+const linkOf = (configuration: Configuration): Link => ({ configuration, ballot: ballot(configuration.epoch - 1, 1) });
+
+const old: Stable = { ...(stable("1 2 3").configuration as Stable), level: 3 };
+const upgraded = withLevel(old, 4, id("c8"), 5);
+const joint = enterJoint(upgraded, members("4 3 2"), id("c9"));
+const committed = leaveJoint(joint, id("c10"));
+const cut = withCut(committed, [], id("c11"));
+const history = [old, upgraded, joint, committed, cut];
+
+describe("T1: since and joined", () => {
+  it("begin with the upgrade, at the epoch in which the members noted the level (T5)", () => {
+    expect(upgraded).toMatchObject({ epoch: 8, since: 5, joined: [7, 7, 7] });
+    expect(withLevel(old, 4, id("c8")).since).toBe(7);
+  });
+
+  it("follow each store through a change of members and a cut", () => {
+    expect(history.map(({ since }) => since)).toEqual([undefined, 5, 9, 10, 10]);
+    const joinedOf = (name: string) => history.map((each) => joinedIn(each, member(name).store));
+    expect(joinedOf("1")).toEqual([undefined, 7, 7, undefined, undefined]);
+    expect(joinedOf("2")).toEqual([undefined, 7, 7, 7, 7]);
+    expect(joinedOf("4")).toEqual([undefined, undefined, 9, 9, 9]);
+  });
+
+  it.each<readonly [string, Configuration, Configuration]>([
+    ["an earlier since", committed, { ...cut, since: 5 }],
+    ["a later since", committed, { ...cut, since: 11 }],
+    ["an earlier joined", committed, { ...cut, joined: [7, 7, 7] }],
+    ["members that joined with the upgrade", old, { ...upgraded, joined: [8, 8, 8] }],
+  ])("make a successor with %s illegal", (_, parent, child) => {
+    expect(configurationProblem(child)).toBeUndefined();
+    expect(follows(parent, child)).toBe(false);
+  });
+
+  it.each<readonly [Configuration, string]>([
+    [{ ...old, since: 7 }, "since and joined need format level 4"],
+    [{ ...old, level: 4 }, "since must be an epoch from 1 to 7, got undefined"],
+    [{ ...cut, since: 12 }, "since must be an epoch from 1 to 11, got 12"],
+    [{ ...cut, joined: [7, 7] }, "joined must hold an epoch from 1 to 11 for each member"],
+    [{ ...cut, joined: [7, 7, 0] }, "joined must hold an epoch from 1 to 11 for each member"],
+  ])("are validated: %#", (configuration, problem) => {
+    expect(configurationProblem(configuration)).toBe(problem);
+  });
+});
+
+describe("T3: the links for a node that is behind", () => {
+  const chain = history.map(linkOf);
+
+  it("connect to its epoch while the successor is retained", () => {
+    expect(linksFrom(chain, 6, 2)).toEqual(chain.slice(0, 2));
+  });
+
+  it("are only the last one otherwise, even if the chain begins below level 4", () => {
+    expect(linksFrom(chain, 5, 2)).toEqual(chain.slice(-1));
+  });
+});

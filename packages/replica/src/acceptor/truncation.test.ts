@@ -1,0 +1,201 @@
+import {
+  type Configuration,
+  type ConfigurationId,
+  type Link,
+  type Member,
+  type Stable,
+  abortJoint,
+  enterJoint,
+  formed,
+  leaveJoint,
+  memberWith,
+  unchangedSince,
+  withCut,
+} from "@quorate/membership";
+import { type ProposerId, zeroBallot } from "@quorate/synod";
+import { describe, expect, it } from "vitest";
+import { surveyOf } from "../archive/survey.ts";
+import { RegisterCache } from "../cache/register-cache.ts";
+import { type DurableState, blankState, identityMeta, readDurableState, stageOf } from "../content/durable-state.ts";
+import { configurationKey } from "../content/keys.ts";
+import { ballotOf, cluster, memberOf } from "../test-support/acceptor.test-support.ts";
+import { adopt } from "./adoption.ts";
+import { Ballots } from "./ballots.ts";
+import { Transaction } from "./transaction.ts";
+
+const [a, x, y] = [memberOf("a"), memberOf("x"), memberOf("y")];
+
+const linkOf = (configuration: Configuration): Link => ({
+  configuration,
+  ballot: ballotOf(1, configuration.epoch - 1),
+});
+const idAfter = ({ epoch }: Configuration) => `c${epoch + 1}` as ConfigurationId;
+
+type Step = (from: Configuration) => Configuration;
+const backup: Step = (from) => withCut(from as Stable, [], idAfter(from));
+const commit: Step = (from) => leaveJoint(from, idAfter(from));
+const abort: Step = (from) => abortJoint(from, idAfter(from));
+const toggle =
+  (member: Member): Step =>
+  (from) => {
+    const { members } = from as Stable;
+    const target = members.includes(member) ? members.filter((each) => each !== member) : [...members, member];
+    return enterJoint(from, target, idAfter(from));
+  };
+
+function historyOf(level: number, ...steps: readonly Step[]): readonly Link[] {
+  let last: Configuration = formed(a, "c1" as ConfigurationId, level);
+  return [linkOf(last), ...steps.map((step) => linkOf((last = step(last))))];
+}
+
+/** The records of a store, which is reopened for every adoption. */
+class Disk {
+  readonly meta: Map<string, Uint8Array>;
+  readonly #retainedLinks: number;
+
+  constructor({ store }: Member, retainedLinks: number) {
+    this.meta = new Map([identityMeta(blankState(store).identity)]);
+    this.#retainedLinks = retainedLinks;
+  }
+
+  get state(): DurableState {
+    return readDurableState(this) as DurableState;
+  }
+
+  get epochs(): readonly number[] {
+    return this.state.chain.map(({ configuration }) => configuration.epoch);
+  }
+
+  adopt(links: readonly Link[]) {
+    const transaction = new Transaction(new RegisterCache(10), new Map([[configurationKey, undefined]]), zeroBallot);
+    const reporters = { ballots: new Ballots("self" as ProposerId, 0, () => {}), observe: () => {} };
+    const { answer } = adopt(transaction, reporters, this.state, { cluster, links }, this.#retainedLinks);
+    const { meta, registers, level } = transaction.batch();
+    for (const [name, value] of meta) {
+      if (value === undefined) this.meta.delete(name);
+      else this.meta.set(name, value);
+    }
+    return { answer, registers, level };
+  }
+}
+
+function diskWith(member: Member, links: readonly Link[], retainedLinks = 256): Disk {
+  const disk = new Disk(member, retainedLinks);
+  disk.adopt(links);
+  return disk;
+}
+
+/** x is named by an aborted change at epoch 2, and again by the change of epoch 5. */
+const addedTwice = historyOf(4, toggle(x), abort, backup, toggle(x), commit);
+const backups = historyOf(4, backup, backup, backup, backup);
+
+describe("T1 to T3: every history of seven epochs", () => {
+  function* histories(history: readonly Link[]): Generator<readonly Link[]> {
+    yield history;
+    const last = history.at(-1)?.configuration as Configuration;
+    if (history.length === 7) return;
+    for (const step of last.kind === "joint" ? [commit, abort] : [backup, toggle(x), toggle(y)]) {
+      yield* histories([...history, linkOf(step(last))]);
+    }
+  }
+
+  it("retires a store after a jump exactly if the whole chain would, and keeps `since`", () => {
+    const verdicts = new Set<string>();
+    for (const history of histories(historyOf(4))) {
+      const named = history.map(({ configuration }) => memberWith(configuration, x.store) !== undefined);
+      const lastJoint = history.findLastIndex(({ configuration }) => configuration.kind === "joint");
+      expect(unchangedSince(history.slice(-1))).toBe(Math.min(history.length, lastJoint + 2));
+      for (let length = 1; length < history.length; length++) {
+        if (named[length - 1] !== true) continue;
+        const disk = diskWith(x, history.slice(0, length), 1);
+        disk.adopt(history.slice(-1));
+        const isRetired = named.slice(length).includes(false);
+        expect(stageOf(disk.state).kind === "retired", `${named.join()} from ${length}`).toBe(isRetired);
+        verdicts.add(`${named.at(-1) === true ? "named" : "left out"}, ${isRetired ? "retired" : "voting"}`);
+      }
+    }
+    expect([...verdicts].toSorted()).toEqual(["left out, retired", "named, retired", "named, voting"]);
+  });
+});
+
+describe("T2: retirement", () => {
+  it("outlasts the link that caused it, and a restart", () => {
+    const disk = diskWith(x, addedTwice.slice(0, 2), 1);
+    for (const link of addedTwice.slice(2)) disk.adopt([link]);
+    expect(disk.epochs).toEqual([6]);
+    expect(stageOf(disk.state)).toEqual({ kind: "retired", removed: false });
+  });
+
+  it("is taken over from the chain of a release that did not store it", () => {
+    const disk = diskWith(x, addedTwice.slice(0, 2));
+    disk.adopt(addedTwice.slice(0, 5));
+    const { retired: _, ...identity } = disk.state.identity;
+    disk.meta.set(...identityMeta(identity));
+    disk.adopt(addedTwice.slice(5));
+    expect(disk.state.identity.retired).toEqual({ removed: false });
+  });
+
+  it("tells a removed member from an aborted newcomer with one retained link", () => {
+    const history = historyOf(4, toggle(x), commit, toggle(x), commit);
+    const disk = diskWith(x, history.slice(0, 4), 1);
+    disk.adopt(history.slice(4));
+    expect(stageOf(disk.state)).toEqual({ kind: "retired", removed: true });
+  });
+});
+
+describe("T3: a jump", () => {
+  it("retires the newcomer of an aborted change although it is named again, and is not acknowledged", () => {
+    const disk = diskWith(x, addedTwice.slice(0, 2));
+    expect(disk.adopt(addedTwice.slice(-1)).answer).toMatchObject({ kind: "refused", why: "not-voting" });
+    expect(stageOf(disk.state)).toEqual({ kind: "retired", removed: false });
+  });
+
+  it("does not retire a blank store, which never voted", () => {
+    expect(stageOf(diskWith(x, addedTwice.slice(-1)).state)).toEqual({ kind: "member" });
+  });
+
+  it("is anticipated by a rescue, which leaves out a store that would be retired", () => {
+    const remains = [diskWith(a, addedTwice), diskWith(x, addedTwice.slice(0, 2))].map(({ meta }) => ({
+      head: { sequence: 1, registers: 1, counter: 1, meta },
+      list: () => Promise.resolve({ entries: [], last: true }),
+    }));
+    expect(surveyOf(remains)).toMatchObject({ strangers: [remains[1]], missing: [x], isMajority: false });
+  });
+});
+
+describe("T4: truncation", () => {
+  it("keeps the last links", () => {
+    const disk = diskWith(a, backups.slice(0, 4), 3);
+    expect(disk.epochs).toEqual([2, 3, 4]);
+    disk.adopt(backups);
+    expect(disk.epochs).toEqual([3, 4, 5]);
+  });
+
+  it("writes the link and the register of a jump, and deletes all older links, in one batch", () => {
+    const disk = diskWith(a, backups.slice(0, 2));
+    const { answer, registers, level } = disk.adopt(backups.slice(-1));
+    expect({ answer, level }).toEqual({ answer: { kind: "adopted", epoch: 5 }, level: 4 });
+    expect(registers).toMatchObject([[configurationKey, { accepted: backups[4]?.ballot }]]);
+    expect(disk.epochs).toEqual([5]);
+  });
+
+  it.each<readonly [string, (link: Link) => Link, string]>([
+    ["a lower ballot", (link) => ({ ...link, ballot: zeroBallot }), "wrong-epoch"],
+    ["an absurd ballot", (link) => ({ ...link, ballot: ballotOf(2 ** 52, 4) }), "absurd-counter"],
+    ["an unknown level", (link) => ({ ...link, configuration: { ...link.configuration, level: 99 } }), "not-voting"],
+    ["no `joined`", (link) => ({ ...link, configuration: { ...link.configuration, joined: [] } }), "wrong-epoch"],
+  ])("refuses a jump to a link with %s", (_, change, why) => {
+    const disk = diskWith(a, backups.slice(0, 2));
+    expect(disk.adopt(backups.slice(-1).map(change)).answer).toMatchObject({ kind: "refused", why });
+    expect(disk.epochs).toEqual([1, 2]);
+  });
+});
+
+describe("T5: below level 4", () => {
+  it("no link is deleted, and no gap is crossed", () => {
+    const history = historyOf(3, backup, backup, backup, backup);
+    const disk = diskWith(a, history.slice(0, 3), 1);
+    expect(disk.adopt(history.slice(-1)).answer).toEqual({ kind: "refused", why: "behind", epoch: 3 });
+    expect(disk.epochs).toEqual([1, 2, 3]);
+  });
+});

@@ -1,0 +1,150 @@
+import { defaultRetainedLinks, newestLevel } from "@quorate/membership";
+import { afterEach, describe, expect, it } from "vitest";
+import type { AcceptorStore } from "../api/ports.ts";
+import { type TestClusterOptions, type TestNode, reconfigure, targets } from "../test-support/cluster.test-support.ts";
+import { type VirtualCluster, startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
+
+const seed = Number(process.env["SEED"] ?? Math.floor(Math.random() * 2 ** 32));
+console.info(`long absence tests: SEED=${seed}`);
+
+let cluster: VirtualCluster;
+afterEach(() => cluster.close());
+
+/** The names of the link records on each node's disk, in the order in which the nodes were first started. */
+let storedLinks: Set<string>[] = [];
+
+async function start(options: TestClusterOptions = {}): Promise<Record<"n1" | "n2" | "n3", TestNode>> {
+  storedLinks = [];
+  const store = (inner: AcceptorStore): AcceptorStore => {
+    const names = new Set<string>();
+    const write = inner.write.bind(inner);
+    storedLinks.push(names);
+    inner.write = (batch) => {
+      for (const [name, value] of batch.meta) {
+        if (value === undefined) names.delete(name);
+        else if (name.startsWith("link/")) names.add(name);
+      }
+      return write(batch);
+    };
+    return inner;
+  };
+  cluster = await startVirtualCluster(["n1", "n2", "n3"], seed, { ...options, store });
+  return { n1: cluster.node("n1"), n2: cluster.node("n2"), n3: cluster.node("n3") };
+}
+
+async function backUp(node: TestNode, times: number): Promise<void> {
+  for (let count = 0; count < times; count++) await (await node.replica.cut(cluster.now() + 5_000)).close();
+}
+
+async function upgrade(by: TestNode, members: readonly TestNode[]): Promise<void> {
+  const request = { target: targets(members), replace: [], expectedEpoch: undefined, dryRun: false, upgrade: true };
+  await by.replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY);
+}
+
+const epochOf = ({ replica }: TestNode) => replica.status().configuration?.epoch;
+
+async function catchUp(node: TestNode, other: TestNode): Promise<void> {
+  await cluster.until(`${node.node} reaches the epoch of ${other.node}`, () => epochOf(node) === epochOf(other));
+}
+
+/** n4 replaces n2, n1 dies, and n3 returns: only the newcomer can bring it forward, and its vote is needed. */
+async function returnToNewcomer({ n1, n2, n3 }: Record<"n1" | "n2" | "n3", TestNode>): Promise<void> {
+  await cluster.put(n1, "key", "written without n3");
+  const n4 = await cluster.add("n4");
+  await reconfigure(n1, [n1, n3, n4]);
+  n1.crash();
+  n2.crash();
+  await n3.restart();
+  await catchUp(n3, n4);
+  expect(await cluster.get(n3, "key")).toBe("written without n3");
+  await cluster.put(n3, "key", "written by n3");
+  n3.crash();
+  await n3.restart();
+  expect(await cluster.get(n4, "key")).toBe("written by n3");
+}
+
+describe("T3: a member that was down for many epochs", () => {
+  it("forms a majority with a newcomer after 300 backups, and no chain exceeds 256 links", async () => {
+    const nodes = await start();
+    nodes.n3.crash();
+    await backUp(nodes.n1, 300);
+    await returnToNewcomer(nodes);
+    expect(Math.max(...storedLinks.map(({ size }) => size))).toBe(defaultRetainedLinks);
+  });
+
+  it("does so at level 3 too, where the newcomer receives the whole chain", async () => {
+    const nodes = await start({ firstLevel: 3 });
+    nodes.n3.crash();
+    await backUp(nodes.n1, 300);
+    await returnToNewcomer(nodes);
+    expect(storedLinks[0]?.size).toBeGreaterThan(300);
+  });
+
+  it("learns that it was removed, and stays retired after a restart", async () => {
+    const { n1, n2, n3 } = await start({ limits: { retainedLinks: 2 } });
+    n3.crash();
+    await reconfigure(n1, [n1, n2]);
+    await backUp(n1, 5);
+    await n3.restart();
+    await catchUp(n3, n1);
+    expect(n3.events).toContainEqual({ kind: "retired", reason: "removed" });
+    n3.crash();
+    await n3.restart();
+    expect(n3.replica.status().stage).toEqual({ kind: "retired", removed: true });
+  });
+
+  it("reads a key without rewriting it, however many links were deleted (T1)", async () => {
+    const { n1, n2, n3 } = await start({ limits: { retainedLinks: 2 } });
+    await cluster.put(n1, "key", "1");
+    await cluster.pause(100);
+    n3.crash();
+    await backUp(n1, 5);
+    await n3.restart();
+    await catchUp(n3, n1);
+    await cluster.pause(1_000);
+    const batches = () => [n1, n2, n3].map(({ replica }) => replica.status().durableSequence);
+    const before = batches();
+    expect(await cluster.get(n3, "key")).toBe("1");
+    expect(batches()).toEqual(before);
+  });
+});
+
+describe("T5: the upgrade from level 3", () => {
+  it("waits for a member that is down, then truncates a long chain and rewrites no key", async () => {
+    const { n1, n2, n3 } = await start({ firstLevel: 3 });
+    await cluster.put(n1, "key", "1");
+    await cluster.pause(100);
+    n3.crash();
+    await backUp(n1, 300);
+    await expect(upgrade(n1, [n1, n2, n3])).rejects.toMatchObject({ reason: "MEMBER_UNREACHABLE" });
+    expect(storedLinks[0]?.size).toBe(epochOf(n1));
+    await n3.restart();
+    await upgrade(n1, [n1, n2, n3]);
+    expect(storedLinks.slice(0, 2).map(({ size }) => size)).toEqual([defaultRetainedLinks, defaultRetainedLinks]);
+    await cluster.pause(1_000);
+    const batches = () => [n1, n2, n3].map(({ replica }) => replica.status().durableSequence);
+    const before = batches();
+    expect(await cluster.get(n3, "key")).toBe("1");
+    expect(batches()).toEqual(before);
+  });
+
+  it("keeps a member that noted the level and died before it adopted the new epoch", async () => {
+    const { n1: founder, n2, n3 } = await start({ firstLevel: 3, limits: { retainedLinks: 2 } });
+    const n1 = await cluster.add("coordinator", (step) => {
+      if (step === "upgrade-decide") n3.crash();
+      return Promise.resolve();
+    });
+    await reconfigure(founder, [n1, n2, n3]);
+    await upgrade(n1, [n1, n2, n3]);
+    expect(n3.replica.status()).toMatchObject({ level: newestLevel, configuration: { level: 3 } });
+    await backUp(n1, 5);
+    await returnToNewcomer({ n1, n2, n3 });
+  });
+});
+
+describe("T4: the number of retained links", () => {
+  it.each([0, 1.5, Number.NaN])("cannot be %s", async (retainedLinks) => {
+    cluster = await startVirtualCluster([], seed, { limits: { retainedLinks } });
+    await expect(cluster.add("n1")).rejects.toThrow(`retainedLinks must be a positive integer, got ${retainedLinks}`);
+  });
+});
