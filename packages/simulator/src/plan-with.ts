@@ -1,7 +1,8 @@
+import { newestLevel } from "@quorate/membership";
 import type { Plan, WholePlan } from "./plan.ts";
 
 /** Of what kind a number of a plan is; what is not named here is an amount: finite, and not below 0. */
-type Kind = "count" | "at least one" | "probability" | "patience" | "amount";
+type Kind = "count" | "at least one" | "probability" | "patience" | "level" | "amount";
 
 const kinds: Readonly<Record<string, Kind>> = {
   variant: "count",
@@ -21,6 +22,8 @@ const kinds: Readonly<Record<string, Kind>> = {
   upgrades: "probability",
   transfers: "count",
   cuts: "count",
+  firstLevel: "level",
+  retainedLinks: "at least one",
   pageEntries: "at least one",
   cachedRegisters: "count",
   cachedPromises: "count",
@@ -57,6 +60,8 @@ const later: ReadonlySet<string> = new Set([
   "upgrades",
   "transfers",
   "cuts",
+  "firstLevel",
+  "retainedLinks",
 ] satisfies (keyof Plan)[]);
 
 /**
@@ -118,6 +123,10 @@ function rangeOf(name: string, value: number, what: string): string | undefined 
     case "patience":
       // What is tried again without any wait between is tried for ever at one moment of virtual time.
       return Number.isFinite(value) && value >= 1 ? undefined : "a finite number of at least 1";
+    case "level":
+      return Number.isInteger(value) && value >= 1 && value <= newestLevel
+        ? undefined
+        : `an integer from 1 to ${newestLevel}`;
     case "amount":
       return Number.isFinite(value) && value >= 0 ? undefined : "a finite number of at least 0";
   }

@@ -1,3 +1,4 @@
+import { defaultRetainedLinks } from "@quorate/membership";
 import type { Stream } from "./random.ts";
 
 /** What a client may ask for, and how often in relation to the others. */
@@ -104,7 +105,7 @@ export interface Plan {
   /** How many clients watch all keys (R22); as the seed has it unless given. */
   readonly watches?: number;
   /**
-   * How likely an administrator raises the level of formats before a change (R26), in a cluster that begins at the first one
+   * How likely an administrator raises the level of formats before a change (R26), in a cluster that begins at `firstLevel`
    * then; as the seed has it unless given.
    */
   readonly upgrades?: number;
@@ -112,6 +113,10 @@ export interface Plan {
   readonly transfers?: number;
   /** How many backups are taken (R25); as the seed has it unless given. */
   readonly cuts?: number;
+  /** The format level at which a cluster with `upgrades` begins; drawn from the seed unless given. */
+  readonly firstLevel?: number;
+  /** How many links of the configuration chain each store retains (T4); drawn from the seed unless given. */
+  readonly retainedLinks?: number;
   readonly pageEntries: number;
   readonly cachedRegisters: number;
   readonly cachedPromises: number;
@@ -170,6 +175,8 @@ export function planOf(seed: number, stream: Stream): WholePlan {
     upgrades: stream.fork("upgrades").pick([0, 0, 0, 0.5]),
     transfers: stream.fork("transfers").pick([0, 0, 0, 60]),
     cuts: stream.fork("cuts").pick([0, 0, 0, 3]),
+    firstLevel: stream.fork("first level").pick([1, 3]),
+    retainedLinks: stream.fork("retained links").pick([1, 1, 2, defaultRetainedLinks]),
     pageEntries: shape.pick([1, 2, 3, 100]),
     cachedRegisters: shape.pick([1, 2, 1000]),
     cachedPromises: shape.pick([0, 1, 1000]),

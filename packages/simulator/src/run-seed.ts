@@ -91,7 +91,7 @@ class Run {
     const time = new VirtualTime(settle);
     const now = () => time.nowMs;
     const trace = new Trace(now, traceEvents);
-    const watch = new Watch(trace, now);
+    const watch = new Watch(trace, now, plan.retainedLinks);
     const shared = { plan, time, trace, watch };
     const cluster = new Cluster({ ...shared, stream: stream.fork("cluster"), carry: undefined });
     this.#time = time;

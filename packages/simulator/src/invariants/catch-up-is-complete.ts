@@ -1,6 +1,7 @@
 import { isQuorum, quorumOf, formatBallot } from "@quorate/synod";
 import { storesIn } from "@quorate/membership";
 import { type DurableStep, type Witness, configurationKey } from "../watching/witness.ts";
+import { hasReached } from "./has-reached.ts";
 import type { Invariant } from "./invariant.ts";
 
 /**
@@ -18,7 +19,7 @@ export function catchUpIsComplete(): Invariant {
       if (configuration?.kind !== "stable" || checked.has(configuration.epoch)) return undefined;
       const members = storesIn(configuration.members);
       const quorum = quorumOf(members);
-      const adopted = members.filter((id) => witness.stores.get(id)?.chain.has(configuration.epoch));
+      const adopted = members.filter((id) => hasReached(witness, id, configuration.epoch));
       if (!isQuorum(quorum, adopted)) return undefined;
       checked.add(configuration.epoch);
       for (const [key, ballot] of witness.chosen) {

@@ -1,6 +1,7 @@
 import { type Link, registerQuorum, storesIn } from "@quorate/membership";
 import { type StoreId, compareBallots, isQuorum, quorumOf, zeroBallot } from "@quorate/synod";
 import { type DurableStep, type Witness, configurationKey } from "../watching/witness.ts";
+import { hasReached } from "./has-reached.ts";
 import type { Invariant } from "./invariant.ts";
 
 /**
@@ -24,7 +25,7 @@ export function configurationsAreChosen(): Invariant {
     onReconfigured: (configuration, witness) => {
       if (configuration.kind !== "stable") return `epoch ${configuration.epoch} is reported, a joint one`;
       const members = storesIn(configuration.members);
-      const adopted = members.filter((id) => witness.stores.get(id)?.chain.has(configuration.epoch));
+      const adopted = members.filter((id) => hasReached(witness, id, configuration.epoch));
       if (isQuorum(quorumOf(members), adopted)) return undefined;
       return `epoch ${configuration.epoch} is reported, which ${adopted.length} of ${members.length} members adopted`;
     },
@@ -43,7 +44,7 @@ function whatIsMissing({ configuration, ballot }: Link, witness: Witness): strin
   if (!isQuorum(registerQuorum(before), deciding.filter(holds))) return "not chosen yet";
   if (configuration.kind === "joint") return undefined;
   // Chosen again at a higher ballot it need not be installed where it is in force already.
-  const knows = (id: StoreId) => holds(id) || witness.stores.get(id)?.chain.has(configuration.epoch) === true;
+  const knows = (id: StoreId) => holds(id) || hasReached(witness, id, configuration.epoch);
   const members = storesIn(configuration.members);
   return isQuorum(quorumOf(members), members.filter(knows)) ? undefined : "which too few of its members hold";
 }

@@ -1,3 +1,4 @@
+import { defaultRetainedLinks } from "@quorate/membership";
 import { answersOfTheEpoch } from "./answers-of-the-epoch.ts";
 import { catchUpIsComplete } from "./catch-up-is-complete.ts";
 import { collectedEverywhere } from "./collected-everywhere.ts";
@@ -12,10 +13,16 @@ import { oneValuePerBallot } from "./one-value-per-ballot.ts";
 import { onlyMembersVote } from "./only-members-vote.ts";
 import { promisesNeverFall } from "./promises-never-fall.ts";
 import { revisionsGrow } from "./revisions-grow.ts";
+import {
+  chainsAreBounded,
+  lineageMatchesHistory,
+  linksAreKeptBelowLevel,
+  retirementMatchesHistory,
+} from "./truncation.ts";
 import { votesInTheEpoch } from "./votes-in-the-epoch.ts";
 
 /** Fresh invariants for one run. */
-export function allInvariants(): readonly Invariant[] {
+export function allInvariants(retainedLinks: number = defaultRetainedLinks): readonly Invariant[] {
   return [
     oneValuePerBallot(),
     oneConfigurationPerEpoch(),
@@ -31,5 +38,9 @@ export function allInvariants(): readonly Invariant[] {
     collectedEverywhere(),
     revisionsGrow(),
     framesAreSound(),
+    lineageMatchesHistory(),
+    retirementMatchesHistory(),
+    chainsAreBounded(retainedLinks),
+    linksAreKeptBelowLevel(),
   ];
 }

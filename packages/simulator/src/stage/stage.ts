@@ -282,6 +282,7 @@ const calmly = {
   settleMs: 1_000,
   // In a week: a member that was away shows what it missed until somebody asks for it.
   repairMs: 1e9,
+  retainedLinks: 256,
   pageEntries: 4,
   cachedRegisters: 1000,
   cachedPromises: 1000,

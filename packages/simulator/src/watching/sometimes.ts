@@ -30,6 +30,8 @@ const situations = [
   "a joint configuration was adopted",
   "a stable configuration was adopted",
   "a node was brought forward over several epochs",
+  "a member jumped across a gap in the chain",
+  "a store was retired by a jump",
   "a member was removed",
   "a joint phase was aborted",
   "a joint phase was aborted by a watcher",

@@ -3,7 +3,7 @@ import type { Frame, QuestionBody, Reply } from "@quorate/replica";
 import { decodeEnvelope, isTombstone } from "@quorate/replica/steps";
 import { type Ballot, type Register, type StoreId, compareBallots, formatBallot, isZeroBallot } from "@quorate/synod";
 import type { Situation } from "./sometimes.ts";
-import { type DurableStep, type Witness, configurationKey } from "./witness.ts";
+import { type DurableStep, type Witness, configurationKey, names } from "./witness.ts";
 
 /** Recognizes situations in frames and batches. */
 export class Spotter {
@@ -52,6 +52,12 @@ export class Spotter {
       }
     }
     if (links.length > 1 && before.epoch > 0) this.reach("a node was brought forward over several epochs");
+    const first = links[0]?.configuration;
+    if (first !== undefined && before.epoch > 0 && first.epoch > before.epoch + 1) {
+      this.reach(
+        names(first, store.id) ? "a member jumped across a gap in the chain" : "a store was retired by a jump",
+      );
+    }
     for (const { configuration } of links) {
       const parent = this.#witness.links.get(configuration.epoch - 1)?.configuration;
       this.reach(`a ${configuration.kind} configuration was adopted`);

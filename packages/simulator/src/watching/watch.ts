@@ -21,13 +21,14 @@ export interface Violation {
 export class Watch {
   readonly witness: Witness = new Witness();
   readonly faults: Map<string, number> = new Map();
-  readonly #invariants: readonly Invariant[] = allInvariants();
+  readonly #invariants: readonly Invariant[];
   readonly #spotter: Spotter = new Spotter(this.witness);
   readonly #trace: Trace;
   readonly #now: () => number;
   #violation: Violation | undefined;
 
-  constructor(trace: Trace, now: () => number) {
+  constructor(trace: Trace, now: () => number, retainedLinks?: number) {
+    this.#invariants = allInvariants(retainedLinks);
     this.#trace = trace;
     this.#now = now;
   }

@@ -211,7 +211,7 @@ export class Cluster {
       random: stream.fork(`random ${owner.name}`),
       limits: limitsOf(node.isEarlier ? { ...plan, repairMs: never } : plan),
       ...(plan.forwarding ? { commands: changeIn } : {}),
-      ...(plan.upgrades > 0 ? { firstLevel: 1 } : {}),
+      ...(plan.upgrades > 0 ? { firstLevel: plan.firstLevel } : {}),
       observe: (event) => this.#observe(node, owner, event),
       failpoint: (name) => {
         if (!stream.fork(`failpoint ${owner.name} ${name} ${time.nowMs}`).chance(this.#faults.stepDeath)) {
@@ -290,6 +290,7 @@ function limitsOf({
   pageEntries,
   cachedRegisters,
   cachedPromises,
+  retainedLinks,
 }: WholePlan): ReplicaLimits {
   return {
     change: {
@@ -316,6 +317,7 @@ function limitsOf({
     backoffMaxMs: 60,
     watchMs,
     settleMs,
+    retainedLinks,
     repair: { entriesMax: pageEntries, everyMs: repairMs, hurryMs: repairMs / 20 },
   };
 }

@@ -1,0 +1,7 @@
+import type { StoreId } from "@quorate/synod";
+import type { Witness } from "../watching/witness.ts";
+
+/** Whether a store has durably adopted this epoch or a later one. A store that jumped past it never stored its link (T3). */
+export function hasReached({ stores }: Witness, store: StoreId, epoch: number): boolean {
+  return (stores.get(store)?.configuration?.epoch ?? 0) >= epoch;
+}

@@ -1,0 +1,121 @@
+import { type Configuration, joinedIn, levelOf, membersOf, truncationLevel } from "@quorate/membership";
+import { textOf } from "../text.ts";
+import { type StoreView, type Witness, names } from "../watching/witness.ts";
+import type { Invariant } from "./invariant.ts";
+
+/** T1, T5: `since` and `joined` of every adopted configuration are what the complete history says. */
+export function lineageMatchesHistory(): Invariant {
+  return {
+    name: "since and joined agree with the complete history",
+    rule: "T1, T5",
+    onDurable: ({ links }, witness) => {
+      for (const { configuration } of links) {
+        if (!truncates(configuration)) continue;
+        const { epoch } = configuration;
+        const history = historyUntil(epoch, witness);
+        const since = Math.min(
+          epoch,
+          epochAfterLast(history, ({ kind }) => kind === "joint"),
+        );
+        if (configuration.since !== since) return `epoch ${epoch} has since ${configuration.since}, expected ${since}`;
+        // Members noted the level in the last epoch below it.
+        const noted = history.findLast((each) => !truncates(each))?.epoch ?? 1;
+        for (const { node, store } of membersOf(configuration)) {
+          const expected = Math.max(
+            noted,
+            epochAfterLast(history, (each) => !names(each, store)),
+          );
+          const joined = joinedIn(configuration, store);
+          if (joined !== expected) return `epoch ${epoch} says that ${node} joined at ${joined}, expected ${expected}`;
+        }
+      }
+      return undefined;
+    },
+  };
+}
+
+/**
+ * T2, T3: a store's disk says that it is retired if a configuration since its first adoption left it out, whether or not
+ * the store ever saw that configuration; and only if a configuration left it out.
+ */
+export function retirementMatchesHistory(): Invariant {
+  const firstEpochs = new WeakMap<StoreView, number>();
+  return {
+    name: "a store is durably retired exactly if the complete history left it out",
+    rule: "T2, T3",
+    onDurable: ({ store, links }, witness) => {
+      const epoch = links.at(-1)?.configuration.epoch;
+      if (epoch === undefined) return undefined;
+      const firstEpoch = firstEpochs.get(store) ?? epoch;
+      firstEpochs.set(store, firstEpoch);
+      const history = historyUntil(epoch, witness);
+      const leftOut = history.findLast((each) => !names(each, store.id))?.epoch ?? 0;
+      if (!isStoredAsRetired(store)) {
+        return leftOut < firstEpoch
+          ? undefined
+          : `${store.node} is not retired at epoch ${epoch}, though ${leftOut} left it out`;
+      }
+      const hasCause = leftOut === epoch || history.some((each) => each.epoch < leftOut && names(each, store.id));
+      return hasCause ? undefined : `${store.node} is retired at epoch ${epoch}, though no configuration left it out`;
+    },
+  };
+}
+
+/** T4: after every batch, the stored links have no gap and end with the adopted one; few are retained. */
+export function chainsAreBounded(retainedLinks: number): Invariant {
+  return {
+    name: "the stored chain is contiguous and bounded",
+    rule: "T4",
+    onDurable: ({ store }) => {
+      const { configuration, node } = store;
+      if (configuration === undefined) return undefined;
+      const epochs = storedEpochs(store);
+      const first = configuration.epoch - epochs.length + 1;
+      if (epochs.length === 0 || epochs.some((epoch, index) => epoch !== first + index)) {
+        return `${node} stores the links [${epochs.join(", ")}] at epoch ${configuration.epoch}`;
+      }
+      const isBounded = !truncates(configuration) || epochs.length <= retainedLinks;
+      return isBounded ? undefined : `${node} stores ${epochs.length} links, more than ${retainedLinks}`;
+    },
+  };
+}
+
+/** T5: below the level of truncation a store deletes no link, because a member of an older release may need it. */
+export function linksAreKeptBelowLevel(): Invariant {
+  return {
+    name: "no link is deleted below the level of truncation",
+    rule: "T5",
+    onDurable: ({ store, links }) => {
+      const { configuration, chain, node } = store;
+      if (links.length === 0 || configuration === undefined || truncates(configuration)) return undefined;
+      const deleted = chain.size - storedEpochs(store).length;
+      return deleted === 0 ? undefined : `${node} deleted ${deleted} links at level ${levelOf(configuration)}`;
+    },
+  };
+}
+
+function truncates(configuration: Configuration): boolean {
+  return levelOf(configuration) >= truncationLevel;
+}
+
+/** Every chosen configuration up to an epoch, oldest first. */
+function historyUntil(epoch: number, { links }: Witness): readonly Configuration[] {
+  return Array.from({ length: epoch }, (_, index) => links.get(index + 1)?.configuration ?? []).flat();
+}
+
+function epochAfterLast(history: readonly Configuration[], matches: (each: Configuration) => boolean): number {
+  return (history.findLast(matches)?.epoch ?? 0) + 1;
+}
+
+function storedEpochs({ image }: StoreView): readonly number[] {
+  const prefix = "link/";
+  return [...image.meta.keys()]
+    .filter((name) => name.startsWith(prefix))
+    .map((name) => Number(name.slice(prefix.length)))
+    .toSorted((a, b) => a - b);
+}
+
+function isStoredAsRetired({ image }: StoreView): boolean {
+  const identity = image.meta.get("identity");
+  return identity !== undefined && "retired" in (JSON.parse(textOf(identity)) as object);
+}
