@@ -19,6 +19,7 @@ import { rounds } from "./rounds.ts";
 import { time } from "./time.ts";
 import { tls } from "./tls.ts";
 import { transactions } from "./transactions.ts";
+import { truncation } from "./truncation.ts";
 
 /** Every mutant, in the order of the table. */
 export const mutants: readonly Mutant[] = [
@@ -30,6 +31,7 @@ export const mutants: readonly Mutant[] = [
   ...copies,
   ...newcomers,
   ...levels,
+  ...truncation,
   ...collection,
   ...durability,
   ...repair,

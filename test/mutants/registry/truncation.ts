@@ -1,0 +1,123 @@
+import { type Mutant, scripted, simulated } from "../mutant.ts";
+
+const chain = "packages/membership/src/chain.ts";
+const configuration = "packages/membership/src/configuration.ts";
+const adoption = "packages/replica/src/acceptor/adoption.ts";
+const steps = "packages/replica/src/acceptor/truncation.test.ts";
+const absence = "packages/replica/src/membership/long-absence.test.ts";
+
+/** Mutants of the truncation of the configuration chain. */
+export const truncation: readonly Mutant[] = [
+  {
+    name: "since-from-retained-links",
+    rule: "T1",
+    breaks: "`since` is derived from the retained links, so that truncation makes reads rewrite keys",
+    rewrites: [
+      { file: "packages/membership/src/cut.ts", from: "  if (last.since !== undefined) return last.since;\n", to: "" },
+    ],
+    killer: scripted(absence, "reads a key without rewriting it"),
+  },
+  {
+    name: "since-survives-a-change",
+    rule: "T1",
+    breaks: "`since` is inherited across a change of members",
+    rewrites: [
+      {
+        file: configuration,
+        from: 'const keepsMembers = parent.kind === "stable" && child.kind === "stable";',
+        to: "const keepsMembers = true;",
+      },
+    ],
+    killer: simulated(20),
+  },
+  {
+    name: "retirement-not-stored",
+    rule: "T2",
+    breaks: "retirement is derived from the retained links only",
+    rewrites: [{ file: adoption, from: ", ...(retired && { retired }) }", to: " }" }],
+    killer: simulated(50),
+  },
+  {
+    name: "retirement-not-read",
+    rule: "T2",
+    breaks: "a restart forgets the stored retirement",
+    rewrites: [
+      {
+        file: "packages/replica/src/content/durable-state.ts",
+        from: "      ...(identity.retired === undefined ? {} : { retired: identity.retired }),\n",
+        to: "",
+      },
+    ],
+    killer: scripted(steps, "outlasts the link that caused it"),
+  },
+  {
+    name: "jump-ignores-joined",
+    rule: "T3",
+    breaks: "a store that was left out and named again votes after a jump",
+    rewrites: [{ file: adoption, from: " || rejoinedAfter(first, identity.store, adopted.epoch)", to: "" }],
+    killer: scripted(steps, "retires a store after a jump exactly if"),
+  },
+  {
+    name: "no-jump",
+    rule: "T3",
+    breaks: "a member that missed more links than are retained never catches up",
+    rewrites: [{ file: chain, from: "ahead > 1 && !allowsJump(link)", to: "ahead > 1" }],
+    killer: scripted(absence, "forms a majority with a newcomer after 300 backups"),
+  },
+  {
+    name: "rescue-ignores-joined",
+    rule: "T3",
+    breaks: "a rescue reads a store that was left out and named again",
+    rewrites: [
+      { file: "packages/replica/src/archive/survey.ts", from: " || wasLeftOut(state, configuration)", to: "" },
+    ],
+    killer: scripted(steps, "is anticipated by a rescue"),
+  },
+  {
+    name: "old-links-not-deleted",
+    rule: "T4",
+    breaks: "links stay on disk, so that the chain grows and a jump leaves a gap",
+    rewrites: [{ file: adoption, from: "link.configuration.epoch < retainedFrom", to: "false" }],
+    killer: simulated(20),
+  },
+  {
+    name: "skipped-change-reported-as-lost",
+    rule: "T4",
+    breaks: "a coordinator reports that its change lost, although it may have been among the skipped epochs",
+    rewrites: [
+      {
+        file: "packages/membership/src/coordinator/entering.ts",
+        from: " && configuration.since <= current.configuration.epoch;",
+        to: ";",
+      },
+    ],
+    killer: scripted("packages/membership/src/coordinator/steps.test.ts", "is a lost race after any number of epochs"),
+  },
+  {
+    name: "truncation-at-any-level",
+    rule: "T5",
+    breaks: "links are deleted while a member may run a release that cannot jump",
+    rewrites: [{ file: chain, from: "last !== undefined && allowsJump(last) ?", to: "last !== undefined ?" }],
+    killer: simulated(50),
+  },
+  {
+    name: "joined-at-the-upgrade",
+    rule: "T5",
+    breaks: "members count as joined in the epoch of the upgrade, so that one that only noted the level retires",
+    rewrites: [{ file: configuration, from: "store) ?? parent.epoch)", to: "store) ?? child.epoch)" }],
+    killer: scripted(absence, "keeps a member that noted the level"),
+  },
+  {
+    name: "short-history-for-newcomers",
+    rule: "T5",
+    breaks: "below level 4 a newcomer receives only 256 links, too few for a member that was down",
+    rewrites: [
+      {
+        file: "packages/replica/src/membership/configuration-in-force.ts",
+        from: "before.slice(lastOmitted + 1)",
+        to: "before.slice(-256)",
+      },
+    ],
+    killer: scripted(absence, "does so at level 3 too"),
+  },
+];
