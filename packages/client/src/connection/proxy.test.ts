@@ -1,0 +1,47 @@
+import { describe, expect, it, onTestFinished } from "vitest";
+import { connect } from "../client.ts";
+import { clientOf, failureOf, nodes } from "../harness.test-support.ts";
+import { Pool } from "../operations/pool.ts";
+import { Renewal } from "../tls/renewal.ts";
+
+function poolOf(seeds: readonly string[], discovery = true): Pool {
+  const pool = new Pool(seeds, new Renewal(undefined), discovery);
+  onTestFinished(() => pool.close());
+  pool.learn(["http://member:1", "https://member:2"], ["http://joining:1"]);
+  pool.hint(["http://hinted:1", "https://hinted:2"]);
+  return pool;
+}
+
+const advertised = ["http://member:1", "https://member:2", "http://joining:1", "http://hinted:1", "https://hinted:2"];
+const usedBy = (pool: Pool): string[] => advertised.filter((url) => pool.find(url) !== undefined);
+
+describe("advertised URLs", () => {
+  it("are all used by a client with plaintext endpoints", () => {
+    expect(usedBy(poolOf(["http://seed:1"]))).toEqual(advertised);
+  });
+
+  it("must be https:// once any endpoint is, unless the caller listed them", () => {
+    expect(usedBy(poolOf(["https://seed:1"]))).toEqual(["https://member:2", "https://hinted:2"]);
+    const mixed = poolOf(["https://seed:1", "http://member:1"]);
+    expect(usedBy(mixed)).toEqual(["http://member:1", "https://member:2", "https://hinted:2"]);
+  });
+
+  it("are ignored without discovery", async () => {
+    expect(usedBy(poolOf(["http://seed:1"], false))).toEqual([]);
+    const [first, second] = await nodes(2);
+    first.members = [first, second].map(({ name, url }) => ({ name, peerUrl: url }));
+    const client = clientOf([first], { discovery: false });
+    await client.put("k", "v");
+    await client.get("k");
+    expect(first.count("MemberList")).toBe(0);
+    first.kill();
+    await failureOf(client.get("k", { timeoutMs: 300 }));
+    expect(second.calls).toEqual([]);
+  });
+});
+
+it("rejects a discovery or serverName option of the wrong type", () => {
+  const endpoints = ["https://seed:1"];
+  expect(() => connect({ endpoints, discovery: "false" as never })).toThrow("must be true or false, got string");
+  expect(() => connect({ endpoints, tls: { serverName: "10.0.0.1" } })).toThrow("serverName must be a host name");
+});
