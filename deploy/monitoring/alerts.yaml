@@ -2,6 +2,22 @@
 groups:
   - name: quorate
     rules:
+      - alert: QuorateAllTargetsDown
+        expr: (group by (job, namespace) (up{job=~".*quorate.*"} or last_over_time(quorate_build_info[1d])) unless group by (job, namespace) (quorate_build_info)) or on () absent(quorate_build_info)
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Prometheus cannot scrape any node of the cluster.
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratealltargetsdown
+      - alert: QuorateTargetDown
+        expr: up == 0 and on (job, instance) (up{job=~".*quorate.*"} or last_over_time(quorate_build_info[1d]))
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Prometheus cannot scrape {{ $labels.instance }}.
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratetargetdown
       - alert: QuorateNoQuorum
         expr: (sum without (peer) (quorate_network_peer_up) + 1) <= quorate_cluster_members / 2 or sum without (op, outcome) (increase(quorate_proposer_requests_total{op="read",outcome="applied"}[3m])) == 0 and quorate_cluster_epoch > 0
         for: 1m
@@ -50,6 +66,14 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to make a write durable.
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratehighfsyncdurations
+      - alert: QuorateDiskFillingUp
+        expr: quorate_disk_available_bytes < quorate_disk_size_bytes / 10 or quorate_disk_available_bytes < clamp_max(quorate_disk_size_bytes / 2, 2^30)
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The disk of {{ $labels.instance }} has {{ $value | humanize1024 }}B left.
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratediskfillingup
       - alert: QuorateDiskLowSpace
         expr: quorate_disk_full == 1
         for: 1m
@@ -58,6 +82,22 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} takes no more data: its disk is full."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratedisklowspace
+      - alert: QuorateCertificateExpiresSoon
+        expr: quorate_tls_certificate_expiry_timestamp_seconds - time() < clamp_max((quorate_tls_certificate_expiry_timestamp_seconds - quorate_tls_certificate_start_timestamp_seconds) * 0.2, 14 * 86400)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The certificate {{ $labels.subject }} ({{ $labels.source }}) of {{ $labels.instance }} is due for renewal.
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratecertificateexpiressoon
+      - alert: QuorateCertificateExpiryImminent
+        expr: quorate_tls_certificate_expiry_timestamp_seconds - time() < clamp_max((quorate_tls_certificate_expiry_timestamp_seconds - quorate_tls_certificate_start_timestamp_seconds) * 0.1, 1 * 86400)
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: The certificate {{ $labels.subject }} ({{ $labels.source }}) of {{ $labels.instance }} is about to expire, or has expired.
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratecertificateexpiryimminent
       - alert: QuorateCorruption
         expr: quorate_store_damaged > 0
         for: 0m

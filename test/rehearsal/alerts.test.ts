@@ -6,7 +6,6 @@ import { alerts } from "../../deploy/src/monitoring/alerts.ts";
 import { run } from "../../tools/run.ts";
 import { root } from "../../tools/workspace.ts";
 import { needDebian } from "./support/programs.ts";
-import { blockWith } from "./support/readme.ts";
 
 // What Prometheus' own tool makes of the alerts, on half an hour of samples from healthy and from troubled clusters.
 
@@ -27,12 +26,29 @@ const briefly = (value: number, during: number, otherwise: number): Samples =>
 
 const fsync = "quorate_disk_batch_fsync_duration_seconds_bucket";
 
+const [hour, day, gibibyte] = [3_600, 86_400, 2 ** 30];
+/** The samples begin at Unix time 0. */
+const validity = (from: number, until: number): Changes => ({
+  quorate_tls_certificate_start_timestamp_seconds: constant(from),
+  quorate_tls_certificate_expiry_timestamp_seconds: constant(until),
+});
+/** A target that is scraped for five minutes, and then fails or disappears from service discovery. */
+const lost = (labels: string, how: "fails" | "disappears"): object[] => [
+  { series: `up{${labels}}`, values: how === "fails" ? `1x4 0x${minutes - 5}` : "1x4 stale" },
+  { series: `quorate_build_info{${labels}}`, values: "1x4 stale" },
+];
+
 /** The samples of one node that reaches these peers; `changes` replaces some, by the name with all labels but `instance`. */
 function node(name: string, peers: Readonly<Record<string, Samples>>, changes: Changes = {}): object[] {
   const series: Changes = {
     ...Object.fromEntries(Object.entries(peers).map(([peer, up]) => [`quorate_network_peer_up{peer="${peer}"}`, up])),
     [`quorate_repair_behind{member="${name}"}`]: constant(0),
     quorate_cluster_members: constant(Object.keys(peers).length + 1),
+    up: constant(1),
+    quorate_build_info: constant(1),
+    quorate_disk_size_bytes: constant(100 * gibibyte),
+    quorate_disk_available_bytes: constant(20 * gibibyte),
+    ...validity(-300 * day, 65 * day),
     quorate_cluster_epoch: constant(3),
     quorate_cluster_joint: constant(0),
     quorate_cluster_level: constant(2),
@@ -62,6 +78,53 @@ const troubled = (changes: Changes): object[] => [...node("n1", healthy, changes
 const cases: readonly (readonly [what: string, series: object[], firing: readonly string[]])[] = [
   ["three healthy nodes", troubled({}), []],
   ["a cluster of one", node("n1", {}), []],
+  [
+    "all nodes down",
+    ["n1", "n2", "n3"].flatMap((name) => lost(`job="quorate",instance="${name}"`, "fails")),
+    ["QuorateAllTargetsDown", "QuorateTargetDown"],
+  ],
+  ["no target at all", [], ["QuorateAllTargetsDown"]],
+  [
+    "a second cluster that has never been scraped",
+    [...troubled({}), { series: 'up{job="quorate-b",instance="b1"}', values: down }],
+    ["QuorateAllTargetsDown", "QuorateTargetDown"],
+  ],
+  [
+    "all pods of one of two clusters gone from a shared job",
+    [
+      { series: 'quorate_build_info{job="pods",namespace="a",instance="a1"}', values: up },
+      ...lost('job="pods",namespace="b",instance="b1"', "disappears"),
+    ],
+    ["QuorateAllTargetsDown"],
+  ],
+  ["one target down", [...others, ...lost('job="quorate",instance="n1"', "fails")], ["QuorateTargetDown"]],
+  ["a node that was scaled away", [...others, ...lost('job="quorate",instance="n1"', "disappears")], []],
+  ["another program's target down", [...troubled({}), { series: 'up{job="web",instance="w"}', values: down }], []],
+  [
+    "a large disk with 5% left",
+    troubled({ quorate_disk_available_bytes: constant(5 * gibibyte) }),
+    ["QuorateDiskFillingUp"],
+  ],
+  [
+    "a small disk with 20% left",
+    troubled({
+      quorate_disk_size_bytes: constant(3 * gibibyte),
+      quorate_disk_available_bytes: constant(gibibyte * 0.625),
+    }),
+    ["QuorateDiskFillingUp"],
+  ],
+  [
+    "a small disk that is nearly empty",
+    troubled({ quorate_disk_size_bytes: constant(gibibyte), quorate_disk_available_bytes: constant(gibibyte * 0.75) }),
+    [],
+  ],
+  ["a certificate with ten days left", troubled(validity(-355 * day, 10 * day)), ["QuorateCertificateExpiresSoon"]],
+  ["a one-day certificate with half of it left", troubled(validity(-12 * hour, 12 * hour)), []],
+  [
+    "an expired certificate",
+    troubled(validity(-365 * day, -hour)),
+    ["QuorateCertificateExpiresSoon", "QuorateCertificateExpiryImminent"],
+  ],
   [
     "a member that is down",
     [...node("n1", { n2: up, n3: down }), ...node("n2", { n1: up, n3: down })],
@@ -117,15 +180,6 @@ const cases: readonly (readonly [what: string, series: object[], firing: readonl
   ["a change of members that does not", troubled({ quorate_cluster_joint: up }), ["QuorateReconfigStuck"]],
   ["an upgrade that was cut off", troubled({ quorate_cluster_level: constant(1) }), ["QuorateUpgradeIncomplete"]],
 ];
-
-it("Prometheus takes the configuration of the README, with the alerts", async () => {
-  const file = join(folder, "prometheus.yaml");
-  const rules = `rule_files: [${join(root, "deploy/monitoring/alerts.yaml")}]\n`;
-  writeFileSync(file, rules + blockWith("yaml", "scrape_configs"));
-  const { code, output } = await run("promtool", ["check", "config", file], { deadlineMs: 30_000 });
-  expect(code, output).toBe(0);
-  expect(output).toContain(`${alerts.length} rules found`);
-});
 
 it("knows a case in which each alert fires", () => {
   expect(new Set(cases.flatMap(([, , firing]) => firing))).toEqual(new Set(alerts.map(({ name }) => name)));

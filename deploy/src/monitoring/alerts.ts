@@ -16,8 +16,33 @@ const heard = "(sum without (peer) (quorate_network_peer_up) + 1)";
 const readsNothing =
   'sum without (op, outcome) (increase(quorate_proposer_requests_total{op="read",outcome="applied"}[3m])) == 0';
 
+/** Targets that are nodes: by the name of their job, or because they exported a node's metrics in the last day. */
+const nodes = '(up{job=~".*quorate.*"} or last_over_time(quorate_build_info[1d]))';
+/** Each cluster in Kubernetes has its own namespace, but they may share a job. */
+const byCluster = "group by (job, namespace)";
+
+const expiry = "quorate_tls_certificate_expiry_timestamp_seconds";
+/** The share of the lifetime keeps short-lived certificates that are renewed on time from alerting. */
+const expiresWithin = (days: number, share: number): string =>
+  `${expiry} - time() < clamp_max((${expiry} - quorate_tls_certificate_start_timestamp_seconds) * ${share}, ${days} * 86400)`;
+const certificate = "The certificate {{ $labels.subject }} ({{ $labels.source }}) of {{ $labels.instance }}";
+
 /** In the order of the manual. */
 export const alerts: readonly Alert[] = [
+  {
+    name: "QuorateAllTargetsDown",
+    severity: "critical",
+    expr: `(${byCluster} ${nodes} unless ${byCluster} (quorate_build_info)) or on () absent(quorate_build_info)`,
+    for: "1m",
+    summary: "Prometheus cannot scrape any node of the cluster.",
+  },
+  {
+    name: "QuorateTargetDown",
+    severity: "warning",
+    expr: `up == 0 and on (job, instance) ${nodes}`,
+    for: "5m",
+    summary: "Prometheus cannot scrape {{ $labels.instance }}.",
+  },
   {
     name: "QuorateNoQuorum",
     severity: "critical",
@@ -61,11 +86,33 @@ export const alerts: readonly Alert[] = [
     summary: "The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to make a write durable.",
   },
   {
+    name: "QuorateDiskFillingUp",
+    severity: "warning",
+    // A node stops accepting writes at about 400 MB, which is more than a tenth of a small disk.
+    expr: "quorate_disk_available_bytes < quorate_disk_size_bytes / 10 or quorate_disk_available_bytes < clamp_max(quorate_disk_size_bytes / 2, 2^30)",
+    for: "10m",
+    summary: "The disk of {{ $labels.instance }} has {{ $value | humanize1024 }}B left.",
+  },
+  {
     name: "QuorateDiskLowSpace",
     severity: "critical",
     expr: "quorate_disk_full == 1",
     for: "1m",
     summary: "{{ $labels.instance }} takes no more data: its disk is full.",
+  },
+  {
+    name: "QuorateCertificateExpiresSoon",
+    severity: "warning",
+    expr: expiresWithin(14, 0.2),
+    for: "5m",
+    summary: `${certificate} is due for renewal.`,
+  },
+  {
+    name: "QuorateCertificateExpiryImminent",
+    severity: "critical",
+    expr: expiresWithin(1, 0.1),
+    for: "0m",
+    summary: `${certificate} is about to expire, or has expired.`,
   },
   {
     name: "QuorateCorruption",

@@ -31,6 +31,13 @@ const quantiles = (metric: string, title: string, by = "instance", unit = "s"): 
   unit,
 });
 
+const fromNow = (metric: string, title: string, sign: 1 | -1): Panel => ({
+  title,
+  metric,
+  queries: [["{{instance}} {{subject}}", sign === 1 ? `${metric}${shown} - time()` : `time() - ${metric}${shown}`]],
+  unit: "s",
+});
+
 type Row = readonly [heading: string, panels: readonly Panel[]];
 
 const chosen: readonly Row[] = [
@@ -69,6 +76,10 @@ const chosen: readonly Row[] = [
       quantiles("quorate_disk_batch_operations", "Answers in a batch", "instance", "short"),
       quantiles("quorate_network_frame_messages", "Messages in a frame", "instance", "short"),
       plain("quorate_disk_full", "Disk full"),
+      { ...plain("quorate_disk_available_bytes", "Free disk space"), unit: "bytes" },
+      { ...plain("quorate_disk_size_bytes", "Disk size"), unit: "bytes" },
+      fromNow("quorate_tls_certificate_expiry_timestamp_seconds", "Time until certificates expire", 1),
+      fromNow("quorate_tls_certificate_start_timestamp_seconds", "Age of certificates", -1),
       plain("quorate_store_damaged", "Damaged stores that are kept"),
       plain("quorate_store_keys", "Registers in the store"),
       perSecond("quorate_store_batch_sequence", "Batches"),

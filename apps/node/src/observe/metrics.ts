@@ -2,6 +2,8 @@ import { unreachable } from "@quorate/synod";
 import { type ReplicaEvent, type ReplicaStatus, levelOf } from "@quorate/replica";
 import { Counter, Gauge, Histogram, Registry, collectDefaultMetrics } from "prom-client";
 import { membershipOf } from "../service/node.ts";
+import type { Certificates } from "../tls/certificates.ts";
+import { addCertificateMetrics, addDiskMetrics } from "./metrics-resources.ts";
 import { RequestMetrics } from "./request-metrics.ts";
 import { type WatchCounts, addWatchMetrics } from "./watch-metrics.ts";
 
@@ -22,6 +24,8 @@ export interface MetricsSources {
   readonly peers: () => Iterable<readonly [address: string, up: boolean]>;
   /** How many damaged stores are kept beside the node's own; none unless given. */
   readonly damaged?: () => number;
+  readonly dataDirectory?: string;
+  readonly certificates?: Pick<Certificates, "now">;
   /** Who watches; nobody unless given. */
   readonly watchers?: WatchCounts;
   /** How many client requests are not answered yet. */
@@ -57,6 +61,8 @@ export function createMetrics(sources: MetricsSources): Metrics {
   addGauges(registry, sources);
   addNodeGauges(registry, sources);
   addWatchMetrics(registry, sources.watchers);
+  addDiskMetrics(registry, sources.dataDirectory);
+  addCertificateMetrics(registry, sources.certificates);
   new Counter({
     name: "quorate_proposer_probes_total",
     help: "Reads that the node made to see whether it is ready; they are among its requests",

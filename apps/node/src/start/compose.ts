@@ -92,6 +92,8 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
     inFlight: () => node.inFlight.count,
     probes: () => node.access.ownReads,
     damaged: () => damagedIn(options.dataDirectory).length,
+    dataDirectory: options.dataDirectory,
+    certificates,
     isAsked: options.listenHttp !== undefined,
   });
   const transport = createGrpcTransport({

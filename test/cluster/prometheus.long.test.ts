@@ -1,0 +1,63 @@
+import { execFile, spawn } from "node:child_process";
+import { X509Certificate } from "node:crypto";
+import { once } from "node:events";
+import { copyFileSync, readFileSync, statfsSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { freePort, quorateScript } from "@quorate/demo";
+import { expect, it } from "vitest";
+import { root } from "../../tools/workspace.ts";
+import { requireProgram } from "../support/programs.ts";
+import { eventually, withEmptyCluster } from "./support/bed.ts";
+
+const quorate = (...args: readonly string[]) => promisify(execFile)(process.execPath, [quorateScript(), ...args]);
+
+it("Prometheus scrapes a node with TLS and authentication, and notices when it is down", async (context) => {
+  const program = requireProgram(context, "prometheus");
+  await withEmptyCluster({ flags: [] }, async (cluster) => {
+    const file = (name: string): string => join(cluster.directory, name);
+    await quorate("cert", "n1=127.0.0.1", "--out", cluster.directory);
+    const node = await cluster.start("n1", [
+      ...["--form", "--listen-url", "https://127.0.0.1:0", "--listen-http-url", "https://127.0.0.1:0"],
+      ...["--cert-file", file("n1.pem"), "--key-file", file("n1.key"), "--trusted-ca-file", file("ca.pem")],
+    ]);
+    const flags = ["--endpoints", node.info.grpcUrl, "--cacert", file("ca.pem"), "--timeout", "30s"];
+    await quorate("user", "add", "prometheus", "--out", file("prometheus.token"), ...flags);
+    await quorate("user", "add", "alice", "--role", "admin", "--out", file("alice.token"), ...flags);
+    await quorate("auth", "enable", "--token-file", file("alice.token"), ...flags);
+
+    copyFileSync(join(root, "deploy/monitoring/alerts.yaml"), file("alerts.yaml"));
+    const config = readFileSync(join(root, "deploy/monitoring/prometheus.yaml"), "utf8");
+    const targets = `targets: ["${new URL(node.info.httpUrl).host}"]`;
+    const intervals = "global: { scrape_interval: 2s, evaluation_interval: 1s }\n";
+    writeFileSync(file("prometheus.yaml"), intervals + config.replace(/targets: .*/, targets));
+    const address = `127.0.0.1:${await freePort()}`;
+    const prometheus = spawn(
+      program,
+      ["--config.file", file("prometheus.yaml"), "--storage.tsdb.path", file("tsdb"), "--web.listen-address", address],
+      { stdio: "ignore" },
+    );
+    const exited = once(prometheus, "exit");
+    const valueOf = (query: string): Promise<number> =>
+      eventually(query, 60_000, async () => {
+        const response = await fetch(`http://${address}/api/v1/query?${new URLSearchParams({ query })}`);
+        const { data } = (await response.json()) as { data: { result: { value: [number, string] }[] } };
+        return data.result.map(({ value }) => Number(value[1]))[0];
+      });
+    try {
+      const { blocks, bsize } = statfsSync(node.directory);
+      expect(await valueOf("quorate_disk_size_bytes")).toBe(blocks * bsize);
+      expect(await valueOf("quorate_disk_available_bytes")).toBeGreaterThan(0);
+      for (const name of ["n1.pem", "ca.pem"]) {
+        const { serialNumber, validTo } = new X509Certificate(readFileSync(file(name)));
+        const expiry = await valueOf(`quorate_tls_certificate_expiry_timestamp_seconds{serial="${serialNumber}"}`);
+        expect(expiry * 1_000).toBe(Date.parse(validTo));
+      }
+      await node.kill();
+      expect(await valueOf('ALERTS{alertname="QuorateAllTargetsDown",job="quorate"}')).toBe(1);
+    } finally {
+      prometheus.kill("SIGKILL");
+      await exited;
+    }
+  });
+});
