@@ -1,10 +1,11 @@
+import { invalid, requireOptions } from "../input/validate.ts";
 import { type Holder, type Lock, type LockOptions, type Locks, holderOf, holders } from "./lock.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 
 /** Who leads, as long as it lives. An election is the lock of the same name. */
 export interface Election {
   readonly name: string;
-  /** Waits until this process leads. Others see the proposal, such as its address. */
+  /** Waits until this process leads, through any outage, unless `signal` or `timeoutMs` ends the wait. Observers see the proposal. */
   campaign(proposal: string, options?: Omit<LockOptions, "value">): Promise<Leadership>;
   /** Who leads; undefined if nobody does. */
   leader(options?: CallOptions): Promise<Leader | undefined>;
@@ -26,7 +27,11 @@ export function electionOf(runner: Runner, locks: Locks, name: string): Election
   return {
     name,
     async campaign(proposal, options = {}) {
-      const lock = await locks.acquire(name, { ...options, value: proposal });
+      requireOptions(options, "ttlMs");
+      if (proposal !== undefined && typeof proposal !== "string") {
+        throw invalid(`proposal must be a string, got ${typeof proposal}`);
+      }
+      const lock = await locks.acquire(name, { ...options, value: proposal }, true);
       return {
         fence: lock.fence,
         get signal() {

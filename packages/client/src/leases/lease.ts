@@ -1,6 +1,7 @@
 import { services } from "@quorate/protos/calls";
 import { QuorateError } from "../error.ts";
 import { integer } from "../input/integer.ts";
+import { invalid, requireOptions } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 import { now } from "../wait.ts";
@@ -49,10 +50,9 @@ function elapsedMs({ steadyMs, wallMs }: Moment): number {
 }
 
 /** Begins a lease, and renews it. */
-export async function beginLease(
-  runner: Runner,
-  { ttlMs = ttlMsDefault, ...options }: LeaseOptions = {},
-): Promise<RenewedLease> {
+export async function beginLease(runner: Runner, given: LeaseOptions = {}): Promise<RenewedLease> {
+  requireOptions(given, "ttlMs");
+  const { ttlMs = ttlMsDefault, ...options } = given;
   const sentAt = moment();
   // Chosen here, so that a repeated call finds the same lease.
   const request = { id: crypto.randomUUID(), ttlMs: requireTtl(ttlMs) };
@@ -62,12 +62,7 @@ export async function beginLease(
 
 export function requireTtl(ttlMs: unknown): number {
   if (Number.isSafeInteger(ttlMs) && Number(ttlMs) > 0) return Number(ttlMs);
-  throw new QuorateError("ttlMs is a whole number of milliseconds", {
-    reason: "INVALID_ARGUMENT",
-    outcome: "not-applied",
-    retryable: false,
-    code: status.INVALID_ARGUMENT,
-  });
+  throw invalid(`ttlMs must be a positive whole number of milliseconds, got ${String(ttlMs)}`);
 }
 
 /** See {@link beginLease}. */
@@ -128,7 +123,7 @@ export class RenewedLease implements Lease {
     this.lose("it was ended");
     const operation = {
       name: "end of a lease",
-      kind: "read",
+      kind: "idempotent",
       method: services.Lease.Revoke,
       request: { id: this.id },
     } as const;

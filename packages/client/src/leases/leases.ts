@@ -1,6 +1,6 @@
 import { services } from "@quorate/protos/calls";
 import { integer } from "../input/integer.ts";
-import { requireOptions, requireText, requireValue } from "../input/validate.ts";
+import { invalid, requireOptions, requireText, requireValue } from "../input/validate.ts";
 import type { Written } from "../kv.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { requireTtl } from "./lease.ts";
@@ -39,24 +39,32 @@ export function leasesOf(runner: Runner): Leases {
   const named = (id: string): { readonly id: string } => ({ id: requireText("the lease", id) });
   return {
     async grant(ttlMs, options = {}) {
+      requireOptions(options);
       const request = { id: crypto.randomUUID(), ttlMs: requireTtl(ttlMs) };
-      const { id, ...granted } = await runner.unary({ name: "grant", kind: "read", method: Grant, request }, options);
+      const { id, ...granted } = await runner.unary(
+        { name: "grant", kind: "idempotent", method: Grant, request },
+        options,
+      );
       return { id, ttlMs: integer(granted.ttlMs) };
     },
     async keepAlive(id, options = {}) {
-      const operation = { name: "renewal", kind: "read", method: KeepAlive, request: named(id) } as const;
+      requireOptions(options);
+      const operation = { name: "renewal", kind: "idempotent", method: KeepAlive, request: named(id) } as const;
       return integer((await runner.unary(operation, options)).ttlMs);
     },
     async revoke(id, options = {}) {
-      const operation = { name: "revocation", kind: "read", method: Revoke, request: named(id) } as const;
+      requireOptions(options);
+      const operation = { name: "revocation", kind: "idempotent", method: Revoke, request: named(id) } as const;
       return (await runner.unary(operation, options)).revoked;
     },
     async status(id, options = {}) {
+      requireOptions(options);
       const operation = { name: "status of a lease", kind: "read", method: TimeToLive, request: named(id) } as const;
       const { ttlMs, remainingMs, keys } = await runner.unary(operation, options);
       return { ttlMs: integer(ttlMs), remainingMs: integer(remainingMs), keys };
     },
     async *list(options = {}) {
+      requireOptions(options);
       for (let after = ""; ; ) {
         const request = { after };
         const { ids, next } = await runner.unary({ name: "leases", kind: "read", method: List, request }, options);
@@ -76,8 +84,9 @@ export async function putFor(
   { lease, ttlMs, ...options }: CallOptions & Life,
 ): Promise<Written & { readonly created: boolean }> {
   requireOptions(options);
-  const life =
-    lease === undefined ? { ttlMs: requireTtl(ttlMs) } : { lease: typeof lease === "string" ? lease : lease.id };
+  if (lease !== undefined && ttlMs !== undefined) throw invalid("lease and ttlMs cannot be combined");
+  const id = typeof lease === "object" && lease !== null ? lease.id : lease;
+  const life = lease === undefined ? { ttlMs: requireTtl(ttlMs) } : { lease: requireText("the lease", id) };
   const request = { key: requireText("the key", key), value: requireValue(value), ...life };
   const { revision, version, created } = await runner.unary(
     { name: "put", kind: "write", method: services.Lease.Put, request },

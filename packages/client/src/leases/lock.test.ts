@@ -3,6 +3,9 @@ import { QuorateError } from "../error.ts";
 import type { CallOptions } from "../operations/runner.ts";
 import { Runner } from "../operations/runner.ts";
 import { pause } from "../wait.ts";
+import { electionOf } from "./election.ts";
+import { beginLease } from "./lease.ts";
+import { leasesOf, putFor } from "./leases.ts";
 import { Locks, holders } from "./lock.ts";
 
 interface Call {
@@ -85,10 +88,96 @@ describe("whoever waits for a lock", () => {
   it("keeps its place while there is no quorum, as long as its lease lives", async () => {
     plans["lock"] = [waiting, { afterMs: 4_000, reason: "NO_QUORUM" }, waiting];
     expect(await within(5_000, locks.acquire("a"))).toBe("done");
-    plans["lock"] = [waiting, { afterMs: 4_000, reason: "NO_QUORUM" }, { afterMs: 4_000, reason: "NO_QUORUM" }];
-    plans["renewal"] = Array.from({ length: 99 }, () => ({ reason: "NO_QUORUM" }));
-    expect(await within(9_000, locks.acquire("b"))).toBe("NO_QUORUM");
+    expect(named("lease")).toHaveLength(1);
   });
+
+  it("makes a single attempt with a timeout of 0, however slow the nodes are", async () => {
+    plans["lease"] = [{ afterMs: 2_000 }];
+    plans["lock"] = [waiting];
+    expect(await within(2_100, locks.acquire("a", { timeoutMs: 0 }))).toBe("LOCKED");
+    expect(named("release")).toHaveLength(1);
+  });
+});
+
+describe("during an outage", () => {
+  const outage = () => {
+    const failures = () => Array.from({ length: 9_999 }, () => ({ afterMs: 500, reason: "UNREACHABLE" }));
+    plans = { lease: failures(), lock: failures(), renewal: failures(), release: failures() };
+  };
+  const campaign = (options?: CallOptions) => electionOf(runner, locks, "a").campaign("me", options);
+
+  it.each([
+    ["campaign", campaign],
+    ["lock", (options?: CallOptions) => locks.acquire("a", options)],
+  ])("a queued %s waits until it succeeds, is cancelled or times out", async (_, begin) => {
+    plans["lock"] = [0, 1, 2].map(() => ({ ...waiting, afterMs: 10 }));
+    const stop = new AbortController();
+    const [patient, stopped, limited] = [begin(), begin({ signal: stop.signal }), begin({ timeoutMs: 20_000 })];
+    await vi.advanceTimersByTimeAsync(5);
+    outage();
+    expect(await within(19_000, limited)).toBe("pending");
+    expect(await within(3_000, limited)).toBe("UNREACHABLE");
+    expect(await within(30_000, Promise.race([patient, stopped]))).toBe("pending");
+    stop.abort();
+    expect(await within(0, stopped)).toBe("CANCELLED");
+    plans = {};
+    expect(await within(1_000, patient)).toBe("done");
+  });
+
+  it("a new campaign waits, and a new lock fails", async () => {
+    outage();
+    const leading = campaign();
+    expect(await within(1_000, locks.acquire("b"))).toBe("UNREACHABLE");
+    expect(await within(30_000, leading)).toBe("pending");
+    plans = {};
+    expect(await within(1_000, leading)).toBe("done");
+  });
+
+  it("a campaign ends with a final error, and when the client is closed", async () => {
+    plans["lock"] = [{ reason: "PERMISSION_DENIED", isFinal: true }];
+    expect(await within(10, campaign())).toBe("PERMISSION_DENIED");
+    outage();
+    const leading = campaign();
+    expect(await within(30_000, leading)).toBe("pending");
+    runner.close();
+    expect(await within(1_000, leading)).toBe("CLIENT_CLOSED");
+  });
+});
+
+it("a campaign waits longer than a day", async () => {
+  plans["lease"] = [{ answer: { ttlMs: "86400000" } }];
+  plans["lock"] = Array.from({ length: 9_100 }, () => ({ ...waiting, afterMs: 10_000 }));
+  const leading = electionOf(runner, locks, "a").campaign("me");
+  expect(await within(25 * 3_600_000, leading)).toBe("pending");
+  plans = {};
+  expect(await within(11_000, leading)).toBe("done");
+});
+
+it("rejects unknown and contradictory options before any call", async () => {
+  const [election, leases, ttl] = [electionOf(runner, locks, "a"), leasesOf(runner), { ttl: 5_000 } as never];
+  const attempts = [
+    locks.acquire("a", ttl),
+    locks.acquire("a", { value: 7 as never }),
+    locks.acquire("a", { timeoutMs: "5s" as never }),
+    election.campaign("me", ttl),
+    election.campaign("me", { value: "other" } as never),
+    election.campaign({ ttlMs: 5_000 } as never),
+    election.leader(ttl),
+    election.observe({ timeoutMs: 5 } as never).next(),
+    beginLease(runner, ttl),
+    beginLease(runner, 5_000 as never),
+    leases.grant(5_000, { id: "mine" } as never),
+    leases.keepAlive("a", { ttlMs: 5_000 } as never),
+    leases.revoke("a", ttl),
+    leases.status("a", ttl),
+    leases.list({ prefix: "a" } as never).next(),
+    ...[{ lease: "a", ttlMs: 5_000 }, { lease: "" }, { lease: null }, { lease: {} }].map((life) =>
+      putFor(runner, "k", "v", life as never),
+    ),
+  ];
+  const reasons = await Promise.all(attempts.map((attempt) => within(0, attempt)));
+  expect(reasons).toEqual(attempts.map(() => "INVALID_ARGUMENT"));
+  expect(calls).toEqual([]);
 });
 
 it("whoever loses the lease while it waits begins again with another one", async () => {

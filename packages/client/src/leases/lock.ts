@@ -1,11 +1,10 @@
 import { services } from "@quorate/protos/calls";
 import { QuorateError } from "../error.ts";
 import { integer } from "../input/integer.ts";
-import { requireText } from "../input/validate.ts";
+import { invalid, requireOnly, requireOptions, requireText } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
-import { now } from "../wait.ts";
-import { timeoutMsMax } from "../limits.ts";
+import { now, pause } from "../wait.ts";
 import { type Lease, type LeaseOptions, requireTtl, ttlMsDefault } from "./lease.ts";
 import { Place } from "./place.ts";
 import { SharedLeases } from "./shared.ts";
@@ -38,6 +37,8 @@ export interface Holder {
 const waitMs = 1_000;
 /** How much later than that, or than the caller's time, the answer may come. */
 const answerMs = 1_000;
+/** The pause before a waiter tries again to reach the cluster. */
+const retryMs = 250;
 
 /** The locks of a client. */
 export class Locks {
@@ -49,23 +50,37 @@ export class Locks {
     this.leases = new SharedLeases(runner);
   }
 
-  /** Waits for a lock: first come, first served. `timeoutMs` is how long at most; a day unless given. */
-  async acquire(name: string, options: LockOptions = {}): Promise<Lock> {
-    const { ttlMs = ttlMsDefault, value = "", timeoutMs = timeoutMsMax, signal } = options;
+  /**
+   * Waits for a lock, first come, first served, for at most `timeoutMs` if that is given. A waiter that has joined the queue
+   * outlasts any outage. With `waitsForCluster` it also waits for a cluster that is unavailable from the start.
+   */
+  async acquire(name: string, options: LockOptions = {}, waitsForCluster = false): Promise<Lock> {
+    requireOptions(options, "ttlMs", "value");
+    const { ttlMs = ttlMsDefault, value = "", timeoutMs = Number.POSITIVE_INFINITY, signal } = options;
     requireText("the name", name);
+    requireTtl(ttlMs);
+    if (typeof value !== "string" || !value.isWellFormed()) throw invalid("value must be a well-formed string");
+    if (typeof timeoutMs !== "number" || Number.isNaN(timeoutMs)) {
+      throw invalid(`timeoutMs must be a number of milliseconds, got ${String(timeoutMs)}`);
+    }
     const endsAt = now() + timeoutMs;
     const { timeoutMs: callMs } = this.runner.asked("lock", { signal });
-    const call = (): CallOptions => ({ timeoutMs: Math.min(callMs, Math.max(0, endsAt - now()) + answerMs), signal });
-    for (;;) {
-      const loan = await this.leases.borrow(requireTtl(ttlMs), call());
-      const place = new Place(this.runner, name, loan);
+    // A single attempt does not wait for the lock, but needs as much time as any other call.
+    const leftMs = (): number => (timeoutMs === 0 ? callMs : Math.max(0, endsAt - now()) + answerMs);
+    const call = (): CallOptions => ({ timeoutMs: Math.min(callMs, leftMs()), signal });
+    for (let outlastsOutage = waitsForCluster; ; ) {
+      let place: Place | undefined;
       try {
+        const loan = await this.leases.borrow(ttlMs, call());
+        place = new Place(this.runner, name, loan);
         const fence = await turnOf(place, name, { value, timeoutMs, endsAt, call });
-        return lockOf(name, fence, loan.lease, () => place.leave({}));
+        return lockOf(name, fence, loan.lease, place.leave.bind(place, {}));
       } catch (error) {
-        await place.leave({ timeoutMs: answerMs }).catch(() => undefined);
-        // Whoever was frozen, or without nodes for too long, begins again at the end of the row.
-        if (!isLoss(error) || now() >= endsAt) throw error;
+        await place?.leave({ timeoutMs: answerMs }).catch(() => undefined);
+        outlastsOutage ||= place?.wasQueued === true;
+        // A waiter that has lost its lease starts again at the end of the queue.
+        if (now() >= endsAt || !(isLoss(error) || (outlastsOutage && isTransient(error)))) throw error;
+        if (!isLoss(error)) await pause(Math.min(retryMs, endsAt - now()), signal ?? new AbortController().signal);
       }
     }
   }
@@ -80,17 +95,20 @@ interface Patience {
 
 /** Waits until the place is the first one; resolves with its number. */
 async function turnOf(place: Place, name: string, { value, timeoutMs, endsAt, call }: Patience): Promise<number> {
-  for (let hasPlace = false; ; ) {
+  for (;;) {
     const leftMs = endsAt - now();
     const answer = place.wait(value, Math.max(0, Math.floor(Math.min(waitMs, leftMs))), call());
     // The place is kept as long as the lease lives, whatever becomes of the nodes meanwhile.
-    const turn = await patiently(answer, () => hasPlace && leftMs > 0 && !place.lease.signal.aborted);
+    const turn = await patiently(answer, () => place.wasQueued && leftMs > 0 && !place.lease.signal.aborted);
     if (turn === undefined) continue;
-    hasPlace = true;
     place.lease.signal.throwIfAborted();
     if (turn.acquired) return integer(turn.fence);
     if (leftMs <= 0) throw taken(name, turn.ahead, timeoutMs);
   }
+}
+
+function isTransient(error: unknown): boolean {
+  return error instanceof QuorateError && error.retryable;
 }
 
 function isLoss(error: unknown): boolean {
@@ -102,7 +120,7 @@ async function patiently<Answer>(answer: Promise<Answer>, isPatient: () => boole
   try {
     return await answer;
   } catch (error) {
-    if (error instanceof QuorateError && error.retryable && isPatient()) return undefined;
+    if (isTransient(error) && isPatient()) return undefined;
     throw error;
   }
 }
@@ -132,8 +150,8 @@ function lockOf(name: string, fence: number, lease: Lease, leave: () => Promise<
 }
 
 function taken(name: string, ahead: number, timeoutMs: number): QuorateError {
-  const others = ahead === 1 ? "one other is" : `${ahead} others are`;
-  return new QuorateError(`the lock ${name} was not free within ${timeoutMs} ms; ${others} before this one`, {
+  const state = timeoutMs === 0 ? "is held" : `was not free within ${timeoutMs} ms`;
+  return new QuorateError(`the lock ${name} ${state}; ${ahead} ahead in the queue`, {
     reason: "LOCKED",
     outcome: "not-applied",
     retryable: true,
@@ -144,6 +162,7 @@ function taken(name: string, ahead: number, timeoutMs: number): QuorateError {
 
 /** Who has a lock; undefined if nobody does. */
 export async function holderOf(runner: Runner, name: string, options: CallOptions = {}): Promise<Holder | undefined> {
+  requireOptions(options);
   return shown(await askHolder(runner, { name: requireText("the name", name) }, options));
 }
 
@@ -151,8 +170,10 @@ export async function holderOf(runner: Runner, name: string, options: CallOption
 export async function* holders(
   runner: Runner,
   name: string,
-  { signal }: Pick<CallOptions, "signal"> = {},
+  options: Pick<CallOptions, "signal"> = {},
 ): AsyncGenerator<Holder | undefined, void, void> {
+  requireOnly(options, ["signal"]);
+  const { signal } = options;
   const request = { name: requireText("the name", name) };
   for (let last: string | undefined; ; ) {
     const asked = last === undefined ? request : { ...request, otherThan: last, waitMs };

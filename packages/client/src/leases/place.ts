@@ -10,6 +10,8 @@ const againShare = 1 / 3;
 
 /** A place in the row for a lock; the first one has the lock. */
 export class Place {
+  /** Whether a node has confirmed the place. */
+  wasQueued = false;
   private readonly runner: Runner;
   private readonly loan: Loan;
   private readonly request: { readonly name: string; readonly lease: string; readonly by: string };
@@ -43,6 +45,7 @@ export class Place {
       const method = services.Lock.Acquire;
       const answer = await this.runner.unary({ name: "lock", kind: "read", method, request }, options);
       isAnswered = now() - sentAt < readAttemptMs;
+      this.wasQueued = true;
       return answer;
     } finally {
       this.isDoubtful ||= !isAnswered;
@@ -70,7 +73,12 @@ export class Place {
     const { signal } = this.loan.lease;
     // A lease that has ended has left every row.
     if (signal.aborted) return;
-    const operation = { name: "release", kind: "read", method: services.Lock.Release, request: this.request } as const;
+    const operation = {
+      name: "release",
+      kind: "idempotent",
+      method: services.Lock.Release,
+      request: this.request,
+    } as const;
     try {
       await this.runner.unary(operation, { ...options, signal });
     } catch (error) {
