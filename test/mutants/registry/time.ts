@@ -13,7 +13,7 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: `${room}keeper.ts`,
-        from: "else if (this.#seen.get(register)?.revision !== current.revision) this.#see(register, current);",
+        from: "else if (this.#seen.get(register)?.renewal !== renewalOf(current)) this.#see(register, current);",
         to: "else if (!this.#seen.has(register)) this.#see(register, current);",
       },
     ],
@@ -26,8 +26,8 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: `${room}lease.ts`,
-        from: "if (revision !== undefined && current.revision !== revision) {",
-        to: 'if (revision === "" && current.revision !== revision) {',
+        from: "(current) => renewalOf(current) === renewal",
+        to: "() => true",
       },
     ],
     killer: scripted(handlersTest, "that somebody renewed is not ended by whoever saw it before"),
@@ -67,9 +67,9 @@ export const time: readonly Mutant[] = [
     breaks: "the numbers of a lock begin anew when nobody has it",
     rewrites: [
       {
-        file: `${room}content.ts`,
-        from: 'return { kind: "write", payload: encoded({ fence, places: places.toSpliced(standing.ahead, 1) }), output };',
-        to: 'return places.length === 1 ? { kind: "delete", output } : { kind: "write", payload: encoded({ fence, places: places.toSpliced(standing.ahead, 1) }), output };',
+        file: `${room}queue.ts`,
+        from: "{ fence: lock.fence, places }",
+        to: "{ fence: places.length === 0 ? 0 : lock.fence, places }",
       },
     ],
     killer: scripted(handlersTest, "in the order in which they came, with growing numbers"),

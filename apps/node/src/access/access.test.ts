@@ -103,15 +103,16 @@ describe("a user", () => {
 
   it("ends a lease only with all keys that go with it", async () => {
     const { ada, root, replica, enable } = await setUp();
-    await enable();
+    // Granted first, so that it has no owner.
     const { id } = await root.leases.grant(5_000);
+    await enable();
     await root.put("secret", "1", { lease: id });
     await ada.put("app/1", "1", { lease: id });
     expect((await ada.leases.status(id)).keys).toEqual(["app/1"]);
     await expect(ada.leases.revoke(id)).rejects.toEqual(refused("PERMISSION_DENIED"));
     // As if it had been granted just after it was looked for.
     vi.spyOn(replica, "read").mockResolvedValueOnce(undefined);
-    await expect(ada.leases.revoke(id)).rejects.toEqual(refused("PERMISSION_DENIED"));
+    expect(await ada.leases.revoke(id)).toBe(false);
     expect(await root.leases.revoke(id)).toBe(true);
     expect(await root.get("secret")).toBeUndefined();
   });

@@ -3,6 +3,7 @@ import { services } from "@quorate/protos/contract";
 import { defineMachine } from "@quorate/machine";
 import type { FastifyInstance } from "fastify";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { grantLease } from "../leases/lease.ts";
 import { callRules } from "./calls.ts";
 import { edgesOf, tokenOf } from "./edges.test-support.ts";
 import type { Grant } from "./rights.ts";
@@ -61,11 +62,13 @@ const definitions = new Map<string, ServiceDefinition[string]>();
 
 it("says of every call of every edge who may make it", async () => {
   const addService = vi.spyOn(Server.prototype, "addService");
-  const { http, port, enable } = await edgesOf(roles, { machines: new Map([["counter", counter]]) });
+  const { node, http, port, enable } = await edgesOf(roles, { machines: new Map([["counter", counter]]) });
   for (const [definition] of addService.mock.calls) {
     for (const method of Object.values(definition)) definitions.set(method.path, method);
   }
   addService.mockRestore();
+  // All callers name this lease, so it must have no owner.
+  await grantLease(node, { id: "1", ttlMs: 600_000 }, Number.POSITIVE_INFINITY);
   await enable();
   await http.ready();
   const routes = [...routeRules.keys()].flatMap((url) => methodsOf(http, url).map((method) => `${method} ${url}`));

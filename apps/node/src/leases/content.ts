@@ -1,27 +1,45 @@
-import type { Change, Current } from "@quorate/replica";
+import type { Current } from "@quorate/replica";
+import type { Span } from "../access/rights.ts";
 
-// What leases and locks keep in their registers, and what becomes of it. Pure.
+// The stored forms of leases and locks. Pure. Release 0.2.0 preserves the optional fields and ignores them.
 
-/** The registers of all that ends by time begin so (R24). */
+/** The prefix of all registers that expire (R24). */
 export const timeRoom = "time/";
 export const leaseRoom: string = `${timeRoom}lease/`;
 export const lockRoom: string = `${timeRoom}lock/`;
 
-/** What lives as long as it is renewed: each renewal writes the same anew, and so changes the revision. */
+/** A keep-alive rewrites the payload unchanged. Every other write must go through {@link amended}. */
 export interface Lease {
   readonly ttlMs: number;
-  /** The registers of the keys that were written with it. */
+  /** The registers of the keys that were written with it. Some may have been deleted or overwritten since. */
   readonly registers: readonly string[];
+  /** A random id that distinguishes this lease from earlier and later ones with the same lease id. */
+  readonly grant?: string | undefined;
+  /** Set if no member ran release 0.2.0 when the lease was granted: every place of this lease then names its grant. */
+  readonly strict?: true | undefined;
+  /** The id of the user who was granted the lease; absent if authentication was disabled. */
+  readonly owner?: string | undefined;
+  /** The write permissions under which locks were acquired with this lease. */
+  readonly lockSpans?: readonly Span[] | undefined;
+  /** The write that produced `version` was not a renewal; the last renewal produced `revision`. */
+  readonly renewal?: { readonly revision: string; readonly version: number };
 }
 
-/** Somebody who has a lock, or waits for it, as long as the lease lives. */
+/** An entry in the wait queue of a lock. It counts as long as its lease lives. */
 export interface Place {
   readonly lease: string;
-  /** Tells apart those who share a lease. */
+  /** Distinguishes callers that share a lease. */
   readonly by: string;
-  /** Higher than that of anybody who came before. */
+  /** The fencing token: higher than that of every earlier place. */
   readonly fence: number;
   readonly value: string;
+  /** See {@link Lease.grant}. */
+  readonly grant?: string | undefined;
+  /**
+   * The requests that have claimed this place and not withdrawn, oldest first. A request that succeeds never withdraws. If the
+   * list is absent, an unknown number of callers may rely on the place.
+   */
+  readonly requests?: readonly string[] | undefined;
 }
 
 /** A lock is never deleted, because its numbers only grow. */
@@ -31,9 +49,6 @@ export interface Lock {
   /** In the order in which they came; the first one has the lock. */
   readonly places: readonly Place[];
 }
-
-/** So many may wait for one lock. */
-export const placesMax = 1_000;
 
 const noLock: Lock = { fence: 0, places: [] };
 
@@ -55,72 +70,18 @@ export function withRegister(lease: Lease, register: string): Lease {
   return { ...lease, registers: [...lease.registers, register] };
 }
 
-/** Who is in the row for a lock. */
-export type Party = Pick<Place, "lease" | "by">;
-
-/**
- * What is done to the row: somebody takes a place at its end, with a number above `least`, or leaves, or all leave whose leases
- * have ended.
- */
-export type LockStep =
-  | readonly ["join", lease: string, by: string, value: string, least?: number]
-  | readonly ["leave", lease: string, by: string, fence?: number]
-  | readonly ["end", ...leases: readonly string[]];
-
-/** Where somebody is in the row; undefined for whoever is not there any more, or found no room. */
-export interface LockStepped {
-  readonly standing: Standing | undefined;
-  /** Whether it had a place before. */
-  readonly hadPlace: boolean;
+/** Identifies the grant or keep-alive from which the TTL counts, by the revision that it produced (R24). */
+export function renewalOf(current: Current, { renewal }: Lease = leaseIn(current)): string {
+  // A keep-alive copies the field but raises the version, also on a node that does not know the field.
+  return renewal?.version === current.version ? renewal.revision : current.revision;
 }
 
-/** Where somebody is in the row for a lock. */
-export interface Standing {
-  readonly fence: number;
-  /** How many come before: none before the holder. */
-  readonly ahead: number;
+/** The payload that replaces `current` with `lease` without renewing it. */
+export function amended(current: Current, lease: Lease): Uint8Array {
+  return encoded({ ...lease, renewal: { revision: renewalOf(current), version: current.version + 1 } });
 }
 
-export function standingIn({ places }: Lock, { lease, by }: Party): Standing | undefined {
-  const ahead = places.findIndex((place) => place.lease === lease && place.by === by);
-  const place = places[ahead];
-  return place && { fence: place.fence, ahead };
-}
-
-/** The step as a change of the lock's register. Each may be repeated. */
-export function lockChange(step: LockStep): Change<LockStepped> {
-  if (step[0] === "end") return endChange(new Set(step.slice(1)));
-  const [, lease, by] = step;
-  return (current) => {
-    const lock = lockIn(current);
-    const { fence, places } = lock;
-    const standing = standingIn(lock, { lease, by });
-    const hadPlace = standing !== undefined;
-    if (step[0] === "leave") {
-      const output = { standing: undefined, hadPlace };
-      // A late repetition is not to give up what was taken since.
-      const [, , , given] = step;
-      if (!hadPlace || (given !== undefined && given !== standing.fence)) {
-        return { kind: "keep", output: { ...output, hadPlace: false } };
-      }
-      return { kind: "write", payload: encoded({ fence, places: places.toSpliced(standing.ahead, 1) }), output };
-    }
-    if (hadPlace || places.length >= placesMax) return { kind: "keep", output: { standing, hadPlace } };
-    const [, , , value, least = 0] = step;
-    const given = Math.max(fence, least) + 1;
-    const place = { lease, by, fence: given, value };
-    const output = { standing: { fence: given, ahead: places.length }, hadPlace };
-    return { kind: "write", payload: encoded({ fence: given, places: [...places, place] }), output };
-  };
-}
-
-function endChange(leases: ReadonlySet<string>): Change<LockStepped> {
-  return (current) => {
-    const { fence, places } = lockIn(current);
-    const left = places.filter(({ lease }) => !leases.has(lease));
-    const output = { standing: undefined, hadPlace: left.length < places.length };
-    return output.hadPlace
-      ? { kind: "write", payload: encoded({ fence, places: left }), output }
-      : { kind: "keep", output };
-  };
+/** Whether a place was taken with this lease, and not with an expired one of the same id. */
+export function isOfGrant(place: Pick<Place, "grant">, { grant, strict }: Pick<Lease, "grant" | "strict">): boolean {
+  return place.grant === undefined ? strict !== true : place.grant === grant;
 }

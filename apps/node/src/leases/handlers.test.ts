@@ -61,7 +61,7 @@ describe("a lease", () => {
     await client.put("b", "kept");
     await client.delete("c");
     await client.put("c", "another one");
-    expect((await client.leases.status(id)).keys).toEqual(["a", "b", "c"]);
+    expect((await client.leases.status(id)).keys).toEqual(["a"]);
     await client.leases.revoke(id);
     const values = await Promise.all(["a", "b", "c"].map(async (key) => (await client.get(key))?.value));
     expect(values.map((value) => value && Buffer.from(value).toString())).toEqual([undefined, "kept", "another one"]);
@@ -113,7 +113,7 @@ describe("a lease", () => {
     const written = await Promise.allSettled(keys.map((key) => client.put(key, "first", { lease: id })));
     expect(written.filter(({ status }) => status === "fulfilled")).toHaveLength(1_000);
     const refused = written.flatMap((one) => (one.status === "rejected" ? [one.reason as unknown] : []));
-    expect(refused).toEqual(Array.from({ length: 5 }, () => refusal("OVERLOADED")));
+    expect(refused).toEqual(Array.from({ length: 5 }, () => refusal("INVALID_ARGUMENT")));
     expect(slow.mock.calls.length).toBeLessThan(100);
     const again = await Promise.all(["2", "3", "4"].map((value) => client.put("k0", value, { lease: id })));
     expect(again.map(({ version, created }) => [version, created])).toEqual(
@@ -127,7 +127,11 @@ describe("a lease", () => {
     const { id } = await client.leases.grant(60_000);
     await Promise.all(Array.from({ length: 1_000 }, (_, index) => client.put(`k${index}`, "", { lease: id })));
     await client.put("k999", "again", { lease: id });
-    await expect(client.put("one more", "", { lease: id })).rejects.toEqual(refusal("OVERLOADED"));
+    await expect(client.put("one more", "", { lease: id })).rejects.toMatchObject({
+      reason: "INVALID_ARGUMENT",
+      retryable: false,
+      metadata: { limit: "1000" },
+    });
     // Those that are gone, or another's, take no room.
     await client.delete("k0");
     await client.put("k1", "kept");

@@ -1,3 +1,4 @@
+import type { handleUnaryCall } from "@grpc/grpc-js";
 import {
   type LeaseHandlers,
   type LeasePutRequestReceived,
@@ -7,6 +8,7 @@ import {
 import { grantLease, listLeases, renewLease, revokeLease, showLease } from "./lease.ts";
 import { type Life, putWithLease } from "./put.ts";
 import { acquireLock, holderOf, releaseLock } from "./lock.ts";
+import { isRestricted } from "./permissions.ts";
 import { keyNeed } from "../access/needs.ts";
 import { allow } from "../access/operation.ts";
 import { EdgeError } from "../service/error.ts";
@@ -20,11 +22,11 @@ const waitMsMax = 30_000;
 /** The handlers of `quorate.v1.Lease`. */
 export function leaseHandlers(node: Node): LeaseHandlers {
   return {
-    Grant: unary(node, async ({ id, ttlMs }, deadline) => {
-      return { header: header(node), ...(await grantLease(node, { id, ttlMs: integer("ttl_ms", ttlMs) }, deadline)) };
+    Grant: unary(node, async ({ id, ttlMs }, deadline, own) => {
+      return { header: header(node), ...(await grantLease(own, { id, ttlMs: integer("ttl_ms", ttlMs) }, deadline)) };
     }),
-    KeepAlive: unary(node, async ({ id }, deadline) => {
-      return { header: header(node), ttlMs: await renewLease(node, id, deadline) };
+    KeepAlive: unary(node, async ({ id }, deadline, own) => {
+      return { header: header(node), ttlMs: await renewLease(own, id, deadline) };
     }),
     Revoke: unary(node, async ({ id }, deadline, own) => {
       return { header: header(node), revoked: await revokeLease(own, id, deadline) };
@@ -33,9 +35,9 @@ export function leaseHandlers(node: Node): LeaseHandlers {
       const { keys, ...times } = await showLease(own, id, deadline);
       return { header: header(node), ...times, keys: [...keys] };
     }),
-    Put: unary(node, async (request, deadline) => {
+    Put: unary(node, async (request, deadline, own) => {
       const { key, value } = request;
-      return { header: header(node), ...(await putWithLease(node, { key, value, life: lifeIn(request) }, deadline)) };
+      return { header: header(node), ...(await putWithLease(own, { key, value, life: lifeIn(request) }, deadline)) };
     }),
     List: unary(node, async (request, deadline) => {
       const { ids, next } = await listLeases(node, request, deadline);
@@ -46,38 +48,43 @@ export function leaseHandlers(node: Node): LeaseHandlers {
 
 /** The handlers of `quorate.v1.Lock`. */
 export function lockHandlers(node: Node): LockHandlers {
-  const limitMs = waitMsMax + 2 * node.requestTimeoutMs;
-  const untilOf = (waitMs: number): number => node.clock.now() + Math.min(waitMs, waitMsMax);
+  const untilOf = (waitMs: number, deadline: number): number =>
+    Math.min(deadline, node.clock.now() + Math.min(waitMs, waitMsMax));
   return {
-    Acquire: unary(
-      node,
-      async ({ waitMs, ...request }, deadline, own) => {
-        const { fence, ahead } = await acquireLock(node, request, Math.min(deadline, untilOf(waitMs)));
-        try {
-          allow(own, "lock", keyNeed("write", request.name));
-        } catch (error) {
-          await releaseLock(node, request);
-          throw error;
-        }
-        return { header: header(node), acquired: ahead === 0, fence, ahead };
-      },
-      limitMs,
-    ),
-    Release: unary(node, async (request) => {
-      return { header: header(node), released: await releaseLock(node, request) };
+    Acquire: waiting(node, async ({ waitMs, ...request }, deadline, own, cancelled) => {
+      const { fence, ahead } = await acquireLock(own, request, untilOf(waitMs, deadline), cancelled);
+      return { header: header(node), acquired: ahead === 0, fence, ahead };
     }),
-    Holder: unary(
-      node,
-      async ({ name, otherThan, waitMs }, deadline, own) => {
-        const known = otherThan === undefined ? undefined : integer("other_than", otherThan);
-        const holder = await holderOf(node, { name, otherThan: known }, Math.min(deadline, untilOf(waitMs)));
-        allow(own, "lock holder", keyNeed("read", name));
-        // Whoever knows a lease may end it, and with it whatever was locked.
-        const isShown = own.caller === undefined || own.caller.rights?.isAdministrator === true;
-        return { header: header(node), ...holder, lease: isShown ? holder.lease : "" };
-      },
-      limitMs,
-    ),
+    Release: unary(node, async (request, _, own) => {
+      return { header: header(node), released: await releaseLock(own, request) };
+    }),
+    Holder: waiting(node, async ({ name, otherThan, waitMs }, deadline, own, cancelled) => {
+      const known = otherThan === undefined ? undefined : integer("other_than", otherThan);
+      const holder = await holderOf(node, { name, otherThan: known }, untilOf(waitMs, deadline), cancelled);
+      allow(own, "lock holder", keyNeed("read", name));
+      // Any user who knows the id of a lease without an owner can revoke it.
+      return { header: header(node), ...holder, lease: isRestricted(own) ? "" : holder.lease };
+    }),
+  };
+}
+
+/** A unary handler that may wait for a lock, and is told when its call is cancelled. */
+function waiting<Request, Response>(
+  node: Node,
+  handler: (request: Request, deadline: number, own: Node, cancelled: AbortSignal) => Promise<Response>,
+): handleUnaryCall<Request, Response> {
+  const limitMs = waitMsMax + 2 * node.requestTimeoutMs;
+  return (call, callback) => {
+    const cancellation = new AbortController();
+    const cancel = (): void => cancellation.abort();
+    if (call.cancelled) cancel();
+    call.once("cancelled", cancel);
+    const handle = unary<Request, Response>(node, (...given) => handler(...given, cancellation.signal), limitMs);
+    handle(call, (...answer) => {
+      // grpc-js also emits the event when a call ends normally.
+      call.off("cancelled", cancel);
+      callback(...answer);
+    });
   };
 }
 

@@ -1,9 +1,9 @@
 import type { Clock, Current } from "@quorate/replica";
-import { leaseIn, leaseRoom } from "./content.ts";
+import { leaseIn, leaseRoom, renewalOf } from "./content.ts";
 import { Duties, type DutiesOptions } from "./duties.ts";
 
 /** What became of a lease that was due: undefined if it has ended, or what it is now that somebody has renewed it. */
-export type EndLease = (register: string, revision: string) => Promise<Current | undefined>;
+export type EndLease = (register: string, renewal: string) => Promise<Current | undefined>;
 
 export interface Keeping extends Pick<DutiesOptions, "rankOf"> {
   readonly end: EndLease;
@@ -17,9 +17,9 @@ export interface News {
   readonly end: () => void;
 }
 
-/** A revision of a lease, and since when this node has seen it. */
+/** The last renewal of a lease, and since when this node has seen it. */
 interface Seen {
-  readonly revision: string;
+  readonly renewal: string;
   readonly ttlMs: number;
   readonly atMs: number;
 }
@@ -67,13 +67,13 @@ export class Keeper {
     for (const wake of this.#waiting.get(register) ?? []) wake(register, current);
     if (!register.startsWith(leaseRoom) || this.#isStopped) return;
     if (current === undefined) this.#forget(register);
-    else if (this.#seen.get(register)?.revision !== current.revision) this.#see(register, current);
+    else if (this.#seen.get(register)?.renewal !== renewalOf(current)) this.#see(register, current);
   }
 
-  /** What is left of a lease's time, as far as this node has seen; undefined if it has not seen this revision. */
-  leftMs(register: string, revision: string): number | undefined {
+  /** What is left of a lease's time, as far as this node has seen; undefined if it has not seen this renewal. */
+  leftMs(register: string, renewal: string): number | undefined {
     const seen = this.#seen.get(register);
-    if (seen?.revision !== revision) return undefined;
+    if (seen?.renewal !== renewal) return undefined;
     return Math.max(0, seen.atMs + seen.ttlMs - this.#clock.now());
   }
 
@@ -113,10 +113,10 @@ export class Keeper {
   }
 
   #see(register: string, current: Current): void {
-    const { revision } = current;
+    const renewal = renewalOf(current);
     const { ttlMs } = leaseIn(current);
     const atMs = this.#clock.now();
-    this.#seen.set(register, { revision, ttlMs, atMs });
+    this.#seen.set(register, { renewal, ttlMs, atMs });
     this.#duties.set(register, ttlMs, atMs + ttlMs);
   }
 
@@ -128,7 +128,7 @@ export class Keeper {
   async #end(register: string, end: EndLease): Promise<void> {
     const seen = this.#seen.get(register);
     if (seen === undefined) return;
-    const current = await end(register, seen.revision);
+    const current = await end(register, seen.renewal);
     if (current === undefined) this.#forget(register);
     // This store has missed the renewal: the time begins with this answer.
     else this.#see(register, current);

@@ -3,8 +3,9 @@ import type { Contents, Current, Replica, Resolution } from "@quorate/replica";
 import { EdgeError } from "../service/error.ts";
 import { type Written, checkedValue, registerOfKey } from "../service/kv.ts";
 import type { Node } from "../service/node.ts";
-import { type Lease, encoded, leaseIn, leaseRoom, withRegister } from "./content.ts";
-import { checkTtl, noSuchLease, ownMark, registerOfLease } from "./lease.ts";
+import { type Lease, amended, encoded, leaseIn, leaseRoom, withRegister } from "./content.ts";
+import { attachedAmong, checkTtl, noSuchLease, ownMark, registerOfLease } from "./lease.ts";
+import { checkAttach } from "./permissions.ts";
 
 /** The keys of one lease: all of them go at one instant. */
 const registersMax = 1_000;
@@ -17,9 +18,14 @@ const waitingMax = 10_000;
 /** How long a written key lives: as long as a lease, or for a time of its own. */
 export type Life = { readonly lease: string } | { readonly ttlMs: number };
 
-interface Put {
+interface KeyWrite {
   readonly register: string;
   readonly value: Uint8Array;
+  /** The node as the caller sees it: puts of different users are batched together. */
+  readonly view: Node;
+}
+
+interface Put extends KeyWrite {
   readonly deadline: number;
   readonly resolve: (written: Written) => void;
   readonly reject: (error: unknown) => void;
@@ -48,19 +54,58 @@ export function putWithLease(
   deadline: number,
 ): Promise<Written> {
   return new Promise((resolve, reject) => {
-    const put = { register: registerOfKey(key), value: checkedValue(node, value), deadline, resolve, reject };
+    const register = registerOfKey(key);
+    const put = { register, value: checkedValue(node, value), deadline, view: node, resolve, reject };
     begin(node, life, key, put).catch(reject);
   });
 }
 
 async function begin(node: Node, life: Life, key: string, put: Put): Promise<void> {
-  if ("ttlMs" in life) {
-    checkTtl(life.ttlMs);
-    const id = ownMark + createHash("sha256").update(key).digest("base64url").slice(0, 24);
-    return await write(node, { id, ttlMs: life.ttlMs, puts: [put] });
+  const lease = leaseFor(key, life);
+  if (lease.ttlMs === undefined) await writeTogether(node, lease.id, put);
+  else await write(node, { ...lease, puts: [put] });
+}
+
+function leaseFor(key: string, life: Life): Omit<Group, "puts"> {
+  if ("lease" in life) {
+    registerOfLease(life.lease);
+    return { id: life.lease };
   }
-  registerOfLease(life.lease);
-  await writeTogether(node, life.lease, put);
+  checkTtl(life.ttlMs);
+  return { id: ownMark + createHash("sha256").update(key).digest("base64url").slice(0, 24), ttlMs: life.ttlMs };
+}
+
+/** One put with a TTL or a lease, to be made part of another transaction. */
+export interface LeasedPut {
+  readonly registers: readonly string[];
+  /** Throws if the lease is missing, full or another user's. */
+  readonly transform: (contents: Contents) => Resolution<{ readonly created: boolean }>;
+}
+
+/** Validates a put, and makes room in its lease if that is full. */
+export async function leasedPut(
+  node: Node,
+  { key, value, life }: { readonly key: string; readonly value: Uint8Array; readonly life: Life },
+  deadline: number,
+): Promise<LeasedPut> {
+  const put = { register: registerOfKey(key), value: checkedValue(node, value), view: node };
+  const lease = leaseFor(key, life);
+  if (lease.ttlMs === undefined) await forgetOthers(node, lease.id, deadline);
+  return {
+    registers: [put.register, leaseRoom + lease.id],
+    transform(contents) {
+      const { output, ...changes } = changesOf(lease, [put], contents);
+      const outcome = output.get(put.register);
+      if (outcome === undefined) throw leaseFull(lease.id);
+      if ("denial" in outcome) throw outcome.denial;
+      return { ...changes, output: outcome };
+    },
+  };
+}
+
+function leaseFull(id: string): EdgeError {
+  const detail = `lease ${id} already has the maximum of ${registersMax} keys; use another lease`;
+  return new EdgeError("INVALID_ARGUMENT", detail, { field: "lease", limit: String(registersMax) });
 }
 
 /**
@@ -112,9 +157,7 @@ async function write(node: Node, group: Group): Promise<void> {
     const full = await writeWhatFits(node, group);
     if (full.length === 0) return;
     await forgetOthers(node, id, deadlineOf(full));
-    const detail = `the lease ${id} has ${registersMax} keys; use another one for more`;
-    const error = new EdgeError("OVERLOADED", detail, { limit: String(registersMax) });
-    for (const { reject } of await writeWhatFits(node, { ...group, puts: full })) reject(error);
+    for (const { reject } of await writeWhatFits(node, { ...group, puts: full })) reject(leaseFull(id));
   } catch (error) {
     for (const { reject } of puts) reject(error);
   }
@@ -125,18 +168,19 @@ async function writeWhatFits(node: Node, group: Group): Promise<readonly Put[]> 
   const { id, puts } = group;
   const keys = [...puts.map(({ register }) => register), leaseRoom + id];
   const became = new Map(keys.map((key) => [key, Promise.withResolvers<Became | undefined>()]));
-  const created = await node.replica().transact(
+  const outcomes = await node.replica().transact(
     keys,
-    (contents) => changesOf(group, contents),
+    (contents) => changesOf(group, puts, contents),
     deadlineOf(puts),
     undefined,
     (key, told) => became.get(key)?.resolve(told),
   );
   const full: Put[] = [];
   for (const put of puts) {
-    const isNew = created.get(put.register);
-    if (isNew === undefined) full.push(put);
-    else void became.get(put.register)?.promise.then((told) => settle(put, isNew, told));
+    const outcome = outcomes.get(put.register);
+    if (outcome === undefined) full.push(put);
+    else if ("denial" in outcome) put.reject(outcome.denial);
+    else void became.get(put.register)?.promise.then((told) => settle(put, outcome.created, told));
   }
   return full;
 }
@@ -151,22 +195,36 @@ function deadlineOf(puts: readonly Put[]): number {
   return Math.max(...puts.map(({ deadline }) => deadline));
 }
 
-/** What is written, as far as the lease has room; tells of each key whether it is new. */
-function changesOf({ id, ttlMs, puts }: Group, contents: Contents): Resolution<ReadonlyMap<string, boolean>> {
+type Outcome = { readonly created: boolean } | { readonly denial: unknown };
+
+/** The writes of a group, and the outcome for each key. A key for which the lease has no room has no outcome. */
+function changesOf(
+  { id, ttlMs }: Omit<Group, "puts">,
+  puts: readonly KeyWrite[],
+  contents: Contents,
+): Resolution<ReadonlyMap<string, Outcome>> {
   const [writes, tags] = [new Map<string, Uint8Array | undefined>(), new Map<string, string>()];
-  const created = new Map<string, boolean>();
-  const before = ttlMs === undefined ? sharedLease(contents.get(leaseRoom + id), id) : undefined;
-  let lease: Lease = before ?? { ttlMs: ttlMs ?? 0, registers: [] };
-  for (const { register, value } of puts) {
+  const outcomes = new Map<string, Outcome>();
+  const shared = ttlMs === undefined ? contents.get(leaseRoom + id) : undefined;
+  const before: Lease = ttlMs === undefined ? sharedLease(shared, id) : { ttlMs, registers: [] };
+  let lease = before;
+  for (const { register, value, view } of puts) {
+    try {
+      checkAttach(view, "put", id, before, register);
+    } catch (denial) {
+      outcomes.set(register, { denial });
+      continue;
+    }
     const next = withRegister(lease, register);
     if (next.registers.length > registersMax) continue;
     lease = next;
     writes.set(register, value);
     tags.set(register, id);
-    created.set(register, contents.get(register) === undefined);
+    outcomes.set(register, { created: contents.get(register) === undefined });
   }
-  if (lease !== before) writes.set(leaseRoom + id, encoded(lease));
-  return { writes, tags, output: created };
+  // A put restarts the key's own TTL, but never that of a shared lease.
+  if (lease !== before) writes.set(leaseRoom + id, shared === undefined ? encoded(lease) : amended(shared, lease));
+  return { writes, tags, output: outcomes };
 }
 
 function sharedLease(current: Current | undefined, id: string): Lease {
@@ -174,22 +232,23 @@ function sharedLease(current: Current | undefined, id: string): Lease {
   return leaseIn(current);
 }
 
-/** Has a lease forget the keys that were deleted, or written without it, since. */
+/** If a lease is full, drops the keys that were deleted or overwritten since they were attached. */
 async function forgetOthers(node: Node, id: string, deadline: number): Promise<void> {
   const register = leaseRoom + id;
   const current = await node.replica().read(register, deadline);
   if (current === undefined) return;
   const { registers } = leaseIn(current);
+  if (registers.length < registersMax) return;
   const isOthers = (key: Current | undefined): boolean => key?.tag !== id;
-  const keys = await Promise.all(registers.map((each) => node.replica().read(each, deadline)));
-  const others = registers.filter((_, index) => isOthers(keys[index]));
+  const attached = new Set(await attachedAmong(node, id, registers, deadline));
+  const others = registers.filter((each) => !attached.has(each));
   if (others.length === 0) return;
   const prune = (contents: Contents): Resolution<undefined> => {
     const lease = contents.get(register);
     if (lease === undefined) return { writes: new Map(), output: undefined };
     const gone = new Set(others.filter((each) => isOthers(contents.get(each))));
     const left = leaseIn(lease).registers.filter((each) => !gone.has(each));
-    return { writes: new Map([[register, encoded({ ...leaseIn(lease), registers: left })]]), output: undefined };
+    return { writes: new Map([[register, amended(lease, { ...leaseIn(lease), registers: left })]]), output: undefined };
   };
   await node.replica().transact([register, ...others], prune, deadline);
 }

@@ -7,7 +7,7 @@ import {
   putChange,
 } from "@quorate/machine";
 import { type Change, type Command, type Commands, Unready } from "@quorate/replica";
-import { type LockStep, type LockStepped, lockChange } from "../leases/content.ts";
+import { type LockStep, type LockStepped, lockChange } from "../leases/queue.ts";
 import type { Ran } from "../machines/ran.ts";
 import type { Step } from "../machines/job.ts";
 import type { HostedMachine, Machines } from "../machines/machine.ts";
@@ -21,6 +21,8 @@ const deletion = 2;
 const compareAndSet = 3;
 const lock = 6;
 const transition = 7;
+/** The steps that release 0.2.0 would misread as kind 6. It declines this kind. */
+const lockQueue = 8;
 
 type PutResult = { readonly created: boolean };
 
@@ -61,7 +63,7 @@ export function transitionCommand({ name, fingerprint }: HostedMachine, id: stri
 
 /** {@link lockChange}, to be made at another node. */
 export function lockCommand(step: LockStep): Command<LockStepped> {
-  return { encode: () => encoded(lock, step), decode: decodeJson };
+  return { encode: () => encoded(step[0] === "leave" ? lock : lockQueue, step), decode: decodeJson };
 }
 
 /** Makes the changes of commands that other nodes sent; undefined for what only they know. */
@@ -88,6 +90,7 @@ export function commandsOf(machines: Machines): Commands {
         return change && answering(change, jsonBytes);
       }
       case lock:
+      case lockQueue:
         return answering(lockChange(decodeJson<LockStep>(content)), jsonBytes);
       default:
         return undefined;

@@ -64,7 +64,11 @@ async function put(node: Node, request: FastifyRequest, reply: FastifyReply, dea
     const { created: isNew } = await stepOnceIf(nodeFor(node, request), idempotencyKey, step, condition, deadline);
     return reply.code(isNew ? 201 : 204).send();
   }
-  const { revision, created } = await putAs(node, { key, value, condition, life }, deadline);
+  const { revision, created } = await putAs(
+    life === undefined ? node : nodeFor(node, request),
+    { key, value, condition, life },
+    deadline,
+  );
   return reply
     .code(created ? 201 : 204)
     .header("etag", entityTag(revision))

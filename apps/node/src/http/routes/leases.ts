@@ -1,10 +1,10 @@
+import type { Socket } from "node:net";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import * as v from "valibot";
-import { keyNeed } from "../../access/needs.ts";
-import { allow } from "../../access/operation.ts";
 import { nodeFor } from "../../access/view.ts";
-import { grantLease, listLeases, renewLease, revokeLease, showLease } from "../../leases/lease.ts";
-import { acquireLock, holderOf, releaseLock } from "../../leases/lock.ts";
+import type { Lease } from "../../leases/content.ts";
+import { grantLease, listLeases, readLease, renewLease, revokeLease, showLease } from "../../leases/lease.ts";
+import { acquireOrLeave, checkLock, holderOf, releaseLock } from "../../leases/lock.ts";
 import { EdgeError } from "../../service/error.ts";
 import { parseJson } from "../../service/machine.ts";
 import type { Node } from "../../service/node.ts";
@@ -43,7 +43,7 @@ export function leaseRoutes(server: FastifyInstance, node: Node): void {
   server.post("/v1/leases", { bodyLimit }, (request, reply) =>
     operate(node, reply, async (deadline) => {
       const { ttlMs } = bodyIn(request, grantBody, '{"ttlMs":10000}');
-      const granted = await grantLease(node, { id: "", ttlMs }, deadline);
+      const granted = await grantLease(nodeFor(node, request), { id: "", ttlMs }, deadline);
       return send(reply.code(201), { lease: granted.id, ttlMs: granted.ttlMs });
     }),
   );
@@ -55,7 +55,7 @@ export function leaseRoutes(server: FastifyInstance, node: Node): void {
   );
   server.post<Named>("/v1/leases/:name/keep-alive", { bodyLimit }, (request, reply) =>
     operate(node, reply, async (deadline) =>
-      send(reply, { ttlMs: await renewLease(node, request.params.name, deadline) }),
+      send(reply, { ttlMs: await renewLease(nodeFor(node, request), request.params.name, deadline) }),
     ),
   );
   server.get<Named>("/v1/leases/:name", (request, reply) =>
@@ -70,12 +70,13 @@ export function leaseRoutes(server: FastifyInstance, node: Node): void {
     }),
   );
   server.post<Named>("/v1/locks/:name/acquire", { bodyLimit }, (request, reply) =>
-    operate(node, reply, () => acquire(node, request, reply), waitMsMax + 2 * node.requestTimeoutMs),
+    operate(node, reply, () => acquire(nodeFor(node, request), request, reply), waitMsMax + 2 * node.requestTimeoutMs),
   );
   server.post<Named>("/v1/locks/:name/release", { bodyLimit }, (request, reply) =>
     operate(node, reply, async () => {
       const place = bodyIn(request, releaseBody, '{"lease":"ID","fence":17}');
-      return send(reply, { released: await releaseLock(node, { name: request.params.name, by: "", ...place }) });
+      const released = await releaseLock(nodeFor(node, request), { name: request.params.name, by: "", ...place });
+      return send(reply, { released });
     }),
   );
   server.get<Named>("/v1/locks/:name", (request, reply) =>
@@ -95,43 +96,50 @@ export function leaseRoutes(server: FastifyInstance, node: Node): void {
   );
 }
 
-/** Waits in the row as long as its caller does, with a lease that is renewed meanwhile. */
+/** Waits for a lock as long as the client does, with the client's lease or a new one. */
 async function acquire(node: Node, request: FastifyRequest<Named>, reply: FastifyReply): Promise<FastifyReply> {
   const given = bodyIn(request, acquireBody, '{"ttlMs":10000,"waitMs":5000}');
-  const { waitMs = 0, value = "" } = given;
-  const { clock, keeper, requestTimeoutMs } = node;
-  const soon = (): number => clock.now() + requestTimeoutMs;
-  const until = clock.now() + waitMs;
-  // One that was begun before has a time of its own.
-  const { id: lease, ttlMs } =
-    given.lease === undefined
-      ? await grantLease(node, { id: "", ttlMs: given.ttlMs ?? ttlMsDefault }, soon())
-      : { id: given.lease, ttlMs: await renewLease(node, given.lease, soon()) };
-  const place = { name: request.params.name, lease, by: "" };
-  const own = nodeFor(node, request);
-  let isTaken = false;
-  try {
-    for (;;) {
-      const standing = await acquireLock(node, { ...place, value }, Math.min(until, clock.now() + ttlMs / 3));
-      allow(own, "lock", keyNeed("write", place.name));
-      // The caller counts from its request, or from its next renewal; this one leaves it the time for that.
-      await renewLease(node, lease, soon());
-      isTaken = standing.ahead === 0 && !reply.raw.destroyed;
-      if (isTaken) return await send(reply, { fence: standing.fence, lease });
-      if (keeper.isStopped) throw new EdgeError("DRAINING", `${node.name} is stopping`);
-      if (clock.now() < until && !reply.raw.destroyed) continue;
-      const others = standing.ahead === 1 ? "one other is" : `${standing.ahead} others are`;
-      throw new EdgeError("LOCKED", `the lock is taken; ${others} before this request`, {
-        ahead: String(standing.ahead),
-      });
-    }
-  } finally {
-    if (!isTaken) {
-      // If nobody hears it, the place ends with its lease.
-      await releaseLock(node, place).catch(() => undefined);
-      if (given.lease === undefined) await revokeLease(node, lease, soon()).catch(() => undefined);
-    }
+  const { ttlMs = ttlMsDefault, waitMs = 0, value = "" } = given;
+  const { name } = request.params;
+  checkLock({ name, value });
+  const soon = (): number => node.clock.now() + node.requestTimeoutMs;
+  if (given.lease !== undefined && given.ttlMs !== undefined) {
+    checkSameTtl(given.ttlMs, await readLease(node, given.lease, soon()));
   }
+  const lease = given.lease ?? (await grantLease(node, { id: "", ttlMs }, soon())).id;
+  const { socket } = request.raw;
+  const connection = { ended: endOf(socket), isClosed: () => socket.destroyed || reply.raw.destroyed };
+  let fence: number;
+  try {
+    fence = await acquireOrLeave(node, { name, lease, by: "", value }, waitMs, connection);
+  } catch (error) {
+    // If this fails, the lease expires.
+    if (given.lease === undefined) await revokeLease(node, lease, soon()).catch(() => undefined);
+    throw error;
+  }
+  return await send(reply, { fence, lease });
+}
+
+function checkSameTtl(ttlMs: number, lease: Lease | undefined): void {
+  if (lease === undefined || lease.ttlMs === ttlMs) return;
+  const detail = `"ttlMs" must be omitted or equal the TTL of the lease, ${lease.ttlMs}, got ${ttlMs}`;
+  throw new EdgeError("INVALID_ARGUMENT", detail, { field: "body" });
+}
+
+const ends = new WeakMap<Socket, AbortSignal>();
+
+/**
+ * Aborted when the client closes its side of the connection. The server allows half-open connections, so the FIN of an aborted
+ * request destroys neither the socket nor the response.
+ */
+function endOf(socket: Socket): AbortSignal {
+  const known = ends.get(socket);
+  if (known !== undefined) return known;
+  const end = new AbortController();
+  if (socket.destroyed || socket.readableEnded) end.abort();
+  else socket.once("end", () => end.abort()).once("close", () => end.abort());
+  ends.set(socket, end.signal);
+  return end.signal;
 }
 
 function bodyIn<Schema extends v.GenericSchema>(
