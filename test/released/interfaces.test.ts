@@ -30,6 +30,10 @@ const grown: Readonly<Record<string, Grown>> = {
     ],
     "@quorate/simulator": ["Core", "QuestionBody", "Playback", "Stage", "Situation"],
   },
+  "0.2.0": {
+    "@quorate/synod": ["Brand"],
+    "@quorate/protos": ["WireReader", "WireWriter"],
+  },
 };
 
 const loopbackPort = /(?<=127\.0\.0\.1:)[1-9]\d*/g;

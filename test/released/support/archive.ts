@@ -30,10 +30,14 @@ export async function packPackages(tarballs: readonly string[], archive: string)
       await unpack(tarball, folder, ["--strip-components=1"]);
       folders.set(readPackage(folder).name, folder);
     }
-    const program = "@quorate/node";
-    const running = [program, ...Object.keys(readPackage(folders.get(program) ?? "").dependencies ?? {})];
+    // The node and its transitive dependencies: iterating over a set also visits what is added meanwhile.
+    const running = new Set(["@quorate/node"]);
+    for (const name of running) {
+      const needed = Object.keys(readPackage(folders.get(name) ?? "").dependencies ?? {});
+      for (const dependency of needed) if (folders.has(dependency)) running.add(dependency);
+    }
     for (const [name, folder] of folders) {
-      const files = ["package.json", "README.md", "dist/**/*.d.ts", ...(running.includes(name) ? programs : [])];
+      const files = ["package.json", "README.md", "dist/**/*.d.ts", ...(running.has(name) ? programs : [])];
       for (const file of globSync(files, { cwd: folder, exclude: ["dist/web/**"] })) {
         const target = join(work, "slim", name, file);
         mkdirSync(dirname(target), { recursive: true });
