@@ -7,6 +7,7 @@ import { type Context, retry } from "./context.ts";
 /** A single failed health check may be a timeout under load, and does not show that the node is dispensable. */
 const failedChecksMax = 5;
 const failedReadsMax = 5;
+const newcomerAttemptsMax = 10;
 
 /**
  * Resolves when the node may be stopped. A pod that is scaled away first leaves the cluster. A pod that is restarted first
@@ -17,12 +18,15 @@ export async function prepareStop(context: Context): Promise<void> {
   const { pod, directory, quorate, log } = context;
   const readSet = tolerantReader(context);
   let failedChecks = 0;
+  let leaveAttempts = 0;
   await retry(context, "not stopping yet", async () => {
     const set = await readSet();
     // Deleting the set or scaling it to zero stops the whole cluster on purpose.
     if (set === undefined || set.replicas === 0 || existsSync(join(directory, "quorate-removed.json"))) return;
-    if (isLeaving(pod, set)) return await leave(context, set);
-    if (!existsSync(join(directory, "quorate-member.json"))) return;
+    const isMember = existsSync(join(directory, "quorate-member.json"));
+    // A pod that is not a member yet may be in the middle of joining, or may never reach a cluster.
+    if (isLeaving(pod, set) && (isMember || leaveAttempts++ < newcomerAttemptsMax)) return await leave(context, set);
+    if (!isMember) return;
     const members = await listMembers(quorate, [pod.url]).catch(() => []);
     const unhealthy = await unhealthyAmong(quorate, members);
     const down = unhealthy.filter((name) => name !== pod.name);

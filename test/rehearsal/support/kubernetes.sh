@@ -29,7 +29,7 @@ ip link set inner up
 ip route add default via 10.1.1.2 dev outer
 echo 1 >/proc/sys/net/ipv4/ip_forward
 printf '127.0.0.1 localhost\n10.1.1.1 machine\n' >hosts
-printf 'nameserver 10.96.0.10\nsearch default.svc.cluster.local svc.cluster.local\n' >names
+printf 'nameserver 10.96.0.10\nsearch default.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5\n' >names
 mount --bind hosts /etc/hosts
 mount --bind names /etc/resolv.conf
 
