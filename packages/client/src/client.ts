@@ -40,7 +40,7 @@ import { type Watch, watchOf } from "./watching/watches.ts";
 import { requireEndpoint } from "./input/url.ts";
 import type { TlsOptions } from "./tls/credentials.ts";
 import { Renewal } from "./tls/renewal.ts";
-import { isTimeout, timeoutForm } from "./input/validate.ts";
+import { invalid, isTimeout, optionsProblem, requireOnly, timeoutForm } from "./input/validate.ts";
 
 /** What {@link connect} takes. */
 export interface ConnectOptions {
@@ -193,7 +193,12 @@ export function clientOf(runner: Runner, operator: Operator, source: Source): Cl
   const locks = new Locks(runner);
   function machine<Machine extends AnyMachine>(definition: Machine, id: string): TypedMachine<Machine>;
   function machine(name: string, id: string): UntypedMachine;
-  function machine(machine: AnyMachine | string, id: string): UntypedMachine | TypedMachine<AnyMachine> {
+  function machine(
+    machine: AnyMachine | string,
+    id: string,
+    options: unknown = {},
+  ): UntypedMachine | TypedMachine<AnyMachine> {
+    requireOnly(options, []);
     return untypedMachine(
       operator,
       typeof machine === "string" ? machine : machine.name,
@@ -209,6 +214,8 @@ export function clientOf(runner: Runner, operator: Operator, source: Source): Cl
   function list(machine: string, options?: ListOptions): AsyncIterableIterator<ListedState<Json>>;
   function list(what?: AnyMachine | string | ListOptions, options?: ListOptions): AsyncIterableIterator<unknown> {
     const isMachine = typeof what === "string" || (what !== undefined && "transitions" in what);
+    if (!isMachine && options !== undefined)
+      throw invalid("list takes its options as one object, after the machine if any");
     return isMachine ? listStates(operator, what, options) : listEntries(operator, what);
   }
   return {
@@ -256,6 +263,20 @@ export function clientOf(runner: Runner, operator: Operator, source: Source): Cl
   };
 }
 
+// As records, so that an option that is missing here does not compile.
+const connectOptions = Object.keys({
+  endpoints: 0,
+  discovery: 0,
+  tls: 0,
+  timeoutMs: 0,
+  clusterId: 0,
+  token: 0,
+} satisfies Record<keyof ConnectOptions, 0>);
+const tlsOptions = Object.keys({ ca: 0, cert: 0, key: 0, insecureSkipVerify: 0, serverName: 0 } satisfies Record<
+  keyof TlsOptions,
+  0
+>);
+
 function checkOptions(options: ConnectOptions): {
   readonly endpoints: readonly string[];
   readonly timeoutMs: number;
@@ -269,6 +290,8 @@ function checkOptions(options: ConnectOptions): {
   if (clusterId !== undefined && (typeof clusterId !== "string" || clusterId === "")) {
     throw new TypeError("clusterId is a text that is not empty");
   }
+  const problem = optionsProblem(options, connectOptions);
+  if (problem !== undefined) throw new TypeError(problem);
   const urls = endpoints.map(requireEndpoint);
   return { endpoints: urls, timeoutMs: checkTimeout(timeoutMs), clusterId, encryption: checkTls(tls, token) };
 }
@@ -282,6 +305,8 @@ function checkTls(tls: TlsOptions | undefined, token: string | undefined): Renew
   if (tls !== undefined && (typeof tls !== "object" || tls === null || Array.isArray(tls))) {
     throw new TypeError('tls is an object such as { ca: "ca.pem" }; the authorities that Node.js knows need none');
   }
+  const problem = optionsProblem(tls ?? {}, tlsOptions);
+  if (problem !== undefined) throw new TypeError(`tls: ${problem}`);
   const checked = checkToken(token);
   try {
     return new Renewal(tls, checked);

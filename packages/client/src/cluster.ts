@@ -4,7 +4,7 @@ import type { Method } from "./connection/method.ts";
 import { QuorateError } from "./error.ts";
 import { integer } from "./input/integer.ts";
 import { requireEndpoint } from "./input/url.ts";
-import { invalid, requireEpoch, requireText, requireOptions } from "./input/validate.ts";
+import { invalid, requireEpoch, requireFlags, requireText, requireOptions } from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
 import { status } from "./status.ts";
 
@@ -80,6 +80,7 @@ export class Cluster {
   }
 
   async members(options: CallOptions = {}): Promise<Members> {
+    requireOptions(options);
     const method = services.Cluster.MemberList;
     const { header, members, joining, joint } = await this.runner.unary(
       { name: "members", kind: "read", method, request: {} },
@@ -89,6 +90,7 @@ export class Cluster {
   }
 
   async reconfigurationStatus(options: CallOptions = {}): Promise<ReconfigurationStatus> {
+    requireOptions(options);
     const method = services.Cluster.ReconfigurationStatus;
     const answer = await this.runner.unary(
       { name: "reconfigurationStatus", kind: "read", method, request: {} },
@@ -105,6 +107,7 @@ export class Cluster {
   }
 
   async abortReconfiguration(options: CallOptions = {}): Promise<Omit<Members, "joint" | "joining">> {
+    requireOptions(options);
     const method = services.Cluster.Abort;
     const { header, members } = await this.runner.unary(
       { name: "abortReconfiguration", kind: "write", method, request: {} },
@@ -159,9 +162,11 @@ export class Cluster {
     name: string,
     method: Method<Request & { options?: object }, ChangeProgressReceived>,
     request: Request,
-    { expectedEpoch, dryRun = false, allowDegraded = false, onProgress, ...options }: ChangeOptions,
+    given: ChangeOptions,
   ): Promise<Progress> {
-    requireOptions(options, "expectedEpoch", "dryRun", "allowDegraded", "onProgress");
+    requireOptions(given, "expectedEpoch", "dryRun", "allowDegraded", "onProgress");
+    const { expectedEpoch, dryRun = false, allowDegraded = false, onProgress, ...options } = given;
+    requireFlags({ dryRun, allowDegraded });
     const epoch = requireEpoch(expectedEpoch);
     const asked = {
       ...request,

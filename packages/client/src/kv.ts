@@ -110,7 +110,7 @@ export class KeyValue {
 }
 
 /** Validates what a conditional write expects. An {@link Entry} may be passed as it was read. */
-function requireExpected(expected: ExpectedEntry): ExpectedContent {
+export function requireExpected(expected: ExpectedEntry): ExpectedContent {
   const { revision, absent }: { readonly revision?: unknown; readonly absent?: unknown } = expected ?? {};
   const misplaced = ["ttl", "ttlMs", "lease", "idempotencyKey", "timeoutMs", "signal"].find(
     (name) => name in Object(expected),

@@ -7,7 +7,7 @@ import { type Health, healthCheck } from "./connection/health.ts";
 import { integer } from "./input/integer.ts";
 import { mistakenUrls } from "./input/mistaken.ts";
 import { requireEndpoint } from "./input/url.ts";
-import { invalid } from "./input/validate.ts";
+import { invalid, requireOptions } from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
 import { status as codes } from "./status.ts";
 import { now } from "./wait.ts";
@@ -114,6 +114,7 @@ export class Nodes {
     request: Request,
     options: CallOptions,
   ): Promise<Response> {
+    requireOptions(options);
     const url = urlOf(endpoint);
     return this.runner.stoppable(name, options, async (timeoutMs, stop, interruption) => {
       if (stop.aborted) throw interruption("not-applied");

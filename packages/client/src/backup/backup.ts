@@ -7,8 +7,8 @@ import type { Answer } from "../connection/method.ts";
 import { headerOf } from "../connection/unary-call.ts";
 import { QuorateError } from "../error.ts";
 import { integer } from "../input/integer.ts";
-import { invalid } from "../input/validate.ts";
-import type { ExpectedEntry, Written } from "../kv.ts";
+import { invalid, requireOptions } from "../input/validate.ts";
+import { type ExpectedEntry, type Written, requireExpected } from "../kv.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 import { now } from "../wait.ts";
@@ -42,6 +42,8 @@ export async function putState(
   { key, value, tag }: Pick<BackupEntry, "key" | "value" | "tag">,
   { expected, ...options }: CallOptions & { readonly expected?: ExpectedEntry | undefined } = {},
 ): Promise<Written> {
+  requireOptions(options, "expected");
+  if (expected !== undefined) requireExpected(expected);
   const [room, machine = "", ...id] = key.split("/");
   if (room !== "machine") throw invalid(`${key} is not the state of a machine`);
   const wanted = expected?.revision === undefined ? { absent: {} } : { revision: expected.revision };
@@ -64,6 +66,7 @@ const silenceMs = 90_000;
 
 /** Asks for a backup. `timeoutMs` is how long it may take to find a node for it; `signal` ends it until all of it was read. */
 export async function backup(runner: Runner, options: CallOptions = {}): Promise<Backup> {
+  requireOptions(options);
   let opened: Stream | undefined;
   const open: typeof Stream.open = async (...where) => {
     const answer = await Stream.open(...where);

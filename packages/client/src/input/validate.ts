@@ -80,6 +80,13 @@ export function optionsProblem(options: unknown, names: readonly string[]): stri
   return undefined;
 }
 
+/** Rejects options that are not booleans: the string "false" would count as true. */
+export function requireFlags(flags: Readonly<Record<string, unknown>>): void {
+  for (const [name, flag] of Object.entries(flags)) {
+    if (typeof flag !== "boolean") throw invalid(`${name} must be true or false, got ${typeName(flag)}`);
+  }
+}
+
 /** An epoch, if there is one. */
 export function requireEpoch(epoch: unknown): number | undefined {
   if (epoch === undefined || (typeof epoch === "number" && Number.isSafeInteger(epoch) && epoch >= 0)) return epoch;

@@ -2,7 +2,7 @@ import type { StoredRegisterReceived } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import type { Member } from "../cluster.ts";
 import { integer } from "../input/integer.ts";
-import { requireOptions, requireText } from "../input/validate.ts";
+import { requireOnly, requireOptions, requireText } from "../input/validate.ts";
 import type { PendingAlarm } from "../machines.ts";
 import type { Nodes } from "../nodes.ts";
 import type { CallOptions } from "../operations/runner.ts";
@@ -61,9 +61,11 @@ export async function inspect(
   nodes: Nodes,
   endpoint: string,
   subject: Inspectable,
-  { withValue = false, ...options }: InspectOptions = {},
+  given: InspectOptions = {},
 ): Promise<Inspected> {
-  requireOptions(options, "withValue");
+  requireOptions(given, "withValue");
+  requireOnly(subject, "key" in subject ? ["key"] : ["machine", "id"]);
+  const { withValue = false, ...options } = given;
   const named =
     "key" in subject
       ? { key: requireText("the key", subject.key) }

@@ -1,6 +1,7 @@
 import type { AuthChangeRequest } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import { integer } from "../input/integer.ts";
+import { invalid, requireOnly, requireOptions } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 
 /** What a role allows: on one key (`kv/KEY`) or instance of a machine (`machine/NAME/ID`), or on all that begin so. */
@@ -68,9 +69,11 @@ export function authOf(runner: Runner): Auth {
   const { Status, WhoAmI, List, Change } = services.Auth;
   return {
     async isEnabled(options = {}) {
+      requireOptions(options);
       return (await runner.unary({ name: "isEnabled", kind: "read", method: Status, request: {} }, options)).enabled;
     },
     async whoAmI(options = {}) {
+      requireOptions(options);
       const { enabled, user, roles, permissions } = await runner.unary(
         { name: "whoAmI", kind: "read", method: WhoAmI, request: {} },
         options,
@@ -78,6 +81,7 @@ export function authOf(runner: Runner): Auth {
       return { enabled, user: user === "" ? undefined : user, roles, permissions };
     },
     async list(options = {}) {
+      requireOptions(options);
       const answer = await runner.unary({ name: "list", kind: "read", method: List, request: {} }, options);
       const users = answer.users.map(({ name, roles, tokens }) => {
         return { name, roles, tokens: tokens.map(({ id, createdMs }) => ({ id, createdMs: integer(createdMs) })) };
@@ -85,7 +89,8 @@ export function authOf(runner: Runner): Auth {
       return { users, roles: answer.roles };
     },
     async change(change, options = {}) {
-      const request = change as AuthChangeRequest;
+      requireOptions(options);
+      const request = requireChange(change);
       const { token, tokenId } = await runner.unary(
         { name: "change", kind: "write", method: Change, request },
         options,
@@ -93,4 +98,31 @@ export function authOf(runner: Runner): Auth {
       return { token: token || undefined, tokenId: tokenId || undefined };
     },
   };
+}
+
+const changeNames = [
+  "enabled",
+  "addUser",
+  "deleteUser",
+  "giveRole",
+  "takeRole",
+  "addToken",
+  "revokeToken",
+  "addRole",
+  "deleteRole",
+  "grant",
+  "revoke",
+];
+
+/** The encoding would drop unknown names, and all changes but one. */
+function requireChange(change: AuthChange): AuthChangeRequest {
+  requireOnly(change, changeNames);
+  const request = change as AuthChangeRequest;
+  const given = Object.entries(request).flatMap(([name, value]) => (value === undefined ? [] : [name]));
+  if (given.length > 1) throw invalid(`auth.change takes one change at a time, got ${given.join(" and ")}`);
+  const { giveRole, takeRole, grant, revoke } = request;
+  requireOnly(giveRole ?? takeRole ?? {}, ["user", "role"]);
+  requireOnly(grant ?? revoke ?? {}, ["role", "permission"]);
+  requireOnly((grant ?? revoke)?.permission ?? {}, ["right", "on", "prefix"]);
+  return request;
 }

@@ -1,5 +1,5 @@
 import type { AnyMachine } from "@quorate/machine";
-import { invalid, requireOptions, requireText } from "../input/validate.ts";
+import { invalid, requireOnly, requireOptions, requireText } from "../input/validate.ts";
 import type { CallOptions } from "../operations/runner.ts";
 import type { Target } from "./told.ts";
 
@@ -37,7 +37,15 @@ export function targetOf(what: Watchable, options: WatchOptions): Target {
   if ("transitions" in what) return machine(what.name, id, prefix);
   const unknown = Object.keys(what).find((name) => !["key", "prefix", "machine", "id"].includes(name));
   if (unknown !== undefined) throw invalid(`there is no ${unknown} to watch, only key, prefix, machine and id`);
-  if ("machine" in what) return machine(what.machine, what.id ?? id, what.prefix ?? prefix);
+  if ("machine" in what) {
+    requireOnly(what, ["machine", "id", "prefix"]);
+    const twice = (["id", "prefix"] as const).find(
+      (name) => what[name] !== undefined && (options[name] ?? what[name]) !== what[name],
+    );
+    if (twice !== undefined) throw invalid(`${twice} must be given only once`);
+    return machine(what.machine, what.id ?? id, what.prefix ?? prefix);
+  }
+  requireOnly(what, ["key", "prefix"]);
   if (id !== undefined || prefix !== undefined) throw invalid("the options id and prefix are those of a machine");
   if ((what.key === undefined) === (what.prefix === undefined)) throw invalid("watch takes a key or a prefix");
   if (what.key !== undefined) return { key: requireText("the key", what.key) };
