@@ -8,6 +8,7 @@ import { authCommand, whoAmICommand } from "./verbs/auth/auth.ts";
 import { endpointCommand } from "./verbs/endpoint.ts";
 import { executeCommand } from "./verbs/execute.ts";
 import { ExitCode } from "./exit.ts";
+import { checkFlags } from "./flag-checks.ts";
 import { explainCommand } from "./look/explain.ts";
 import { leaseCommand } from "./verbs/lease.ts";
 import { electCommand, lockCommand } from "./verbs/lock.ts";
@@ -88,6 +89,7 @@ function buildProgram(shell: Shell, { env }: Surroundings, start: Command): Comm
     versionCommand(shell),
   ];
   for (const command of verbs) program.addCommand(command);
+  checkFlags(program, start);
   program.hook("preAction", (_, command) => {
     const problem = misspeltIn(env);
     if (problem !== undefined) command.error(`error: ${problem}`, { code: "quorate.usage" });

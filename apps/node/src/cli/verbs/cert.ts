@@ -40,7 +40,8 @@ export function certCommand(shell: Shell): Command {
     .option("--days <number>", "how long the certificates count", daysArgument, 365)
     .option("-w, --write-out <format>", "simple or json (default simple)", writeOutArgument)
     .addHelpText("after", epilogue);
-  return command.action(async (nodes: readonly NodeWanted[], { out, client, days, writeOut }: Options) => {
+  return command.action(async (nodes: readonly NodeWanted[], { out, client, days, ...own }: Options) => {
+    const writeOut = own.writeOut ?? command.optsWithGlobals<Options>().writeOut;
     const clients = client ?? (nodes.length > 0 ? ["client"] : []);
     if (clients.length === 0) {
       command.error("error: name the nodes, as in `quorate cert n1=10.0.0.1 n2=10.0.0.2`", { code: "quorate.usage" });

@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { type IdempotencyFlag, idempotencyOption, optionsArgument } from "../idempotency-flag.ts";
 import { readJson } from "../json-input.ts";
 import { writeJson, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
@@ -18,18 +19,29 @@ export function executeCommand(shell: Shell): Command {
     .argument("<id>", "which one of them")
     .argument("<transition>", "what it should do")
     .argument("[json]", "the transition's input")
-    .action(async (machine: string, id: string, transition: string, json: string | undefined) => {
-      const subject = `machine "${machine}", id "${id}", transition "${transition}"`;
-      const look = `state ${quoted(machine)} ${quoted(id)}`;
-      await run(command, shell, { ...WRITE, look }, subject, async ({ client, writeOut }) => {
-        const input = json === undefined ? undefined : await parseInput(json);
-        const { output, revision, version } = await client.machine(machine, id).execute(transition, input);
-        if (writeOut === "json") return writeJson(shell.stdout, { output, revision, version });
-        if (writeOut !== "table") return writeJson(shell.stdout, output);
-        const row = [JSON.stringify(output), revision, String(version)];
-        return writeRows(shell.stdout, "table", { columns: ["OUTPUT", "REVISION", "VERSION"], rows: [row] }, undefined);
-      });
-    });
+    .addOption(idempotencyOption())
+    .action(
+      async (machine: string, id: string, transition: string, json: string | undefined, flags: IdempotencyFlag) => {
+        const subject = `machine "${machine}", id "${id}", transition "${transition}"`;
+        const look = `state ${quoted(machine)} ${quoted(id)}`;
+        await run(command, shell, { ...WRITE, look }, subject, async ({ client, writeOut }) => {
+          const input = json === undefined ? undefined : await parseInput(json);
+          const options = optionsArgument({ idempotencyKey: flags.idempotencyKey });
+          const { output, revision, version } = await client
+            .machine(machine, id)
+            .execute(transition, input, ...options);
+          if (writeOut === "json") return writeJson(shell.stdout, { output, revision, version });
+          if (writeOut !== "table") return writeJson(shell.stdout, output);
+          const row = [JSON.stringify(output), revision, String(version)];
+          return writeRows(
+            shell.stdout,
+            "table",
+            { columns: ["OUTPUT", "REVISION", "VERSION"], rows: [row] },
+            undefined,
+          );
+        });
+      },
+    );
 }
 
 /** As a shell takes it for one word. */

@@ -3,6 +3,7 @@ import { Option } from "commander";
 import { writeEntry } from "../entry.ts";
 import { ExitCode } from "../exit.ts";
 import { countArgument, durationArgument, orderArgument } from "../arguments.ts";
+import { type IdempotencyFlag, idempotencyOption, optionsArgument } from "../idempotency-flag.ts";
 import { valueAsJson, writeJson, writeRows } from "../output.ts";
 import { readAll } from "../read-all.ts";
 import type { Shell } from "../shell.ts";
@@ -90,18 +91,19 @@ export function putCommand(shell: Shell): Command {
         .conflicts(["lease", "ifRevision", "ifAbsent"]),
     )
     .addOption(new Option("--lease <id>", "delete the key when this lease ends").conflicts(["ifRevision", "ifAbsent"]))
-    .action(async (key: string, value: string, options: PutFlags) => {
+    .addOption(idempotencyOption())
+    .action(async (key: string, value: string, { ifRevision, ifAbsent, ttl, lease, idempotencyKey }: PutFlags) => {
       await run(command, shell, WRITE, `key "${key}"`, async (session) => {
+        const { client } = session;
         const bytes = await valueArgument(shell, value);
-        if (options.ifRevision !== undefined) {
-          writeOk(session, await session.client.compareAndSet(key, { revision: options.ifRevision }, bytes));
-        } else if (options.ifAbsent === true) {
-          writeOk(session, await session.client.compareAndSet(key, { absent: true }, bytes));
-        } else {
-          const { ttl: ttlMs, lease } = options;
-          const life = { ...(ttlMs === undefined ? {} : { ttlMs }), ...(lease === undefined ? {} : { lease }) };
-          writeOk(session, await session.client.put(key, bytes, ...((life.ttlMs ?? life.lease) ? [life] : [])));
+        if (ifRevision === undefined && ifAbsent === undefined) {
+          return writeOk(
+            session,
+            await client.put(key, bytes, ...optionsArgument({ ttlMs: ttl, lease, idempotencyKey })),
+          );
         }
+        const expected = ifRevision === undefined ? ({ absent: true } as const) : { revision: ifRevision };
+        writeOk(session, await client.compareAndSet(key, expected, bytes, ...optionsArgument({ idempotencyKey })));
       });
     });
 }
@@ -118,7 +120,8 @@ export function delCommand(shell: Shell): Command {
     .option("--if-revision <revision>", "delete only if the key has this revision, else exit code 4")
     .option("--prefix <prefix>", "delete all keys that begin with this")
     .option("--yes", 'with --prefix "": delete all keys there are')
-    .action(async (key: string | undefined, { ifRevision, prefix, yes }: DeleteFlags) => {
+    .addOption(idempotencyOption().conflicts("prefix"))
+    .action(async (key: string | undefined, { ifRevision, prefix, yes, idempotencyKey }: DeleteFlags) => {
       checkPrefix(command, shell, prefix);
       checkChoice(command, key, prefix, { ifRevision });
       if (prefix === "" && yes !== true) {
@@ -132,7 +135,7 @@ export function delCommand(shell: Shell): Command {
         const deleted =
           key === undefined
             ? await deleteAll(session, prefix ?? "")
-            : (await client.delete(key, ifRevision === undefined ? {} : { ifRevision })).deleted;
+            : (await client.delete(key, { ifRevision, idempotencyKey })).deleted;
         const rows = { columns: ["DELETED"], rows: [[String(deleted)]] };
         writeRows(shell.stdout, writeOut ?? "simple", rows, { deleted });
       });
@@ -149,21 +152,23 @@ export function casCommand(shell: Shell): Command {
     .argument("<key>", "1 to 1024 bytes of UTF-8")
     .argument("<revision>", "the revision it must have, as get, put and cas print it; else exit code 4")
     .argument("<value>", 'the value; "-" reads it from standard input; put "--" before one that begins with a dash')
-    .action(async (key: string, revision: string, value: string) => {
+    .addOption(idempotencyOption())
+    .action(async (key: string, revision: string, value: string, { idempotencyKey }: IdempotencyFlag) => {
       await run(command, shell, WRITE, `key "${key}"`, async (session) => {
-        writeOk(session, await session.client.compareAndSet(key, { revision }, await valueArgument(shell, value)));
+        const [bytes, options] = [await valueArgument(shell, value), optionsArgument({ idempotencyKey })];
+        writeOk(session, await session.client.compareAndSet(key, { revision }, bytes, ...options));
       });
     });
 }
 
-interface PutFlags {
+interface PutFlags extends IdempotencyFlag {
   readonly ifRevision?: string;
   readonly ifAbsent?: true;
   readonly ttl?: number;
   readonly lease?: string;
 }
 
-interface DeleteFlags {
+interface DeleteFlags extends IdempotencyFlag {
   readonly ifRevision?: string;
   readonly prefix?: string;
   readonly yes?: true;
@@ -206,7 +211,7 @@ async function get({ client, shell, writeOut }: Session, key: string, valueOnly:
 
 function writeOk({ shell, writeOut }: Session, { revision, version }: Written): void {
   if (writeOut === "json") return writeJson(shell.stdout, { revision, version });
-  if (writeOut !== "table") return void shell.stdout.write(`OK ${revision}\n`);
+  if (writeOut !== "table") return void shell.stdout.write(revision === "" ? "OK\n" : `OK ${revision}\n`);
   writeRows(
     shell.stdout,
     "table",

@@ -3,11 +3,12 @@ import type { Command } from "commander";
 import { countArgument, orderArgument } from "../arguments.ts";
 import { writeJson, writeRows } from "../output.ts";
 import { isQuorateError } from "../failure.ts";
+import { type IdempotencyFlag, idempotencyOption } from "../idempotency-flag.ts";
 import type { Shell } from "../shell.ts";
 import { READ, checkPrefix, run, type Session, verb, WRITE } from "../verb.ts";
 import { type Shown, printStates } from "./lists.ts";
 
-interface StateOptions extends Shown {
+interface StateOptions extends Shown, IdempotencyFlag {
   readonly prefix?: string;
   readonly delete?: true;
   readonly ifRevision?: string;
@@ -32,11 +33,13 @@ export function stateCommand(shell: Shell): Command {
     .option("--snapshot", "all as they were at one instant, without --limit; held in memory until all have come")
     .option("--delete", "delete the state instead: prints how many were deleted, 0 or 1")
     .option("--if-revision <revision>", "delete only if it has this revision, else exit code 4")
+    .addOption(idempotencyOption())
     .action(async (machine: string, id: string | undefined, options: StateOptions) => {
       const { prefix, countOnly, limit, order, snapshot } = options;
       const refuse = (why: string): never => command.error(`error: ${why}`, { code: "quorate.usage" });
       checkPrefix(command, shell, prefix);
       if (options.ifRevision !== undefined && options.delete !== true) refuse("--if-revision needs --delete");
+      if (options.idempotencyKey !== undefined && options.delete !== true) refuse("--idempotency-key needs --delete");
       if (id === undefined) {
         if (options.delete === true) refuse("--delete needs an id");
         if (snapshot === true && limit !== undefined) refuse("--snapshot is of all instances, without --limit");
@@ -49,7 +52,7 @@ export function stateCommand(shell: Shell): Command {
       }
       const subject = `machine "${machine}", id "${id}"`;
       if (options.delete === true) {
-        await run(command, shell, WRITE, subject, (session) => remove(session, machine, id, options.ifRevision));
+        await run(command, shell, WRITE, subject, (session) => remove(session, machine, id, options));
       } else {
         await run(command, shell, READ, subject, (session) => show(session, machine, id));
       }
@@ -89,8 +92,8 @@ async function remove(
   { client, shell, writeOut }: Session,
   machine: string,
   id: string,
-  ifRevision: string | undefined,
+  { ifRevision, idempotencyKey }: StateOptions,
 ): Promise<void> {
-  const { deleted } = await client.machine(machine, id).delete(ifRevision === undefined ? {} : { ifRevision });
+  const { deleted } = await client.machine(machine, id).delete({ ifRevision, idempotencyKey });
   writeRows(shell.stdout, writeOut ?? "simple", { columns: ["DELETED"], rows: [[String(deleted)]] }, { deleted });
 }

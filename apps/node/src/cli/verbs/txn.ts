@@ -4,6 +4,7 @@ import type { Command } from "commander";
 import { txnResultInJson } from "../../txn-json.ts";
 import { writeEntry } from "../entry.ts";
 import { InvalidInput } from "../failure.ts";
+import { type IdempotencyFlag, idempotencyOption, optionsArgument } from "../idempotency-flag.ts";
 import { readJson } from "../json-input.ts";
 import { writeJson, writeRows } from "../output.ts";
 import { readAll } from "../read-all.ts";
@@ -30,6 +31,10 @@ interface Written {
   readonly isJson: boolean;
 }
 
+interface TxnFlags extends IdempotencyFlag {
+  readonly interactive?: true;
+}
+
 /** `quorate txn [FILE|-]`: prints whether every comparison held, and what each operation answered. */
 export function txnCommand(shell: Shell): Command {
   const command = verb(
@@ -45,13 +50,14 @@ export function txnCommand(shell: Shell): Command {
   return command
     .argument("[file]", 'a file with the transaction, in JSON or in the lines of etcdctl; "-" is standard input')
     .option("-i, --interactive", "ask for each part, as without a file")
-    .action(async (file: string | undefined, { interactive }: { readonly interactive?: true }) => {
+    .addOption(idempotencyOption())
+    .action(async (file: string | undefined, { interactive, idempotencyKey }: TxnFlags) => {
       if (file !== undefined && interactive === true) {
         command.error("error: give a file or --interactive, not both", { code: "quorate.usage" });
       }
       await run(command, shell, WRITE, "transaction", async (session) => {
         const { request, isJson } = file === undefined ? await ask(shell) : await read(shell, file);
-        show(session, request, await session.client.txn(request), isJson);
+        show(session, request, await session.client.txn(request, ...optionsArgument({ idempotencyKey })), isJson);
       });
     });
 }

@@ -1,0 +1,59 @@
+import { describe, expect, it } from "vitest";
+import { quorate } from "./fake-cluster.test-support.ts";
+
+describe("a flag that would have no effect is a usage error", () => {
+  it.each([
+    [["put", "k", "v", "--lease", ""], "--lease must not be empty"],
+    [["put", "k", "v", "--idempotency-key="], "--idempotency-key must not be empty"],
+    [["role", "grant", "r", "read", "--machine", ""], "--machine must not be empty"],
+    [["token", "add", "ada", "--data-dir", ""], "--data-dir must not be empty"],
+    [["--cacert", "", "get", "k"], "--cacert must not be empty"],
+    [["del", "--prefix", "a/", "--prefix", "b/"], "--prefix must be given only once"],
+    [["del", "--prefix", "a/", "--idempotency-key", "1"], "--idempotency-key"],
+    [["state", "m", "1", "--idempotency-key", "1"], "--idempotency-key needs --delete"],
+    [["user", "add", "ada", "--idempotency-key", "1"], "unknown option '--idempotency-key'"],
+    [["-w", "json", "get", "k", "--print-value-only"], "--print-value-only cannot be used with --write-out json"],
+    [["--token-file", "root.token", "start"], "--token-file has no effect before start"],
+  ])("%j", async (argv, message) => {
+    const { code, stderr, connected } = await quorate(argv);
+    expect({ code, connected }).toEqual({ code: 64, connected: [] });
+    expect(stderr).toContain(message);
+  });
+
+  it("except the flags of start itself", async () => {
+    expect((await quorate(["start", "--form"])).code).toBe(0);
+  });
+
+  it("except an empty prefix, and a connection flag that overrides an earlier one", async () => {
+    const { code, connected } = await quorate(["get", "--prefix", "", "--timeout", "1s", "--timeout", "2s"], {
+      answers: { list: [] },
+    });
+    expect({ code, connected }).toMatchObject({ code: 0, connected: [{ timeoutMs: 2_000 }] });
+  });
+});
+
+describe("--idempotency-key", () => {
+  const written = { revision: "", version: 1 };
+  const answers = {
+    put: written,
+    compareAndSet: written,
+    delete: { deleted: 1 },
+    deleteState: { deleted: 1 },
+    execute: { output: 1, ...written },
+    txn: { succeeded: true, results: [] },
+  };
+
+  it.each([
+    ["put k v", "put"],
+    ["put k v --if-absent", "compareAndSet"],
+    ["cas k r v", "compareAndSet"],
+    ["del k", "delete"],
+    ["execute m 1 t", "execute"],
+    ["state m 1 --delete", "deleteState"],
+    ["txn -", "txn"],
+  ])("is passed on by %s", async (line, method) => {
+    const stdin = [Buffer.from('{"then":[]}')];
+    const { code, calls } = await quorate([...line.split(" "), "--idempotency-key", "a"], { answers, stdin });
+    expect([code, calls[0]?.method, calls[0]?.args.at(-1)]).toEqual([0, method, { idempotencyKey: "a" }]);
+  });
+});
