@@ -24,6 +24,7 @@ export {
   type TxnStepAnswer,
   readResponses,
 } from "./session/response.ts";
+export { brandError } from "./error-brand.ts";
 export { cutText } from "./status-text.ts";
 export { txnAnswerOf, txnRequestOf } from "./txn/messages.ts";
 export { WireWriter } from "./wire/wire-writer.ts";

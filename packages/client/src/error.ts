@@ -1,4 +1,5 @@
 import type { Json } from "@quorate/machine";
+import { brandError } from "@quorate/protos/calls";
 
 /** What became of an operation. `not-applied` and `applied` are certain; a write that is neither is `unknown`. */
 export type Outcome = "applied" | "not-applied" | "unknown";
@@ -27,6 +28,10 @@ export interface ErrorFacts {
 
 /** Why an operation failed, and what became of it. Everything the client rejects with is one of these. */
 export class QuorateError extends Error {
+  static {
+    brandError(this, "@quorate/client.QuorateError");
+  }
+
   readonly reason: string;
   readonly outcome: Outcome;
   readonly retryable: boolean;

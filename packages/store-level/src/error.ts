@@ -1,3 +1,5 @@
+import { brandError } from "@quorate/replica";
+
 /**
  * What is wrong with a store; stable, unlike messages.
  *
@@ -35,6 +37,10 @@ export interface StoreProblem {
 
 /** A storage error. After any but `CLOSED` the store answers nothing any more (R18). */
 export class StoreError extends Error {
+  static {
+    brandError(this, "@quorate/store-level.StoreError");
+  }
+
   override readonly name = "StoreError";
   readonly code: StoreErrorCode;
   readonly directory: string;

@@ -1,11 +1,16 @@
 import type { Txn, TxnAnswer, TxnComparison, TxnRelation, TxnTarget } from "./codec.ts";
 import type { TxnStep } from "../session/request.ts";
 import type { TxnStepAnswer } from "../session/response.ts";
+import { brandError } from "../error-brand.ts";
 
 // A transaction as people write it: `{ compare, then, else }`, in JSON as in TypeScript.
 
 /** What is wrong with a transaction, for whoever wrote it. */
 export class TxnError extends Error {
+  static {
+    brandError(this, "@quorate/protos.TxnError");
+  }
+
   override readonly name = "TxnError";
 }
 

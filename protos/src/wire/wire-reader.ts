@@ -1,9 +1,14 @@
 import { isUtf8 } from "node:buffer";
 import { readVarint, varintEnd } from "@quorate/varint";
 import { bytesType, doubleType, shortTextLength, varintType, viewOf } from "./wire-format.ts";
+import { brandError } from "../error-brand.ts";
 
 /** Thrown by a {@link WireReader}, and nothing else is: the bytes are no whole message of the expected kind. */
 export class DecodeError extends Error {
+  static {
+    brandError(this, "@quorate/protos.DecodeError");
+  }
+
   constructor(message: string) {
     super(message);
     this.name = "DecodeError";

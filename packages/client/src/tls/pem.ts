@@ -1,7 +1,12 @@
 import { readFileSync } from "node:fs";
+import { brandError } from "@quorate/protos/calls";
 
 /** What is wrong with a certificate, a key, or whoever shows one. The message is for whoever has to put it right. */
 export class TlsError extends Error {
+  static {
+    brandError(this, "@quorate/client.TlsError");
+  }
+
   constructor(message: string, options?: ErrorOptions) {
     super(message, options);
     this.name = "TlsError";

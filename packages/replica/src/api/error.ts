@@ -1,3 +1,5 @@
+import { brandError } from "./error-brand.ts";
+
 /** What became of an operation (R16). An outcome is never called not-applied when it is unknown. */
 export type Outcome = "applied" | "not-applied" | "unknown";
 
@@ -33,6 +35,10 @@ export type Reason =
 
 /** A peer saw more of this store than the disk still holds (R19): nobody can trust its answers any more. */
 export class LostDataError extends Error {
+  static {
+    brandError(this, "@quorate/replica.LostDataError");
+  }
+
   constructor(detail: string) {
     super(`the store lost durable data: ${detail}.\nNext: replace this member; do not restore its directory`);
     this.name = "LostDataError";
@@ -41,6 +47,10 @@ export class LostDataError extends Error {
 
 /** An operation's failure, with its outcome. Thrown at the edge of the replica only; inside, refusals are replies. */
 export class OperationError extends Error {
+  static {
+    brandError(this, "@quorate/replica.OperationError");
+  }
+
   readonly reason: Reason;
   readonly outcome: Outcome;
   /** Small facts for the user: ids, counts, limits. */

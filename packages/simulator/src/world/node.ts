@@ -1,10 +1,14 @@
-import type { Frame, NodeId, Replica, Target } from "@quorate/replica";
+import { type Frame, type NodeId, type Replica, type Target, brandError } from "@quorate/replica";
 import type { ProposerId } from "@quorate/synod";
 import type { Disk } from "./disk.ts";
 import { Owner } from "./virtual-time.ts";
 
 /** What a caller learns when the process it asked died: nothing. */
-export class ProcessDied extends Error {}
+export class ProcessDied extends Error {
+  static {
+    brandError(this, "@quorate/simulator.ProcessDied");
+  }
+}
 
 /** One node: its disk, and the process that runs on it now. */
 export class SimNode {

@@ -1,0 +1,59 @@
+import { globSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { beforeAll, expect, it, vi } from "vitest";
+
+type ErrorClass = new (...args: never[]) => Error;
+
+const root = join(import.meta.dirname, "..");
+
+/** Every entry point of the libraries; `@quorate/node` only re-exports the client's error. */
+const entryPoints = globSync(["packages/*/package.json", "protos/package.json"], { cwd: root }).flatMap((file) => {
+  const { exports } = JSON.parse(readFileSync(join(root, file), "utf8")) as {
+    exports: Record<string, { "@quorate/source"?: string }>;
+  };
+  return Object.values(exports).flatMap(({ "@quorate/source": source }) =>
+    source === undefined ? [] : [join(root, dirname(file), source)],
+  );
+});
+
+/** Loads a fresh copy of every library, and returns its exported error classes by name. */
+async function loadErrorClasses(): Promise<ReadonlyMap<string, ErrorClass>> {
+  vi.resetModules();
+  const classes = new Map<string, ErrorClass>();
+  for (const entryPoint of entryPoints) {
+    for (const [name, value] of Object.entries((await import(entryPoint)) as object)) {
+      if (typeof value === "function" && value.prototype instanceof Error) classes.set(name, value as ErrorClass);
+    }
+  }
+  return classes;
+}
+
+const instanceOf = (errorClass: ErrorClass): unknown => Object.create(errorClass.prototype as object);
+
+let first: ReadonlyMap<string, ErrorClass>;
+let second: ReadonlyMap<string, ErrorClass>;
+
+beforeAll(async () => {
+  first = await loadErrorClasses();
+  second = await loadErrorClasses();
+});
+
+it("instanceof accepts the same error class of another copy of its package, and no other class", () => {
+  expect([...first.keys()]).toEqual(expect.arrayContaining(["QuorateError", "OperationError", "StoreError"]));
+  for (const [name, errorClass] of first) {
+    expect(second.get(name)).not.toBe(errorClass);
+    const accepted = [...second].filter(([, other]) => instanceOf(other) instanceof errorClass);
+    expect(accepted.map(([otherName]) => otherName)).toEqual([name]);
+    for (const other of [new Error(name), { name }, name, null, undefined])
+      expect(other).not.toBeInstanceOf(errorClass);
+  }
+});
+
+it("an error of a subclass is one of its base class in every copy, but not the reverse", () => {
+  for (const [name, base] of first) {
+    class Subclass extends base {}
+    expect(instanceOf(Subclass)).toBeInstanceOf(Subclass);
+    expect(instanceOf(Subclass)).toBeInstanceOf(second.get(name));
+    expect(instanceOf(base)).not.toBeInstanceOf(Subclass);
+  }
+});
