@@ -122,7 +122,7 @@ export const time: readonly Mutant[] = [
     breaks: "an alarm is set by the earlier one of two clocks that differ, and comes early by the other",
     rewrites: [
       {
-        file: "apps/node/src/service/machine.ts",
+        file: "apps/node/src/service/moment.ts",
         from: "replica().timeAtMost?.();",
         to: "replica().time?.();",
       },
@@ -149,8 +149,8 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: "apps/node/src/machines/tag.ts",
-        from: "return alarm?.set === set ?",
-        to: "return alarm !== undefined && set !== undefined ?",
+        from: "return alarm !== undefined && isSameAlarm(alarm, expected) ?",
+        to: "return alarm !== undefined && expected !== undefined ?",
       },
     ],
     killer: scripted("apps/node/src/alarms/ring.test.ts", "an alarm rings once"),

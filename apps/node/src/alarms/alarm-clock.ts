@@ -1,6 +1,6 @@
 import type { Clock, Current } from "@quorate/replica";
 import { Duties, type DutiesOptions } from "../leases/duties.ts";
-import { type PendingAlarm, alarmsIn } from "../machines/tag.ts";
+import { type PendingAlarm, alarmsIn, isSameAlarm } from "../machines/tag.ts";
 
 /** An alarm with the name that its machine gave it. */
 export interface NamedAlarm extends PendingAlarm {
@@ -114,7 +114,7 @@ export class AlarmClock {
       this.#next.delete(register);
       this.#own.delete(register);
       this.#duties.clear(register);
-    } else if (known?.set !== next.set || known.name !== next.name) {
+    } else if (known?.name !== next.name || !isSameAlarm(known, next)) {
       this.#next.set(register, next);
       this.#wait(register, next);
     }

@@ -3,10 +3,10 @@ import { describe, expect, it } from "vitest";
 import type { HostedMachine } from "../machines/machine.ts";
 import { alarmsIn } from "../machines/tag.ts";
 import { FakeReplica, fakeNode } from "../service/fake-node.test-support.ts";
-import { execute } from "../service/machine.ts";
+import { execute, pendingAlarms } from "../service/machine.ts";
 import type { Node } from "../service/node.ts";
 import type { NamedAlarm } from "./alarm-clock.ts";
-import { pendingAlarms, ringAlarm } from "./ring.ts";
+import { ringAlarm } from "./ring.ts";
 
 const bell = defineMachine({
   name: "bell",
@@ -49,6 +49,14 @@ it("R24: an alarm rings once, however many nodes ring it", async () => {
   await ringAlarm(node, register, alarm());
   expect(state()).toBe(2);
   expect(await pendingAlarms(node, "bell", "a/b", soon())).toEqual([]);
+});
+
+it("R24: an alarm of an attempt that was not chosen neither fires nor clears the chosen one", async () => {
+  const { node, run, state, alarm } = setUp();
+  await run("set");
+  const chosen = alarm();
+  for (const other of [{ at: 1 }, { transition: "seven" }]) await ringAlarm(node, register, { ...chosen, ...other });
+  expect([state(), alarm()]).toEqual([0, chosen]);
 });
 
 it("an alarm is over when its machine says no, and stays through other changes", async () => {

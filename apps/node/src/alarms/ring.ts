@@ -2,19 +2,20 @@ import { type Change, type Current, type Decision, Unready } from "@quorate/repl
 import { stepOf } from "../machines/job.ts";
 import type { HostedMachine } from "../machines/machine.ts";
 import type { Ran } from "../machines/ran.ts";
-import { type PendingAlarm, alarmsIn, withoutAlarm } from "../machines/tag.ts";
+import { isSameAlarm, withoutAlarm } from "../machines/tag.ts";
 import { EdgeError } from "../service/error.ts";
 import { readRegister } from "../service/kv.ts";
-import { machineNamed, momentAt, registerOf } from "../service/machine.ts";
+import { agreedTime, momentAt } from "../service/moment.ts";
 import type { Node } from "../service/node.ts";
 import type { NamedAlarm } from "./alarm-clock.ts";
+import { alarmsInOrder } from "./due.ts";
 
-const room = "machine/";
+export const machinePrefix = "machine/";
 
 /** What could not be tried, because others like it had to be stopped, is tried again after this long. */
 const untriedMs = 3_000;
 /** What other nodes may know better is left to them for this long at a time. */
-const elsewhereMs = 10_000;
+export const elsewhereMs = 10_000;
 /** No update of the nodes takes longer: then nobody knows an alarm any more that this node does not know. */
 const updateMsMax = 60 * 60_000;
 
@@ -22,10 +23,11 @@ const updateMsMax = 60 * 60_000;
 interface Instance {
   readonly machine: HostedMachine;
   readonly id: string;
+  readonly register: string;
   readonly deadline: number;
 }
 
-type Alarms = Readonly<Record<string, PendingAlarm>>;
+type Alarms = readonly NamedAlarm[];
 
 /** What came of an alarm, and the alarms that its instance has then. */
 interface Rung {
@@ -39,14 +41,14 @@ interface Rung {
  * again, if anything is. What has to wait holds up the others no longer than that.
  */
 export async function ringAlarm(node: Node, register: string, alarm: NamedAlarm): Promise<number | undefined> {
-  const [name = "", ...rest] = register.slice(room.length).split("/");
+  const [name = "", ...rest] = register.slice(machinePrefix.length).split("/");
   const machine = node.machines.get(name);
   if (machine === undefined) return elsewhereMs;
-  const instance = { machine, id: rest.join("/"), deadline: node.clock.now() + node.requestTimeoutMs };
+  const instance = { machine, id: rest.join("/"), register, deadline: node.clock.now() + node.requestTimeoutMs };
   const { againMs, left } = await ring(node, instance, alarm, await callOf(node, instance, alarm));
-  const now = timeOf(node);
+  const now = agreedTime(node);
   // Those that are set from here on have their own turn: one that is always due would never let go.
-  const due = inOrder(left).filter(({ name, set, at }) => at <= now && (name !== alarm.name || set !== alarm.set));
+  const due = left.filter((each) => each.at <= now && (each.name !== alarm.name || !isSameAlarm(each, alarm)));
   const calls = await Promise.all(due.map((each) => callOf(node, instance, each)));
   // They are asked for in their order, and share a round.
   const behind = await Promise.all(due.map((each, index) => ring(node, instance, each, calls[index])));
@@ -56,40 +58,34 @@ export async function ringAlarm(node: Node, register: string, alarm: NamedAlarm)
 /** Runs the transition of an alarm, and clears the alarm, in one change: so it happens once (R24). */
 async function ring(
   node: Node,
-  { machine, id, deadline }: Instance,
+  { machine, id, register, deadline }: Instance,
   alarm: NamedAlarm,
   call: Change<Ran> | number | undefined,
 ): Promise<Rung> {
-  const register = registerOf(machine, id);
   if (typeof call === "number") {
-    return { againMs: call, left: alarmsIn((await readRegister(node, register, deadline))?.tag) };
+    return { againMs: call, left: alarmsInOrder((await readRegister(node, register, deadline))?.tag) };
   }
   const { output } = await node.replica().change(register, ringing(alarm, call), deadline);
   const { ran, left } = output;
   if (ran?.kind !== "rejected") return { againMs: undefined, left };
-  if ("isOutdated" in ran) return { againMs: elsewhereMs, left: {} };
+  if ("isOutdated" in ran) return { againMs: elsewhereMs, left: [] };
   if ("isFinal" in ran) return { againMs: ran.isUntried ? untriedMs : undefined, left };
   node.complaints.hear({ machine: machine.name, id, transition: alarm.transition }, ran);
   return { againMs: undefined, left };
 }
 
-function timeOf(node: Node): number {
-  return Math.floor(node.replica().time?.() ?? node.clock.wall?.() ?? Date.now());
-}
-
 /** The transition of an alarm; undefined if nobody will ever take it, or after how long it is tried again. */
 async function callOf(
   node: Node,
-  { machine, id, deadline }: Instance,
+  { machine, id, register, deadline }: Instance,
   alarm: NamedAlarm,
 ): Promise<Change<Ran> | number | undefined> {
   const { transition, input, name, at, code, by } = alarm;
-  if (by !== undefined && !(await node.access.mayStill(by, registerOf(machine, id)))) {
-    const on = registerOf(machine, id);
-    node.access.audit.refused({ user: by, from: "an alarm", call: transition, on }, "PERMISSION_DENIED");
+  if (by !== undefined && !(await node.access.mayStill(by, register))) {
+    node.access.audit.refused({ user: by, from: "an alarm", call: transition, on: register }, "PERMISSION_DENIED");
     return undefined;
   }
-  const now = timeOf(node);
+  const now = agreedTime(node);
   const given = input === undefined ? undefined : (JSON.parse(input) as unknown);
   const tooBusy = (): EdgeError =>
     new EdgeError("OVERLOADED", "the machines of this node were too busy to ring an alarm");
@@ -118,40 +114,23 @@ interface Made {
   readonly left: Alarms;
 }
 
-function ringing({ name, set }: NamedAlarm, change: Change<Ran> | undefined): Change<Made> {
+function ringing(alarm: NamedAlarm, change: Change<Ran> | undefined): Change<Made> {
   return (current) => {
     if (current instanceof Unready) return (change?.(current) ?? current) as Unready<Made>;
-    const cleared = withoutAlarm(current?.tag, name, set);
+    const cleared = withoutAlarm(current?.tag, alarm.name, alarm);
     if (current === undefined || cleared === undefined) return keeping(current, undefined);
     const { payload, revision, version } = current;
     const before: Current = { payload, revision, version, tag: cleared.tag };
     const decision = change?.(before);
     if (decision instanceof Unready) return decision as Unready<never>;
     const ran = decision?.output;
-    if (decision?.kind === "write") return { ...decision, output: { ran, left: alarmsIn(decision.tag) } };
+    if (decision?.kind === "write") return { ...decision, output: { ran, left: alarmsInOrder(decision.tag) } };
     if (ran !== undefined && isStillSet(ran)) return keeping(current, ran);
     // The state stays, or the machine said no: the alarm is over all the same.
-    return { kind: "write", payload, tag: cleared.tag, output: { ran, left: alarmsIn(cleared.tag) } };
+    return { kind: "write", payload, tag: cleared.tag, output: { ran, left: alarmsInOrder(cleared.tag) } };
   };
 }
 
 function keeping(current: Current | undefined, ran: Ran | undefined): Decision<Made> {
-  return { kind: "keep", output: { ran, left: alarmsIn(current?.tag) } };
-}
-
-/** The alarms of an instance, in the order of their time. */
-export async function pendingAlarms(
-  node: Node,
-  machine: string,
-  id: string,
-  deadline: number,
-): Promise<readonly NamedAlarm[]> {
-  const register = registerOf(machineNamed(node, machine), id);
-  return inOrder(alarmsIn((await readRegister(node, register, deadline))?.tag));
-}
-
-function inOrder(alarms: Alarms): readonly NamedAlarm[] {
-  return Object.entries(alarms)
-    .map(([name, alarm]) => ({ name, ...alarm }))
-    .toSorted((a, b) => a.at - b.at);
+  return { kind: "keep", output: { ran, left: alarmsInOrder(current?.tag) } };
 }

@@ -72,14 +72,22 @@ export function setBy(tag: string, by: string): string | undefined {
   return tagOf(versionIn(tag), Object.fromEntries(alarms));
 }
 
+/**
+ * `set` alone is not enough. It identifies the operation, and a store may hold the alarm of an attempt that ran on another state
+ * and was not chosen.
+ */
+export function isSameAlarm(one: PendingAlarm, other: PendingAlarm): boolean {
+  return (["set", "at", "transition", "input", "by"] as const).every((field) => one[field] === other[field]);
+}
+
 /** The tag without one alarm; undefined if there is no such alarm any more. */
 export function withoutAlarm(
   tag: string | undefined,
   name: string,
-  set: string,
+  expected: PendingAlarm,
 ): { readonly tag: string | undefined } | undefined {
   const { [name]: alarm, ...others } = alarmsIn(tag);
-  return alarm?.set === set ? { tag: tagOf(versionIn(tag), others) } : undefined;
+  return alarm !== undefined && isSameAlarm(alarm, expected) ? { tag: tagOf(versionIn(tag), others) } : undefined;
 }
 
 function tagOf(version: number, alarms: Readonly<Record<string, PendingAlarm>>): string | undefined {

@@ -1,6 +1,6 @@
 import type { MachineHandlers } from "@quorate/protos/contract";
 import type { Node } from "../service/node.ts";
-import { pendingAlarms } from "../alarms/ring.ts";
+import { pendingAlarms } from "../service/machine.ts";
 import { operation, unary } from "./adapter.ts";
 import { header } from "./header.ts";
 

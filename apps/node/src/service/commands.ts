@@ -7,6 +7,7 @@ import {
   putChange,
 } from "@quorate/machine";
 import { type Change, type Command, type Commands, Unready } from "@quorate/replica";
+import { type AlarmDue, unlessAlarmDue } from "../alarms/due.ts";
 import { type LockStep, type LockStepped, lockChange } from "../leases/queue.ts";
 import type { Ran } from "../machines/ran.ts";
 import type { Step } from "../machines/job.ts";
@@ -23,6 +24,8 @@ const lock = 6;
 const transition = 7;
 /** The steps that release 0.2.0 would misread as kind 6. It declines this kind. */
 const lockQueue = 8;
+/** A transition that yields to due alarms. Release 0.2.0 would not yield, and declines this kind. */
+const transitionAfterAlarms = 9;
 
 type PutResult = { readonly created: boolean };
 
@@ -54,9 +57,17 @@ export function compareAndSetCommand(expected: Expected, value: Uint8Array): Com
 }
 
 /** A transition with its checked input, to be made at another node that runs the very same machine (R30). */
-export function transitionCommand({ name, fingerprint }: HostedMachine, id: string, step: Step): Command<Ran> {
+export function transitionCommand(
+  { name, fingerprint }: HostedMachine,
+  id: string,
+  step: Step,
+  dueBy?: number,
+): Command<Ran | AlarmDue> {
   return {
-    encode: () => encoded(transition, [fingerprint, name, id, ...step]),
+    encode: () =>
+      dueBy === undefined
+        ? encoded(transition, [fingerprint, name, id, ...step])
+        : encoded(transitionAfterAlarms, [dueBy, fingerprint, name, id, ...step]),
     decode: decodeJson,
   };
 }
@@ -83,11 +94,11 @@ export function commandsOf(machines: Machines): Commands {
         const expected: Expected = length === 0 ? { kind: "absent" } : { kind: "revision", revision };
         return answering(compareAndSetChange(expected, content.subarray(4 + length)), jsonBytes);
       }
-      case transition: {
-        const [fingerprint, name, id, ...step] = decodeJson<readonly [string, string, string, ...Step]>(content);
-        const machine = machines.get(name);
-        const change = machine?.fingerprint === fingerprint ? machine.forwardedChange(id, step) : undefined;
-        return change && answering(change, jsonBytes);
+      case transition:
+        return transitionOf(machines, decodeJson<Forwarded>(content), undefined);
+      case transitionAfterAlarms: {
+        const [dueBy, ...forwarded] = decodeJson<readonly [number, ...Forwarded]>(content);
+        return transitionOf(machines, forwarded, dueBy);
       }
       case lock:
       case lockQueue:
@@ -96,6 +107,18 @@ export function commandsOf(machines: Machines): Commands {
         return undefined;
     }
   };
+}
+
+type Forwarded = readonly [fingerprint: string, name: string, id: string, ...Step];
+
+function transitionOf(
+  machines: Machines,
+  [fingerprint, name, id, ...step]: Forwarded,
+  dueBy: number | undefined,
+): Change<Uint8Array> | undefined {
+  const machine = machines.get(name);
+  const change = machine?.fingerprint === fingerprint ? machine.forwardedChange(id, step) : undefined;
+  return change && answering(unlessAlarmDue(change, dueBy), jsonBytes);
 }
 
 function answering<Output>(change: Change<Output>, bytesOf: (output: Output) => Uint8Array): Change<Uint8Array> {

@@ -1,7 +1,10 @@
 import { type Moment, type Rejection, decodeState, inexactNumber } from "@quorate/machine";
-import type { Clock, Current } from "@quorate/replica";
+import type { Current } from "@quorate/replica";
 import { cutText } from "@quorate/protos/contract";
 import { unreachable } from "@quorate/synod";
+import type { NamedAlarm } from "../alarms/alarm-clock.ts";
+import { AlarmsDue, afterDueAlarms } from "../alarms/catch-up.ts";
+import { alarmsInOrder, unlessAlarmDue } from "../alarms/due.ts";
 import { type Outdated, outdated } from "../machines/ran.ts";
 import { type Place, failureOf } from "../machines/complaints.ts";
 import { type Step, stepOf } from "../machines/job.ts";
@@ -12,6 +15,7 @@ import { transitionCommand } from "./commands.ts";
 import { EdgeError } from "./error.ts";
 import { lossyPart } from "../json-text.ts";
 import { type Deletable, checkSize, checkText, deleteRegister, readRegister, shown } from "./kv.ts";
+import { momentAt } from "./moment.ts";
 import { type Node, keyBytesMax } from "./node.ts";
 
 const nameBytesMax = 512;
@@ -47,14 +51,29 @@ export interface Prepared {
   readonly step: Step;
 }
 
-/** Runs one transition of one machine. */
+/** Runs one transition of one instance, after its due alarms. */
 export async function execute(node: Node, execution: Execution, deadline: number): Promise<Executed> {
   const { machine, register, place, step } = await prepare(node, execution, deadline);
-  const change = machine.change(place.id, step);
-  const command = machine.mayTravel(place.id, step) ? transitionCommand(machine, place.id, step) : undefined;
-  const { output, revision, version } = await node.replica().change(register, change, deadline, command);
-  if (output.kind === "rejected") throw rejected(node, place, output);
-  return { output: JSON.parse(output.output), revision, version };
+  return await afterDueAlarms(node, deadline, async (dueByOf) => {
+    const dueBy = dueByOf(register);
+    const change = unlessAlarmDue(machine.change(place.id, step), dueBy);
+    const command = machine.mayTravel(place.id, step) ? transitionCommand(machine, place.id, step, dueBy) : undefined;
+    const { output, revision, version } = await node.replica().change(register, change, deadline, command);
+    if (output.kind === "alarm-due") throw new AlarmsDue(new Map([[register, output.alarm]]));
+    if (output.kind === "rejected") throw rejected(node, place, output);
+    return { output: JSON.parse(output.output), revision, version };
+  });
+}
+
+/** The alarms of an instance, earliest first. */
+export async function pendingAlarms(
+  node: Node,
+  machine: string,
+  id: string,
+  deadline: number,
+): Promise<readonly NamedAlarm[]> {
+  const register = registerOf(machineNamed(node, machine), id);
+  return alarmsInOrder((await readRegister(node, register, deadline))?.tag);
 }
 
 /** Checks everything about a transition that can be known before its state is. Throws what its caller is to hear. */
@@ -90,32 +109,6 @@ export async function prepare(
     default:
       return unreachable(check);
   }
-}
-
-/** How often a node that has just started looks whether it has heard of the others' clocks. */
-const lookMs = 10;
-
-/** The time that a majority of the members agrees on, and a seed for random numbers: both belong to the operation. */
-export async function momentAt({ clock, replica }: Node, deadline: number): Promise<Moment> {
-  const time = (): number | undefined => replica().timeAtMost?.();
-  const isToCome = (): boolean => "timeAtMost" in replica() && replica().status().stage.kind === "member";
-  while (time() === undefined && clock.wall !== undefined && clock.now() < deadline && isToCome()) {
-    await new Promise<void>((resolve) => void clock.after(lookMs, resolve));
-  }
-  const now = notBefore(clock, Math.floor(time() ?? clock.wall?.() ?? Date.now()));
-  return { now, seed: Math.floor(Math.random() * 2 ** 32) };
-}
-
-/** What the members agree on becomes narrower as they hear of each other, so that it may be a little less than a moment ago. */
-const steadyMs = 1_000;
-const latest = new WeakMap<Clock, number>();
-
-function notBefore(clock: Clock, now: number): number {
-  const last = latest.get(clock) ?? now;
-  // A clock that is set back is another matter.
-  const steady = last > now && last - now < steadyMs ? last : now;
-  latest.set(clock, steady);
-  return steady;
 }
 
 /** A refusal is the machine's answer; a mistake is nobody's, and its author finds what it takes in the log. */

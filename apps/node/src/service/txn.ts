@@ -1,5 +1,6 @@
 import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/contract";
 import type { Contents, Current, Resolution, Transform } from "@quorate/replica";
+import { type DueBy, afterDueAlarms, checkAlarms } from "../alarms/catch-up.ts";
 import { smallBytes } from "./byte-budget.ts";
 import { EdgeError } from "./error.ts";
 import { readRegister } from "./kv.ts";
@@ -42,24 +43,38 @@ export function answerOf(outcome: Answer | Refusal): Answer {
   return outcome;
 }
 
-async function run(
+/** A transaction that may write, and its preview, see every instance after its due alarms (R24). */
+function run(
   node: Node,
   plan: Plan,
   isReading: boolean,
   deadline: number,
   recorder?: Recorder,
 ): Promise<Answer | Refusal> {
+  const mayChange = [...plan.success, ...plan.failure].some((operation) => operation.mayChange);
+  if (!mayChange) return attempt(node, plan, isReading, deadline, () => undefined, recorder);
+  return afterDueAlarms(node, deadline, (dueBy) => attempt(node, plan, isReading, deadline, dueBy, recorder));
+}
+
+async function attempt(
+  node: Node,
+  plan: Plan,
+  isReading: boolean,
+  deadline: number,
+  dueBy: DueBy,
+  recorder?: Recorder,
+): Promise<Answer | Refusal> {
   const registers = [...new Set([...plan.compare, ...plan.success, ...plan.failure].map(({ register }) => register))];
   if (registers.length === 0 && recorder === undefined) return { kind: "txn", succeeded: true, results: [] };
   const together = isReading ? await readTogether(node, registers, deadline) : undefined;
-  if (together !== undefined) return (await resolve(plan, together)).output;
+  if (together !== undefined) return (await resolve(plan, together, dueBy)).output;
   const replica = node.replica();
   const bytes = registers.reduce((sum, register) => sum + (replica.sizeAtHand?.(register) ?? node.valueBytesMax), 0);
   const isLarge = bytes > smallBytes;
   if (isLarge) await node.answering.take(bytes, deadline);
   try {
     const transform = async (contents: Contents): Promise<Resolution<Answer | Refusal>> => {
-      const resolution = await resolve(plan, contents);
+      const resolution = await resolve(plan, contents, dueBy);
       return isReading ? { writes: new Map(), output: resolution.output } : resolution;
     };
     if (recorder === undefined) return await replica.transact(registers, transform, deadline);
@@ -91,7 +106,12 @@ async function readTogether(node: Node, registers: readonly string[], deadline: 
 }
 
 /** What the transaction makes of these contents: the last payload of each register that it changes, and its answer. */
-async function resolve({ compare, success, failure }: Plan, contents: Contents): Promise<Resolution<Answer | Refusal>> {
+async function resolve(
+  { compare, success, failure }: Plan,
+  contents: Contents,
+  dueBy: DueBy,
+): Promise<Resolution<Answer | Refusal>> {
+  checkAlarms(contents, dueBy);
   const succeeded = compare.every(({ register, holds }) => holds(contents.get(register)));
   const writes = new Map<string, Uint8Array | undefined>();
   const tags = new Map<string, string>();

@@ -1,9 +1,8 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import * as v from "valibot";
 import { nodeFor } from "../../access/view.ts";
-import { pendingAlarms } from "../../alarms/ring.ts";
 import { EdgeError } from "../../service/error.ts";
-import { deleteState, execute, parseJson, readState } from "../../service/machine.ts";
+import { deleteState, execute, parseJson, pendingAlarms, readState } from "../../service/machine.ts";
 import type { Node } from "../../service/node.ts";
 import { stepOnce, stepOnceIf } from "../../leases/once.ts";
 import { bodyOf, idempotencyKeyOf, operate } from "../adapter.ts";
