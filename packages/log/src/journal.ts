@@ -19,6 +19,11 @@ interface Bounds {
   readonly reached: number;
   /** How often somebody was too late again and again, and asked the others to wait. */
   readonly late: number;
+  /**
+   * The ids of the most recently trimmed batches, by number. A writer that finds its batch trimmed looks here to learn
+   * whether it was part of the log. Release 0.2.0 drops this field whenever it updates the bounds.
+   */
+  readonly trimmedIds?: Readonly<Record<number, string>>;
 }
 
 /** What a log has reached is written down about every so many batches, for those who come later. */
@@ -32,6 +37,14 @@ const chunkMax = 10_000;
 const chunkBytesMax = 4_194_304;
 /** Registers that are deleted at a time. */
 const deletesMax = 256;
+/** Every append reads the bounds, so the ids in them are limited to about 3 KiB. */
+const trimmedIdsMax = 100;
+/**
+ * A writer whose last read of the bounds is older reads them again before it writes. Otherwise an idle writer could
+ * fall more than `trimmedIdsMax` batches behind, and its append would have an unknown outcome. Safety does not depend
+ * on this.
+ */
+const boundsFreshMs = 100;
 
 /** The registers of one log, each written once. Those below `begin` are deleted, after that was written. */
 export class Journal {
@@ -42,6 +55,9 @@ export class Journal {
   private losses = 0;
   private heard: number | undefined;
   private pauseMs = 0;
+  /** The highest `begin` that was read, and when the latest read of the bounds started. */
+  private knownBegin = 0;
+  private boundsReadAt = Number.NEGATIVE_INFINITY;
 
   constructor(client: Registers, name: string) {
     this.client = client;
@@ -51,7 +67,11 @@ export class Journal {
   }
 
   async bounds(options: CallOptions): Promise<Bounds> {
-    return boundsIn((await this.client.get(this.boundsKey, options))?.value);
+    const startedAt = performance.now();
+    const bounds = boundsIn((await this.client.get(this.boundsKey, options))?.value);
+    this.knownBegin = Math.max(this.knownBegin, bounds.begin);
+    this.boundsReadAt = Math.max(this.boundsReadAt, startedAt);
+    return bounds;
   }
 
   /** Writes events, as JSON texts, behind all others. `known` is where the log once ended. Resolves with their number. */
@@ -65,26 +85,32 @@ export class Journal {
   }
 
   /**
-   * Writes events as the batch of this number, which follows one that is there. `taken` if somebody was first; `trimmed` if
-   * that part of the log is deleted meanwhile.
+   * Writes events as the batch with this number, whose predecessor must exist. `taken` means that another writer was
+   * first, and `trimmed` that the log begins after it; in both cases the events are certainly not in the log.
    */
   async place(at: number, events: readonly string[], patience: Patience): Promise<"placed" | "taken" | "trimmed"> {
     if (this.pauseMs > 0) await sleep(this.pauseMs);
     this.pauseMs = 0;
+    if (performance.now() - this.boundsReadAt > boundsFreshMs) await this.bounds(patience.left());
+    if (this.knownBegin > at) return "trimmed";
     const startedAt = performance.now();
-    const value = `{"id":"${drawId()}","events":[${events.join()}]}`;
+    const id = drawId();
+    const value = `{"id":"${id}","events":[${events.join()}]}`;
     const { isMine, doubt } = await claim(this.client, this.keyOf(at), value, patience);
     if (!isMine && doubt === undefined) return await this.lose(patience);
-    // Whoever comes too late finds a register free again that was deleted, and would write where nobody reads.
-    const { begin, late } = await this.bounds(patience.left()).catch((cause: unknown) => {
-      throw uncertain(`nobody could tell whether the log ${this.name} still has batch ${at}`, cause);
+    const { begin, late, trimmedIds } = await this.bounds(patience.left()).catch((cause: unknown) => {
+      throw uncertain(`could not check whether batch ${at} of log ${this.name} was trimmed`, cause);
     });
     if (begin > at) {
-      if (doubt !== undefined) throw uncertain(`what became of batch ${at} of the log ${this.name} is deleted`, doubt);
+      // Either the batch was appended and then trimmed, possibly after a consumer read it, or the write came after the
+      // trim and recreated a key that no reader sees. Only in the second case may the events be written again.
       await this.client.delete(this.keyOf(at), patience.left()).catch(() => undefined);
-      return "trimmed";
-    }
-    if (!isMine) return await this.lose(patience);
+      const trimmedId = trimmedIds?.[at];
+      if (trimmedId === undefined) {
+        throw uncertain(`batch ${at} of log ${this.name} was trimmed before the append could be confirmed`, doubt);
+      }
+      if (trimmedId !== id) return "trimmed";
+    } else if (!isMine) return await this.lose(patience);
     this.losses = 0;
     if (late > (this.heard ?? late)) this.pauseMs = politeness * (performance.now() - startedAt);
     this.heard = late;
@@ -140,7 +166,7 @@ export class Journal {
 
   /** Lets the log begin with this batch, then deletes those before it, also what an earlier call has left. */
   async trim(begin: number, options: CallOptions): Promise<void> {
-    await this.advance({ begin }, options);
+    await this.advance({ begin, trimmedIds: await this.idsBefore(begin, options) }, options);
     let deletes: Promise<unknown>[] = [];
     for await (const key of this.client.listKeys(this.from(0, options))) {
       if (this.numberOf(key) >= begin) break;
@@ -160,12 +186,33 @@ export class Journal {
     return "taken";
   }
 
-  private async advance({ begin = 0, reached = 0, late = 0 }: Partial<Bounds>, options: CallOptions): Promise<Bounds> {
-    const later = (old: Bounds = none): Bounds => ({
-      begin: Math.max(old.begin, begin),
-      reached: Math.max(old.reached, reached),
-      late: old.late + late,
-    });
+  /** The ids of the last batches before this one. */
+  private async idsBefore(end: number, options: CallOptions): Promise<Record<number, string>> {
+    const ids: Record<number, string> = {};
+    const first = Math.max(this.knownBegin, end - trimmedIdsMax);
+    if (first >= end) return ids;
+    for await (const { key, value } of this.client.list({ ...this.from(first, options), limit: end - first })) {
+      const [number, id] = [this.numberOf(key), idIn(value)];
+      if (number < end && id !== undefined) ids[number] = id;
+    }
+    return ids;
+  }
+
+  private async advance(to: Partial<Bounds>, options: CallOptions): Promise<Bounds> {
+    const { begin = 0, reached = 0, late = 0, trimmedIds = {} } = to;
+    const later = (old: Bounds = none): Bounds => {
+      const first = Math.max(old.begin, begin);
+      // A key that a concurrent trim had already deleted may have held a late write when its id was read.
+      const added = Object.entries(trimmedIds).filter(([number]) => Number(number) >= old.begin);
+      const ids = [...Object.entries(old.trimmedIds ?? {}), ...added];
+      const kept = ids.filter(([number]) => Number(number) >= first - trimmedIdsMax);
+      return {
+        begin: first,
+        reached: Math.max(old.reached, reached),
+        late: old.late + late,
+        ...(kept.length > 0 && { trimmedIds: Object.fromEntries(kept) }),
+      };
+    };
     return (await this.client.update<Bounds>(this.boundsKey, later, options)).value;
   }
 
@@ -209,6 +256,11 @@ export function folderOf(name: string): string {
 
 function boundsIn(value: Uint8Array | undefined): Bounds {
   return value === undefined ? none : (JSON.parse(text.decode(value)) as Bounds);
+}
+
+/** Reads only the start of a batch, so that a large or corrupt one does not hold up a trim. */
+function idIn(value: Uint8Array): string | undefined {
+  return /^\{"id":"(\d+)"/.exec(text.decode(value.subarray(0, 32)))?.[1];
 }
 
 function drawId(): string {

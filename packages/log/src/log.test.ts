@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { type Log, type LogEntry, openLog, type ReadOptions } from "./log.ts";
 import { Memory } from "./memory.test-support.ts";
 
@@ -20,6 +20,10 @@ const alone = (events: readonly Note[], from = 0): LogEntry<Note>[] =>
 
 /** The key of the batch that begins here. */
 const keyOf = (position: number): string => `log/notes/events/${String(position).padStart(16, "0")}`;
+
+// The number of reads in an append depends on the time since the last one.
+beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
+afterEach(() => void vi.useRealTimers());
 
 describe("a log", () => {
   it("is read as it was appended, from anywhere", async () => {
@@ -212,7 +216,7 @@ describe("a trimmed log", () => {
     expect([...memory.held.keys()].toSorted()).toEqual(["log/notes/bounds", keyOf(10)]);
   });
 
-  it("leaves an append unknown whose place was deleted before anybody knew what became of it", async () => {
+  it("confirms an append whose reply was lost and whose batch was trimmed before the retry", async () => {
     const memory = new Memory();
     const [log, other] = [openLog<Note>(memory.client(), "notes"), openLog<Note>(memory.client(), "notes")];
     await log.append(["first"]);
@@ -224,8 +228,112 @@ describe("a trimmed log", () => {
       await other.trim(3_000);
       return undefined;
     };
-    await expect(log.append(["mine"])).rejects.toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
+    expect(await log.append(["mine"])).toEqual({ position: 1_000 });
     expect(await readAll(log)).toEqual([]);
+    expect([...memory.held.keys()]).toEqual(["log/notes/bounds"]);
+  });
+
+  it("accepts an append from a writer that was idle during a long trim", async () => {
+    const memory = new Memory();
+    const [idle, log] = [openLog<Note>(memory.client(), "notes"), openLog<Note>(memory.client(), "notes")];
+    await idle.append(["first"]);
+    for (const note of notes(299)) await log.append([note]);
+    await log.trim(300_000);
+    vi.advanceTimersByTime(101);
+    expect(await idle.append(["late"])).toEqual({ position: 300_000 });
+    expect(memory.held.get("log/notes/bounds")?.value.length).toBeLessThan(4_096);
+  });
+});
+
+describe("an append that races with a trim", () => {
+  /** A producer that has appended once, and a consumer that reads and trims everything. */
+  async function queue() {
+    const memory = new Memory();
+    const [producer, other] = [openLog<Note>(memory.client(), "notes"), openLog<Note>(memory.client(), "notes")];
+    await producer.append(["first"]);
+    const consumed: Note[] = [];
+    const consume = async (): Promise<void> => {
+      for (const { event } of await readAll(other)) consumed.push(event);
+      await other.trim((await other.bounds()).end);
+    };
+    /** Runs `action` once, before the next such call. */
+    const before = (wanted: string, action: () => Promise<unknown>): void => {
+      memory.meddle = async (call) => {
+        if (call !== wanted) return undefined;
+        memory.meddle = () => undefined;
+        await action();
+        return undefined;
+      };
+    };
+    const copies = async (): Promise<number> => {
+      await consume();
+      return consumed.filter((event) => event === "mine").length;
+    };
+    return { memory, producer, other, consume, before, copies };
+  }
+
+  it.each([0, 99])("is applied once if it is consumed with %i later batches before it is confirmed", async (later) => {
+    const { producer, other, consume, before, copies } = await queue();
+    before("get log/notes/bounds", async () => {
+      for (const note of notes(later)) {
+        await other.append([note]);
+        if (note.endsWith("0")) await consume();
+      }
+      await consume();
+    });
+    expect(await producer.append(["mine"])).toEqual({ position: 1_000 });
+    expect(await copies()).toBe(1);
+  });
+
+  it("is retried if another writer's batch was trimmed from its position first", async () => {
+    const { producer, other, consume, before, copies } = await queue();
+    before(`compareAndSet ${keyOf(1)}`, () => other.append(["theirs"]).then(consume));
+    expect(await producer.append(["mine"])).toEqual({ position: 2_000 });
+    expect(await copies()).toBe(1);
+  });
+
+  it("is not confirmed by a second, slower trim that read its late write", async () => {
+    const { memory, producer, other, consume, copies } = await queue();
+    await other.append(["theirs"]);
+    const [listing, written] = [Promise.withResolvers<undefined>(), Promise.withResolvers<undefined>()];
+    let lists = 0;
+    // The first list finds the end of the log; the second reads the ids.
+    memory.meddle = (call) => {
+      if (!call.startsWith("list") || ++lists < 2) return undefined;
+      memory.meddle = () => undefined;
+      listing.resolve(undefined);
+      return written.promise;
+    };
+    const slowTrim = openLog<Note>(memory.client(), "notes").trim(2_000);
+    await listing.promise;
+    await consume();
+    memory.meddle = (call) => {
+      if (call !== "get log/notes/bounds") return undefined;
+      written.resolve(undefined);
+      return slowTrim.then(() => undefined);
+    };
+    expect(await producer.append(["mine"])).toEqual({ position: 2_000 });
+    expect(await copies()).toBe(1);
+  });
+
+  it("has an unknown outcome, and is not repeated, once its id is no longer recorded", async () => {
+    const { producer, other, consume, before, copies } = await queue();
+    before("get log/notes/bounds", async () => {
+      for (const note of notes(100)) await other.append([note]);
+      await consume();
+    });
+    await expect(producer.append(["mine"])).rejects.toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
+    expect(await producer.append(["next"])).toEqual({ position: 102_000 });
+    expect(await copies()).toBe(1);
+  });
+
+  it("has an unknown outcome if release 0.2.0 trimmed it, which records no ids", async () => {
+    const { memory, producer, before } = await queue();
+    before("get log/notes/bounds", () =>
+      memory.client().update("log/notes/bounds", () => ({ begin: 2, reached: 0, late: 0 })),
+    );
+    await expect(producer.append(["mine"])).rejects.toMatchObject({ outcome: "unknown" });
+    expect(await readAll(producer)).toEqual([]);
   });
 });
 

@@ -105,6 +105,23 @@ describe("a machine on a log", () => {
     await expect(logMachine(memory.client(), counter, "a").get()).rejects.toMatchObject({ reason: "LOG_TRIMMED" });
   });
 
+  it("applies a transition once if its event is trimmed before it is confirmed", async () => {
+    const memory = new Memory();
+    const [machine, other] = [logMachine(memory.client(), counter, "a"), logMachine(memory.client(), counter, "a")];
+    await machine.execute("add", {});
+    memory.meddle = (call) => {
+      if (!call.startsWith("compareAndSet")) return undefined;
+      memory.meddle = async () => {
+        memory.meddle = () => undefined;
+        await other.log.trim((await other.snapshot()).position);
+        return undefined;
+      };
+      return undefined;
+    };
+    expect((await machine.execute("add", {})).output).toBe(2);
+    expect((await other.get()).state).toEqual({ value: 2 });
+  });
+
   it("says which event a new version of the machine does not accept", async () => {
     const memory = new Memory();
     await logMachine(memory.client(), counter, "a").execute("add", { by: 2 });
