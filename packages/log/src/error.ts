@@ -11,6 +11,7 @@ const codes = {
   REJECTED_BY_TRANSITION: 9,
   LOG_TRIMMED: 11,
   TRANSITION_FAILED: 13,
+  MACHINE_OUTDATED: 14,
   CORRUPT: 15,
 } as const;
 

@@ -1,5 +1,13 @@
 import type { CallOptions } from "@quorate/client";
-import { type AnyMachine, type Json, type Rejection, type TransitionRun, runTransition } from "@quorate/machine";
+import {
+  type AnyMachine,
+  type Json,
+  type Rejection,
+  type TransitionRun,
+  migrated,
+  runTransition,
+  versionOf,
+} from "@quorate/machine";
 import type { Answer, Weighed } from "./batches.ts";
 import type { Registers } from "./claim.ts";
 import { factsOf, failure } from "./error.ts";
@@ -38,6 +46,8 @@ interface Attempt {
 
 interface Snapshot extends Omit<Moment, "state"> {
   readonly state: Json;
+  /** The version of the machine that wrote the state. Release 0.2.0 did not record it. */
+  readonly machineVersion?: number;
 }
 
 /** The state of one machine as its log has it: what the events make of a snapshot, or of the initial state. */
@@ -46,9 +56,12 @@ export class Fold {
   private readonly definition: AnyMachine;
   private readonly journal: Journal;
   private readonly snapshotKey: string;
+  /** The machine version of a snapshot that records none; undefined if it is not known. */
+  private readonly legacySnapshotVersion: number | undefined;
   private now: Moment | undefined;
 
-  constructor(client: Registers, definition: AnyMachine, journal: Journal) {
+  constructor(client: Registers, definition: AnyMachine, journal: Journal, legacySnapshotVersion: number | undefined) {
+    this.legacySnapshotVersion = legacySnapshotVersion ?? (versionOf(definition) === 1 ? 1 : undefined);
     this.client = client;
     this.definition = definition;
     this.journal = journal;
@@ -63,7 +76,11 @@ export class Fold {
         const attempt = this.attempt(now, commands);
         // What changes nothing is true if nothing has changed meanwhile.
         if (attempt.events.length === 0 && isCurrent) return attempt;
-        if (attempt.events.length > 0 && (await this.journal.place(now.next, attempt.events, patience)) === "placed") {
+        const version = versionOf(this.definition);
+        if (
+          attempt.events.length > 0 &&
+          (await this.journal.place(now.next, attempt.events, patience, version)) === "placed"
+        ) {
           this.now = attempt.after;
           return attempt;
         }
@@ -75,7 +92,7 @@ export class Fold {
   /** Writes down the state that is known, unless there is a later one. Resolves with the batch that comes after it. */
   async save(options: CallOptions): Promise<number> {
     const { state, ...place } = this.now ?? this.initial();
-    const mine = { ...place, state: JSON.parse(state) as Json };
+    const mine = { ...place, machineVersion: versionOf(this.definition), state: JSON.parse(state) as Json };
     const later = (old: Snapshot = mine): Snapshot => (old.next > mine.next ? old : mine);
     const { value } = await this.client.update<Snapshot>(this.snapshotKey, later, options);
     return value.next;
@@ -86,7 +103,7 @@ export class Fold {
     const events: string[] = [];
     const answers = commands.map(({ step }): Answer<Done> => {
       if (step === undefined) return answerOf({ state, version, output: "null" });
-      const made = this.make(state, step);
+      const made = withoutAlarms(this.make(state, step));
       if (made.kind === "rejected") {
         return () => {
           throw refusalOf(`${this.definition.name}.${step.transition}`, made);
@@ -107,7 +124,8 @@ export class Fold {
     let now = this.now ?? (await this.snapshot(patience));
     for (;;) {
       try {
-        for await (const { number, events } of this.journal.batches(now.next, patience.left())) {
+        for await (const { number, events, machineVersion = 1 } of this.journal.batches(now.next, patience.left())) {
+          this.requireVersion(machineVersion);
           let { state, version } = now;
           for (const event of events) state = this.again(state, event as unknown as Transition, ++version);
           now = { state, version, next: number + 1 };
@@ -138,16 +156,50 @@ export class Fold {
     return runTransition(this.definition, transition, state, input === undefined ? undefined : JSON.stringify(input));
   }
 
+  /** The stored snapshot, migrated to this version of the machine; the initial state if there is no usable one. */
   private async snapshot(patience: Patience): Promise<Moment> {
     const entry = await this.client.get(this.snapshotKey, patience.left());
     if (entry === undefined) return this.initial();
-    const { state, ...place } = JSON.parse(new TextDecoder().decode(entry.value)) as Snapshot;
-    return { ...place, state: JSON.stringify(state) };
+    const stored = JSON.parse(new TextDecoder().decode(entry.value)) as Snapshot;
+    const { state, version, next, machineVersion = this.legacySnapshotVersion } = stored;
+    if (machineVersion === undefined) {
+      // A guess could skip a migration or run it twice. A complete log does not need the snapshot.
+      if ((await this.journal.bounds(patience.left())).begin === 0) return this.initial();
+      throw failure(
+        "INVALID_ARGUMENT",
+        `the snapshot of ${this.journal.name} was written by release 0.2.0 and does not record its machine version; ` +
+          "set the option legacySnapshotVersion to the version of the machine that wrote it",
+      );
+    }
+    this.requireVersion(machineVersion);
+    const made = migrated(this.definition, JSON.stringify(state), machineVersion);
+    if (made.kind === "rejected") throw refusalOf(`${this.definition.name}.migrate`, made);
+    return { state: made.state, version, next };
+  }
+
+  /** Older code must not interpret, or write on top of, what a newer version of the machine stored (R30). */
+  private requireVersion(written: number): void {
+    const here = versionOf(this.definition);
+    if (written <= here) return;
+    const message = `version ${written} of the machine wrote ${this.journal.name}, but this process runs version ${here}`;
+    throw failure("MACHINE_OUTDATED", message, { metadata: { machine: this.definition.name } });
   }
 
   private initial(): Moment {
     return { version: 0, next: 0, state: JSON.stringify(this.definition.initial) };
   }
+}
+
+/**
+ * Rejects a transition that sets an alarm: no node knows the machine, so the alarm would never fire. Events that are
+ * already in the log are replayed without this check.
+ */
+function withoutAlarms(made: TransitionRun): TransitionRun {
+  if (made.kind === "rejected") return made;
+  const [name] = Object.entries(made.alarms ?? {}).find(([, alarm]) => alarm !== null) ?? [];
+  if (name === undefined) return made;
+  const message = `it sets the alarm ${JSON.stringify(name)}, but logMachine does not support alarms; use client.machine`;
+  return { kind: "rejected", message, isMistake: true };
 }
 
 function answerOf(done: Done): Answer<Done> {

@@ -9,6 +9,8 @@ import type { Patience } from "./patience.ts";
 export interface Batch {
   readonly number: number;
   readonly events: readonly Json[];
+  /** The version of the machine that wrote the events. Absent for version 1, in plain logs, and in release 0.2.0. */
+  readonly machineVersion?: number | undefined;
 }
 
 /** What is written down of a log besides its events. All of it only grows. */
@@ -88,14 +90,20 @@ export class Journal {
    * Writes events as the batch with this number, whose predecessor must exist. `taken` means that another writer was
    * first, and `trimmed` that the log begins after it; in both cases the events are certainly not in the log.
    */
-  async place(at: number, events: readonly string[], patience: Patience): Promise<"placed" | "taken" | "trimmed"> {
+  async place(
+    at: number,
+    events: readonly string[],
+    patience: Patience,
+    machineVersion = 1,
+  ): Promise<"placed" | "taken" | "trimmed"> {
     if (this.pauseMs > 0) await sleep(this.pauseMs);
     this.pauseMs = 0;
     if (performance.now() - this.boundsReadAt > boundsFreshMs) await this.bounds(patience.left());
     if (this.knownBegin > at) return "trimmed";
     const startedAt = performance.now();
     const id = drawId();
-    const value = `{"id":"${id}","events":[${events.join()}]}`;
+    const version = machineVersion === 1 ? "" : `"machineVersion":${machineVersion},`;
+    const value = `{"id":"${id}",${version}"events":[${events.join()}]}`;
     const { isMine, doubt } = await claim(this.client, this.keyOf(at), value, patience);
     if (!isMine && doubt === undefined) return await this.lose(patience);
     const { begin, late, trimmedIds } = await this.bounds(patience.left()).catch((cause: unknown) => {
@@ -220,8 +228,8 @@ export class Journal {
   private async *chunks(from: number, options: CallOptions): AsyncGenerator<readonly Batch[], void> {
     let [chunk, bytes]: [Batch[], number] = [[], 0];
     for await (const { key, value } of this.client.list(this.from(from, options))) {
-      const { events } = JSON.parse(text.decode(value)) as Pick<Batch, "events">;
-      chunk.push({ number: this.numberOf(key), events });
+      const { events, machineVersion } = JSON.parse(text.decode(value)) as Omit<Batch, "number">;
+      chunk.push({ number: this.numberOf(key), events, machineVersion });
       bytes += value.length;
       if (chunk.length < chunkMax && bytes < chunkBytesMax) continue;
       yield chunk;

@@ -137,3 +137,36 @@ describe("a machine on a log", () => {
     );
   });
 });
+
+describe("features that a log machine does not support", () => {
+  const order = defineMachine({
+    name: "order",
+    initial: 0,
+    transitions: {
+      at: { apply: (state: number) => ({ state: state + 1, alarms: { due: { at: 1, transition: "clear" } } }) },
+      after: { apply: (state: number) => ({ state, alarms: { due: { afterMs: 1, transition: "clear" } } }) },
+      clear: { apply: (state: number) => ({ state: state + 1, alarms: { due: null } }) },
+    },
+  });
+
+  it("fails a transition that sets an alarm, and not the others of its batch", async () => {
+    const machine = logMachine(new Memory().client(), order, "a");
+    const failed = { status: "rejected", reason: { reason: "TRANSITION_FAILED", outcome: "not-applied" } };
+    const calls = [machine.execute("at"), machine.execute("after"), machine.execute("clear")];
+    expect(await Promise.allSettled(calls)).toMatchObject([failed, failed, { value: { version: 1 } }]);
+    await expect(calls[0]).rejects.toThrow('sets the alarm "due", but logMachine does not support alarms');
+  });
+
+  it("still replays a stored event that set an alarm", async () => {
+    const machine = logMachine(new Memory().client(), order, "a");
+    await machine.log.append([{ transition: "at" }]);
+    expect((await machine.get()).state).toBe(1);
+  });
+
+  it("rejects an idempotency key", async () => {
+    const machine = logMachine(new Memory().client(), counter, "a");
+    const executed = machine.execute("add", {}, { idempotencyKey: "k" });
+    await expect(executed).rejects.toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
+    expect((await machine.get()).version).toBe(0);
+  });
+});

@@ -1,4 +1,4 @@
-import type { CallOptions, Executed, MachineState, TypedMachine } from "@quorate/client";
+import type { CallOptions, Executed, MachineState, OnceOptions, TypedMachine } from "@quorate/client";
 import { type AnyMachine, type Json, checkTransition } from "@quorate/machine";
 import { Batches } from "./batches.ts";
 import type { Registers } from "./claim.ts";
@@ -12,6 +12,11 @@ import { positionOf } from "./position.ts";
 export interface LogMachineOptions {
   /** A snapshot is written about every so many events; 1,000 unless given. */
   readonly snapshotEvery?: number | undefined;
+  /**
+   * The machine version that wrote a snapshot with release 0.2.0, which did not record it. Required only if the
+   * machine's version is above 1 and the log was trimmed up to such a snapshot.
+   */
+  readonly legacySnapshotVersion?: number | undefined;
 }
 
 /**
@@ -30,12 +35,18 @@ export function logMachine<Machine extends AnyMachine>(
   client: Registers,
   definition: Machine,
   id: string,
-  { snapshotEvery = 1_000 }: LogMachineOptions = {},
+  { snapshotEvery = 1_000, legacySnapshotVersion }: LogMachineOptions = {},
 ): LogMachine<Machine> {
   if (typeof id !== "string" || id === "") throw new TypeError("the id of a machine is a text that is not empty");
   if (!(snapshotEvery >= 1)) throw new TypeError("snapshotEvery is a number of events, 1 at least");
+  if (
+    legacySnapshotVersion !== undefined &&
+    !(Number.isSafeInteger(legacySnapshotVersion) && legacySnapshotVersion >= 1)
+  ) {
+    throw new TypeError(`legacySnapshotVersion must be a positive integer, got ${String(legacySnapshotVersion)}`);
+  }
   const name = `${definition.name}/${id}`;
-  const fold = new Fold(client, definition, new Journal(client, name));
+  const fold = new Fold(client, definition, new Journal(client, name), legacySnapshotVersion);
   const batches = new Batches<Command, Done>(async (commands, patience) => {
     const { after, events, answers } = await fold.run(commands, patience);
     const before = after.version - events.length;
@@ -46,7 +57,14 @@ export function logMachine<Machine extends AnyMachine>(
   });
   const machine = {
     log: openLog<Transition>(client, name),
-    async execute(transition: string, input?: unknown, options: CallOptions = {}): Promise<Executed<Json>> {
+    async execute(
+      transition: string,
+      input?: unknown,
+      options: CallOptions & OnceOptions = {},
+    ): Promise<Executed<Json>> {
+      if (options.idempotencyKey !== undefined) {
+        throw failure("INVALID_ARGUMENT", "logMachine does not support idempotencyKey; use client.machine");
+      }
       const { output, version } = await batches.ask(commandOf(definition, transition, input), options);
       return {
         output: JSON.parse(output) as Json,
