@@ -4,6 +4,7 @@ import { Batches, type Weighed } from "./batches.ts";
 import type { Registers } from "./claim.ts";
 import { failure } from "./error.ts";
 import { Journal } from "./journal.ts";
+import { requireKnownOptions } from "./options.ts";
 import { eventsMax, placeOf, positionOf } from "./position.ts";
 
 /** An event and its place in the log. Positions grow, and are not without gaps: `from: position + 1` is the next event. */
@@ -61,10 +62,14 @@ export function openLog<Event = Json>(client: Registers, name: string): Log<Even
   });
   return {
     name,
-    append: async (events, options = {}) => ({ position: await batches.ask(appendedOf(events), options) }),
+    async append(events, options = {}) {
+      requireKnownOptions("append", options);
+      return { position: await batches.ask(appendedOf(events), options) };
+    },
     read: (options = {}) => entries<Event>(journal, options, false),
     follow: (options = {}) => entries<Event>(journal, options, true),
     async trim(before, options = {}) {
+      requireKnownOptions("trim", options);
       const [number] = placeOf(requirePosition("before", before));
       const { begin } = await journal.bounds(options);
       const end = number > begin ? await journal.end(options) : begin;
@@ -73,6 +78,7 @@ export function openLog<Event = Json>(client: Registers, name: string): Log<Even
       return { begin: positionOf(Math.max(begin, number)) };
     },
     async bounds(options = {}) {
+      requireKnownOptions("bounds", options);
       const { begin } = await journal.bounds(options);
       return { begin: positionOf(begin), end: positionOf(await journal.end(options)) };
     },
@@ -84,6 +90,7 @@ async function* entries<Event>(
   { from, ...options }: ReadOptions,
   isLive: boolean,
 ): AsyncGenerator<LogEntry<Event>, void> {
+  requireKnownOptions(isLive ? "follow" : "read", options, ["from", "timeoutMs", "signal"]);
   const first = from === undefined ? positionOf((await journal.bounds(options)).begin) : requirePosition("from", from);
   let [next] = placeOf(first);
   do {

@@ -1,4 +1,4 @@
-import type { CallOptions, Executed, MachineState, OnceOptions, TypedMachine } from "@quorate/client";
+import type { CallOptions, Executed, MachineState, TypedMachine } from "@quorate/client";
 import { type AnyMachine, type Json, checkTransition } from "@quorate/machine";
 import { Batches } from "./batches.ts";
 import type { Registers } from "./claim.ts";
@@ -6,6 +6,7 @@ import { failure } from "./error.ts";
 import { type Command, type Done, Fold, type Transition } from "./fold.ts";
 import { Journal } from "./journal.ts";
 import { type Log, openLog } from "./log.ts";
+import { requireKnownOptions } from "./options.ts";
 import { positionOf } from "./position.ts";
 
 /** How a machine keeps its log short to read. */
@@ -35,8 +36,10 @@ export function logMachine<Machine extends AnyMachine>(
   client: Registers,
   definition: Machine,
   id: string,
-  { snapshotEvery = 1_000, legacySnapshotVersion }: LogMachineOptions = {},
+  settings: LogMachineOptions = {},
 ): LogMachine<Machine> {
+  requireKnownOptions("logMachine", settings, ["snapshotEvery", "legacySnapshotVersion"]);
+  const { snapshotEvery = 1_000, legacySnapshotVersion } = settings;
   if (typeof id !== "string" || id === "") throw new TypeError("the id of a machine is a text that is not empty");
   if (!(snapshotEvery >= 1)) throw new TypeError("snapshotEvery is a number of events, 1 at least");
   if (
@@ -57,14 +60,8 @@ export function logMachine<Machine extends AnyMachine>(
   });
   const machine = {
     log: openLog<Transition>(client, name),
-    async execute(
-      transition: string,
-      input?: unknown,
-      options: CallOptions & OnceOptions = {},
-    ): Promise<Executed<Json>> {
-      if (options.idempotencyKey !== undefined) {
-        throw failure("INVALID_ARGUMENT", "logMachine does not support idempotencyKey; use client.machine");
-      }
+    async execute(transition: string, input?: unknown, options: CallOptions = {}): Promise<Executed<Json>> {
+      requireKnownOptions("logMachine.execute", options);
       const { output, version } = await batches.ask(commandOf(definition, transition, input), options);
       return {
         output: JSON.parse(output) as Json,
@@ -73,11 +70,13 @@ export function logMachine<Machine extends AnyMachine>(
       };
     },
     async get(options: CallOptions = {}): Promise<MachineState<Json>> {
+      requireKnownOptions("logMachine.get", options);
       const { state, version } = await batches.ask(look, options);
       const revision = version === 0 ? undefined : String(version);
       return { state: JSON.parse(state) as Json, revision, version };
     },
     async snapshot(options: CallOptions = {}): Promise<{ readonly position: number }> {
+      requireKnownOptions("logMachine.snapshot", options);
       await batches.ask(look, options);
       return { position: positionOf(await fold.save(options)) };
     },

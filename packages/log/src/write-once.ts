@@ -1,5 +1,6 @@
 import type { CallOptions, Client } from "@quorate/client";
 import { claim } from "./claim.ts";
+import { requireKnownOptions } from "./options.ts";
 import { patienceOf } from "./patience.ts";
 
 /** A register that keeps the first value it was given. */
@@ -12,13 +13,15 @@ export interface WriteOnce {
 
 /** The write-once register under a key, for as long as nobody writes or deletes that key by other means. */
 export function writeOnce(client: Pick<Client, "get" | "compareAndSet">, key: string): WriteOnce {
-  const read = async (options?: CallOptions): Promise<string | undefined> => {
+  const read = async (options: CallOptions = {}): Promise<string | undefined> => {
+    requireKnownOptions("writeOnce.read", options);
     const entry = await client.get(key, options);
     return entry && new TextDecoder().decode(entry.value);
   };
   return {
     read,
     async write(value, options = {}) {
+      requireKnownOptions("writeOnce.write", options);
       const patience = patienceOf(options);
       for (;;) {
         const { isMine } = await claim(client, key, value, patience);
