@@ -42,11 +42,10 @@ const deletesMax = 256;
 /** Every append reads the bounds, so the ids in them are limited to about 3 KiB. */
 const trimmedIdsMax = 100;
 /**
- * A writer whose last read of the bounds is older reads them again before it writes. Otherwise an idle writer could
- * fall more than `trimmedIdsMax` batches behind, and its append would have an unknown outcome. Safety does not depend
- * on this.
+ * A writer that was idle for longer reads the bounds before it writes. Otherwise it could be more than `trimmedIdsMax`
+ * batches behind, and its append would have an unknown outcome. Safety does not depend on this.
  */
-const boundsFreshMs = 100;
+const idleMs = 100;
 
 /** The registers of one log, each written once. Those below `begin` are deleted, after that was written. */
 export class Journal {
@@ -57,9 +56,10 @@ export class Journal {
   private losses = 0;
   private heard: number | undefined;
   private pauseMs = 0;
-  /** The highest `begin` that was read, and when the latest read of the bounds started. */
+  /** The highest `begin` that was read. */
   private knownBegin = 0;
-  private boundsReadAt = Number.NEGATIVE_INFINITY;
+  /** When the last reply arrived. Latency is not idle time: an extra read would starve a writer that is losing races. */
+  private activeAt = Number.NEGATIVE_INFINITY;
 
   constructor(client: Registers, name: string) {
     this.client = client;
@@ -69,10 +69,9 @@ export class Journal {
   }
 
   async bounds(options: CallOptions): Promise<Bounds> {
-    const startedAt = performance.now();
     const bounds = boundsIn((await this.client.get(this.boundsKey, options))?.value);
     this.knownBegin = Math.max(this.knownBegin, bounds.begin);
-    this.boundsReadAt = Math.max(this.boundsReadAt, startedAt);
+    this.activeAt = performance.now();
     return bounds;
   }
 
@@ -98,13 +97,14 @@ export class Journal {
   ): Promise<"placed" | "taken" | "trimmed"> {
     if (this.pauseMs > 0) await sleep(this.pauseMs);
     this.pauseMs = 0;
-    if (performance.now() - this.boundsReadAt > boundsFreshMs) await this.bounds(patience.left());
+    if (performance.now() - this.activeAt > idleMs) await this.bounds(patience.left());
     if (this.knownBegin > at) return "trimmed";
     const startedAt = performance.now();
     const id = drawId();
     const version = machineVersion === 1 ? "" : `"machineVersion":${machineVersion},`;
     const value = `{"id":"${id}",${version}"events":[${events.join()}]}`;
     const { isMine, doubt } = await claim(this.client, this.keyOf(at), value, patience);
+    this.activeAt = performance.now();
     if (!isMine && doubt === undefined) return await this.lose(patience);
     const { begin, late, trimmedIds } = await this.bounds(patience.left()).catch((cause: unknown) => {
       throw uncertain(`could not check whether batch ${at} of log ${this.name} was trimmed`, cause);
@@ -132,6 +132,7 @@ export class Journal {
     const { begin, reached } = await this.bounds(options);
     let end = Math.max(begin, reached);
     for await (const key of this.client.listKeys(this.from(end, options))) end = this.numberOf(key) + 1;
+    this.activeAt = performance.now();
     return end;
   }
 

@@ -55,6 +55,18 @@ describe("a log", () => {
     expect(memory.calls).toHaveLength(2);
   });
 
+  it("adds no reads between the attempts of a writer that loses races on a slow cluster", async () => {
+    const memory = new Memory();
+    const [log, other] = [openLog<Note>(memory.client(), "notes"), openLog<Note>(memory.client(), "notes")];
+    await log.append(["first"]);
+    for (const note of notes(5)) await other.append([note]);
+    memory.calls.length = 0;
+    memory.meddle = () => void vi.advanceTimersByTime(500);
+    expect(await log.append(["mine"])).toEqual({ position: 6_000 });
+    const kinds = memory.calls.map((call) => call.split(" ")[0]).join(" ");
+    expect(kinds).toBe(`${"compareAndSet ".repeat(4)}update get list compareAndSet get`);
+  });
+
   it("keeps what several writers append at once, each once and in its order", async () => {
     const memory = new Memory();
     const writers = ["a", "b", "c"].map((name) => ({ name, log: openLog<string>(memory.client(), "notes") }));

@@ -18,7 +18,10 @@ const facts: readonly Fact[] = [
 /** Judges a cut that contains the effect, and this register for the key of its cause. */
 function problemWith(cause: Envelope): string | undefined {
   const registers = Object.entries({ cause, effect: envelope(ballot(3, 175), "y") });
-  return causeMissing(settled(registers.map(([key, each]) => ({ key, content: encodeEnvelope(each) }))), facts);
+  return causeMissing(
+    settled(registers.map(([key, each]) => ({ key, ballot: ballot(4, 1), content: encodeEnvelope(each) }))),
+    facts,
+  );
 }
 
 describe("a cut that contains an effect", () => {
