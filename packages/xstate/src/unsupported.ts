@@ -49,7 +49,8 @@ function nameless(where: string): TypeError {
   );
 }
 
-function* nodesFrom(node: AnyStateNode): Generator<AnyStateNode> {
+/** Yields a state node and all its descendants. */
+export function* nodesFrom(node: AnyStateNode): Generator<AnyStateNode> {
   yield node;
   for (const child of Object.values(node.states)) yield* nodesFrom(child);
 }

@@ -21,7 +21,7 @@ import {
   initialTransition,
 } from "xstate";
 import { type PendingTimers, Timers } from "./timers.ts";
-import { type Action, checkAction, checkMachine, unsupported } from "./unsupported.ts";
+import { type Action, checkAction, checkMachine, nodesFrom, unsupported } from "./unsupported.ts";
 
 /** What is stored of an instance: a persisted snapshot of XState, and whether its delays run yet. */
 export interface StoredSnapshot<Machine extends AnyStateMachine> {
@@ -124,8 +124,9 @@ function start(machine: AnyStateMachine, input: unknown): Outcome {
  * `self` that is still in the initial state.
  */
 function next(machine: AnyStateMachine, persisted: object, event: AnyEventObject | undefined): Outcome {
+  const snapshot = withHistory(persisted, (id) => [...nodesFrom(machine.root)].find((node) => node.id === id));
   // This actor is never started, so it executes nothing.
-  const self = createActor(machine, { snapshot: persisted as never });
+  const self = createActor(machine, { snapshot: snapshot as never });
   const before = checked(self.getSnapshot());
   if (event === undefined || before.status !== "active") return [before, []];
   const refuse = (what: string) => (): never => {
@@ -167,5 +168,18 @@ function route(machine: AnyStateMachine, action: Action, timers: Timers): readon
 }
 
 function stored(machine: AnyStateMachine, snapshot: AnyMachineSnapshot, isStarted: boolean): Stored {
-  return { ...(machine.getPersistedSnapshot(snapshot) as unknown as Stored), isStarted };
+  const persisted = withHistory(machine.getPersistedSnapshot(snapshot), (id) => ({ id }));
+  return { ...(persisted as Stored), isStarted };
+}
+
+/**
+ * Replaces the state nodes in a snapshot's history, and drops those that `convert` does not know. They are stored as
+ * `{ id }`, as recent versions of XState do; 5.19 neither writes nor reads that form.
+ */
+function withHistory(snapshot: object, convert: (id: string) => object | undefined): object {
+  const { historyValue = {} } = snapshot as { readonly historyValue?: Record<string, readonly { id: string }[]> };
+  const entries = Object.entries(historyValue)
+    .map(([key, nodes]) => [key, nodes.flatMap(({ id }) => convert(id) ?? [])] as const)
+    .filter(([, nodes]) => nodes.length > 0);
+  return { ...snapshot, historyValue: Object.fromEntries(entries) };
 }
