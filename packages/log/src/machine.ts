@@ -14,8 +14,8 @@ export interface LogMachineOptions {
   /** A snapshot is written about every so many events; 1,000 unless given. */
   readonly snapshotEvery?: number | undefined;
   /**
-   * The machine version that wrote a snapshot with release 0.2.0, which did not record it. Required only if the
-   * machine's version is above 1 and the log was trimmed up to such a snapshot.
+   * The machine version that wrote a snapshot with release 0.2.0, which did not record it. If the log was trimmed
+   * up to such a snapshot, the default is the machine's current version: the snapshot is not migrated.
    */
   readonly legacySnapshotVersion?: number | undefined;
 }
