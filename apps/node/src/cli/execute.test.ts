@@ -1,11 +1,87 @@
-import { expect, it } from "vitest";
+import { spawn } from "node:child_process";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { runTo } from "./execute.ts";
 
-const stubborn = "process.on('SIGTERM', () => {}); setInterval(() => {}, 1000);";
+const patience = { timeout: 10_000 };
 
-it("a program that does not end when it is asked to is made to", async () => {
-  const stop = new AbortController();
-  const ended = runTo([process.execPath, "-e", stubborn], {}, stop.signal, 300);
-  setTimeout(() => stop.abort(), 500);
-  expect([128 + 9, 128 + 15]).toContain(await ended);
+function setUp() {
+  const directory = mkdtempSync(join(tmpdir(), "run-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const [end, interrupt] = [new AbortController(), new AbortController()];
+  const path = (name: string) => join(directory, name);
+  const run = (script: string, graceMs = 60_000, isForeground = false) => {
+    const options = { end: end.signal, interrupt: interrupt.signal, isForeground, graceMs };
+    return runTo(["sh", "-c", `cd "$DIRECTORY"; ${script}`], { DIRECTORY: directory }, options);
+  };
+  const ready = () => vi.waitFor(() => expect(readFileSync(path("ready"), "utf8")).toMatch(/\n$/), patience);
+  return { end, interrupt, path, run, ready };
+}
+
+/** Whether the process whose id is in this file runs. */
+function isRunning(file: string): boolean {
+  const stat = `/proc/${readFileSync(file, "utf8").trim()}/stat`;
+  return existsSync(stat) && !readFileSync(stat, "utf8").includes(") Z ");
+}
+
+/** A background job that takes a moment to clean up after SIGTERM. */
+const job = `sh -c 'trap "sleep 0.2; : > cleaned; exit" TERM; echo $$ > ready; sleep 60 & wait' &`;
+
+it.each([
+  ["end", 128 + 15],
+  ["interrupt", 128 + 2],
+] as const)("on %s, signals the children of a script and waits for them", async (how, code) => {
+  const { run, ready, path, ...controllers } = setUp();
+  const ended = run(`${job} wait`);
+  await ready();
+  controllers[how].abort();
+  expect([await ended, existsSync(path("cleaned"))]).toEqual([code, true]);
+});
+
+it("kills a child that ignores SIGTERM", async () => {
+  const { run, ready, path, end } = setUp();
+  const ended = run(`sh -c 'trap "" TERM; echo $$ > ready; exec sleep 60' & wait`, 100);
+  await ready();
+  end.abort();
+  expect([await ended, isRunning(path("ready"))]).toEqual([128 + 15, false]);
+});
+
+it.each([false, true])("kills a program that ignores SIGTERM (foreground: %s)", async (isForeground) => {
+  const { run, ready, end } = setUp();
+  const ended = run(`trap "" TERM; echo > ready; exec sleep 60`, 100, isForeground);
+  await ready();
+  end.abort();
+  expect(await ended).toBe(128 + 9);
+});
+
+it("waits for the jobs that a script leaves behind", async () => {
+  const { run, path } = setUp();
+  expect([await run("(sleep 0.2; : > done) & exit 3"), existsSync(path("done"))]).toEqual([3, true]);
+});
+
+it("reports a program that does not exist", async () => {
+  const { end, interrupt } = setUp();
+  const written = vi.spyOn(process.stderr, "write").mockReturnValueOnce(true);
+  const options = { end: end.signal, interrupt: interrupt.signal, isForeground: false };
+  expect(await runTo(["/there/is/no/program"], {}, options)).toBe(127);
+  expect(written).toHaveBeenCalledWith(expect.stringContaining("cannot be run"));
+});
+
+it("kills the group when this process is killed", async () => {
+  const { path, ready } = setUp();
+  const source = `import { runTo } from ${JSON.stringify(new URL("execute.ts", import.meta.url).href)};
+    import { writeFileSync } from "node:fs";
+    const { signal } = new AbortController();
+    runTo(["sh", "-c", "sleep 60 & echo $! > ready; wait"], {}, { end: signal, interrupt: signal });
+    writeFileSync("started", "");`;
+  writeFileSync(path("main.mjs"), source);
+  const parent = spawn(process.execPath, ["main.mjs"], { cwd: path(""), stdio: "ignore" });
+  onTestFinished(() => void parent.kill("SIGKILL"));
+  await ready();
+  await vi.waitFor(() => readFileSync(path("started")), patience);
+  expect(isRunning(path("ready"))).toBe(true);
+  parent.kill("SIGKILL");
+  await vi.waitFor(() => expect(isRunning(path("ready"))).toBe(false), patience);
 });

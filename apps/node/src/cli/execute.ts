@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
+import { ProcessGroup } from "./process-group.ts";
 
 /** The exit codes of a shell for a program that is not there, and for one that a signal ended, plus its number. */
 const notFound = 127;
@@ -33,35 +34,59 @@ export function execute(
 /** How long a program may take to end once it is asked to. */
 const graceMsDefault = 5_000;
 
+export interface RunOptions {
+  /** Ends the program: SIGTERM, then SIGKILL after the grace period. */
+  readonly end: AbortSignal;
+  /** Ctrl-C: the program gets SIGINT and decides for itself. */
+  readonly interrupt: AbortSignal;
+  /** Keeps the program in this process group, so that it can open `/dev/tty`. Its children are not signalled or awaited. */
+  readonly isForeground: boolean;
+  readonly graceMs?: number;
+}
+
 /**
- * Runs a program to its end, on this terminal. Resolves with its exit code, as a shell would say it. When the signal fires it
- * is asked to end, and soon after made to.
+ * Runs a program in a process group of its own until the whole group has exited. Resolves with the program's exit code, as a
+ * shell would report it.
  */
-export function runTo(
+export async function runTo(
   [program = "", ...rest]: readonly string[],
   variables: Readonly<Record<string, string>>,
-  signal: AbortSignal,
-  graceMs: number = graceMsDefault,
+  { end, interrupt, isForeground, graceMs = graceMsDefault }: RunOptions,
 ): Promise<number> {
-  return new Promise((resolve) => {
-    const child = spawn(program, rest, { env: { ...process.env, ...variables }, stdio: "inherit" });
-    let late: NodeJS.Timeout | undefined;
-    const end = (): void => {
-      child.kill("SIGTERM");
-      late = setTimeout(() => child.kill("SIGKILL"), graceMs);
-    };
-    if (signal.aborted) end();
-    else signal.addEventListener("abort", end);
-    child.once("error", (error) => {
+  const detached = !isForeground && process.platform !== "win32";
+  const child = spawn(program, rest, { env: { ...process.env, ...variables }, stdio: "inherit", detached });
+  const exited = new Promise<number>((resolve) => {
+    child.once("close", (code, by) => resolve(code ?? exitCodeOfSignal(by)));
+    child.on("error", (error) => {
       process.stderr.write(`quorate: ${program} cannot be run: ${error.message}\n`);
-      resolve(notFound);
-    });
-    child.once("close", (code, by) => {
-      signal.removeEventListener("abort", end);
-      clearTimeout(late);
-      resolve(code ?? exitCodeOfSignal(by));
+      if (child.pid === undefined) resolve(notFound);
     });
   });
+  const group = detached && child.pid !== undefined ? new ProcessGroup(child.pid) : undefined;
+  const untie = group?.tie();
+  const send = (name: NodeJS.Signals): boolean => (group === undefined ? child.kill(name) : group.signal(name));
+  let killing: NodeJS.Timeout | undefined;
+  const terminate = (): void => {
+    if (killing !== undefined) return;
+    send("SIGTERM");
+    killing = setTimeout(() => send("SIGKILL"), graceMs);
+  };
+  const over = new AbortController();
+  const on = (signal: AbortSignal, act: () => void): void => {
+    if (signal.aborted) act();
+    else signal.addEventListener("abort", act, { signal: over.signal });
+  };
+  on(end, terminate);
+  // In the foreground the terminal has already sent it.
+  on(interrupt, () => void group?.signal("SIGINT"));
+  const code = await exited;
+  // The background jobs of a script ignore SIGINT.
+  if (group !== undefined) on(interrupt, terminate);
+  await group?.exited();
+  over.abort();
+  clearTimeout(killing);
+  untie?.();
+  return code;
 }
 
 /** What a shell says of a program that this signal has ended. */

@@ -179,6 +179,7 @@ function nextStep({ reason, message }: QuorateError, exitCode: ExitCode, attempt
     case ExitCode.cannotConnect:
       return wayToConnect(message);
     case ExitCode.timedOut:
+      if (attempt.timeoutMs === Number.POSITIVE_INFINITY) return "nothing was changed; try again";
       return `nothing was changed; try again, or allow more than ${formatDurationMs(attempt.timeoutMs)} with --timeout`;
     case ExitCode.invalidInput:
       return "correct the value and try again";

@@ -1,4 +1,5 @@
 import type { Client, ConnectOptions } from "@quorate/client";
+import type { RunOptions } from "./execute.ts";
 import { ExitCode } from "./exit.ts";
 
 /** A stream the command line writes to. */
@@ -25,11 +26,11 @@ export interface Surroundings {
     variables: Readonly<Record<string, string>>,
     input: Uint8Array,
   ) => Promise<string | undefined>;
-  /** Runs a program to its end, with more variables, and ends it when the signal fires. Resolves with its exit code. */
+  /** Runs a program, with more variables, until it and its children have exited. Resolves with its exit code. */
   readonly runTo: (
     program: readonly string[],
     variables: Readonly<Record<string, string>>,
-    signal: AbortSignal,
+    options: RunOptions,
   ) => Promise<number>;
   /** From now on Ctrl-C only aborts this signal, and so does whoever else wants the process to end. */
   readonly interruption: () => AbortSignal;

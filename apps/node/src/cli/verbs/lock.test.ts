@@ -38,6 +38,15 @@ describe("lock", () => {
     expect(ended).toMatchObject({ code: 130, stdout: "", stderr: "" });
   });
 
+  it("waits without a limit, or not at all with --try", async () => {
+    const optionsOf = async (...flags: string[]) =>
+      (await quorate(["lock", "job", ...flags, "--", "report"], { answers: { lock: lockOf() } })).calls[0]?.args[1];
+    expect(await optionsOf()).toMatchObject({ timeoutMs: Number.POSITIVE_INFINITY });
+    expect(await optionsOf("--try")).toMatchObject({ timeoutMs: 0 });
+    expect((await quorate(["lock", "job", "--try", "--timeout", "1s"])).code).toBe(64);
+    expect((await quorate(["lock", "job", "--foreground"])).code).toBe(64);
+  });
+
   it("says that it was lost", async () => {
     for (const words of [
       ["lock", "job"],

@@ -10,10 +10,15 @@ import { READ, type Session, type VerbKind, run, verb } from "../verb.ts";
 const ttlMsDefault = 10_000;
 
 /** They wait for their turn, however long that takes, unless `--timeout` says otherwise. */
-const WAIT: VerbKind = { effect: "write", timeoutMs: 24 * 60 * 60_000, findMsMax: 5_000 };
+const WAIT: VerbKind = { effect: "write", timeoutMs: Number.POSITIVE_INFINITY, findMsMax: 5_000 };
 
 interface Flags {
   readonly ttl?: number;
+}
+
+interface LockFlags extends Flags {
+  readonly try?: true;
+  readonly foreground?: true;
 }
 
 /** `quorate lock NAME [-- COMMAND]`. */
@@ -22,19 +27,30 @@ export function lockCommand(shell: Shell): Command {
     "lock nightly-report -- ./report.sh   # it finds the lock's number in QUORATE_FENCE",
     "lock nightly-report                  # prints the number",
     "lock nightly-report --timeout 1s -- ./report.sh",
+    "lock nightly-report --try -- ./report.sh   # exits with 4 if the lock is held",
   ]);
   return command
     .argument("<name>", "1 to 512 bytes of UTF-8")
-    .argument("[command...]", "behind --; it gets SIGTERM if the lock is lost, and its exit code is this one's")
+    .argument(
+      "[command...]",
+      "after --; the lock is held until its whole process group has exited, which gets SIGTERM if the lock is lost",
+    )
     .addOption(ttlOption())
-    .action(async (name: string, program: readonly string[], { ttl: ttlMs = ttlMsDefault }: Flags) => {
+    .addOption(new Option("--try", "fail at once if the lock is held").conflicts("timeout"))
+    .option("--foreground", "let the command prompt on /dev/tty; its children are then not signalled or awaited")
+    .action(async (name: string, program: readonly string[], flags: LockFlags) => {
+      const { ttl: ttlMs = ttlMsDefault, foreground: isForeground = false } = flags;
+      if (isForeground && program.length === 0) {
+        command.error("error: --foreground requires a command", { code: "quorate.usage" });
+      }
       await run(command, shell, WAIT, `lock ${name}`, async (session) => {
-        const { client, timeoutMs, writeOut } = session;
+        const { client, writeOut } = session;
+        const timeoutMs = flags.try === true ? 0 : session.timeoutMs;
         const stop = shell.interruption();
         const lock = await unlessStopped(shell, stop, client.lock(name, { ttlMs, timeoutMs, signal: stop }));
         if (lock === undefined) return;
         try {
-          if (program.length > 0) return await runWith(session, lock, program, stop);
+          if (program.length > 0) return await runWith(session, lock, program, stop, isForeground);
           if (writeOut === "json") writeJson(shell.stdout, { name, fence: lock.fence });
           else shell.stdout.write(`${lock.fence}\n`);
           await held(shell, lock, stop);
@@ -123,13 +139,20 @@ async function held(shell: Shell, { signal, name }: Lock, stop: AbortSignal): Pr
   if (signal.aborted) lost(shell, name);
 }
 
-async function runWith({ shell }: Session, lock: Lock, program: readonly string[], stop: AbortSignal): Promise<void> {
+async function runWith(
+  { shell }: Session,
+  lock: Lock,
+  program: readonly string[],
+  stop: AbortSignal,
+  isForeground: boolean,
+): Promise<void> {
   const variables = { QUORATE_FENCE: String(lock.fence), QUORATE_LOCK: lock.name };
-  const end = new AbortController();
-  lock.signal.addEventListener("abort", () => end.abort());
-  // Ctrl-C reaches the program by itself.
-  stop.addEventListener("abort", () => stop.reason !== "SIGINT" && end.abort());
-  const code = await shell.runTo(program, variables, end.signal);
+  const [terminate, interrupt] = [new AbortController(), new AbortController()];
+  const relay = (): void => (stop.reason === "SIGINT" ? interrupt : terminate).abort();
+  if (stop.aborted) relay();
+  else stop.addEventListener("abort", relay);
+  const end = AbortSignal.any([lock.signal, terminate.signal]);
+  const code = await shell.runTo(program, variables, { end, interrupt: interrupt.signal, isForeground });
   if (lock.signal.aborted) lost(shell, lock.name);
   else shell.exitCode = code as ExitCode;
 }

@@ -1,0 +1,69 @@
+import { spawn } from "node:child_process";
+import { readFileSync, readdirSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+
+/** The processes of a command that was started as the leader of a new group. */
+export class ProcessGroup {
+  readonly #id: number;
+
+  constructor(id: number) {
+    this.#id = id;
+  }
+
+  /** Returns whether the group has a member, possibly a zombie or another user's process. */
+  signal(name: NodeJS.Signals | 0): boolean {
+    try {
+      return process.kill(-this.#id, name);
+    } catch (error) {
+      return (error as NodeJS.ErrnoException).code === "EPERM";
+    }
+  }
+
+  /** Resolves when no member runs any more. There is no notification for processes that are not our children. */
+  async exited(): Promise<void> {
+    for (let ms = 10; this.signal(0) && !this.#hasOnlyZombies(); ms = Math.min(2 * ms, 250)) await sleep(ms);
+  }
+
+  /**
+   * Until the returned function is called, the group shares the fate of this process: it is suspended with it, and killed if
+   * this process dies. Signals from the terminal or a supervisor do not reach another group.
+   */
+  tie(): () => void {
+    // The pipe closes without a line only when this process dies.
+    const script = `read -r line || kill -s KILL -- -${this.#id}`;
+    const watchdog = spawn("/bin/sh", ["-c", script], { detached: true, stdio: ["pipe", "ignore", "ignore"] });
+    // An image without a shell runs the command without the watchdog.
+    watchdog.on("error", () => undefined).stdin.on("error", () => undefined);
+    const relays = Object.entries({
+      SIGTSTP: () => {
+        this.signal("SIGSTOP");
+        process.kill(process.pid, "SIGSTOP");
+      },
+      SIGCONT: () => this.signal("SIGCONT"),
+      SIGWINCH: () => this.signal("SIGWINCH"),
+    });
+    for (const [name, relay] of relays) process.on(name, relay);
+    return () => {
+      for (const [name, relay] of relays) process.off(name, relay);
+      watchdog.stdin.end("\n");
+    };
+  }
+
+  /** In a container without an init process, orphans are never reaped and stay in their group. */
+  #hasOnlyZombies(): boolean {
+    const states = attempt(() => readdirSync("/proc"))?.flatMap((entry) => {
+      const stat = /^\d+$/.test(entry) ? attempt(() => readFileSync(`/proc/${entry}/stat`, "latin1")) : undefined;
+      const [state, , group] = stat?.slice(stat.lastIndexOf(")") + 2).split(" ") ?? [];
+      return Number(group) === this.#id ? [state] : [];
+    });
+    return states !== undefined && states.length > 0 && states.every((state) => state === "Z");
+  }
+}
+
+function attempt<Result>(read: () => Result): Result | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
