@@ -13,8 +13,8 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: `${room}keeper.ts`,
-        from: "else if (this.#seen.get(register)?.renewal !== renewalOf(current)) this.#see(register, current);",
-        to: "else if (!this.#seen.has(register)) this.#see(register, current);",
+        from: "else if (this.ages.get(register)?.renewal !== renewalOf(current)) this.#see(register, current);",
+        to: "else if (this.ages.get(register) === undefined) this.#see(register, current);",
       },
     ],
     killer: scripted(keeperTest, "a lease ends once this node has seen one revision"),
@@ -136,8 +136,8 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: `${room}keeper.ts`,
-        from: "this.#duties.set(register, ttlMs, atMs + ttlMs);",
-        to: "this.#duties.set(register, ttlMs / 2, atMs + ttlMs);",
+        from: "this.#duties.set(register, atMs + ttlMs - this.#clock.now(), atMs + ttlMs);",
+        to: "this.#duties.set(register, atMs + ttlMs / 2 - this.#clock.now(), atMs + ttlMs);",
       },
     ],
     killer: scripted("apps/node/src/leases/storm.test.ts", "one holder at a time"),

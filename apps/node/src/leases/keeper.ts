@@ -1,4 +1,5 @@
 import type { Clock, Current } from "@quorate/replica";
+import { LeaseAges } from "./ages.ts";
 import { leaseIn, leaseRoom, renewalOf } from "./content.ts";
 import { Duties, type DutiesOptions } from "./duties.ts";
 
@@ -17,33 +18,27 @@ export interface News {
   readonly end: () => void;
 }
 
-/** The last renewal of a lease, and since when this node has seen it. */
-interface Seen {
-  readonly renewal: string;
-  readonly ttlMs: number;
-  readonly atMs: number;
-}
-
 /**
- * Ends the leases that nobody renews (R24). A holder counts from the sending of its last renewal. Whoever has seen a
- * revision in its store for the whole time to live has seen it after that, and by its own clock that never jumps. The change
- * that ends the lease names that revision, so a renewal that passed this store by is not overlooked.
+ * Ends the leases that are not renewed (R24). A holder counts from when it sent its last renewal. A node that has had that
+ * renewal in its store for the whole TTL, by its monotonic clock, has counted from later. The change that ends the lease names
+ * the renewal, so a later one that this store missed is not overlooked.
  */
 export class Keeper {
+  readonly ages: LeaseAges;
   readonly #clock: Clock;
-  readonly #seen = new Map<string, Seen>();
   readonly #waiting = new Map<string, Set<Wake>>();
   readonly #duties: Duties;
   #isStopped = false;
 
   constructor(clock: Clock) {
     this.#clock = clock;
+    this.ages = new LeaseAges(clock);
     this.#duties = new Duties(clock);
   }
 
   /** How many leases this node knows of. */
   get leases(): number {
-    return this.#seen.size;
+    return this.ages.size;
   }
 
   /** From now on leases are ended. */
@@ -54,6 +49,7 @@ export class Keeper {
   /** Nobody waits here any more, and no lease is ended. */
   stop(): void {
     this.#isStopped = true;
+    this.ages.stop();
     this.#duties.stop();
     for (const [register, waiting] of this.#waiting) for (const wake of waiting) wake(register, undefined);
   }
@@ -67,12 +63,12 @@ export class Keeper {
     for (const wake of this.#waiting.get(register) ?? []) wake(register, current);
     if (!register.startsWith(leaseRoom) || this.#isStopped) return;
     if (current === undefined) this.#forget(register);
-    else if (this.#seen.get(register)?.renewal !== renewalOf(current)) this.#see(register, current);
+    else if (this.ages.get(register)?.renewal !== renewalOf(current)) this.#see(register, current);
   }
 
   /** What is left of a lease's time, as far as this node has seen; undefined if it has not seen this renewal. */
   leftMs(register: string, renewal: string): number | undefined {
-    const seen = this.#seen.get(register);
+    const seen = this.ages.get(register);
     if (seen?.renewal !== renewal) return undefined;
     return Math.max(0, seen.atMs + seen.ttlMs - this.#clock.now());
   }
@@ -113,20 +109,18 @@ export class Keeper {
   }
 
   #see(register: string, current: Current): void {
-    const renewal = renewalOf(current);
-    const { ttlMs } = leaseIn(current);
-    const atMs = this.#clock.now();
-    this.#seen.set(register, { renewal, ttlMs, atMs });
-    this.#duties.set(register, ttlMs, atMs + ttlMs);
+    const lease = leaseIn(current);
+    const { atMs, ttlMs } = this.ages.see(register, renewalOf(current, lease), lease.ttlMs);
+    this.#duties.set(register, atMs + ttlMs - this.#clock.now(), atMs + ttlMs);
   }
 
   #forget(register: string): void {
-    this.#seen.delete(register);
+    this.ages.forget(register);
     this.#duties.clear(register);
   }
 
   async #end(register: string, end: EndLease): Promise<void> {
-    const seen = this.#seen.get(register);
+    const seen = this.ages.get(register);
     if (seen === undefined) return;
     const current = await end(register, seen.renewal);
     if (current === undefined) this.#forget(register);

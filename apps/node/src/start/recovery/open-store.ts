@@ -3,6 +3,7 @@ import { type Failpoint, type Replica, type ReplicaEvent, openReplica } from "@q
 import { StoreError, openLevelStore } from "@quorate/store-level";
 import { ExitCode } from "../../cli/exit.ts";
 import { accessRegister } from "../../access/content.ts";
+import { keepAgesIn } from "../../leases/age-file.ts";
 import { timeRoom } from "../../leases/content.ts";
 import { namesIn } from "../../observe/slow.ts";
 import { bothHear } from "../../observe/tracing.ts";
@@ -121,6 +122,7 @@ async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
       },
     );
   };
+  await keepAgesIn(dataDirectory, keeper.ages, log);
   const store = openLevelStore({
     directory: dataDirectory,
     writeBufferBytesMax: budget(options).writeBuffer,

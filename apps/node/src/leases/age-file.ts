@@ -1,0 +1,25 @@
+import { readFile, rename, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { Logger } from "../observe/log.ts";
+import type { LeaseAges } from "./ages.ts";
+
+/** Keeps the ages of leases in a file of the data directory. Call it before the store reports its leases. */
+export async function keepAgesIn(directory: string, ages: LeaseAges, log: Logger): Promise<void> {
+  const path = join(directory, "quorate-lease-ages");
+  const draft = `${path}.new`;
+  let isFailing = false;
+  const reporting = async (writing: Promise<void>): Promise<void> => {
+    try {
+      await writing;
+      isFailing = false;
+    } catch (error) {
+      if (!isFailing) log.warn({ err: error }, "cannot save the ages of leases; a restart will extend their TTLs");
+      isFailing = true;
+      throw error;
+    }
+  };
+  ages.resume(await readFile(path, "utf8").catch(() => ""), {
+    append: (lines) => reporting(writeFile(path, lines, { flag: "a", mode: 0o600 })),
+    replace: (lines) => reporting(writeFile(draft, lines, { mode: 0o600 }).then(() => rename(draft, path))),
+  });
+}

@@ -1,0 +1,136 @@
+import { crc32 } from "node:zlib";
+import type { Clock } from "@quorate/replica";
+
+/** The last renewal of a lease, and when this node first saw it. The time may precede the start of the process. */
+export interface Seen {
+  readonly renewal: string;
+  readonly ttlMs: number;
+  readonly atMs: number;
+}
+
+/** Keeps the ages across restarts. Nothing needs to be synced: a lost line only makes a lease live longer. */
+export interface AgeLog {
+  readonly append: (lines: Iterable<string>) => Promise<void>;
+  /** Replaces the whole log atomically. */
+  readonly replace: (lines: Iterable<string>) => Promise<void>;
+}
+
+type Entry = readonly [register: string, renewal: string, atMs: number];
+
+/** A restart loses at most this much of a lease's age. */
+const saveMs = 500;
+/** Lines are serialized one at a time, so this bounds how long the event loop is blocked. */
+const entriesPerLine = 500;
+/** The log is rewritten when it has this many more entries than twice the number of leases. */
+const surplusMax = 5_000;
+/** The store reports its leases within this time after a start; the other inherited ages are of deleted leases. */
+const inheritMs = 60_000;
+
+/**
+ * How long this node has seen each lease's last renewal, summed over its runs (R24). Without the sum, restarting each member once
+ * per TTL would keep a lease alive forever. Downtime does not count, because only a wall clock could measure it.
+ */
+export class LeaseAges {
+  readonly #clock: Clock;
+  readonly #seen = new Map<string, Seen>();
+  readonly #inherited = new Map<string, Omit<Seen, "ttlMs">>();
+  #inheritedUntil = 0;
+  #log: AgeLog | undefined;
+  #unsaved = new Set<string>();
+  /** Entries and lines in the log; infinite if it must be rewritten, as the times of an earlier run must. */
+  #logged = Number.POSITIVE_INFINITY;
+  #cancel = (): void => {};
+  #isStopped = false;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  get size(): number {
+    return this.#seen.size;
+  }
+
+  /** Takes over the ages in `text`, the log of the previous run, and saves to `log` from now on. Only the first call counts. */
+  resume(text: string, log: AgeLog): void {
+    if (this.#log !== undefined || this.#isStopped) return;
+    const lines = text.split("\n").flatMap(decoded);
+    const lastMs = lines.at(-1)?.[0] ?? 0;
+    const nowMs = this.#clock.now();
+    for (const [, entries] of lines) {
+      for (const [register, renewal, atMs] of entries) {
+        this.#inherited.set(register, { renewal, atMs: nowMs - (lastMs - atMs) });
+      }
+    }
+    this.#inheritedUntil = nowMs + inheritMs;
+    this.#log = log;
+    this.#saveLater(log);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancel();
+  }
+
+  get(register: string): Seen | undefined {
+    return this.#seen.get(register);
+  }
+
+  /** Records a renewal. One that was seen before keeps its time. */
+  see(register: string, renewal: string, ttlMs: number): Seen {
+    const known = this.#seen.get(register) ?? this.#inherited.get(register);
+    const seen = { renewal, ttlMs, atMs: known?.renewal === renewal ? known.atMs : this.#clock.now() };
+    this.#inherited.delete(register);
+    this.#seen.set(register, seen);
+    if (this.#log !== undefined) this.#unsaved.add(register);
+    return seen;
+  }
+
+  forget(register: string): void {
+    this.#seen.delete(register);
+    this.#unsaved.delete(register);
+  }
+
+  #saveLater(log: AgeLog): void {
+    if (this.#isStopped) return;
+    this.#cancel = this.#clock.after(saveMs, () => void this.#save(log).then(() => this.#saveLater(log)));
+  }
+
+  async #save(log: AgeLog): Promise<void> {
+    if (this.#clock.now() > this.#inheritedUntil) this.#inherited.clear();
+    if (this.#seen.size === 0) return;
+    const unsaved = this.#unsaved;
+    this.#unsaved = new Set();
+    try {
+      if (this.#logged <= 2 * this.#seen.size + surplusMax) return await log.append(this.#lines(unsaved));
+      this.#logged = 0;
+      await log.replace(this.#lines([...this.#inherited.keys(), ...this.#seen.keys()]));
+    } catch {
+      this.#logged = Number.POSITIVE_INFINITY;
+    }
+  }
+
+  /** At least one line, because each also records the present time. */
+  *#lines(registers: Iterable<string>): Generator<string> {
+    let entries: Entry[] = [];
+    for (const register of registers) {
+      const seen = this.#seen.get(register) ?? this.#inherited.get(register);
+      if (seen !== undefined) entries.push([register, seen.renewal, Math.ceil(seen.atMs)]);
+      if (entries.length < entriesPerLine) continue;
+      yield this.#line(entries);
+      entries = [];
+    }
+    yield this.#line(entries);
+  }
+
+  #line(entries: readonly Entry[]): string {
+    this.#logged += entries.length + 1;
+    const json = JSON.stringify([Math.floor(this.#clock.now()), entries]);
+    return `${crc32(json)} ${json}\n`;
+  }
+}
+
+/** A damaged line is skipped: a wrong time could end a lease early. */
+function decoded(line: string): (readonly [nowMs: number, entries: readonly Entry[]])[] {
+  const json = line.slice(line.indexOf(" ") + 1);
+  return line.startsWith(`${crc32(json)} [`) ? [JSON.parse(json) as readonly [number, readonly Entry[]]] : [];
+}
