@@ -156,6 +156,188 @@ export const time: readonly Mutant[] = [
     killer: scripted("apps/node/src/alarms/ring.test.ts", "an alarm rings once"),
   },
   {
+    name: "dead-request-releases",
+    rule: "R24",
+    breaks: "a failed request removes a place that its retry has claimed",
+    rewrites: [
+      {
+        file: "apps/node/src/leases/queue.ts",
+        from: "if (left.length === 0) return",
+        to: "if (left.length >= 0) return",
+      },
+    ],
+    killer: scripted("apps/node/src/leases/storm.test.ts", "one holder at a time"),
+  },
+  {
+    name: "timeout-releases-holder",
+    rule: "R24",
+    breaks: "a request that times out removes its place although that has become the first",
+    rewrites: [
+      {
+        file: "apps/node/src/leases/queue.ts",
+        from: "isFinal && place !== lock.places[0]",
+        to: "isFinal",
+      },
+    ],
+    killer: scripted("apps/node/src/leases/waiters.test.ts", "when it timed out just before its turn"),
+  },
+  {
+    name: "half-close-unnoticed",
+    rule: "R24",
+    breaks: "a REST waiter stays queued after its client has closed the connection",
+    rewrites: [
+      {
+        file: "apps/node/src/http/routes/leases.ts",
+        from: 'socket.once("end", () => end.abort()).once',
+        to: "socket.once",
+      },
+    ],
+    killer: scripted("apps/node/src/leases/waiters.test.ts", "closes its connection leaves the queue"),
+  },
+  {
+    name: "regrant-revives-lock",
+    rule: "R24",
+    breaks: "a place counts for any lease with its id",
+    rewrites: [
+      {
+        file: "apps/node/src/leases/content.ts",
+        from: "place.grant === grant;",
+        to: "grant !== undefined;",
+      },
+    ],
+    killer: scripted("apps/node/src/leases/storm.test.ts", "does not revive its lock"),
+  },
+  {
+    name: "attach-renews",
+    rule: "R24",
+    breaks: "attaching a key restarts the TTL of a lease",
+    rewrites: [
+      {
+        file: "apps/node/src/leases/content.ts",
+        from: "renewal?.version === current.version ?",
+        to: "renewal?.version === -1 ?",
+      },
+    ],
+    killer: scripted("apps/node/src/leases/ages.test.ts", "only a keep-alive renews"),
+  },
+  {
+    name: "renewal-after-attach-missed",
+    rule: "R24",
+    breaks: "a keep-alive after a key was attached does not count",
+    rewrites: [
+      {
+        file: "apps/node/src/leases/content.ts",
+        from: "renewal?.version === current.version ?",
+        to: "renewal !== undefined ?",
+      },
+    ],
+    killer: scripted("apps/node/src/leases/ages.test.ts", "only a keep-alive renews"),
+  },
+  {
+    name: "restart-renews",
+    rule: "R24",
+    breaks: "a restart counts every TTL from zero",
+    rewrites: [
+      {
+        file: "apps/node/src/leases/ages.ts",
+        from: "atMs: nowMs - (lastMs - atMs)",
+        to: "atMs: nowMs",
+      },
+    ],
+    killer: scripted("apps/node/src/leases/ages.test.ts", "adds up over restarts"),
+  },
+  {
+    name: "age-of-earlier-renewal",
+    rule: "R24",
+    breaks: "a renewal inherits the age of the one before it",
+    rewrites: [
+      {
+        file: "apps/node/src/leases/ages.ts",
+        from: "known?.renewal === renewal ?",
+        to: "known !== undefined ?",
+      },
+    ],
+    killer: scripted("apps/node/src/leases/ages.test.ts", "adds up over restarts"),
+  },
+  {
+    name: "transition-overtakes-alarm",
+    rule: "R24",
+    breaks: "a transition runs although an alarm of its instance is due",
+    rewrites: [
+      {
+        file: "apps/node/src/service/machine.ts",
+        from: "const dueBy = dueByOf(register);",
+        to: "const dueBy = undefined;",
+      },
+    ],
+    killer: scripted("apps/node/src/leases/storm.test.ts", "fire before the next transition"),
+  },
+  {
+    name: "forwarded-overtakes-alarm",
+    rule: "R24",
+    breaks: "a forwarded transition runs although an alarm is due",
+    rewrites: [
+      {
+        file: "apps/node/src/service/commands.ts",
+        from: "unlessAlarmDue(change, dueBy)",
+        to: "unlessAlarmDue(change, undefined)",
+      },
+    ],
+    killer: scripted("apps/node/src/alarms/catch-up.test.ts", "a forwarded transition"),
+  },
+  {
+    name: "transaction-overtakes-alarm",
+    rule: "R24",
+    breaks: "a transaction runs although an alarm is due",
+    rewrites: [
+      {
+        file: "apps/node/src/alarms/catch-up.ts",
+        from: "if (due.size > 0) throw",
+        to: "if (due.size < 0) throw",
+      },
+    ],
+    killer: scripted("apps/node/src/leases/storm.test.ts", "fire before the next transition"),
+  },
+  {
+    name: "unchosen-alarm-fires",
+    rule: "R24",
+    breaks: "an alarm is identified by its operation alone, whichever attempt set it",
+    rewrites: [
+      {
+        file: "apps/node/src/machines/tag.ts",
+        from: '["set", "at", "transition", "input", "by"]',
+        to: '["set"]',
+      },
+    ],
+    killer: scripted("apps/node/src/alarms/ring.test.ts", "an attempt that was not chosen"),
+  },
+  {
+    name: "lease-of-another-user",
+    rule: "R27",
+    breaks: "any user who knows the id of a lease may use it",
+    rewrites: [
+      {
+        file: "apps/node/src/leases/permissions.ts",
+        from: "if (owner === undefined || !isRestricted(node) ||",
+        to: 'if (owner !== "" || !isRestricted(node) ||',
+      },
+    ],
+    killer: scripted("apps/node/src/leases/permissions.test.ts", "only the owner of a lease"),
+  },
+  {
+    name: "lock-outlives-right",
+    rule: "R27",
+    breaks: "a user renews a lock after losing the right to it",
+    rewrites: [
+      {
+        file: "apps/node/src/leases/lease.ts",
+        from: "  await checkLocks(node, id, lease, deadline);\n",
+        to: "",
+      },
+    ],
+    killer: scripted("apps/node/src/leases/permissions.test.ts", "cannot renew a lease that holds such a lock"),
+  },
+  {
     name: "newer-state-overwritten",
     rule: "R30",
     breaks: "an older version of a machine changes a state that a newer one wrote",

@@ -49,6 +49,7 @@ const answerMs = 2_500;
  */
 export function runInStorm(seed: number, changes: NodeChanges, clients: (around: Clients) => Promise<void>) {
   const nodes = new Map<string, Node>();
+  const ageLogs = new Map<string, string>();
   const stream = streamOf(seed).fork("clocks");
   let now = () => 0;
   let wrongMs = 0;
@@ -56,6 +57,10 @@ export function runInStorm(seed: number, changes: NodeChanges, clients: (around:
     const rate = 1 + driftMax * (stream.below(201) / 100 - 1);
     const clock = drifting(given, rate, () => day + now() + (name === wrongNode ? wrongMs : 0));
     const keeper = new Keeper(clock);
+    keeper.ages.resume(ageLogs.get(name) ?? "", {
+      append: async (lines) => void ageLogs.set(name, [ageLogs.get(name), ...lines].join("")),
+      replace: async (lines) => void ageLogs.set(name, [...lines].join("")),
+    });
     const alarms = new AlarmClock(clock);
     return {
       clock,

@@ -2,12 +2,15 @@ import { defineMachine } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { execute, readState } from "../service/machine.ts";
-import { grantLease, renewLease } from "./lease.ts";
-import { acquireLock, releaseLock } from "./lock.ts";
+import { transact } from "../service/txn.ts";
+import { grantLease, readLease, renewLease } from "./lease.ts";
+import { acquireLock, acquireOrLeave, releaseLock } from "./lock.ts";
+import { putWithLease } from "./put.ts";
 import { type Clients, runInStorm } from "./storm.test-support.ts";
 
 const firstSeed = Number(process.env["STORM_FROM"] ?? 1);
 const seeds = Array.from({ length: Number(process.env["STORM_SEEDS"] ?? 5) }, (_, index) => firstSeed + index);
+const fewerSeeds = seeds.slice(0, Math.ceil(seeds.length / 3));
 
 /** A file that many update, each while it has the lock. */
 class Protected {
@@ -73,6 +76,13 @@ async function worker(scene: Scene, name: string): Promise<void> {
       if (isSure()) accuse("no lease ends early", "R24", `${party.lease} has ended, and ${name} counts on it`);
     });
     while (isSure()) {
+      if (stream.chance(0.5)) {
+        // An attempt whose connection was reset reaches some node before or after its retry.
+        const reset = { ended: AbortSignal.abort(), isClosed: () => true };
+        void sleep(stream.between(0, 100))
+          .then(() => askSome((node) => acquireOrLeave(node, { name: "file", ...party, value: "" }, 1_000, reset)))
+          .catch(() => undefined);
+      }
       const standing = await askSome((node) =>
         acquireLock(node, { name: "file", ...party, value: "" }, node.clock.now() + 1_000),
       ).catch(() => undefined);
@@ -126,6 +136,35 @@ describe("R24: nodes that crash and freeze, clocks that drift and jump, holders 
   });
 
   it("loses updates where the protected side does not look at the numbers", () => expect(lost).toBeGreaterThan(0));
+});
+
+describe("R24: a lease that only gets keys, in the same storm", () => {
+  it.each(fewerSeeds)("expires, never early, and its id does not revive its lock (seed %i)", async (seed) => {
+    const [lease, ttlMs] = ["reused", 3_000];
+    const fences: number[] = [];
+    const violation = await runInStorm(seed, {}, async ({ now, sleep, askSome, accuse, isCalm }) => {
+      const ask: Clients["askSome"] = (act) => askSome(act).catch(() => undefined);
+      // The last lease is granted after the storm, when no outage can end it.
+      for (let isLast = false, keys = 0; !isLast; ) {
+        isLast = isCalm();
+        while ((await ask((node, until) => grantLease(node, { id: lease, ttlMs }, until))) === undefined);
+        const sentAt = now();
+        const isRenewed = (await ask((node, until) => renewLease(node, lease, until))) !== undefined;
+        const standing = await ask((node) => acquireLock(node, { name: "file", lease, by: "", value: "" }, 0));
+        if (standing?.ahead === 0) fences.push(standing.fence);
+        while ((await ask(async (node, until) => (await readLease(node, lease, until)) === undefined)) !== true) {
+          const put = { key: `k${keys++}`, value: new Uint8Array(), life: { lease } };
+          await ask((node, until) => putWithLease(node, put, until));
+          await sleep(300);
+        }
+        const livedMs = now() - sentAt;
+        if (isRenewed && livedMs < 0.98 * ttlMs) accuse("no lease ends early", "R24", `it lived ${livedMs} ms`);
+      }
+    });
+    expect(violation).toBeUndefined();
+    expect(fences.length).toBeGreaterThan(2);
+    expect(fences).toEqual([...new Set(fences)].toSorted((a, b) => a - b));
+  });
 });
 
 /** Counts its alarms, and tells when it sets one and when one rings. */
@@ -191,5 +230,49 @@ describe("R24: alarms in the same storm", () => {
     expect(violation).toBeUndefined();
     expect(last.sets).toBeGreaterThan(10);
     expect(last.rung.toSorted()).toEqual(Array.from({ length: last.sets }, (_, index) => `alarm ${index}`).toSorted());
+  });
+});
+
+/** Every `open` sets an alarm that is due at once, and counts the times that it finds the previous one unfired. */
+const gate = defineMachine({
+  name: "gate",
+  initial: { opened: 0, isOpen: false, overtaken: 0 },
+  transitions: {
+    open: {
+      apply: ({ opened, isOpen, overtaken }) => ({
+        state: { opened: opened + 1, isOpen: true, overtaken: overtaken + Number(isOpen) },
+        alarms: { close: { at: 0, transition: "close" } },
+      }),
+    },
+    close: { apply: (state) => ({ state: { ...state, isOpen: false } }) },
+  },
+});
+
+describe("R24: due alarms in the same storm", () => {
+  it.each(fewerSeeds)("fire before the next transition, also in a transaction (seed %i)", async (seed) => {
+    const open = { machine: "gate", id: "a", transition: "open" };
+    const success = [
+      { kind: "execute", ...open, inputJson: "" },
+      { kind: "put", key: "log", value: new Uint8Array() },
+    ] as const;
+    let last: typeof gate.initial | undefined;
+    const violation = await runInStorm(seed, { machines: new Map([[gate.name, gate]]) }, async (around) => {
+      const { sleep, stream, askSome, isCalm } = around;
+      const repeat = async (act: Parameters<typeof askSome>[0]) => {
+        for (; !isCalm(); await sleep(stream.between(0, 1_000))) await askSome(act);
+      };
+      await Promise.all([
+        repeat((node, until) => execute(node, { ...open, input: undefined }, until)),
+        repeat((node, until) =>
+          transact(node, { kind: "txn", compare: [], success, failure: [], preview: false }, until),
+        ),
+      ]);
+      while (last === undefined) {
+        last = (await askSome((node, until) => readState(node, "gate", "a", until)))?.state as typeof last;
+      }
+    });
+    expect(violation).toBeUndefined();
+    expect(last?.opened).toBeGreaterThan(10);
+    expect(last?.overtaken).toBe(0);
   });
 });
