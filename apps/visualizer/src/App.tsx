@@ -99,9 +99,15 @@ function useLive(): Live {
   const [live, setLive] = useState<Live>(() => (location.pathname.endsWith("/ui/") ? "asking" : "absent"));
   useEffect(() => {
     if (live !== "asking") return;
-    fetch("../v1/status", { signal: AbortSignal.timeout(probeMs) }).then(
-      ({ ok }) => setLive(ok ? "there" : "absent"),
-      () => setLive("absent"),
+    // The request goes on after the timeout: aborting it would close the browser's login dialog.
+    const timer = setTimeout(() => setLive("absent"), probeMs);
+    const settle = (found: Live): void => {
+      clearTimeout(timer);
+      setLive(found);
+    };
+    fetch("../v1/status").then(
+      ({ ok }) => settle(ok ? "there" : "absent"),
+      () => settle("absent"),
     );
   }, []);
   return live;

@@ -5,8 +5,8 @@ import { entityTag } from "./etag.ts";
 /** The content type of every error (RFC 9457). */
 export const problemType = "application/problem+json";
 
-/** Programs send a token as it is; a browser asks its user for one, and takes it for a password. */
-const challenge = 'Bearer realm="quorate", Basic realm="quorate", charset="UTF-8"';
+/** Programs send a bearer token; a browser prompts for it as a password. Chromium reads one challenge per header line. */
+const challenges = ['Bearer realm="quorate"', 'Basic realm="quorate", charset="UTF-8"'];
 
 /** An error of the HTTP edge itself, which no operation has. */
 export class HttpError extends Error {
@@ -45,7 +45,7 @@ export function sendEdgeError(reply: FastifyReply, error: EdgeError): FastifyRep
   const { http, retryAfterSeconds } = wireStatus[error.reason];
   const revision = error.metadata["currentRevision"];
   if (revision !== undefined) reply.header("etag", entityTag(revision));
-  if (error.reason === "UNAUTHENTICATED") reply.header("www-authenticate", challenge);
+  if (error.reason === "UNAUTHENTICATED") reply.header("www-authenticate", challenges);
   if (retryAfterSeconds !== undefined) reply.header("retry-after", String(retryAfterSeconds));
   return sendProblem(reply, http, error.reason, error.message, error.outcome, factsOf(error));
 }
