@@ -5,7 +5,7 @@ export type { ChangeOptions, Member, Members, Progress, ReconfigurationStatus } 
 export { type ErrorFacts, type MachineRefusal, type Outcome, QuorateError } from "./error.ts";
 export type { Health } from "./connection/health.ts";
 export type { Inspectable, InspectOptions, Inspected, StoredRegister } from "./inspection/register.ts";
-export type { CertificateFacts, Examined, HostFacts } from "./inspection/surroundings.ts";
+export type { CertificateFacts, Examined, HostFacts, SecurityFinding } from "./inspection/surroundings.ts";
 export type { DeleteOptions, Entry, ExpectedEntry, Written } from "./kv.ts";
 export type { Election, Leader, Leadership } from "./leases/election.ts";
 export { Fence } from "./leases/fence.ts";

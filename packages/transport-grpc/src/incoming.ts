@@ -55,6 +55,11 @@ export class IncomingLink implements Link {
     this.#end("this node closes its streams");
   }
 
+  /** Ends the stream of a peer that is no longer trusted. Frames that still arrive are dropped. */
+  revoke(reason: string): void {
+    refuse(this.#call, status.UNAUTHENTICATED, "UNAUTHENTICATED", reason);
+  }
+
   #end(reason: string): void {
     if (!this.#isUp) return;
     this.#isUp = false;
@@ -87,7 +92,7 @@ export function greet(
   return undefined;
 }
 
-/** Ends a stream before its first frame, with a status and a reason. */
+/** Ends a stream with a status and a reason. */
 export function refuse(call: ServerDuplexStream<Buffer, Buffer>, code: status, reason: string, details: string): void {
   const metadata = new Metadata();
   metadata.set("quorate-reason", reason);

@@ -1,3 +1,4 @@
+export type { PeerAuthentication, PeerCaller } from "./authentication.ts";
 export { decodeFrame } from "./codec/decode.ts";
 export { encodeFrame } from "./codec/encode.ts";
 export type { Hello, PeerIdentity } from "./hello.ts";

@@ -1,5 +1,6 @@
 import type { ChannelOptions, ServerOptions } from "@grpc/grpc-js";
 import type { Clock, Random } from "@quorate/replica";
+import type { PeerAuthentication } from "./authentication.ts";
 import type { Hello, PeerIdentity } from "./hello.ts";
 import type { Encrypt } from "./peer-credentials.ts";
 
@@ -27,7 +28,7 @@ export type TransportEvent =
   | { readonly kind: "peer-up"; readonly direction: Direction; readonly address: string; readonly hello: Hello }
   /** It ended, or could not be opened. Reported once, not for every further attempt. */
   | { readonly kind: "peer-down"; readonly direction: Direction; readonly address: string; readonly reason: string }
-  /** One of the two ends will not talk to the other: another protocol version, or no hello. Reported once. */
+  /** One of the two ends will not talk to the other: another protocol version, no hello, or wrong credentials. Reported once. */
   | { readonly kind: "refused"; readonly direction: Direction; readonly address: string; readonly reason: string }
   /** A frame that arrived was dropped because it does not decode. */
   | { readonly kind: "malformed"; readonly address: string; readonly reason: string }
@@ -45,6 +46,8 @@ export interface GrpcTransportOptions {
   readonly onEvent: (event: TransportEvent) => void;
   /** For peers at `https://` URLs, which are not reached without it. */
   readonly encrypt?: Encrypt | undefined;
+  /** Without it, every stream is accepted. */
+  readonly authentication?: PeerAuthentication | undefined;
 }
 
 // A frame of exactly frameBytesMax must not fail at the receiver, whose own limit may be set a little lower.

@@ -94,6 +94,14 @@ export class OutgoingLink implements Link {
     else if (hello.process !== this.#peer?.process) this.#doubt();
   }
 
+  /** Ends the streams that were opened with an earlier credential. A new one opens if there is something to send. */
+  reopen(): void {
+    if (this.#isClosed) return;
+    this.#calm();
+    this.#approach.hurry();
+    for (const stream of [...this.#replaced, this.#stream]) stream?.end(outdated);
+  }
+
   /** Ends the stream and resolves when the peer did so too. */
   async close(): Promise<void> {
     this.#isClosed = true;
@@ -240,6 +248,7 @@ export class OutgoingLink implements Link {
 }
 
 const leaving: End = { kind: "peer-down", reason: "it is not needed any more" };
+const outdated: End = { kind: "peer-down", reason: "the credential of this node has changed" };
 
 /** Whether an answer comes by the same stream. */
 function isAnswered({ kind, body }: Message): boolean {

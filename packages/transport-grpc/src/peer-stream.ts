@@ -1,6 +1,7 @@
 import { Client, Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import type { ClientDuplexStream } from "@grpc/grpc-js";
 import { exchangeMethod } from "@quorate/protos/contract";
+import { withCredential } from "./authentication.ts";
 import { type Hello, greetingOf, readHello } from "./hello.ts";
 import { channelOptions } from "./options.ts";
 import type { GrpcTransportOptions } from "./options.ts";
@@ -41,7 +42,7 @@ export class PeerStream implements FrameSink {
   /** Throws on an address that is none. The peer is to greet within `patienceMs`. */
   constructor(
     address: string,
-    { identity, clock, limits, encrypt }: GrpcTransportOptions,
+    { identity, clock, limits, encrypt, authentication }: GrpcTransportOptions,
     patienceMs: number,
     hooks: StreamHooks,
   ) {
@@ -50,14 +51,18 @@ export class PeerStream implements FrameSink {
     this.#credentials = new PeerCredentials(placeOf(address), encrypt);
     this.#client = new Client(targetOf(address), this.#credentials, channelOptions(limits));
     const { path, requestSerialize, responseDeserialize } = exchangeMethod;
-    const hello = greetingOf(identity());
+    const hello = withCredential(greetingOf(identity()), authentication?.credential());
     const stream = this.#client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, hello);
     this.#stream = stream;
     this.#cancelHandshake = clock.after(patienceMs, () => {
       this.end({ kind: "peer-down", reason: `no answer within ${patienceMs} ms` });
     });
     // Without this listener an error of the stream ends the process.
-    stream.on("error", (error) => this.end({ kind: "peer-down", reason: reasonOf(error) }));
+    stream.on("error", (error: ServiceError) => {
+      // A revoked stream is reopened at once: this node has usually just learned the new credential, or is about to.
+      const isRefused = error.code === status.UNAUTHENTICATED && !this.#hasGreeted;
+      this.end({ kind: isRefused ? "refused" : "peer-down", reason: reasonOf(error) });
+    });
     stream.on("end", () => this.end({ kind: "peer-down", reason: "the peer ended the stream" }));
     stream.on("metadata", (metadata) => this.#greeted(metadata));
     stream.on("data", (bytes: Buffer) => {

@@ -2,6 +2,7 @@ import { status } from "@grpc/grpc-js";
 import type { ServerDuplexStream, ServiceDefinition, UntypedServiceImplementation } from "@grpc/grpc-js";
 import { exchangeMethod } from "@quorate/protos/contract";
 import type { Frame, FrameReceiver, Link, Transport } from "@quorate/replica";
+import { type PeerCaller, callerOf } from "./authentication.ts";
 import { decodeFrame } from "./codec/decode.ts";
 import { IncomingLink, greet, refuse } from "./incoming.ts";
 import type { GrpcTransportOptions } from "./options.ts";
@@ -18,6 +19,11 @@ export interface PeerService {
 /** The transport port over gRPC, and the service its peers connect to. */
 export interface GrpcTransport extends Transport {
   service(): PeerService;
+  /**
+   * Applies a change in {@link GrpcTransportOptions.authentication} to open streams: revokes the incoming ones that are
+   * refused now, and reopens the outgoing ones if the credential has changed.
+   */
+  reauthenticate(): void;
 }
 
 // Addresses come from administrators: a long row of mistaken ones must not pile up.
@@ -38,7 +44,9 @@ class PeerTransport implements GrpcTransport {
   readonly #links = new Map<string, OutgoingLink>();
   /** The links with a stream. */
   readonly #outgoing = new Set<OutgoingLink>();
-  readonly #incoming = new Set<IncomingLink>();
+  readonly #incoming = new Map<IncomingLink, PeerCaller>();
+  /** The credential that the outgoing streams were opened with. */
+  #credential: string | undefined;
   #receiver: FrameReceiver | undefined;
   readonly #hooks: LinkHooks = {
     receive: (bytes, from) => this.#receive(bytes, from),
@@ -53,6 +61,7 @@ class PeerTransport implements GrpcTransport {
 
   constructor(options: GrpcTransportOptions) {
     this.#options = options;
+    this.#credential = options.authentication?.credential();
     this.#leaveWindows = widenServerWindows();
   }
 
@@ -75,11 +84,24 @@ class PeerTransport implements GrpcTransport {
     return { definition: { Exchange: exchangeMethod }, implementation: { Exchange } };
   }
 
+  reauthenticate(): void {
+    const { authentication } = this.#options;
+    for (const [link, caller] of this.#incoming) {
+      const refusal = authentication?.refusalOf(caller);
+      if (refusal !== undefined) link.revoke(refusal);
+    }
+    const credential = authentication?.credential();
+    if (credential === this.#credential) return;
+    this.#credential = credential;
+    // Questions also arrive on outgoing streams, so one to an address that is no longer written to must not stay open.
+    for (const link of new Set([...this.#links.values(), ...this.#outgoing])) link.reopen();
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#leaveWindows();
     const { clock, limits } = this.#options;
-    for (const link of this.#incoming) link.close();
+    for (const link of this.#incoming.keys()) link.close();
     const ended = Promise.all([...new Set([...this.#links.values(), ...this.#outgoing])].map((link) => link.close()));
     await new Promise<void>((resolve) => {
       const cancel = clock.after(limits.closeMs, resolve);
@@ -96,8 +118,14 @@ class PeerTransport implements GrpcTransport {
       refuse(call, status.UNAVAILABLE, "NOT_READY", "this node takes no peers now");
       return;
     }
+    const { authentication } = this.#options;
+    const caller = callerOf(call);
+    const refusal = authentication?.refusalOf(caller);
+    // Before the greeting, which names the cluster and the store.
+    if (refusal !== undefined) return refuse(call, status.UNAUTHENTICATED, "UNAUTHENTICATED", refusal);
     const hello = greet(call, this.#options);
     if (hello === undefined) return;
+    authentication?.accepted(caller, hello.cluster);
     for (const link of this.#links.values()) link.heardOf(hello);
     const link = new IncomingLink(
       call,
@@ -106,7 +134,7 @@ class PeerTransport implements GrpcTransport {
       (bytes, from) => this.#receive(bytes, from),
       (ended) => this.#incoming.delete(ended),
     );
-    this.#incoming.add(link);
+    this.#incoming.set(link, caller);
   }
 
   #receive(bytes: Buffer, from: IncomingLink | OutgoingLink): void {

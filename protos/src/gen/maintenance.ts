@@ -57,6 +57,7 @@ import type { ReconfigurationStatusRequest as _quorate_v1_ReconfigurationStatusR
 import type { ReconfigurationStatusResponse as _quorate_v1_ReconfigurationStatusResponse, ReconfigurationStatusResponse__Output as _quorate_v1_ReconfigurationStatusResponse__Output } from './quorate/v1/ReconfigurationStatusResponse.ts';
 import type { ReconfigureRequest as _quorate_v1_ReconfigureRequest, ReconfigureRequest__Output as _quorate_v1_ReconfigureRequest__Output } from './quorate/v1/ReconfigureRequest.ts';
 import type { ResponseHeader as _quorate_v1_ResponseHeader, ResponseHeader__Output as _quorate_v1_ResponseHeader__Output } from './quorate/v1/ResponseHeader.ts';
+import type { SecurityFinding as _quorate_v1_SecurityFinding, SecurityFinding__Output as _quorate_v1_SecurityFinding__Output } from './quorate/v1/SecurityFinding.ts';
 import type { StatusRequest as _quorate_v1_StatusRequest, StatusRequest__Output as _quorate_v1_StatusRequest__Output } from './quorate/v1/StatusRequest.ts';
 import type { StatusResponse as _quorate_v1_StatusResponse, StatusResponse__Output as _quorate_v1_StatusResponse__Output } from './quorate/v1/StatusResponse.ts';
 import type { StoredRegister as _quorate_v1_StoredRegister, StoredRegister__Output as _quorate_v1_StoredRegister__Output } from './quorate/v1/StoredRegister.ts';
@@ -131,6 +132,7 @@ export interface ProtoGrpcType {
       ReconfigurationStatusResponse: MessageTypeDefinition<_quorate_v1_ReconfigurationStatusResponse, _quorate_v1_ReconfigurationStatusResponse__Output>
       ReconfigureRequest: MessageTypeDefinition<_quorate_v1_ReconfigureRequest, _quorate_v1_ReconfigureRequest__Output>
       ResponseHeader: MessageTypeDefinition<_quorate_v1_ResponseHeader, _quorate_v1_ResponseHeader__Output>
+      SecurityFinding: MessageTypeDefinition<_quorate_v1_SecurityFinding, _quorate_v1_SecurityFinding__Output>
       StatusRequest: MessageTypeDefinition<_quorate_v1_StatusRequest, _quorate_v1_StatusRequest__Output>
       StatusResponse: MessageTypeDefinition<_quorate_v1_StatusResponse, _quorate_v1_StatusResponse__Output>
       StoredRegister: MessageTypeDefinition<_quorate_v1_StoredRegister, _quorate_v1_StoredRegister__Output>

@@ -108,7 +108,8 @@ export const schema: Namespace = {
               "fields": {
                 "header": { "type": "ResponseHeader", "id": 1 },
                 "token": { "type": "string", "id": 2 },
-                "tokenId": { "type": "string", "id": 3 }
+                "tokenId": { "type": "string", "id": 3 },
+                "warning": { "type": "string", "id": 4 }
               }
             },
             "ResponseHeader": {
@@ -792,7 +793,18 @@ export const schema: Namespace = {
                 "host": { "type": "HostFacts", "id": 10 },
                 "room": { "type": "string", "id": 11 },
                 "unreached": { "rule": "repeated", "type": "string", "id": 12 },
-                "certificates": { "rule": "repeated", "type": "CertificateFacts", "id": 13 }
+                "certificates": { "rule": "repeated", "type": "CertificateFacts", "id": 13 },
+                "security": { "rule": "repeated", "type": "SecurityFinding", "id": 14 },
+                "peerChain": { "type": "string", "id": 15 },
+                "peerAuthorities": { "type": "string", "id": 16 }
+              }
+            },
+            "SecurityFinding": {
+              "fields": {
+                "urgent": { "type": "bool", "id": 1 },
+                "check": { "type": "string", "id": 2 },
+                "found": { "type": "string", "id": 3 },
+                "todo": { "type": "string", "id": 4 }
               }
             },
             "CertificateFacts": {

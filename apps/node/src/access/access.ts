@@ -21,6 +21,8 @@ export interface AccessOptions {
   readonly isMember: (store: string) => boolean;
   /** How long a question that nobody waits for may take. */
   readonly askMs: number;
+  /** Whether the peer service can require neither a certificate nor, at the present format level, the peer key. */
+  readonly arePeersUnchecked?: () => boolean;
 }
 
 /** One call that wants to be allowed. */
@@ -79,6 +81,20 @@ export class Access {
 
   get roll(): Roll {
     return this.#roll;
+  }
+
+  /** Whether {@link roll} comes from a quorum. Until then it is what this node's store has, which may not be chosen. */
+  get isConfirmed(): boolean {
+    return this.#version >= 0;
+  }
+
+  /** What to tell the operator if users must authenticate and peers need not. */
+  peerWarning(): { readonly found: string; readonly todo: string } | undefined {
+    if (!this.#roll.users.isEnabled || this.#options.arePeersUnchecked?.() !== true) return undefined;
+    return {
+      found: "peers are not authenticated, so anyone who reaches the gRPC port can read and write all data as a node",
+      todo: "run this release on every member and then `quorate upgrade`, or use TLS with --peer-trusted-ca-file",
+    };
   }
 
   /** Whoever makes a call or opens a stream. */

@@ -1,5 +1,5 @@
-import { memberWith } from "@quorate/membership";
-import type { Clock, Replica } from "@quorate/replica";
+import { levelOf, memberWith } from "@quorate/membership";
+import type { Clock, Replica, ReplicaStatus } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import type { Logger } from "../observe/log.ts";
 import { EdgeError } from "../service/error.ts";
@@ -10,15 +10,22 @@ import { accessRegister } from "./content.ts";
 import { makeChange } from "./handlers.ts";
 import { notesIn, removeNotes } from "./note.ts";
 import { introduceSelf } from "./pass.ts";
+import { peerKeysLevel } from "./peer-keys.ts";
 
 /** Without a majority it is tried again. */
 const againMs = 1_000;
 
+interface AccessSurroundings {
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly askMs: number;
+  /** Undefined until the replica is open. */
+  readonly status: () => ReplicaStatus | undefined;
+  readonly hasPeerCa: boolean;
+}
+
 /** The users of a node's cluster, whose replica is opened later. */
-export function accessOf(
-  replica: () => Replica,
-  { clock, log, askMs }: { readonly clock: Clock; readonly log: Logger; readonly askMs: number },
-): Access {
+export function accessOf(replica: () => Replica, { clock, log, askMs, status, hasPeerCa }: AccessSurroundings): Access {
   const isMember = (store: string): boolean => {
     const { configuration } = replica().status();
     return configuration !== undefined && memberWith(configuration, store as StoreId) !== undefined;
@@ -30,6 +37,10 @@ export function accessOf(
     read: async (deadline) => replica().read(accessRegister, deadline),
     isMember,
     askMs,
+    arePeersUnchecked: () => {
+      const { configuration } = status() ?? {};
+      return !hasPeerCa && configuration !== undefined && levelOf(configuration) < peerKeysLevel;
+    },
   });
 }
 

@@ -13,6 +13,8 @@ export interface Credentials {
   readonly from: () => string;
   /** That certificate is a node's: who shows it is no user, and may do everything. */
   readonly isNode?: boolean;
+  /** With `isNode`: the names in the certificate. While one is a restricted user's, the caller is an ordinary client. */
+  readonly unlessUser?: readonly string[];
 }
 
 /**
@@ -26,16 +28,17 @@ export class Caller {
   readonly #certified: string | undefined;
   readonly #roll: () => Roll;
   readonly #node: Known | undefined;
+  readonly #unlessUser: readonly string[];
   #seen: Roll | undefined;
   #known: Known | undefined;
 
-  constructor(roll: () => Roll, { authorization, certified, from, isNode = false }: Credentials) {
+  constructor(roll: () => Roll, { authorization, certified, from, isNode = false, unlessUser = [] }: Credentials) {
     this.#roll = roll;
     this.from = from;
+    this.#unlessUser = unlessUser;
     if (isNode) {
-      this.#certified = certified() ?? "without a name";
-      this.#node = nodeKnownAs(`node with certificate ${this.#certified}`, this.#certified);
-      return;
+      const name = certified() ?? "without a name";
+      this.#node = nodeKnownAs(`node with certificate ${name}`, name);
     }
     this.token = authorization === undefined ? undefined : hashOf(tokenIn(authorization));
     this.#certified = this.token === undefined ? certified() : undefined;
@@ -43,8 +46,8 @@ export class Caller {
 
   /** Who it is; undefined if it has not proved to be any user there is. */
   get known(): Known | undefined {
-    if (this.#node !== undefined) return this.#node;
     const roll = this.#roll();
+    if (this.#node !== undefined && roll.restrictedAmong(this.#unlessUser) === undefined) return this.#node;
     // Whether a node is a member changes without the users.
     if (roll === this.#seen && this.#known?.isNode !== true) return this.#known;
     this.#seen = roll;

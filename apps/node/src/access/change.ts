@@ -16,6 +16,8 @@ import { type Grant, rightNames } from "./rights.ts";
 
 export type UsersChange =
   | { readonly kind: "enable" | "disable" }
+  /** Changes nothing itself: the peer keys are brought up to date with every change. */
+  | { readonly kind: "peerKeys" }
   | { readonly kind: "addUser" | "deleteUser"; readonly user: string; readonly id: string }
   | { readonly kind: "giveRole" | "takeRole"; readonly user: string; readonly role: string }
   | { readonly kind: "addToken"; readonly user: string; readonly token: Token }
@@ -38,6 +40,7 @@ export const operator = "operator";
 
 const nameBytesMax = 256;
 const tokensMax = 100;
+const deletedMax = 256;
 /** All of it travels whenever it has changed. */
 const bytesMax = 512 * 1024;
 
@@ -53,7 +56,13 @@ export function changeUsers(before: Users, change: UsersChange, by: Author | typ
     throw new EdgeError("NO_ADMINISTRATOR", `users are enabled by an administrator who proves who he is: ${how}`);
   }
   const after = changed(before, change);
-  if (after.isEnabled && !after.users.some((user) => isAdministrator(after, user) && canProve(user, by))) {
+  // A node's own changes remove no administrator, and must succeed where administrators have only certificates.
+  const isAboutUsers = change.kind !== "peerKeys" && change.kind !== "addNode";
+  if (
+    isAboutUsers &&
+    after.isEnabled &&
+    !after.users.some((user) => isAdministrator(after, user) && canProve(user, by))
+  ) {
     const detail =
       "nobody would be left who can administer the cluster; give another user the role admin and a token first";
     throw new EdgeError("NO_ADMINISTRATOR", detail);
@@ -80,6 +89,8 @@ function changed(before: Users, change: UsersChange): Users {
     case "enable":
     case "disable":
       return { ...before, isEnabled: change.kind === "enable" };
+    case "peerKeys":
+      return before;
     case "addUser": {
       const name = checkedName("user", change.user);
       if (before.users.some((user) => user.name === name)) throw taken("user", name);
@@ -87,7 +98,8 @@ function changed(before: Users, change: UsersChange): Users {
     }
     case "deleteUser": {
       const { name } = userNamed(before, change.user);
-      return { ...before, users: before.users.filter((user) => user.name !== name) };
+      const deleted = [...new Set([name, ...(before.deleted ?? [])])].slice(0, deletedMax);
+      return { ...before, users: before.users.filter((user) => user.name !== name), deleted };
     }
     case "giveRole":
     case "takeRole": {

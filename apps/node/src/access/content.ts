@@ -33,12 +33,25 @@ export interface NodePass {
   readonly hash: string;
 }
 
+/** The secrets with which members authenticate their streams to each other. Written only from format level 4 on. */
+export interface PeerKeys {
+  /** Keys of another cluster, as after a restore, do not count. */
+  readonly cluster: string;
+  /** The key that members require; absent while authentication is disabled. */
+  readonly current?: string;
+  /** Earlier keys, newest first. They are presented but not accepted: a member that was down may still require one. */
+  readonly previous: readonly string[];
+}
+
 /** Lists and no objects by names: people may choose any. */
 export interface Users {
   readonly isEnabled: boolean;
   readonly users: readonly User[];
   readonly roles: readonly Role[];
   readonly nodes?: readonly NodePass[];
+  readonly peerKeys?: PeerKeys;
+  /** Names of recently deleted users, newest first. Their certificates may still be valid, and must not pass as a node's. */
+  readonly deleted?: readonly string[];
 }
 
 export const nobody: Users = { isEnabled: false, users: [], roles: [] };

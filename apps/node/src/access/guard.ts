@@ -12,6 +12,7 @@ import { isMalformed } from "@quorate/protos/contract";
 import { errorResponse } from "../server/adapter.ts";
 import { EdgeError } from "../service/error.ts";
 import type { Node } from "../service/node.ts";
+import type { PeerVerification } from "../tls/settings.ts";
 import type { Credentials } from "./caller.ts";
 import { nameOnce } from "./certificate.ts";
 import { type Rule, callRules } from "./calls.ts";
@@ -26,21 +27,20 @@ interface Call {
   readonly cancelled: boolean;
   getPath(): string;
   getPeer(): string;
-  getAuthContext(): { readonly sslPeerCertificate?: { readonly subject: { readonly CN?: string | string[] } } };
+  getAuthContext(): { readonly sslPeerCertificate?: { readonly subject?: { readonly CN?: string | string[] } } };
 }
 
 /**
- * Takes services for a server, and puts each of their calls behind its rule. Where only nodes call, as their certificates
- * show, nobody is refused, and what administrators do is noted all the same.
+ * Takes services for a server, and puts each of their calls behind its rule. `verified` says what TLS has checked on the
+ * server's connections: a node's certificate may do everything, and administrative calls are logged all the same.
  */
 export function guardedServer(
   node: Node,
   server: Pick<Server, "addService">,
-  isForNodes: boolean,
+  verified: PeerVerification,
 ): Pick<Server, "addService"> {
   return {
-    addService: (definition, handlers) =>
-      server.addService(definition, guarded(node, definition, handlers, isForNodes)),
+    addService: (definition, handlers) => server.addService(definition, guarded(node, definition, handlers, verified)),
   };
 }
 
@@ -48,26 +48,26 @@ function guarded(
   node: Node,
   definition: ServiceDefinition,
   handlers: UntypedServiceImplementation,
-  isForNodes: boolean,
+  verified: PeerVerification,
 ): UntypedServiceImplementation {
   const all = Object.entries(definition).map(([name, { path, requestStream, responseStream }]) => {
     const handler = handlers[name] as UntypedHandleCall;
     const guard = requestStream || responseStream ? streaming : single;
-    return [name, guard(node, path, handler, isForNodes)];
+    return [name, guard(node, path, handler, verified)];
   });
   return Object.fromEntries(all) as UntypedServiceImplementation;
 }
 
 type Single = (call: ServerUnaryCall<unknown, unknown>, answer: sendUnaryData<unknown>) => void;
 
-function single(node: Node, path: string, handler: UntypedHandleCall, isForNodes: boolean): Single {
+function single(node: Node, path: string, handler: UntypedHandleCall, verified: PeerVerification): Single {
   const handle = handler as Single;
   const rule = callRules.get(path);
   return (call, answer) => {
     if (node.access.isOff && rule?.isPersonal !== true) return handle(call, answer);
     const refuse = (error: unknown): void => answer(errorResponse(node, path, error));
     try {
-      const admission = admit(node, path, rule, call, isForNodes);
+      const admission = admit(node, path, rule, call, verified);
       if (admission === undefined) return handle(call, answer);
       admission.then(() => handle(call, answer), refuse);
     } catch (error) {
@@ -79,7 +79,7 @@ function single(node: Node, path: string, handler: UntypedHandleCall, isForNodes
 type Streaming = (call: ServerDuplexStream<unknown, unknown>) => void;
 
 /** Nothing of a stream is read before its handler listens, so it may wait. */
-function streaming(node: Node, path: string, handler: UntypedHandleCall, isForNodes: boolean): Streaming {
+function streaming(node: Node, path: string, handler: UntypedHandleCall, verified: PeerVerification): Streaming {
   const handle = handler as Streaming;
   const rule = callRules.get(path);
   return (call) => {
@@ -89,7 +89,7 @@ function streaming(node: Node, path: string, handler: UntypedHandleCall, isForNo
       call.emit("error", errorResponse(node, path, error));
     };
     try {
-      const admission = admit(node, path, rule, call, isForNodes);
+      const admission = admit(node, path, rule, call, verified);
       if (admission === undefined) return handle(call);
       admission.then(() => {
         if (!call.cancelled) handle(call);
@@ -106,10 +106,12 @@ function admit(
   path: string,
   rule: Rule | undefined,
   call: Call,
-  isNode: boolean,
+  verified: PeerVerification,
 ): Promise<void> | undefined {
   const { access } = node;
-  const caller = access.callerWith({ ...credentialsOf(call), isNode });
+  const isNode = verified !== "nothing";
+  const unlessUser = verified === "ca" ? [call.getAuthContext().sslPeerCertificate?.subject?.CN ?? []].flat() : [];
+  const caller = access.callerWith({ ...credentialsOf(call), isNode, unlessUser });
   letIn(node, call, caller);
   const need = rule === undefined ? undefined : needOfCall(rule, call.request);
   if (need?.kind === "nothing") return undefined;
@@ -120,9 +122,9 @@ function admit(
     const on = need.kind === "administrator" ? rule?.about?.(call.request as never) : undefined;
     access.check({ caller, call: path, need, on });
   };
-  // A node may do everything, whoever the users are.
-  const isLocal = rule?.isLocal?.(call.request as never) === true;
-  const heard = isNode ? undefined : isLocal ? access.heardIfAnybodyIs() : access.heard();
+  // A node is served without a quorum, but if there is one, it tells whether the certificate is a user's.
+  const isLocal = isNode || rule?.isLocal?.(call.request as never) === true;
+  const heard = verified === "name" ? undefined : isLocal ? access.heardIfAnybodyIs() : access.heard();
   if (heard === undefined) {
     check();
     return undefined;

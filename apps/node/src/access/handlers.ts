@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import type { AuthChangeRequestReceived, AuthHandlers, Permission, PermissionReceived } from "@quorate/protos/contract";
 import { levelOf, transactionsLevel } from "@quorate/membership";
 import { unary } from "../server/adapter.ts";
@@ -7,6 +8,7 @@ import type { Node } from "../service/node.ts";
 import { newToken, storedToken } from "./caller.ts";
 import { type Author, type UsersChange, changeUsers, operator } from "./change.ts";
 import { accessRegister, adminRole, decodeUsers, encodeUsers } from "./content.ts";
+import { withPeerKeys } from "./peer-keys.ts";
 import type { Grant, Right } from "./rights.ts";
 
 /** The handlers of `quorate.v1.Auth`. */
@@ -55,7 +57,8 @@ export function authHandlers(node: Node): AuthHandlers {
       const on = subjectOf(change);
       access.audit.allowed({ user: caller?.known?.name, from: caller?.from() ?? "", call: change.kind, on });
       const added = change.kind === "addToken" ? { token, tokenId: change.token.id } : {};
-      return { header: header(node), ...added };
+      const warning = change.kind === "enable" ? access.peerWarning() : undefined;
+      return { header: header(node), ...added, ...(warning && { warning: `${warning.found}: ${warning.todo}` }) };
     }),
   };
 }
@@ -68,17 +71,21 @@ export async function makeChange(
   deadline: number,
 ): Promise<void> {
   const replica = node.replica();
-  const { configuration } = replica.status();
+  const { cluster = "", configuration } = replica.status();
   if (change.kind === "enable" && configuration !== undefined && levelOf(configuration) < transactionsLevel) {
     const detail = "a member may run a release that asks nobody who he is; run `quorate upgrade` first";
     throw new EdgeError("MEMBER_OUTDATED", detail);
   }
+  const facts = { cluster, level: configuration === undefined ? 0 : levelOf(configuration) };
+  const freshKey = randomBytes(32).toString("base64url");
   const { output } = await replica.change<EdgeError | undefined>(
     accessRegister,
     (current) => {
       try {
-        const payload = encodeUsers(changeUsers(decodeUsers(current?.payload), change, author));
-        return { kind: "write", payload, output: undefined };
+        const before = decodeUsers(current?.payload);
+        const after = withPeerKeys(changeUsers(before, change, author), facts, freshKey);
+        if (after === before) return { kind: "keep", output: undefined };
+        return { kind: "write", payload: encodeUsers(after), output: undefined };
       } catch (error) {
         if (error instanceof EdgeError) return { kind: "keep", output: error };
         throw error;

@@ -1,4 +1,4 @@
-import { type User, type Users, grantsOf, nobody } from "./content.ts";
+import { type User, type Users, grantsOf, isAdministrator, nobody } from "./content.ts";
 import { Rights, allRights } from "./rights.ts";
 
 /** Somebody who has proved who he is. */
@@ -49,6 +49,16 @@ export class Roll {
   /** For a name that a certificate proves. */
   ofName(name: string): Known | undefined {
     return this.#knownAs(this.#byName.get(name.normalize("NFC")));
+  }
+
+  /** The first of a certificate's names that belongs to a deleted user, or to one who is not an administrator. */
+  restrictedAmong(names: readonly string[]): string | undefined {
+    if (!this.users.isEnabled) return undefined;
+    return names.find((given) => {
+      const name = given.normalize("NFC");
+      const user = this.#byName.get(name);
+      return user === undefined ? this.users.deleted?.includes(name) === true : !isAdministrator(this.users, user);
+    });
   }
 
   ofId(id: string): Known | undefined {

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { type Survey, Settling, mergedRegisters, surveyOf } from "@quorate/replica";
 import { type StoreCopy, openStoreCopy } from "@quorate/store-level";
+import { withoutPeerKeys } from "../access/peer-keys.ts";
 import { standard } from "./files.ts";
 import type { About, Totals } from "./format/about.ts";
 import { BackupError } from "./format/problem.ts";
@@ -73,7 +74,7 @@ async function writeFrom(survey: Survey<Left>, wanted: Rescue, target: BackupTar
   const writer = await BackupWriter.begin(target, about, wanted.passphrase);
   const settling = new Settling();
   for await (const page of mergedRegisters(members.map(({ store }) => store))) {
-    await writer.add(page.flatMap(({ key, content }) => settling.settle(key, content) ?? []));
+    await writer.add(page.flatMap(({ key, content }) => settling.settle(key, content) ?? []).map(withoutPeerKeys));
     wanted.onProgress(writer.count);
   }
   return { about, totals: await writer.end(), survey, isWhole: about.rescued?.length === 0 };

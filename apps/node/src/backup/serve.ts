@@ -4,6 +4,7 @@ import { type BackupPart, type BackupRequestReceived, isMalformed } from "@quora
 import { type CutEntry, Settling } from "@quorate/replica";
 import { everything } from "../access/needs.ts";
 import { allow } from "../access/operation.ts";
+import { withoutPeerKeys } from "../access/peer-keys.ts";
 import { nodeFor } from "../access/view.ts";
 import { errorResponse, malformedError } from "../server/adapter.ts";
 import { header } from "../server/header.ts";
@@ -66,7 +67,7 @@ function entriesOf(page: readonly CutEntry[], settling: Settling): NonNullable<B
   return page.flatMap(({ key, content }) => {
     const kept = settling.settle(key, content);
     if (kept === undefined) return [];
-    const { payload, version, tag } = kept;
+    const { payload, version, tag } = withoutPeerKeys(kept);
     return [{ key, value: payload, version, ...(tag === undefined ? {} : { tag }) }];
   });
 }

@@ -16,6 +16,7 @@ import { formatDurationMs } from "../units.ts";
 import { certificateFacts } from "./certificates.ts";
 import { type Finding, Findings, certificateFindings, hostFindings } from "./finding.ts";
 import { examineHost } from "./host.ts";
+import { securityFindings, trustFacts } from "./security.ts";
 
 /** Looks at what `quorate start` would find with these options. Changes nothing. A name server has so much time to answer. */
 export async function findingsBeforeStart(options: StartOptions, timeoutMs: number): Promise<readonly Finding[]> {
@@ -54,7 +55,10 @@ export function tlsOfNode({ tls }: StartOptions): TlsOptions | undefined {
 async function certificatesBeforeStart(findings: Findings, options: StartOptions): Promise<readonly Finding[]> {
   try {
     const certificates = await openCertificates(options, createLogger(options.name, "silent", "json"));
-    return certificateFindings(options.name, certificateFacts(certificates, addressAtBirth(options)), Date.now());
+    return [
+      ...certificateFindings(options.name, certificateFacts(certificates, addressAtBirth(options)), Date.now()),
+      ...securityFindings(options.name, trustFacts(certificates, Date.now()).security),
+    ];
   } catch (error) {
     findings.must("certificate", messageOf(error), "correct the file: `quorate cert --help` makes new ones");
     return [];

@@ -2,6 +2,7 @@ import type { Examined, Member, NodeStatus } from "@quorate/client";
 import { majority } from "@quorate/synod";
 import { parseListenUrl, isLoopback } from "../url.ts";
 import { type Finding, Findings, certificateFindings, hostFindings } from "./finding.ts";
+import { mutualTrustFindings, securityFindings } from "./security.ts";
 import type { Survey } from "./survey.ts";
 
 /** All that one node says of itself, and when. */
@@ -13,6 +14,9 @@ export interface Patient extends Examined {
   readonly aheadMs: number;
   readonly unsureMs: number;
 }
+
+/** How the client words a certificate from an unknown CA, or one outside its validity period. */
+const badCertificate = /was issued by|has an issuer|expired on|counts only from/;
 
 /** Clocks that differ by less do no harm. */
 const aheadMsMax = 1_000;
@@ -68,6 +72,11 @@ function memberFindings(
         `${name} runs an older release, which cannot be examined`,
         "start the newer one there, too",
       );
+    } else if (error !== undefined && badCertificate.test(error.message)) {
+      // The others still reach it only because their connections are older than its certificate.
+      const todo =
+        "renew its certificate with a trusted CA before any node restarts, or add its CA to --cacert and to every node";
+      findings.must("certificate", `${name} presents a certificate that is not accepted: ${why}`, todo);
     } else {
       const todo =
         "run this where it can be reached, or name an address of it that leads there from here with --endpoints";
@@ -215,7 +224,8 @@ function nodeFindings(patient: Patient, newest: Patient, own: readonly Patient[]
       "let only the cluster's network reach it",
     );
   const shown = certificateFindings(member, patient.certificates, patient.wallMs);
-  return [...findings.all, ...shown, ...(host === undefined ? [] : hostFindings(member, host))];
+  const security = [...securityFindings(member, patient.security), ...mutualTrustFindings(patient, own)];
+  return [...findings.all, ...shown, ...security, ...(host === undefined ? [] : hostFindings(member, host))];
 }
 
 /** Whether the others find it, and it those that answer: the rest is lost for everybody. */

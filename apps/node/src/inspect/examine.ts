@@ -12,6 +12,8 @@ export async function examineNode(node: Node): Promise<Omit<ExamineResponse, "he
   const host = await node.around.host();
   const { members, joining, joint } = knownMembership(node);
   const { store, stage, room = "ample" } = replica.status();
+  const { security = [], peerChain = "", peerAuthorities = "" } = node.around.trust?.() ?? {};
+  const warning = node.access.peerWarning();
   return {
     storeId: store,
     stage: stage.kind,
@@ -25,6 +27,9 @@ export async function examineNode(node: Node): Promise<Omit<ExamineResponse, "he
     room,
     unreached: [...node.around.unreached()],
     certificates: [...node.around.certificates()],
+    security: [...security, ...(warning === undefined ? [] : [{ urgent: false, check: "peer access", ...warning }])],
+    peerChain,
+    peerAuthorities,
   };
 }
 

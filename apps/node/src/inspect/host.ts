@@ -2,6 +2,7 @@ import { readFileSync, readdirSync } from "node:fs";
 import { open, rm, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import type { CertificateFacts, HostFacts } from "@quorate/client";
+import type { TrustFacts } from "./security.ts";
 import { descriptorsMax } from "../listen/descriptors.ts";
 import { leastMemory } from "../start/memory/budget.ts";
 import { memoryBytes } from "../start/memory/memory.ts";
@@ -13,6 +14,7 @@ export interface Around {
   /** Addresses of other members that this node does not reach. */
   readonly unreached: () => readonly string[];
   readonly certificates: () => readonly CertificateFacts[];
+  readonly trust?: () => TrustFacts;
 }
 
 /** The same, for whoever asks while others do: the disk is tried once for all of them. */

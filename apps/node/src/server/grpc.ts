@@ -12,7 +12,7 @@ import type { Certificates } from "../tls/certificates.ts";
 import { entryOf } from "../tls/entry.ts";
 import { plainly } from "../tls/first-byte.ts";
 import { refuseNodesCalls } from "../tls/nodes-only.ts";
-import { knowsNodes } from "../tls/settings.ts";
+import { type PeerVerification, peerVerification } from "../tls/settings.ts";
 import type { NodeUrl } from "../url.ts";
 import { soundStatus } from "./boundary.ts";
 import { clusterHandlers } from "./cluster.ts";
@@ -60,10 +60,10 @@ export function createGrpcServer(
 ): GrpcServer {
   const sessions = new Sessions(node);
   const health = new Health();
-  const serverWith = (more: ServerOptions, isForNodes = false): Server => {
+  const serverWith = (more: ServerOptions, verified: PeerVerification = "nothing"): Server => {
     const server = new Server({ ...options, ...more });
     server.addService(peer.definition, peer.implementation);
-    const edge = guardedServer(node, server, isForNodes);
+    const edge = guardedServer(node, server, verified);
     edge.addService(lenient(services.KV), kvHandlers(node));
     edge.addService(lenient(services.Machine), machineHandlers(node));
     edge.addService({ Operate: operateMethod }, { Operate: sessions.handler });
@@ -78,14 +78,15 @@ export function createGrpcServer(
     return server;
   };
   const peerPaths = Object.values(peer.definition).map(({ path }) => path);
-  const separate = certificates !== undefined && knowsNodes(certificates.settings);
+  const verified = peerVerification(certificates?.settings);
+  const separate = verified !== "nothing";
   const foreign = separate ? [refuseNodesCalls(peerPaths)] : [];
   const served = serverWith({ interceptors: [soundStatus, ...foreign, paced(node)] });
   const spare = serverWith({
     interceptors: [soundStatus, refuseAllBut(separate ? [] : peerPaths, node, crowd)],
     "grpc.max_connection_idle_ms": refusedMs,
   });
-  const forNodes = separate ? serverWith({ interceptors: [soundStatus, paced(node)] }, true) : undefined;
+  const forNodes = separate ? serverWith({ interceptors: [soundStatus, paced(node)] }, verified) : undefined;
   const nodes = forNodes && injectorOf(forNodes);
   const placeIn = (server: Server): ((socket: Socket) => void) => {
     const injector = injectorOf(server);

@@ -7,9 +7,11 @@ import { pageFolder } from "@quorate/visualizer";
 import { type HttpServer, createHttpServer } from "../http/server.ts";
 import type { VisitorOptions } from "../http/visitors.ts";
 import { accessOf, beginAccess } from "../access/begin.ts";
+import { PeerSecurity } from "../access/peer-security.ts";
 import { AlarmClock } from "../alarms/alarm-clock.ts";
 import { certificateFacts } from "../inspect/certificates.ts";
 import { type Around, examineHost, onceAtATime } from "../inspect/host.ts";
+import { trustFacts } from "../inspect/security.ts";
 import { Keeper } from "../leases/keeper.ts";
 import { Crowd } from "../listen/crowd.ts";
 import { type Metrics, createMetrics } from "../observe/metrics.ts";
@@ -26,6 +28,7 @@ import { Watchers } from "../service/watchers.ts";
 import { packageVersion } from "../cli/verbs/version.ts";
 import type { Certificates } from "../tls/certificates.ts";
 import { encryptWith } from "../tls/dial.ts";
+import { peerVerification } from "../tls/settings.ts";
 import { parseListenUrl } from "../url.ts";
 import { beginWhatIsDue } from "./due.ts";
 import { Exits } from "./exits.ts";
@@ -45,6 +48,7 @@ export interface Parts {
   readonly health: HealthWatch;
   readonly exits: Exits;
   readonly certificates: Certificates;
+  readonly peerSecurity: PeerSecurity;
   /** What the services share. */
   readonly node: Node;
   attach(replica: Replica): void;
@@ -65,12 +69,19 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
   const status = () => replica?.status();
   const peers = new PeerWatch(status, log);
   const opened = (): Replica => replica ?? refuseEarly(options.name);
+  const verified = peerVerification(options.listen.secure === true ? certificates.settings : undefined);
   const node: Node = {
     name: options.name,
     version,
     insecure: options.insecure,
     replica: opened,
-    access: accessOf(opened, { clock, log, askMs: options.requestTimeoutMs }),
+    access: accessOf(opened, {
+      clock,
+      log,
+      askMs: options.requestTimeoutMs,
+      status,
+      hasPeerCa: verified !== "nothing",
+    }),
     ...given,
     requestTimeoutMs: options.requestTimeoutMs,
     reconfigTimeoutMs: options.reconfigTimeoutMs,
@@ -96,7 +107,15 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
     certificates,
     isAsked: options.listenHttp !== undefined,
   });
-  const transport = createGrpcTransport({
+  const peerSecurity = new PeerSecurity(node, {
+    directory: options.dataDirectory,
+    certificates,
+    status,
+    verified,
+    reauthenticate: () => transport.reauthenticate(),
+  });
+  const transport: GrpcTransport = createGrpcTransport({
+    authentication: peerSecurity.authenticator,
     encrypt: encryptWith(certificates),
     identity: identityOf(options.name, status),
     clock,
@@ -119,14 +138,16 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
     certificates: atHttp,
     ...visitorsOf(options),
   });
-  const exits = new Exits({ ...node, host, replica: () => replica, health, transport, grpc, http, crowd });
+  const peering = { close: async () => void (await Promise.all([transport.close(), peerSecurity.close()])) };
+  const exits = new Exits({ ...node, host, replica: () => replica, health, transport: peering, grpc, http, crowd });
   const attach = (opened: Replica): void => {
     replica = opened;
     beginWhatIsDue(node);
     beginAccess(node, options.dataDirectory);
+    peerSecurity.refresh();
   };
   const slow = new SlowLog({ slowMs: options.slowMs, clock, log, status });
-  return { metrics, slow, transport, certificates, grpc, http, health, exits, node, attach };
+  return { metrics, slow, transport, certificates, peerSecurity, grpc, http, health, exits, node, attach };
 }
 
 function aroundOf(
@@ -147,6 +168,7 @@ function aroundOf(
   return {
     host: onceAtATime(() => examineHost({ directory, valueBytesMax, hasMachines: machineFiles.length > 0 })),
     certificates: () => certificateFacts(certificates, ownAddress()),
+    trust: () => trustFacts(certificates, Date.now()),
     unreached: () => peers.among(status()).flatMap(([address, up]) => (up ? [] : [address])),
   };
 }

@@ -80,7 +80,11 @@ export async function openNode(parts: Parts, wanted: StartOptions, failpoint: Fa
   const address = addressOf(options, replica.status());
   const { certificates } = parts;
   if (options.listen.secure === true) {
-    for (const problem of problemsOfOwn(certificates.now.peers, address)) parts.node.log.warn(problem);
+    const warn = (): void => {
+      for (const problem of problemsOfOwn(certificates.now.peers, address)) parts.node.log.warn(problem);
+    };
+    warn();
+    certificates.onRenewal(warn);
   }
   parts.health.start();
   const httpUrl = options.listenHttp && formatUrl(options.listenHttp);

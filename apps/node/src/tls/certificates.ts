@@ -15,8 +15,9 @@ import {
 } from "@quorate/client/tls";
 import type { Clock } from "@quorate/replica";
 import type { Logger } from "../observe/log.ts";
+import { type AuthorityInFile, authoritiesInUse } from "./chain.ts";
 import { type Side, type TlsSettings, sideOfClients, sideOfPeers } from "./settings.ts";
-import { endsSoon } from "./soon.ts";
+import { authorityEndsSoon, endsSoon } from "./soon.ts";
 
 const fileFlags = { certFile: "cert-file", keyFile: "key-file", trustedCaFile: "trusted-ca-file" } as const;
 
@@ -45,10 +46,11 @@ export class Certificates {
   readonly #made: Pair | undefined;
   readonly #renewed = new Set<() => void>();
   #now: Identities;
+  #authorities: readonly AuthorityInFile[];
   /** What was seen of the files when they were last read; undefined if they have not been looked at. */
   #stamps: string | undefined;
   #said: string | undefined;
-  /** What was said of the end of a certificate, by its number. */
+  /** What was said of the end of a certificate, by its fingerprint. */
   readonly #ending = new Map<string, string>();
 
   /** `made` is what the node shows where it was told to make a certificate. Throws a TlsError for files that cannot be used. */
@@ -57,6 +59,7 @@ export class Certificates {
     this.#made = made;
     this.#log = log;
     this.#now = this.#read();
+    this.#authorities = authoritiesInUse(this.#now);
     this.#tellTimes();
   }
 
@@ -102,6 +105,7 @@ export class Certificates {
     this.#said = undefined;
     if (contentOf(found) === contentOf(this.#now)) return;
     this.#now = found;
+    this.#authorities = authoritiesInUse(found);
     for (const { certificate, origin } of this.#own()) {
       this.#log.info({ until: moment(new Date(certificate.validTo)) }, `${named(certificate, origin)} was read again`);
     }
@@ -176,13 +180,13 @@ export class Certificates {
   /** Others only refuse a certificate that has ended; here is who can renew it. */
   #tellTimes(): void {
     const now = new Date();
-    for (const { certificate, origin } of this.#own()) {
+    for (const { certificate, origin } of [...this.#own(), ...this.#authorities]) {
       const [from, to] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];
       const why = untimely(certificate, now);
-      const isSoon = endsSoon(from, to, now.getTime());
+      const isSoon = (certificate.ca ? authorityEndsSoon : endsSoon)(from, to, now.getTime());
       const state = why !== undefined ? "over" : isSoon ? "soon" : "well";
-      if (this.#ending.get(certificate.serialNumber) === state) continue;
-      this.#ending.set(certificate.serialNumber, state);
+      if (this.#ending.get(certificate.fingerprint256) === state) continue;
+      this.#ending.set(certificate.fingerprint256, state);
       const it = named(certificate, origin);
       if (why !== undefined) this.#log.error(`${it} ${why}; until then others refuse this node`);
       else if (isSoon)

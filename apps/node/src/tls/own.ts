@@ -1,7 +1,7 @@
-import { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
-import { type Pair, hostsOf, named } from "@quorate/client/tls";
+import { hostsOf, named } from "@quorate/client/tls";
 import type { Identity } from "./certificates.ts";
+import { issuersOf, parseCertificates } from "./chain.ts";
 
 /** Why other nodes would refuse what this one shows at its address, a host and a port. */
 export function problemsOfOwn({ credentials, authorities }: Identity, address: string): readonly string[] {
@@ -16,23 +16,13 @@ export function problemsOfOwn({ credentials, authorities }: Identity, address: s
       `${named(certificate, origin)} is for ${hosts}, and others look for this node at ${host}: make one that names it`,
     );
   }
-  if (authorities !== undefined && !isIssued(own, authorities.text)) {
+  if (
+    authorities !== undefined &&
+    issuersOf(parseCertificates(own.chain), parseCertificates(authorities.text)) === undefined
+  ) {
     problems.push(
       `${named(certificate, origin)} does not come from ${authorities.origin}, so that other nodes refuse it`,
     );
   }
   return problems;
-}
-
-/** Whether an authority has signed the certificate, or one of those that it comes with. */
-function isIssued({ chain }: Pair, authorities: string): boolean {
-  const all = certificatesOf(authorities);
-  return certificatesOf(chain).some((one) => all.some((authority) => one.checkIssued(authority)));
-}
-
-function certificatesOf(text: string): readonly X509Certificate[] {
-  return text
-    .split(/(?=-----BEGIN )/)
-    .filter((part) => part.trim() !== "")
-    .map((part) => new X509Certificate(part));
 }

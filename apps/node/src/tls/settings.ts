@@ -45,6 +45,15 @@ export function knowsNodes(settings: TlsSettings): boolean {
   return sideOfPeers(settings).trustedCaFile !== undefined;
 }
 
+/** What TLS checks of a caller that connects as a node: nothing, the peer CA, or the CA and the allowed names. */
+export type PeerVerification = "nothing" | "ca" | "name";
+
+/** `settings` is undefined for a listener without TLS. */
+export function peerVerification(settings: TlsSettings | undefined): PeerVerification {
+  if (settings === undefined || !knowsNodes(settings)) return "nothing";
+  return settings.peers.allowedNames === undefined ? "ca" : "name";
+}
+
 /** What is wrong with the flags together; undefined if nothing is. */
 export function problemIn({ clients, peers }: Pick<TlsSettings, "clients" | "peers">): string | undefined {
   for (const [side, prefix] of [

@@ -1,6 +1,12 @@
 const soonMs = 14 * 86_400_000;
+const authoritySoonMs = 12 * 3_600_000;
 
 /** A certificate that ends in less than two weeks, or in a fifth of its time, should have been renewed. */
 export function endsSoon(fromMs: number, untilMs: number, nowMs: number): boolean {
   return untilMs - nowMs < Math.min(soonMs, (untilMs - fromMs) / 5);
+}
+
+/** A CA takes hours to replace on every node, however short its own lifetime is. */
+export function authorityEndsSoon(fromMs: number, untilMs: number, nowMs: number): boolean {
+  return untilMs - nowMs < authoritySoonMs || endsSoon(fromMs, untilMs, nowMs);
 }

@@ -36,6 +36,15 @@ export interface CertificateFacts {
   readonly unnamed: string;
 }
 
+/** A problem with the security settings of a node, as `quorate doctor` prints it. */
+export interface SecurityFinding {
+  /** Whether something must be done; otherwise it is a warning. */
+  readonly urgent: boolean;
+  readonly check: string;
+  readonly found: string;
+  readonly todo: string;
+}
+
 /** What a node finds around itself. */
 export interface Examined {
   readonly clusterId: string;
@@ -58,6 +67,11 @@ export interface Examined {
   /** Where other members are to be reached, and this node does not reach them. */
   readonly unreached: readonly string[];
   readonly certificates: readonly CertificateFacts[];
+  /** What the node finds wrong with its authentication and its CAs. Releases up to 0.2.0 report nothing. */
+  readonly security?: readonly SecurityFinding[];
+  /** In PEM: the chain that it presents to other nodes, and the CAs that it trusts for theirs. Empty without a peer CA. */
+  readonly peerChain?: string;
+  readonly peerAuthorities?: string;
 }
 
 /** Asks one node what it finds of its disk, its limits and its peers. */

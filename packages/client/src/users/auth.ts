@@ -62,7 +62,12 @@ export interface Auth {
   change(
     change: AuthChange,
     options?: CallOptions,
-  ): Promise<{ readonly token: string | undefined; readonly tokenId: string | undefined }>;
+  ): Promise<{
+    readonly token: string | undefined;
+    readonly tokenId: string | undefined;
+    /** After enabling authentication: what is still unprotected, if anything. */
+    readonly warning?: string;
+  }>;
 }
 
 export function authOf(runner: Runner): Auth {
@@ -91,11 +96,11 @@ export function authOf(runner: Runner): Auth {
     async change(change, options = {}) {
       requireOptions(options);
       const request = requireChange(change);
-      const { token, tokenId } = await runner.unary(
+      const { token, tokenId, warning } = await runner.unary(
         { name: "change", kind: "write", method: Change, request },
         options,
       );
-      return { token: token || undefined, tokenId: tokenId || undefined };
+      return { token: token || undefined, tokenId: tokenId || undefined, ...(warning && { warning }) };
     },
   };
 }

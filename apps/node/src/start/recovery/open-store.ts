@@ -107,6 +107,7 @@ async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
     if (event.kind === "batch-synced") slow.synced(event.durationMs);
     tell(event, log);
     if (event.kind === "adopted" || event.kind === "retired") remember();
+    if (event.kind === "adopted") parts.peerSecurity.refresh();
     if (event.kind === "fatal" && isFull(event.error)) {
       log.error({ err: event.error }, "the disk is full, and the store has to be opened anew");
       return exits.startAgain(store, event.error);

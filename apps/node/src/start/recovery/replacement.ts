@@ -38,7 +38,8 @@ export async function seekReplacement({
   encrypt,
   log,
 }: ReplacementOptions): Promise<void> {
-  const pass = await passIn(options.dataDirectory);
+  // A member that was down when authentication was enabled has no token of its own.
+  const pass = (await passIn(options.dataDirectory)) ?? options.token;
   const neighbours = lost.others.map((address) => neighbourAt(address, signal, encrypt, pass));
   let said: string | undefined;
   try {

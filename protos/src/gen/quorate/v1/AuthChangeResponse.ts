@@ -6,10 +6,12 @@ export interface AuthChangeResponse {
   'header'?: (_quorate_v1_ResponseHeader | null);
   'token'?: (string);
   'tokenId'?: (string);
+  'warning'?: (string);
 }
 
 export interface AuthChangeResponse__Output {
   'header': (_quorate_v1_ResponseHeader__Output | null);
   'token': (string);
   'tokenId': (string);
+  'warning': (string);
 }

@@ -4,6 +4,7 @@ import type { ResponseHeader as _quorate_v1_ResponseHeader, ResponseHeader__Outp
 import type { Member as _quorate_v1_Member, Member__Output as _quorate_v1_Member__Output } from '../../quorate/v1/Member.ts';
 import type { HostFacts as _quorate_v1_HostFacts, HostFacts__Output as _quorate_v1_HostFacts__Output } from '../../quorate/v1/HostFacts.ts';
 import type { CertificateFacts as _quorate_v1_CertificateFacts, CertificateFacts__Output as _quorate_v1_CertificateFacts__Output } from '../../quorate/v1/CertificateFacts.ts';
+import type { SecurityFinding as _quorate_v1_SecurityFinding, SecurityFinding__Output as _quorate_v1_SecurityFinding__Output } from '../../quorate/v1/SecurityFinding.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ExamineResponse {
@@ -20,6 +21,9 @@ export interface ExamineResponse {
   'room'?: (string);
   'unreached'?: (string)[];
   'certificates'?: (_quorate_v1_CertificateFacts)[];
+  'security'?: (_quorate_v1_SecurityFinding)[];
+  'peerChain'?: (string);
+  'peerAuthorities'?: (string);
 }
 
 export interface ExamineResponse__Output {
@@ -36,4 +40,7 @@ export interface ExamineResponse__Output {
   'room': (string);
   'unreached': (string)[];
   'certificates': (_quorate_v1_CertificateFacts__Output)[];
+  'security': (_quorate_v1_SecurityFinding__Output)[];
+  'peerChain': (string);
+  'peerAuthorities': (string);
 }

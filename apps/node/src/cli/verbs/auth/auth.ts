@@ -39,7 +39,8 @@ function disable(shell: Shell): Command {
 
 async function set(command: Command, shell: Shell, enabled: boolean): Promise<void> {
   await run(command, shell, WRITE, "", async ({ client, writeOut }) => {
-    await client.auth.change({ enabled });
+    const { warning } = await client.auth.change({ enabled });
+    if (warning !== undefined) shell.stderr.write(`warning: ${warning}\n`);
     if (writeOut === "json") writeJson(shell.stdout, { enabled });
     else shell.stdout.write(enabled ? "users are enabled\n" : "users are disabled\n");
   });

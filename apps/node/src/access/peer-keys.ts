@@ -1,0 +1,56 @@
+import type { Kept } from "@quorate/replica";
+import { type PeerKeys, type Users, accessRegister, decodeUsers, encodeUsers } from "./content.ts";
+
+// The life cycle and the wire form of peer keys (R27). Pure.
+
+/** From this format level on, every member presents the peer key, so members can require it. */
+export const peerKeysLevel = 4;
+
+/** A member can miss this many new keys and still recognize the others. */
+const previousMax = 64;
+
+/** The current key, which may be empty, then the previous ones, separated by commas. */
+const credentialForm = new RegExp(`^(?:[\\w-]{1,64})?(?:,[\\w-]{1,64}){0,${previousMax}}$`);
+
+/** The cluster whose users are changed. */
+export interface ClusterFacts {
+  readonly cluster: string;
+  readonly level: number;
+}
+
+export function keysOf(keys: PeerKeys | undefined, cluster: string | undefined): PeerKeys | undefined {
+  return keys?.cluster === cluster ? keys : undefined;
+}
+
+/**
+ * Makes the keys agree with `isEnabled`; returns `users` itself if they do. Enabling always starts a new key, because
+ * anyone could read the register through the peer service while authentication was disabled.
+ */
+export function withPeerKeys(users: Users, { cluster, level }: ClusterFacts, freshKey: string): Users {
+  const { current, previous = [] } = keysOf(users.peerKeys, cluster) ?? {};
+  if (users.isEnabled && current === undefined && level >= peerKeysLevel) {
+    return { ...users, peerKeys: { cluster, current: freshKey, previous } };
+  }
+  if (!users.isEnabled && current !== undefined) {
+    return { ...users, peerKeys: { cluster, previous: [current, ...previous].slice(0, previousMax) } };
+  }
+  return users;
+}
+
+/** A register as it goes into a backup: reading a backup must not give access to the running cluster. */
+export function withoutPeerKeys(register: Kept): Kept {
+  if (register.key !== accessRegister) return register;
+  const { peerKeys, ...users } = decodeUsers(register.payload);
+  return peerKeys === undefined ? register : { ...register, payload: encodeUsers(users) };
+}
+
+export function credentialOf({ current = "", previous }: PeerKeys): string {
+  return [current, ...previous].join(",");
+}
+
+/** The reverse of {@link credentialOf}; undefined if the credential is missing or malformed. */
+export function keysIn(credential: string | undefined, cluster: string): PeerKeys | undefined {
+  if (credential === undefined || credential === "" || !credentialForm.test(credential)) return undefined;
+  const [current = "", ...previous] = credential.split(",");
+  return { cluster, ...(current !== "" && { current }), previous };
+}

@@ -1,0 +1,66 @@
+import { X509Certificate } from "node:crypto";
+import { certificatesIn } from "@quorate/client/tls";
+import type { Identities } from "./certificates.ts";
+
+/** A CA certificate and the file that it was read from. */
+export interface AuthorityInFile {
+  readonly certificate: X509Certificate;
+  readonly origin: string;
+}
+
+export function parseCertificates(pem: string): readonly X509Certificate[] {
+  return certificatesIn(pem).map((text) => new X509Certificate(text));
+}
+
+/**
+ * The issuers of the first certificate of `chain`, up to the first one among `trusted`; undefined if the chain leads to
+ * none of those. Where a CA was renewed with the same key, the copy that expires last counts.
+ */
+export function issuersOf(
+  [leaf, ...intermediates]: readonly X509Certificate[],
+  trusted: readonly X509Certificate[],
+): readonly X509Certificate[] | undefined {
+  if (leaf === undefined) return undefined;
+  if (trusted.some(({ raw }) => raw.equals(leaf.raw))) return [];
+  const anchor = lastToExpire(trusted.filter((each) => isIssuedBy(leaf, each)));
+  if (anchor !== undefined) return [anchor];
+  const issuer = lastToExpire(intermediates.filter((each) => isIssuedBy(leaf, each)));
+  if (issuer === undefined) return undefined;
+  const above = issuersOf([issuer, ...intermediates.filter((each) => each !== issuer)], trusted);
+  return above && [issuer, ...above];
+}
+
+/**
+ * The CAs whose expiry would stop this node from serving: the issuers of its own certificates, and in each file of trusted
+ * CAs the one that expires last. An old CA that stays in a file after a rotation is not among them.
+ */
+export function authoritiesInUse({ clients, peers }: Identities): readonly AuthorityInFile[] {
+  const found = [clients, peers].flatMap(({ credentials: { own }, authorities }) => {
+    const trusted = parseCertificates(authorities?.text ?? "");
+    const chain = parseCertificates(own?.chain ?? "");
+    const issuers = issuersOf(chain, trusted) ?? chain.slice(1);
+    return [...issuers, lastToExpire(trusted) ?? []].flat().map((certificate) => {
+      return { certificate, origin: (trusted.includes(certificate) ? authorities : own)?.origin ?? "" };
+    });
+  });
+  return [...new Map(found.map((each) => [each.certificate.fingerprint256, each])).values()];
+}
+
+/** Whether the peer CA also vouches for certificates that a client CA issues. */
+export function sharesAuthority({ clients, peers }: Identities): boolean {
+  const ofPeers = parseCertificates(peers.authorities?.text ?? "");
+  const ofClients = parseCertificates(clients.authorities?.text ?? "");
+  const leadsTo = (ones: readonly X509Certificate[], others: readonly X509Certificate[]): boolean =>
+    ones.some((one) => issuersOf([one], others) !== undefined);
+  // A client CA that is the root above the peer CA accepts whatever the peer CA issues, too.
+  return leadsTo(ofClients, ofPeers) || leadsTo(ofPeers, ofClients);
+}
+
+/** Names alone do not tell: a new CA often has the name of the old one. */
+function isIssuedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
+  return certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
+}
+
+function lastToExpire(certificates: readonly X509Certificate[]): X509Certificate | undefined {
+  return certificates.toSorted((a, b) => Date.parse(a.validTo) - Date.parse(b.validTo)).at(-1);
+}
