@@ -1,0 +1,79 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { type Client, connect } from "@quorate/client";
+import type { Cluster } from "@quorate/demo";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { eventually, withEmptyCluster } from "../cluster/support/bed.ts";
+import { createProject } from "./support/release.ts";
+
+const names = ["n1", "n2", "n3"];
+
+/** More than the 256 links that a store retains. */
+const backups = 300;
+
+describe("a member that was down for 300 backups", () => {
+  it("forms a majority with the newcomer that joined meanwhile", async () => {
+    await withEmptyCluster({ flags: [] }, async (cluster) => {
+      await cluster.form(...names.map((name) => ({ name })));
+      await cluster.node("n3").kill();
+      await backUp(cluster, backups);
+      await returnToNewcomer(cluster);
+    });
+  });
+
+  it("does so in a cluster of release 0.2.0 before its upgrade, and restarts with a truncated chain after it", async () => {
+    const project = await createProject("0.2.0");
+    onTestFinished(() => rmSync(project, { recursive: true, force: true }));
+    const script = join(project, "node_modules/@quorate/node/dist/main.js");
+    await withEmptyCluster({ flags: [] }, async (cluster) => {
+      await cluster.form(...names.map((name) => ({ name, script })));
+      await cluster.node("n3").kill();
+      await backUp(cluster, backups);
+      for (const name of ["n1", "n2"]) await restart(cluster, name);
+      await returnToNewcomer(cluster, script);
+
+      for (const name of ["n1", "n3"]) await restart(cluster, name);
+      const client = clientOf(cluster, "n4");
+      await client.upgrade();
+      for (const name of ["n1", "n3", "n4"]) await restart(cluster, name);
+      expect((await client.status(cluster.node("n3").info.grpcUrl)).level).toBe(4);
+      expect(await read(client)).toBe("written by n3");
+    });
+  });
+});
+
+function clientOf(cluster: Cluster, name: string): Client {
+  const client = connect({ endpoints: [cluster.node(name).info.grpcUrl] });
+  onTestFinished(() => client.close());
+  return client;
+}
+
+async function backUp(cluster: Cluster, times: number): Promise<void> {
+  const client = clientOf(cluster, "n1");
+  await client.put("key", "written without n3");
+  for (let count = 0; count < times; count++) await Array.fromAsync((await client.backup()).entries);
+  expect((await client.members()).epoch).toBeGreaterThan(times);
+}
+
+/** n4 replaces n2, n1 dies, and n3 returns, with this program if one is given. */
+async function returnToNewcomer(cluster: Cluster, script?: string): Promise<void> {
+  const n4 = await cluster.start("n4", ["--standby"]);
+  await clientOf(cluster, "n1").replaceMember("n2", "n4", n4.info.grpcUrl);
+  await Promise.all(["n1", "n2"].map((name) => cluster.node(name).kill()));
+  await restart(cluster, "n3", script);
+  const client = clientOf(cluster, "n3");
+  expect(await read(client)).toBe("written without n3");
+  await client.put("key", "written by n3");
+  expect(await read(clientOf(cluster, "n4"))).toBe("written by n3");
+}
+
+async function restart(cluster: Cluster, name: string, script?: string): Promise<void> {
+  const node = cluster.node(name);
+  await node.stop();
+  await cluster.start(name, ["--listen-url", node.info.grpcUrl], { script });
+}
+
+async function read(client: Client): Promise<string> {
+  const { value } = await eventually("a read", 20_000, () => client.get("key"));
+  return Buffer.from(value).toString();
+}
