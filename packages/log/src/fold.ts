@@ -167,52 +167,6 @@ export class Fold {
     if (known === undefined && (await this.journal.bounds(patience.left())).begin === 0) return this.initial();
     const machineVersion = known ?? versionOf(this.definition);
     this.requireVersion(machineVersion);
-          let { state, version } = now;
-          for (const event of events) state = this.again(state, event as unknown as Transition, ++version);
-          now = { state, version, next: number + 1 };
-        }
-        this.now = now;
-        return;
-      } catch (error) {
-        if (factsOf(error).reason !== "LOG_TRIMMED") throw error;
-        // Whoever trims it has written down what was there.
-        const later = await this.snapshot(patience);
-        if (later.next <= now.next) throw error;
-        now = later;
-      }
-    }
-  }
-
-  /** The state after an event, which its machine has accepted once. */
-  private again(state: string, event: Transition, version: number): string {
-    const { name, transitions } = this.definition;
-    const isKnown = Object.hasOwn(transitions, event.transition);
-    const made = isKnown ? this.make(state, event) : undefined;
-    if (made?.kind === "applied") return made.state ?? state;
-    const what = `${name} does not accept any more what its log has as event ${version}, ${event.transition}`;
-    throw failure("TRANSITION_FAILED", `${what}: ${made?.message ?? "it has no such transition"}`);
-  }
-
-  private make(state: string, { transition, input }: Transition): TransitionRun {
-    return runTransition(this.definition, transition, state, input === undefined ? undefined : JSON.stringify(input));
-  }
-
-  /** The stored snapshot, migrated to this version of the machine; the initial state if there is no usable one. */
-  private async snapshot(patience: Patience): Promise<Moment> {
-    const entry = await this.client.get(this.snapshotKey, patience.left());
-    if (entry === undefined) return this.initial();
-    const stored = JSON.parse(new TextDecoder().decode(entry.value)) as Snapshot;
-    const { state, version, next, machineVersion = this.legacySnapshotVersion } = stored;
-    if (machineVersion === undefined) {
-      // A guess could skip a migration or run it twice. A complete log does not need the snapshot.
-      if ((await this.journal.bounds(patience.left())).begin === 0) return this.initial();
-      throw failure(
-        "INVALID_ARGUMENT",
-        `the snapshot of ${this.journal.name} was written by release 0.2.0 and does not record its machine version; ` +
-          "set the option legacySnapshotVersion to the version of the machine that wrote it",
-      );
-    }
-    this.requireVersion(machineVersion);
     const made = migrated(this.definition, JSON.stringify(state), machineVersion);
     if (made.kind === "rejected") throw refusalOf(`${this.definition.name}.migrate`, made);
     return { state: made.state, version, next };
