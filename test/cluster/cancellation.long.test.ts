@@ -1,0 +1,290 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { request } from "node:http";
+import { type AddressInfo, type Socket, createServer } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Client, connect } from "@quorate/client";
+import { type Cluster, quorateScript, startCluster } from "@quorate/demo";
+import { afterAll, beforeAll, describe, expect, it, onTestFailed, onTestFinished } from "vitest";
+import { type Random, readSeed, seeded } from "../chaos/random.ts";
+import { inParallel } from "./support/bed.ts";
+import { expectIdle, gaugesOf } from "./support/resources.ts";
+
+const seed = readSeed(process.env["SEED"] ?? "1");
+const names = ["n1", "n2", "n3"];
+const keys = 5_000;
+const times = 100;
+
+let cluster: Cluster;
+/** One long-lived client for each node. They stay connected, so a closed connection cannot hide a leak. */
+let clients: ReadonlyMap<string, Client>;
+let baseline: readonly number[];
+
+const clientOf = (name: string): Client => clients.get(name) as Client;
+const descriptors = async (): Promise<readonly number[]> =>
+  (await Promise.all(names.map((name) => gaugesOf(cluster, name, ["process_open_fds"])))).flat();
+
+beforeAll(async () => {
+  cluster = await startCluster({ names, flags: ["--reconfig-timeout", "2s"] });
+  clients = new Map(names.map((name) => [name, connect({ endpoints: cluster.endpoints(name) })]));
+  await inParallel(
+    Array(keys).keys(),
+    250,
+    async (at) => void (await clientOf("n1").put(`key/${at}`, "x".repeat(200))),
+  );
+  for (const client of clients.values()) await Promise.all(cluster.endpoints().map((url) => client.status(url)));
+  baseline = await descriptors();
+});
+
+afterAll(async () => {
+  for (const client of clients.values()) client.close();
+  await cluster.close();
+});
+
+interface Call {
+  readonly name: string;
+  readonly client: Client;
+  readonly signal: AbortSignal;
+  /** Resolves when the call is to be cancelled. */
+  readonly due: Promise<unknown>;
+  readonly random: Random;
+}
+
+interface Plan {
+  /** Calls are cancelled within this time, early more often than late. */
+  readonly withinMs: number;
+  readonly atOnce?: number;
+  /** Reasons with which a call may fail before it is cancelled. */
+  readonly tolerated?: readonly string[];
+}
+
+/** Runs calls on random nodes until 100 were cancelled before they ended. */
+async function cancelOften({ withinMs, atOnce = 4, tolerated = [] }: Plan, run: (call: Call) => Promise<unknown>) {
+  onTestFailed(() => console.error(`SEED=${seed}\n${cluster.logs()}`));
+  const seeds = seeded(seed);
+  let cancelled = 0;
+  const calls = function* (): Generator<Random> {
+    for (let started = 0; cancelled < times && started < 10 * times; started++) yield seeds.fork();
+  };
+  await inParallel(calls(), atOnce, async (random) => {
+    const [name, stop] = [random.pick(names), new AbortController()];
+    const { signal } = stop;
+    const timer = setTimeout(() => stop.abort(), withinMs * random.unit() ** 2);
+    try {
+      await run({ name, client: clientOf(name), signal, due: once(signal, "abort"), random });
+    } catch (error) {
+      const { reason = "", name: kind } = error as { readonly reason?: string; readonly name: string };
+      const isCancellation = signal.aborted && (reason === "CANCELLED" || kind === "AbortError");
+      if (!isCancellation && !tolerated.includes(reason)) throw error;
+    }
+    clearTimeout(timer);
+    if (signal.aborted) cancelled++;
+  });
+  expect(cancelled).toBeGreaterThanOrEqual(times);
+}
+
+async function expectBaseline(): Promise<void> {
+  await expectIdle(cluster, names);
+  // A few may differ for good reasons: LevelDB's tables, and this test's connections for the metrics.
+  const growth = async () => Math.max(...(await descriptors()).map((count, at) => count - (baseline[at] ?? 0)));
+  await expect.poll(growth, { timeout: 8_000 }).toBeLessThanOrEqual(3);
+  for (const client of clients.values()) await client.put("alive", "");
+}
+
+async function drain(items: AsyncIterable<unknown>): Promise<void> {
+  for await (const item of items) void item;
+}
+
+/** Cancels a stream by its signal, by `return()`, or by closing a client of its own. It may stop reading before that. */
+async function stream(
+  { name, client, signal, due, random }: Call,
+  open: (
+    client: Client,
+    signal?: AbortSignal,
+  ) => Promise<AsyncIterableIterator<unknown>> | AsyncIterableIterator<unknown>,
+): Promise<void> {
+  const way = random.pick(["signal", "return", "disconnect"]);
+  if (way === "signal") return await drain(await open(client, signal));
+  if (way === "return") {
+    const items = await open(client);
+    await Promise.race([items.next(), due]);
+    await due;
+    return void (await items.return?.());
+  }
+  const own = connect({ endpoints: [cluster.node(name).info.grpcUrl] });
+  void due.then(() => own.close());
+  try {
+    await drain(await open(own));
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  } finally {
+    own.close();
+  }
+}
+
+/** Makes a REST request on a connection of its own, and closes or resets that. Rejects for any status but 200. */
+function rest({ name, due, random }: Call, path: string, body?: object): Promise<void> {
+  const [isReset, isRead] = [random.chance(0.5), random.chance(0.5)];
+  return new Promise((resolve, reject) => {
+    const post = body === undefined ? {} : { method: "POST", headers: { "content-type": "application/json" } };
+    const call = request(cluster.node(name).info.httpUrl + path, { agent: false, ...post }, (response) => {
+      if (response.statusCode !== 200) reject(new Error(`${path} answered ${response.statusCode}`));
+      response.on("error", reject).on("end", resolve);
+      if (isRead) response.resume();
+    });
+    call.on("error", reject).end(body && JSON.stringify(body));
+    void due.then(() => {
+      resolve();
+      if (isReset && call.socket?.readyState === "open") call.socket.resetAndDestroy();
+      else call.destroy();
+    });
+  });
+}
+
+/** Cancels waiters for a lock that this test holds, and expects them to leave the queue long before their TTL. */
+async function whileHeld(lock: string, wait: (call: Call) => Promise<unknown>): Promise<void> {
+  const holder = await clientOf("n1").lock(lock);
+  await cancelOften({ withinMs: 400 }, wait);
+  const url = `${cluster.node("n2").info.httpUrl}/v1/locks/${lock}`;
+  const state = async (): Promise<unknown> => await (await fetch(url)).json();
+  await expect.poll(state, { timeout: 8_000 }).toMatchObject({ fence: holder.fence, waiting: 0 });
+  await holder.release();
+  await (await clientOf("n3").lock(lock, { timeoutMs: 5_000 })).release();
+  await expectBaseline();
+}
+
+/** Like {@link cancelOften}, while a key is written again and again so that watches have events to send. */
+async function cancelUnderWrites(...given: Parameters<typeof cancelOften>): Promise<void> {
+  let isOver = false;
+  const write = async (): Promise<void> => {
+    for (let count = 0; !isOver; count++) await Promise.all([clientOf("n2").put("key/0", `${count}`), sleep(10)]);
+  };
+  await Promise.all([write(), cancelOften(...given).finally(() => (isOver = true))]);
+}
+
+const ttlMs = 60_000;
+
+describe(`calls that are cancelled ${times} times at random points free what they held`, { timeout: 240_000 }, () => {
+  it("backup", async () => {
+    await cancelUnderWrites({ withinMs: 400, atOnce: 3 }, (call) =>
+      stream(call, async (client, signal) => (await client.backup({ signal })).entries),
+    );
+    await expectBaseline();
+  });
+
+  it("backup while there is no quorum", async () => {
+    for (const name of ["n2", "n3"]) cluster.node(name).pause();
+    try {
+      await cancelOften({ withinMs: 100 }, ({ signal }) => clientOf("n1").backup({ signal }));
+      await expectIdle(cluster, ["n1"]);
+    } finally {
+      for (const name of ["n2", "n3"]) cluster.node(name).resume();
+    }
+    await expectBaseline();
+  });
+
+  it("backup save, by SIGINT or SIGKILL once it writes", async () => {
+    const random = seeded(seed);
+    // Starting a process costs too much to do it 100 times; the client's part is covered above.
+    for (let count = 0; count < 10; count++) {
+      const endpoints = cluster.endpoints(random.pick(names)).join();
+      const child = spawn(process.execPath, [quorateScript(), "backup", "save", "-", "--endpoints", endpoints]);
+      const exited = once(child, "exit");
+      await Promise.race([once(child.stdout, "data"), exited]);
+      await sleep(random.below(50));
+      child.kill(random.pick(["SIGINT", "SIGKILL"] as const));
+      await exited;
+    }
+    await expectBaseline();
+  });
+
+  it("list", async () => {
+    await cancelOften({ withinMs: 150 }, (call) => {
+      const snapshot = call.random.chance(0.3);
+      return stream(call, (client, signal) => client.list({ prefix: "key/", snapshot, signal }));
+    });
+    await expectBaseline();
+  });
+
+  it("list over REST", async () => {
+    await cancelOften({ withinMs: 50 }, (call) => rest(call, `/v1/kv?prefix=key/&snapshot=${call.random.chance(0.3)}`));
+    await expectBaseline();
+  });
+
+  it("watch", async () => {
+    await cancelUnderWrites({ withinMs: 300 }, (call) => {
+      const prefix = call.random.pick(["key/", "key/0", `key/${call.random.below(100)}`]);
+      return stream(call, (client, signal) => client.watch({ prefix }, { signal }));
+    });
+    await expectBaseline();
+  });
+
+  it("watch over REST", async () => {
+    await cancelUnderWrites({ withinMs: 300 }, (call) =>
+      rest(call, `/v1/watch?prefix=key/${call.random.pick(["", "0", `${call.random.below(100)}`])}`),
+    );
+    await expectBaseline();
+  });
+
+  it("lock", async () => {
+    await whileHeld("job", ({ client, signal }) => client.lock("job", { signal, ttlMs }));
+  });
+
+  it("lock over REST", async () => {
+    await whileHeld("rest", (call) => rest(call, "/v1/locks/rest/acquire", { ttlMs, waitMs: 60_000 }));
+  });
+
+  it("lock that its waiters pass on to each other", async () => {
+    await cancelOften({ withinMs: 150, atOnce: 6 }, async ({ client, signal }) => {
+      const lock = await client.lock("passed", { signal, ttlMs });
+      await sleep(10);
+      await lock.release();
+    });
+    await (await clientOf("n3").lock("passed", { timeoutMs: 8_000 })).release();
+    await expectBaseline();
+  });
+
+  it("campaign", async () => {
+    await whileHeld("leader", ({ client, signal }) => client.election("leader").campaign("me", { signal, ttlMs }));
+  });
+
+  it("observe an election", async () => {
+    await cancelOften({ withinMs: 200 }, ({ client, signal }) => drain(client.election("none").observe({ signal })));
+    await expectBaseline();
+  });
+
+  // A change that has begun continues without its caller, so later ones may be refused.
+  it("membership change", async () => {
+    const sockets = new Set<Socket>();
+    const mute = createServer((socket) => void sockets.add(socket.on("error", () => undefined).resume()));
+    await once(mute.listen(0, "127.0.0.1"), "listening");
+    const closeMute = (): void => {
+      mute.close();
+      for (const socket of sockets) socket.destroy();
+    };
+    onTestFinished(closeMute);
+    const muteUrl = `http://127.0.0.1:${(mute.address() as AddressInfo).port}`;
+    const newcomers = await Promise.all(["n4", "n5"].map((name) => cluster.start(name, ["--standby"])));
+    const tolerated = [
+      "RECONFIG_IN_PROGRESS",
+      "MEMBER_EXISTS",
+      "MEMBER_UNREACHABLE",
+      "EPOCH_MISMATCH",
+      "RECONFIG_ABORTED",
+    ];
+    await cancelOften({ withinMs: 60, atOnce: 2, tolerated }, ({ client, signal, random }) => {
+      if (random.chance(0.5)) return client.addMember("mute", muteUrl, { signal });
+      const { name, info } = random.pick(newcomers);
+      return client.addMember(name, info.grpcUrl, { signal, dryRun: random.chance(0.7) });
+    });
+    closeMute();
+    const isChanging = async (client: Client) => (await client.reconfigurationStatus()).inProgress;
+    await expect
+      .poll(() => Promise.all([...clients.values()].map(isChanging)), { timeout: 60_000 })
+      .not.toContain(true);
+    expect(newcomers.filter((node) => !node.running())).toEqual([]);
+    await clientOf("n1").reconfigure(names.map((name) => ({ name, peerUrl: cluster.node(name).info.grpcUrl })));
+    await Promise.all(newcomers.map((node) => node.stop()));
+    await expectBaseline();
+  });
+});
