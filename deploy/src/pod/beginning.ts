@@ -11,6 +11,8 @@ export interface StatefulSet {
   readonly replicas: number;
   /** The least number of a pod. */
   readonly first: number;
+  /** How many pods exist. More than `replicas` during a scale-down. */
+  readonly pods?: number;
 }
 
 /** How far another node has come, or undefined where none answers. */

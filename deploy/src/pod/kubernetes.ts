@@ -11,6 +11,7 @@ const answerMs = 5_000;
 interface Answer {
   readonly metadata: { readonly deletionTimestamp?: string };
   readonly spec: { readonly replicas?: number; readonly ordinals?: { readonly start?: number } };
+  readonly status?: { readonly replicas?: number };
 }
 
 /** What the StatefulSet is to be by now; undefined if it is gone or being deleted. */
@@ -22,9 +23,9 @@ export async function readStatefulSet(name: string): Promise<StatefulSet | undef
   });
   if (status === 404) return undefined;
   if (status !== 200) throw new Error(`Kubernetes does not tell of the StatefulSet ${name} (${status}): ${body}`);
-  const { metadata, spec } = JSON.parse(body) as Answer;
+  const { metadata, spec, status: observed } = JSON.parse(body) as Answer;
   if (metadata.deletionTimestamp !== undefined) return undefined;
-  return { replicas: spec.replicas ?? 1, first: spec.ordinals?.start ?? 0 };
+  return { replicas: spec.replicas ?? 1, first: spec.ordinals?.start ?? 0, pods: observed?.replicas ?? 0 };
 }
 
 function get(

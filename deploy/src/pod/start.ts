@@ -15,7 +15,8 @@ export async function prepareStart(context: Context): Promise<readonly string[]>
   return await retry(context, "not started yet", async () => {
     const set = await context.readSet();
     if (set === undefined) throw new Error(`the StatefulSet ${setOf(pod)} is deleted`);
-    const others = context.othersIn(set);
+    // During a scale-down to one pod, the surplus pods may hold the only copies of the data.
+    const others = context.othersIn({ ...set, replicas: Math.max(set.replicas, set.pods ?? 0) });
     const stages = await Promise.all(others.map(async (url) => [url, await stageOf(quorate, url)] as const));
     const found = beginningOf(pod, set, new Map(stages));
     if (found.kind === "wait") throw new Error(found.because);
