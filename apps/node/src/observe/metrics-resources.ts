@@ -1,7 +1,8 @@
-import { X509Certificate } from "node:crypto";
+import type { X509Certificate } from "node:crypto";
 import { statfs } from "node:fs/promises";
 import { Gauge, type Registry } from "prom-client";
 import type { Certificates } from "../tls/certificates.ts";
+import { authoritiesInUse } from "../tls/chain.ts";
 
 /** The size and free space of the file system that holds the data directory. */
 export function addDiskMetrics(registry: Registry, directory: string | undefined): void {
@@ -21,7 +22,7 @@ export function addDiskMetrics(registry: Registry, directory: string | undefined
   gauge("quorate_disk_size_bytes", "Size of the file system of the data directory", "blocks");
 }
 
-/** The validity period of each certificate in use: the node's own, its intermediate CAs and the trusted CAs. */
+/** The validity period of each certificate in use: the node's own, and the CAs that it depends on. */
 export function addCertificateMetrics(registry: Registry, certificates: Pick<Certificates, "now"> | undefined): void {
   const gauge = (name: string, help: string, field: "validFrom" | "validTo"): void =>
     void new Gauge({
@@ -31,7 +32,7 @@ export function addCertificateMetrics(registry: Registry, certificates: Pick<Cer
       registers: [registry],
       collect() {
         this.reset();
-        for (const { source, certificate } of certificates === undefined ? [] : inUse(certificates)) {
+        for (const { origin: source, certificate } of certificates === undefined ? [] : inUse(certificates)) {
           // Undefined for a certificate that has only alternative names.
           const subject = (certificate.subject as string | undefined)?.replaceAll("\n", ", ") ?? "";
           this.set({ source, subject, serial: certificate.serialNumber }, Date.parse(certificate[field]) / 1_000);
@@ -46,16 +47,7 @@ export function addCertificateMetrics(registry: Registry, certificates: Pick<Cer
   gauge("quorate_tls_certificate_expiry_timestamp_seconds", "Unix time at which the certificate expires", "validTo");
 }
 
-function inUse({ now }: Pick<Certificates, "now">): readonly { source: string; certificate: X509Certificate }[] {
-  const files = new Map<string, string>();
-  for (const { credentials, authorities } of [now.clients, now.peers]) {
-    if (credentials.own !== undefined) files.set(credentials.own.origin, credentials.own.chain);
-    if (authorities !== undefined) files.set(authorities.origin, authorities.text);
-  }
-  return [...files].flatMap(([source, text]) =>
-    (text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []).map((pem) => ({
-      source,
-      certificate: new X509Certificate(pem),
-    })),
-  );
+function inUse({ now }: Pick<Certificates, "now">): readonly { origin: string; certificate: X509Certificate }[] {
+  const own = [now.clients, now.peers].flatMap(({ credentials }) => credentials.own ?? []);
+  return [...own, ...authoritiesInUse(now)];
 }
