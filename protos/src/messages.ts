@@ -134,6 +134,10 @@ export type {
   LeaseListResponse__Output as LeaseListResponseReceived,
 } from "./gen/quorate/v1/LeaseListResponse.ts";
 export type {
+  LeasePutOnceRequest,
+  LeasePutOnceRequest__Output as LeasePutOnceRequestReceived,
+} from "./gen/quorate/v1/LeasePutOnceRequest.ts";
+export type {
   LeasePutRequest,
   LeasePutRequest__Output as LeasePutRequestReceived,
 } from "./gen/quorate/v1/LeasePutRequest.ts";

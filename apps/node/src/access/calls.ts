@@ -72,6 +72,7 @@ const lease: Rules<LeaseHandlers> = {
   Revoke: writers,
   TimeToLive: users,
   Put: ({ key }) => keyNeed("write", key),
+  PutOnce: ({ put }) => (put === null ? anyUser : keyNeed("write", put.key)),
   List: administrators,
 };
 

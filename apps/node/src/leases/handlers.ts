@@ -8,6 +8,7 @@ import {
 import { grantLease, listLeases, renewLease, revokeLease, showLease } from "./lease.ts";
 import { type Life, putWithLease } from "./put.ts";
 import { acquireLock, holderOf, releaseLock } from "./lock.ts";
+import { putWithLeaseOnce } from "./once.ts";
 import { isRestricted } from "./permissions.ts";
 import { keyNeed } from "../access/needs.ts";
 import { allow } from "../access/operation.ts";
@@ -38,6 +39,12 @@ export function leaseHandlers(node: Node): LeaseHandlers {
     Put: unary(node, async (request, deadline, own) => {
       const { key, value } = request;
       return { header: header(node), ...(await putWithLease(own, { key, value, life: lifeIn(request) }, deadline)) };
+    }),
+    PutOnce: unary(node, async ({ idempotencyKey, put }, deadline, own) => {
+      if (put === null) throw new EdgeError("INVALID_ARGUMENT", "put is required", { field: "put" });
+      const write = { key: put.key, value: put.value, life: lifeIn(put) };
+      const { version, created } = await putWithLeaseOnce(own, idempotencyKey, write, deadline);
+      return { header: header(node), version, created };
     }),
     List: unary(node, async (request, deadline) => {
       const { ids, next } = await listLeases(node, request, deadline);

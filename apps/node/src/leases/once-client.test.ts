@@ -1,5 +1,7 @@
+import { Metadata, credentials, status } from "@grpc/grpc-js";
 import { type Client, connect } from "@quorate/client";
 import { defineMachine } from "@quorate/machine";
+import { clients } from "@quorate/protos/contract";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { edgesOf, tokenOf } from "../access/edges.test-support.ts";
 import { stableOf } from "../service/fake-node.test-support.ts";
@@ -47,6 +49,38 @@ describe("the client's idempotencyKey", () => {
     expect([(await ada.get("k"))?.version, (await instance.get()).state]).toEqual([2, 2]);
     const stale = ada.delete("k", { idempotencyKey: "c", ifRevision: key.revision });
     await expect(stale).rejects.toMatchObject({ reason: "REVISION_MISMATCH", outcome: "not-applied" });
+  });
+
+  it("writes a key with a TTL once, over gRPC and HTTP alike, and does not restart the TTL", async () => {
+    const { ada, http, replica } = await setUp();
+    const put = (ttlMs: number) => ada.put("k", "v", { ...once, ttlMs });
+    expect(await put(60_000)).toEqual({ revision: "", version: 1, created: true });
+    expect(replica.registers.get("kv/k")?.tag).toBeDefined();
+    const before = new Map(replica.registers);
+    expect(await put(60_000)).toEqual({ revision: "", version: 1, created: true });
+    const headers = { "idempotency-key": "once" };
+    expect((await http.inject({ method: "PUT", url: "/v1/kv/k?ttl=1m", headers, payload: "v" })).statusCode).toBe(201);
+    await expect(put(30_000)).rejects.toMatchObject({ reason: "INVALID_ARGUMENT" });
+    expect(replica.registers).toEqual(before);
+  });
+
+  it("keeps the result of a put with a lease after the lease has ended", async () => {
+    const { ada } = await setUp();
+    const { id: lease } = await ada.leases.grant(60_000);
+    const put = (idempotencyKey: string) => ada.put("k", "v", { lease, idempotencyKey });
+    const first = await put("a");
+    await ada.leases.revoke(lease);
+    expect([await put("a"), await ada.get("k")]).toEqual([first, undefined]);
+    await expect(put("b")).rejects.toMatchObject({ reason: "LEASE_NOT_FOUND", metadata: { recorded: "true" } });
+  });
+
+  it("is rejected as gRPC metadata, where it would have no effect", async () => {
+    const { port, replica } = await setUp();
+    const kv = new clients.KV(`127.0.0.1:${port}`, credentials.createInsecure());
+    onTestFinished(() => kv.close());
+    const metadata = Metadata.fromHttp2Headers({ "idempotency-key": "a" });
+    const error = await new Promise((resolve) => void kv.Put({ key: "k" }, metadata, resolve));
+    expect([error, replica.registers.has("kv/k")]).toMatchObject([{ code: status.INVALID_ARGUMENT }, false]);
   });
 
   it("keeps the result of a compare-and-set", async () => {

@@ -45,7 +45,7 @@ type Stored = Lease &
 export interface KeyedRequest {
   readonly idempotencyKey: string;
   /** Equal for a retry, and different for any other request. */
-  readonly content: string | Uint8Array;
+  readonly content: Uint8Array;
   /** Undefined while authentication is disabled. */
   readonly user: string | undefined;
   /** The format level of the cluster. */

@@ -147,6 +147,7 @@ describe("Idempotency-Key over HTTP", () => {
   });
 
   it.each([
+    ["POST", "/v1/leases"],
     ["POST", "/v1/leases/a/keep-alive"],
     ["DELETE", "/v1/leases/a"],
     ["POST", "/v1/locks/a/acquire"],

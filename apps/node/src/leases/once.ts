@@ -2,11 +2,12 @@ import { levelOf } from "@quorate/membership";
 import { txnRequestOf } from "@quorate/protos/calls";
 import { type Txn, type TxnStep, type TxnStepAnswer, services } from "@quorate/protos/contract";
 import { EdgeError } from "../service/error.ts";
-import { type Condition, checkText } from "../service/kv.ts";
+import { type Condition, checkText, registerOfKey } from "../service/kv.ts";
 import type { Node } from "../service/node.ts";
 import { type Operation, type Plan, planOf } from "../service/txn-plan.ts";
 import { type Answer, type Recorder, answerOf, transactRecorded } from "../service/txn.ts";
 import { isFinal, recorderOf } from "./once-record.ts";
+import { type LeasedPut, type Life, leasedPut } from "./put.ts";
 
 const keyBytesMax = 255;
 
@@ -58,8 +59,7 @@ export async function stepOnceIf<Kind extends TxnStepAnswer["kind"]>(
 ): Promise<AnswerTo<Kind>> {
   if (precondition === undefined) return await stepOnce<Kind>(node, idempotencyKey, step, deadline);
   const txn = txnOf(step);
-  const content = Buffer.concat([Buffer.from(JSON.stringify(precondition.text)), contentOf(txn)]);
-  const recorder = recorderFor(node, idempotencyKey, content);
+  const recorder = recorderFor(node, idempotencyKey, contentOf(txn, precondition.text));
   const planning = planOf(node, txn, deadline).then((plan) => conditional(plan, precondition));
   const { succeeded, results } = await runOnce(node, recorder, planning, deadline);
   if (succeeded) return results[0] as AnswerTo<Kind>;
@@ -84,6 +84,30 @@ function conditional({ success }: Plan, condition: Condition): Plan {
   };
 }
 
+/** Writes a key with a TTL or a lease at most once, so a retry does not restart the TTL either. */
+export async function putWithLeaseOnce(
+  node: Node,
+  idempotencyKey: string,
+  put: { readonly key: string; readonly value: Uint8Array; readonly life: Life },
+  deadline: number,
+): Promise<AnswerTo<"put">> {
+  const { key, value, life } = put;
+  const recorder = recorderFor(node, idempotencyKey, contentOf(txnOf({ kind: "put", key, value }), life));
+  const write = async ({ registers, transform }: LeasedPut): Promise<Answer> => {
+    const answering = recorder.around((contents) => {
+      const { output, ...changes } = transform(contents);
+      const version = (contents.get(registerOfKey(key))?.version ?? 0) + 1;
+      const result = { kind: "put", revision: "", version, created: output.created } as const;
+      return { ...changes, output: { kind: "txn", succeeded: true, results: [result] } };
+    });
+    return answerOf(await node.replica().transact([...registers, ...recorder.registers], answering, deadline));
+  };
+  const { results } = await leasedPut(node, put, deadline).then(write, (error: unknown) =>
+    rejectOnce(node, recorder, error, deadline),
+  );
+  return results[0] as AnswerTo<"put">;
+}
+
 function runOnce(node: Node, recorder: Recorder, planning: Promise<Plan>, deadline: number): Promise<Answer> {
   return planning.then(
     (plan) => transactRecorded(node, plan, recorder, deadline),
@@ -101,7 +125,7 @@ async function rejectOnce(node: Node, recorder: Recorder, error: unknown, deadli
   return answerOf(await node.replica().transact(recorder.registers, rejecting, deadline));
 }
 
-function recorderFor(node: Node, idempotencyKey: string, content: string | Uint8Array): Recorder {
+function recorderFor(node: Node, idempotencyKey: string, content: Uint8Array): Recorder {
   checkText("idempotency_key", idempotencyKey, keyBytesMax);
   const { configuration } = node.replica().status();
   const { caller, access } = node;
@@ -113,6 +137,8 @@ function txnOf(step: TxnStep): Txn<TxnStep> {
   return { kind: "txn", compare: [], success: [step], failure: [], preview: false };
 }
 
-function contentOf(txn: Txn<TxnStep>): Buffer {
-  return services.KV.Txn.requestSerialize(txnRequestOf(txn));
+/** Without a `modifier` these are the bytes whose digest release 0.2.0 records. */
+function contentOf(txn: Txn<TxnStep>, modifier?: string | Life): Buffer {
+  const bytes = services.KV.Txn.requestSerialize(txnRequestOf(txn));
+  return modifier === undefined ? bytes : Buffer.concat([Buffer.from(JSON.stringify(modifier)), bytes]);
 }

@@ -45,7 +45,7 @@ export function unary<Request, Response>(
   return (call, callback) => {
     const deadline = deadlineOf(node.clock, limitMs, callerMs(call));
     // A handler may also throw before its first await; both ways end here.
-    const run = async (): Promise<Response> => handler(wellFormed(call.request), deadline, nodeFor(node, call));
+    const run = async (): Promise<Response> => handler(requestOf(call), deadline, nodeFor(node, call));
     const answer = node.tracing?.serve(call.getPath().slice(1), traceparentIn(call.metadata), run) ?? run();
     node.inFlight.track(bounded(node, deadline, answer)).then(
       (response) => callback(null, response),
@@ -81,7 +81,7 @@ export function serverStream<Request, Response>(
       if (isOpen(call) && call.writableLength < unreadMax) call.write(response);
     };
     const deadline = deadlineOf(node.clock, streamMsMax, callerMs(call));
-    const result = (async () => handler(wellFormed(call.request), emit, deadline))();
+    const result = (async () => handler(requestOf(call), emit, deadline))();
     result.then(
       (last) => {
         if (!isOpen(call)) return;
@@ -114,9 +114,17 @@ function traceparentIn(metadata: Metadata): string | undefined {
   return metadata.get("traceparent")[0]?.toString();
 }
 
-function wellFormed<Request>(request: Request): Request {
-  if (!isMalformed(request)) return request;
-  throw malformedError(request.malformed);
+function requestOf<Request>({
+  request,
+  metadata,
+}: {
+  readonly request: Request;
+  readonly metadata: Metadata;
+}): Request {
+  if (isMalformed(request)) throw malformedError(request.malformed);
+  if (metadata.get("idempotency-key").length === 0) return request;
+  const detail = "idempotency-key is not supported as metadata; call KV.TxnOnce or Lease.PutOnce";
+  throw new EdgeError("INVALID_ARGUMENT", detail, { field: "idempotency_key" });
 }
 
 /** What the sender of a message hears that cannot be decoded. */

@@ -3,6 +3,7 @@ import { integer } from "../input/integer.ts";
 import { invalid, requireOptions, requireText, requireValue } from "../input/validate.ts";
 import type { Written } from "../kv.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
+import type { OnceOptions } from "../transactions/once.ts";
 import { requireTtl } from "./lease.ts";
 
 /** What a lease is now. */
@@ -81,16 +82,21 @@ export async function putFor(
   runner: Runner,
   key: string,
   value: string | Uint8Array,
-  { lease, ttlMs, ...options }: CallOptions & Life,
+  { lease, ttlMs, idempotencyKey, ...options }: CallOptions & Life & OnceOptions,
 ): Promise<Written & { readonly created: boolean }> {
-  requireOptions(options);
+  requireOptions(options, "ttlMs", "lease", "idempotencyKey");
   if (lease !== undefined && ttlMs !== undefined) throw invalid("lease and ttlMs cannot be combined");
   const id = typeof lease === "object" && lease !== null ? lease.id : lease;
   const life = lease === undefined ? { ttlMs: requireTtl(ttlMs) } : { lease: requireText("the lease", id) };
   const request = { key: requireText("the key", key), value: requireValue(value), ...life };
-  const { revision, version, created } = await runner.unary(
-    { name: "put", kind: "write", method: services.Lease.Put, request },
-    options,
-  );
+  const { Put, PutOnce } = services.Lease;
+  const once =
+    idempotencyKey === undefined
+      ? undefined
+      : { idempotencyKey: requireText("idempotencyKey", idempotencyKey), put: request };
+  const { revision, version, created } =
+    once === undefined
+      ? await runner.unary({ name: "put", kind: "write", method: Put, request }, options)
+      : await runner.unary({ name: "put", kind: "idempotent", method: PutOnce, request: once }, options);
   return { revision, version: integer(version), created };
 }

@@ -4,7 +4,7 @@ import { EdgeError } from "../../service/error.ts";
 import { type Condition, type Written, deleteKey, getKey, putKey, putKeyIf } from "../../service/kv.ts";
 import type { Node } from "../../service/node.ts";
 import { nodeFor } from "../../access/view.ts";
-import { type Precondition, stepOnceIf } from "../../leases/once.ts";
+import { type Precondition, putWithLeaseOnce, stepOnceIf } from "../../leases/once.ts";
 import { bodyOf, idempotencyKeyOf, operate } from "../adapter.ts";
 import { conditionOf, entityTag } from "../etag.ts";
 import { allIn, durationIn, parametersOf } from "../query.ts";
@@ -55,13 +55,16 @@ async function put(node: Node, request: FastifyRequest, reply: FastifyReply, dea
   const value = bodyOf(request);
   const life = lifeOf(request);
   const idempotencyKey = idempotencyKeyOf(request);
+  if (condition !== undefined && life !== undefined) {
+    const detail = "If-Match and If-None-Match cannot be combined with ttl or lease";
+    throw new EdgeError("INVALID_ARGUMENT", detail, { field: "ttl" });
+  }
   if (idempotencyKey !== undefined) {
-    if (life !== undefined) {
-      const detail = "Idempotency-Key cannot be combined with ttl or lease";
-      throw new EdgeError("INVALID_ARGUMENT", detail, { field: "idempotency_key" });
-    }
-    const step = { kind: "put", key, value } as const;
-    const { created: isNew } = await stepOnceIf(nodeFor(node, request), idempotencyKey, step, condition, deadline);
+    const own = nodeFor(node, request);
+    const { created: isNew } =
+      life === undefined
+        ? await stepOnceIf(own, idempotencyKey, { kind: "put", key, value }, condition, deadline)
+        : await putWithLeaseOnce(own, idempotencyKey, { key, value, life }, deadline);
     return reply.code(isNew ? 201 : 204).send();
   }
   const { revision, created } = await putAs(
@@ -80,13 +83,9 @@ async function putAs(
   { key, value, condition, life }: Put,
   deadline: number,
 ): Promise<Pick<Written, "revision" | "created">> {
-  if (life === undefined) {
-    if (condition === undefined) return await putKey(node, key, value, deadline);
-    return await putKeyIf(node, key, condition, value, deadline);
-  }
-  if (condition === undefined) return await putWithLease(node, { key, value, life }, deadline);
-  const detail = "a condition and a time to live do not go together; delete the key first, or write it without one";
-  throw new EdgeError("INVALID_ARGUMENT", detail, { field: "ttl" });
+  if (life !== undefined) return await putWithLease(node, { key, value, life }, deadline);
+  if (condition === undefined) return await putKey(node, key, value, deadline);
+  return await putKeyIf(node, key, condition, value, deadline);
 }
 
 /** `?ttl=30s` or `?lease=ID`. */
