@@ -8,6 +8,7 @@ import { copies } from "./copies.ts";
 import { cuts } from "./cuts.ts";
 import { durability } from "./durability.ts";
 import { forwarding } from "./forwarding.ts";
+import { idempotency } from "./idempotency.ts";
 import { learning } from "./learning.ts";
 import { levels } from "./levels.ts";
 import { listing } from "./listing.ts";
@@ -26,6 +27,7 @@ export const mutants: readonly Mutant[] = [
   ...ballots,
   ...rounds,
   ...outcomes,
+  ...idempotency,
   ...forwarding,
   ...configurations,
   ...copies,

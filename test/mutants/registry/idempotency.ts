@@ -1,0 +1,38 @@
+import { type Mutant, scripted } from "../mutant.ts";
+
+const record = "apps/node/src/leases/once-record.ts";
+const recordTest = "apps/node/src/leases/once.test.ts";
+
+/** Requests with an idempotency key. */
+export const idempotency: readonly Mutant[] = [
+  {
+    name: "rejection-unrecorded",
+    rule: "R16",
+    breaks: "a rejected request leaves its idempotency key unused",
+    rewrites: [{ file: record, from: "writes: recording(contents, { rejection })", to: "writes: new Map()" }],
+    killer: scripted(recordTest, "that was rejected stays rejected"),
+  },
+  {
+    name: "rejection-recorded-early",
+    rule: "R26",
+    breaks: "a rejection is recorded while a member may be unable to read it",
+    rewrites: [{ file: record, from: "!isFinal(error) || level < recordsLevel", to: "!isFinal(error)" }],
+    killer: scripted(recordTest, "records no rejection while a member may run release 0.2.0"),
+  },
+  {
+    name: "record-of-any-user",
+    rule: "R27",
+    breaks: "a user gets the result that another user's idempotency key recorded",
+    rewrites: [{ file: record, from: " && (record.user ?? user) === user", to: "" }],
+    killer: scripted("apps/node/src/leases/once-client.test.ts", "are scoped to the user at format level 4"),
+  },
+  {
+    name: "last-attempt-decides",
+    rule: "R16",
+    breaks: "the client reports the outcome of its last attempt, although an earlier one got no answer",
+    rewrites: [
+      { file: "packages/client/src/operations/sent-attempts.ts", from: "this.isInDoubt ||=", to: "this.isInDoubt =" },
+    ],
+    killer: scripted("packages/client/src/transactions/once.test.ts", "then an unrecorded rejection"),
+  },
+];
