@@ -206,18 +206,6 @@ export function clientOf(runner: Runner, operator: Operator, source: Source): Cl
       runner,
     ) as UntypedMachine & TypedMachine<AnyMachine>;
   }
-  function list(options?: ListOptions): AsyncIterableIterator<ListedEntry>;
-  function list<Machine extends AnyMachine>(
-    machine: Machine,
-    options?: ListOptions,
-  ): AsyncIterableIterator<ListedState<StateOf<Machine>>>;
-  function list(machine: string, options?: ListOptions): AsyncIterableIterator<ListedState<Json>>;
-  function list(what?: AnyMachine | string | ListOptions, options?: ListOptions): AsyncIterableIterator<unknown> {
-    const isMachine = typeof what === "string" || (what !== undefined && "transitions" in what);
-    if (!isMachine && options !== undefined)
-      throw invalid("list takes its options as one object, after the machine if any");
-    return isMachine ? listStates(operator, what, options) : listEntries(operator, what);
-  }
   return {
     get endpoints() {
       return runner.urls();
@@ -229,7 +217,7 @@ export function clientOf(runner: Runner, operator: Operator, source: Source): Cl
     },
     delete: (key, options) => kv.delete(key, options),
     compareAndSet: (key, expected, value, options) => kv.compareAndSet(key, expected, value, options),
-    list,
+    list: listOf(operator),
     listKeys: (options) => listKeys(operator, options),
     snapshot: (keys, options) => readTogether(operator, keys, options),
     watch,
@@ -261,6 +249,22 @@ export function clientOf(runner: Runner, operator: Operator, source: Source): Cl
     putState: (entry, options) => putState(runner, entry, options),
     close: () => runner.close(),
   };
+}
+
+function listOf(operator: Operator): Client["list"] {
+  function list(options?: ListOptions): AsyncIterableIterator<ListedEntry>;
+  function list<Machine extends AnyMachine>(
+    machine: Machine,
+    options?: ListOptions,
+  ): AsyncIterableIterator<ListedState<StateOf<Machine>>>;
+  function list(machine: string, options?: ListOptions): AsyncIterableIterator<ListedState<Json>>;
+  function list(what?: AnyMachine | string | ListOptions, options?: ListOptions): AsyncIterableIterator<unknown> {
+    const isMachine = typeof what === "string" || (what !== undefined && "transitions" in what);
+    if (!isMachine && options !== undefined)
+      throw invalid("list takes its options as one object, after the machine if any");
+    return isMachine ? listStates(operator, what, options) : listEntries(operator, what);
+  }
+  return list;
 }
 
 // As records, so that an option that is missing here does not compile.

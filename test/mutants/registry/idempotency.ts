@@ -16,7 +16,7 @@ export const idempotency: readonly Mutant[] = [
     name: "rejection-recorded-early",
     rule: "R26",
     breaks: "a rejection is recorded while a member may be unable to read it",
-    rewrites: [{ file: record, from: "!isFinal(error) || level < recordsLevel", to: "!isFinal(error)" }],
+    rewrites: [{ file: record, from: " || level < recordsLevel)", to: ")" }],
     killer: scripted(recordTest, "records no rejection while a member may run release 0.2.0"),
   },
   {

@@ -32,6 +32,7 @@ describe("the client's idempotencyKey", () => {
 
   it("applies a transaction once", async () => {
     const { ada } = await setUp();
+    // oxlint-disable-next-line unicorn/no-thenable -- a transaction has a list of that name
     const txn = () => ada.txn({ then: [{ execute: { machine: "counter", id: "a", transition: "add" } }] }, once);
     const first = { succeeded: true, results: [{ output: 1 }] };
     expect([await txn(), await txn()]).toEqual([first, first]);

@@ -90,7 +90,7 @@ export function recorderOf({ idempotencyKey, content, user, level }: KeyedReques
       return { writes: new Map([...writes, ...recording(contents, { answer: serialized(output) })]), tags, output };
     } catch (error) {
       if (!(error instanceof EdgeError)) throw error;
-      if (!isFinal(error) || level < recordsLevel) return { writes: new Map(), output: () => error };
+      if (!finalReasons.has(error.reason) || level < recordsLevel) return { writes: new Map(), output: () => error };
       // Without the record, a delayed copy of this request could be applied after its sender was told `not-applied`.
       const rejection = { reason: error.reason, message: error.message, metadata: error.metadata };
       return { writes: recording(contents, { rejection }), output: refusalOf(rejection) };
@@ -104,7 +104,7 @@ export function recorderOf({ idempotencyKey, content, user, level }: KeyedReques
 }
 
 /** Whether an error is the result of its request, as opposed to a failure of one attempt. */
-export function isFinal(error: unknown): boolean {
+export function isFinal(error: unknown): error is EdgeError {
   return error instanceof EdgeError && finalReasons.has(error.reason);
 }
 

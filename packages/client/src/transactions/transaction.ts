@@ -45,7 +45,11 @@ async function ending<Result>(
   attempt: Attempt,
   act: (transaction: Transaction) => Result | Promise<Result>,
 ): Promise<Ended<Result>> {
-  const acted = await attempt.act(() => act(run)).finally(() => run.end());
+  const acting = attempt.act(() => act(run));
+  // The run ends on a timeout too, so that a function that is still running can do nothing more.
+  await Promise.allSettled([acting]);
+  await run.end();
+  const acted = await acting;
   if (acted.status === "fulfilled" && run.failure === undefined) return { kind: "done", result: acted.value };
   if (run.isStale || !(await isCurrent(run, ask))) return { kind: "changed" };
   throw acted.status === "rejected" ? acted.reason : run.failure;
