@@ -146,9 +146,15 @@ function findStage(identity: Identity, chain: Chain): Stage {
   // not store the retirement, but never delete a link.
   const joined = chain.findIndex(names);
   if (joined < 0 || !chain.slice(joined).every(names)) {
-    return { kind: "retired", removed: chain.some((link) => link.configuration.kind === "stable" && names(link)) };
+    // After a jump, the old set of a joint configuration may be the only record that the store was a member (T3).
+    return { kind: "retired", removed: chain.some((link) => isCommitted(link.configuration, identity.store)) };
   }
   if (identity.forming !== undefined) return { kind: "forming" };
+  return isCommitted(configuration, identity.store) ? { kind: "member" } : { kind: "joining" };
+}
+
+/** Whether a store is a member, and not merely the newcomer of a change in progress. */
+function isCommitted(configuration: Configuration, store: StoreId): boolean {
   const members = configuration.kind === "stable" ? configuration.members : configuration.old;
-  return members.some(({ store }) => store === identity.store) ? { kind: "member" } : { kind: "joining" };
+  return members.some((member) => member.store === store);
 }

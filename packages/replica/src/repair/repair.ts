@@ -81,6 +81,7 @@ export class Repair {
   #isStepping = false;
   #isWoken = false;
   #cancel: () => void = () => {};
+  #adoptedEpoch: number;
   #stopped = false;
 
   constructor(options: RepairOptions) {
@@ -95,6 +96,7 @@ export class Repair {
     });
     this.#jobs = new Jobs({ ...options, asking: this.#asking });
     this.#isBehind = !isNew;
+    this.#adoptedEpoch = inForce.context().epoch;
     this.#endListening = inForce.onAdopted(({ configuration }) => this.#adopted(configuration.epoch));
     this.#begin();
     // Not at once: a process that has just started is slow, and would take processor time from clients of others on its
@@ -145,11 +147,16 @@ export class Repair {
     this.#asking.stop();
   }
 
-  /** With the same members (R25) what was compared stays so; a range under way is left to the next comparison. */
+  /**
+   * Restarts the comparison if the members changed in any epoch since the previous adoption, which may be several epochs
+   * back. With the same members (R25), completed comparisons stay valid.
+   */
   #adopted(epoch: number): void {
     const { since = epoch } = this.#options.inForce.unanimousElectorate() ?? {};
     const isUnderWay = this.#isBehind || this.#urgent !== undefined || this.#wanted.size > 0;
-    if (since === epoch || isUnderWay) this.#begin();
+    const haveMembersChanged = since > this.#adoptedEpoch;
+    this.#adoptedEpoch = epoch;
+    if (haveMembersChanged || isUnderWay) this.#begin();
   }
 
   /** The store was opened, or other members are in force: it is compared with all of them, from the beginning. */
