@@ -1,4 +1,5 @@
 import { type Cut, type CutEntry, OperationError } from "@quorate/replica";
+import { zeroBallot } from "@quorate/synod";
 import type { Bank } from "./bank.ts";
 import { bankModel } from "./watching/bank-model.ts";
 import { type Held, causeMissing, historyBefore, settled } from "./watching/cut-judge.ts";
@@ -90,7 +91,7 @@ export class Archivist {
   }
 
   async #take(node: SimNode): Promise<Taken | undefined> {
-    const { cluster, trace, stream, time } = this.#options;
+    const { cluster, trace, stream, time, watch } = this.#options;
     const [begun, { starts }] = [this.#stamps(), node];
     trace.note("ask-cut", node.name, begun.keys, () => "for a backup");
     try {
@@ -103,7 +104,8 @@ export class Archivist {
       if (node.starts !== starts) throw new ProcessDied(`${node.name} died`);
       const entries = await this.#read(node, cut);
       await cluster.call(node, () => cut.close());
-      return { held: settled(entries), begun, taken };
+      const held = settled(entries, (key) => watch.witness.isCollected(key, zeroBallot));
+      return { held, begun, taken };
     } catch (error) {
       const why = error instanceof OperationError ? `${error.reason} ${error.message}` : "died";
       trace.note("cut-failed", node.name, 0, () => why);

@@ -16,17 +16,24 @@ const facts: readonly Fact[] = [
 ];
 
 /** Judges a cut that contains the effect, and this register for the key of its cause. */
-function problemWith(cause: Envelope): string | undefined {
+function problemWith(cause: Envelope, wasCollected = false): string | undefined {
   const registers = Object.entries({ cause, effect: envelope(ballot(3, 175), "y") });
   return causeMissing(
-    settled(registers.map(([key, each]) => ({ key, ballot: ballot(4, 1), content: encodeEnvelope(each) }))),
+    settled(
+      registers.map(([key, each]) => ({ key, ballot: ballot(4, 1), content: encodeEnvelope(each) })),
+      () => wasCollected,
+    ),
     facts,
   );
 }
 
 describe("a cut that contains an effect", () => {
   it("may hold the empty register that a round wrote after the cause was deleted and collected", () => {
-    expect(problemWith(envelope(zeroBallot))).toBeUndefined();
+    expect(problemWith(envelope(zeroBallot), true)).toBeUndefined();
+  });
+
+  it("must not hold an empty register for a cause whose key was never collected", () => {
+    expect(problemWith(envelope(zeroBallot))).toContain("3.39.p.0 of cause");
   });
 
   it("may hold the cause, or a later tombstone", () => {

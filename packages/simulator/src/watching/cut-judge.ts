@@ -23,7 +23,10 @@ export interface Held {
 }
 
 /** What the registers of a cut come to: the write of a decided transaction is in, that of an undecided one is not (R23). */
-export function settled(entries: readonly CutEntry[]): ReadonlyMap<string, Held> {
+export function settled(
+  entries: readonly CutEntry[],
+  wasCollected: (key: string) => boolean,
+): ReadonlyMap<string, Held> {
   const envelopes = new Map(entries.map(({ key, content }) => [key, decodeEnvelope(content)]));
   const held = new Map<string, Held>();
   for (const [key, envelope] of envelopes) {
@@ -31,7 +34,7 @@ export function settled(entries: readonly CutEntry[]): ReadonlyMap<string, Held>
     const payload = finish?.write === undefined ? envelope.payload : finish.write.payload;
     // A round that finds no register may write an empty one, without a revision. After a collection that stands for
     // the collected tombstone, exactly as a missing register does; it is not a state older than the key's writes.
-    if (payload === undefined && isZeroBallot(envelope.ballot)) continue;
+    if (payload === undefined && isZeroBallot(envelope.ballot) && wasCollected(key)) continue;
     const { epoch, counter, proposer } = envelope.ballot;
     const revision = `${epoch}.${counter}.${proposer}.${envelope.index}`;
     held.set(key, { revision, content: payload && textOf(payload) });
