@@ -5,6 +5,17 @@ const nodesOnly = scripted(
   "a client's certificate does not speak as a node, whatever its connection is called",
 );
 
+const access = "apps/node/src/access/";
+const peerRules = `${access}peer-authenticator.test.ts`;
+const toggled = scripted(
+  `${access}peer-authentication.test.ts`,
+  "requires the peer key while authentication is enabled, of open streams too, and fails no write",
+);
+const userCertificates = scripted(
+  "apps/node/src/tls/user-certificates.test.ts",
+  "does not take the certificate of a restricted or deleted user for a node's",
+);
+
 /** Who may speak as a node. */
 export const tls: readonly Mutant[] = [
   {
@@ -26,5 +37,62 @@ export const tls: readonly Mutant[] = [
     breaks: "any certificate of an authority that nodes and clients share is one of a node",
     rewrites: [{ file: "apps/node/src/tls/callers.ts", from: "if (lack !== undefined)", to: 'if (lack === "")' }],
     killer: nodesOnly,
+  },
+  {
+    name: "open-peer-stream-stays-trusted",
+    rule: "R27",
+    breaks: "a peer stream that was opened before authentication was enabled is still answered",
+    rewrites: [
+      {
+        file: "packages/transport-grpc/src/transport.ts",
+        from: "if (refusal !== undefined) link.revoke(refusal);",
+        to: 'if (refusal === "") link.revoke(refusal);',
+      },
+    ],
+    killer: toggled,
+  },
+  {
+    name: "peer-key-reused",
+    rule: "R27",
+    breaks: "a peer key that was readable while authentication was disabled is required again",
+    rewrites: [
+      {
+        file: `${access}peer-keys.ts`,
+        from: "current: freshKey, previous",
+        to: "current: previous[0] ?? freshKey, previous",
+      },
+    ],
+    killer: scripted(peerRules, "creates a key only at level 4, and never reuses one"),
+  },
+  {
+    name: "unchosen-peer-key-required",
+    rule: "R27",
+    breaks: "a member requires a peer key that only its own store has accepted, and is locked out",
+    rewrites: [
+      { file: `${access}peer-authenticator.ts`, from: "access.isConfirmed && this.#adopt(", to: "this.#adopt(" },
+    ],
+    killer: scripted(peerRules, "requires a key only once a quorum has confirmed it"),
+  },
+  {
+    name: "user-certificate-joins",
+    rule: "R27",
+    breaks: "a restricted user's certificate with serverAuth may change the members",
+    rewrites: [
+      { file: `${access}caller.ts`, from: " && roll.restrictedAmong(this.#unlessUser) === undefined)", to: ")" },
+    ],
+    killer: userCertificates,
+  },
+  {
+    name: "user-certificate-opens-peer-stream",
+    rule: "R27",
+    breaks: "a restricted user's certificate with serverAuth may use the peer service",
+    rewrites: [
+      {
+        file: `${access}peer-authenticator.ts`,
+        from: "user === undefined || this.#isMember(caller, user)",
+        to: 'user !== ""',
+      },
+    ],
+    killer: userCertificates,
   },
 ];

@@ -53,10 +53,13 @@ export class PeerSecurity {
   /** To be called when the store is attached, and whenever it adopts a configuration. */
   refresh(): void {
     this.#options.reauthenticate();
-    const warning = this.#node.access.peerWarning();
-    if (warning !== undefined && !this.#hasWarned) this.#node.log.warn(`${warning.found}: ${warning.todo}`);
-    this.#hasWarned = warning !== undefined;
-    void this.#createKey();
+    // The replica reports an adoption before its status shows the new level.
+    queueMicrotask(() => {
+      const warning = this.#node.access.peerWarning();
+      if (warning !== undefined && !this.#hasWarned) this.#node.log.warn(`${warning.found}: ${warning.todo}`);
+      this.#hasWarned = warning !== undefined;
+      void this.#createKey();
+    });
   }
 
   close(): Promise<void> {

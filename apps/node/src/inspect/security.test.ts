@@ -1,10 +1,14 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { connect } from "@quorate/client";
 import { pino } from "pino";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
+import { testNodes } from "../embedded/cluster.test-support.ts";
 import { tlsOf } from "../start/settings/tls.ts";
 import { Certificates } from "../tls/certificates.ts";
 import { type TestCertificate, testPki } from "../tls/pki.test-support.ts";
+import { clusterFindings } from "./cluster-findings.ts";
+import { survey } from "./survey.ts";
 import { type TrustFacts, mutualTrustFindings, trustFacts } from "./security.ts";
 
 const hourMs = 3_600_000;
@@ -62,4 +66,32 @@ it("reports a CA in use that expires within the hour, and not one that was rotat
   for (const trusted of [old.certFile, root.certFile, both]) expect(factsOf(ofOld, trusted).security).toEqual(expiring);
   expect(factsOf(ofRoot, old.certFile, { ...named, "peer-trusted-ca-file": root.certFile }).security).toEqual(expiring);
   expect(factsOf(ofRoot, both).security).toEqual([]);
+});
+
+it("fails a running cluster in which one certificate was renewed by an untrusted CA", async () => {
+  const { issue } = testPki();
+  const { start, logOf } = testNodes();
+  const ca = await issue("ca", { subject: "CN=ca", isCa: true });
+  const tlsFor = async (name: string, issuer: TestCertificate) => {
+    const { certFile, keyFile } = await issue(name, { subject: `CN=${name}`, issuer });
+    return { certFile, keyFile, trustedCaFile: ca.certFile };
+  };
+  const n1 = await start("n1", { tls: await tlsFor("n1", ca) });
+  await start("n2", { tls: await tlsFor("n2", ca), join: [n1.url] });
+  await tlsFor("n2", await issue("other", { subject: "CN=other", isCa: true }));
+  await expect.poll(() => logOf("n2")).toContain("does not come from");
+  const problems = async (insecureSkipVerify: boolean) => {
+    const client = connect({ endpoints: [n1.url], tls: { ca: ca.certFile, insecureSkipVerify }, timeoutMs: 5_000 });
+    onTestFinished(() => client.close());
+    const surveyed = await survey([n1.url], async (endpoint) => {
+      const [examined, status] = await Promise.all([client.examine(endpoint), client.status(endpoint)]);
+      return { ...examined, status, isServing: true, aheadMs: 0, unsureMs: 0 };
+    });
+    const findings = clusterFindings(surveyed).filter(
+      ({ urgency, check }) => urgency === "must" && check === "certificate",
+    );
+    return findings.map(({ found }) => found).join("\n");
+  };
+  expect(await problems(false)).toMatch(/n2 presents a certificate that is not accepted.*CN=other/);
+  expect(await problems(true)).toMatch(/CN=n2.*was not issued by a CA in/);
 });

@@ -1,0 +1,135 @@
+import { readFile, readdir, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { type Client, connect } from "@quorate/client";
+import { type Cluster, type ReadyNode, quorateScript } from "@quorate/demo";
+import { expect, it, onTestFinished } from "vitest";
+import { createProject } from "../released/support/release.ts";
+import { eventually, withCluster, withEmptyCluster } from "./support/bed.ts";
+import { quorate } from "./support/cli.ts";
+import { exchangeBytes } from "./support/peer-stream.ts";
+
+const names = ["n1", "n2", "n3"];
+const withinMs = 30_000;
+
+function clientOf(endpoints: readonly string[], token?: string): Client {
+  const client = connect({ endpoints, token, timeoutMs: withinMs });
+  onTestFinished(() => client.close());
+  return client;
+}
+
+/** Returns the token of the administrator who enabled it. */
+async function enableAuthentication(cluster: Cluster): Promise<string> {
+  const { auth } = clientOf(cluster.endpoints());
+  await auth.change({ addUser: "root" });
+  await auth.change({ giveRole: { user: "root", role: "admin" } });
+  const { token = "" } = await auth.change({ addToken: "root" });
+  await clientOf(cluster.endpoints(), token).auth.change({ enabled: true });
+  return token;
+}
+
+async function expectStrangersRefused(cluster: Cluster): Promise<void> {
+  for (const url of cluster.endpoints()) {
+    await expect.poll(async () => (await exchangeBytes(url, [])).code, { message: url }).toBe("UNAUTHENTICATED");
+  }
+}
+
+function restart(cluster: Cluster, name: string, ...flags: string[]): Promise<ReadyNode> {
+  return cluster.start(name, ["--listen-url", cluster.node(name).info.grpcUrl, ...flags]);
+}
+
+it("warns in a cluster that release 0.2.0 enabled, and authenticates its peers after the upgrade", async () => {
+  const project = await createProject("0.2.0");
+  onTestFinished(() => rm(project, { recursive: true }));
+  const script = join(project, "node_modules/@quorate/node/dist/main.js");
+  await withEmptyCluster({ flags: [] }, async (cluster) => {
+    await cluster.form(...names.map((name) => ({ name, script: name === "n3" ? quorateScript() : script })));
+    const token = await enableAuthentication(cluster);
+    const cli = (...words: string[]) =>
+      quorate([...words, "--endpoints", cluster.node("n3").info.grpcUrl], { env: { QUORATE_TOKEN: token } });
+    const warning = "peers are not authenticated";
+    expect(await cli("auth", "enable")).toMatchObject({ code: 0, stderr: expect.stringContaining(warning) });
+    expect((await cli("doctor")).stdout).toContain(warning);
+    expect(cluster.node("n3").logs().join("\n")).toContain(warning);
+
+    const client = clientOf(cluster.endpoints(), token);
+    for (const name of ["n1", "n2"]) {
+      await cluster.node(name).stop();
+      await client.put(name, "down");
+      await restart(cluster, name);
+    }
+    await client.upgrade();
+    await expectStrangersRefused(cluster);
+    expect((await cli("doctor")).stdout).not.toContain(warning);
+
+    await Promise.all(cluster.running().map((node) => node.kill()));
+    await Promise.all(names.map((name) => restart(cluster, name)));
+    await expectStrangersRefused(cluster);
+    await client.put("after", "the restart");
+  });
+});
+
+it("replaces a damaged store, and restores a backup that does not hold the key", async () => {
+  await withCluster({ names, flags: [] }, async (cluster) => {
+    const token = await enableAuthentication(cluster);
+    const client = clientOf(cluster.endpoints(), token);
+    for (let index = 0; index < 20; index++) await client.put(`key${index}`, "value");
+    const n2 = cluster.node("n2");
+    await eventually("the token of n2", withinMs, () => readFile(join(n2.directory, "quorate-pass")));
+    await n2.kill();
+    const log = join(n2.directory, (await readdir(n2.directory)).find((file) => file.endsWith(".log")) ?? "");
+    const bytes = await readFile(log);
+    await writeFile(log, bytes.fill(7, bytes.length >> 1, (bytes.length >> 1) + 100));
+    expect((await restart(cluster, "n2")).info.storeId).not.toBe(n2.info.storeId);
+    await expectStrangersRefused(cluster);
+
+    const keyOf = async (name: string): Promise<string> => {
+      const file = await readFile(join(cluster.node(name).directory, "quorate-peers.json"), "utf8");
+      return (JSON.parse(file) as { keys: string }).keys;
+    };
+    const backup = join(cluster.directory, "backup");
+    const env = { QUORATE_TOKEN: token };
+    const saved = await quorate(["backup", "save", backup, "--endpoints", cluster.endpoints().join()], { env });
+    expect(saved).toMatchObject({ code: 0 });
+    await Promise.all(cluster.running().map((node) => node.stop()));
+    const r1 = await cluster.start("r1", ["--form", "--restore", backup]);
+    const r2 = await cluster.start("r2", ["--join", r1.info.grpcUrl], { env });
+    await expectStrangersRefused(cluster);
+    expect(await clientOf([r2.info.grpcUrl], token).get("key19")).toBeDefined();
+    expect(await keyOf("r1")).not.toContain(await keyOf("n1"));
+  });
+});
+
+it("serves with a member that missed the key and a member that it has never heard of", async () => {
+  await withCluster({ names, flags: [] }, async (cluster) => {
+    await cluster.node("n3").kill();
+    const token = await enableAuthentication(cluster);
+    const n4 = await cluster.start("n4", ["--standby"]);
+    const replace = ["member", "replace", "n2", "n4", "--peer-urls", n4.info.grpcUrl, "--allow-degraded"];
+    const env = { QUORATE_TOKEN: token };
+    const replaced = await quorate([...replace, "--endpoints", cluster.node("n1").info.grpcUrl], { env });
+    expect(replaced).toMatchObject({ code: 0 });
+    await Promise.all(["n1", "n2"].map((name) => cluster.node(name).kill()));
+    const n3 = await restart(cluster, "n3");
+    await clientOf([n3.info.grpcUrl], token).put("written", "by n3 and n4");
+    await expectStrangersRefused(cluster);
+  });
+});
+
+it("admits a newcomer that was down when its first admission was aborted", async () => {
+  await withEmptyCluster({ flags: ["--reconfig-timeout", "3s"] }, async (cluster) => {
+    const failpoint = { QUORATE_UNSAFE_FAILPOINTS: "1", QUORATE_FAILPOINT: "reconfig-copy=sleep:1500" };
+    const { grpcUrl } = (await cluster.start("n1", ["--form"], { env: failpoint })).info;
+    const token = await enableAuthentication(cluster);
+    const env = { QUORATE_TOKEN: token };
+    const n2 = await cluster.start("n2", ["--standby"]);
+    const added = quorate(["member", "add", "n2", "--peer-urls", n2.info.grpcUrl, "--endpoints", grpcUrl], { env });
+    await expect.poll(() => cluster.node("n1").logs().join("\n")).toContain(": reconfig-copy");
+    // It has data by now, and has not read the users yet.
+    expect((await exchangeBytes(n2.info.grpcUrl, [])).code).toBe("UNAUTHENTICATED");
+    await n2.kill();
+    expect(await added).toMatchObject({ code: 4 });
+    const again = await cluster.start("n2", ["--join", grpcUrl, "--listen-url", n2.info.grpcUrl], { env });
+    expect(again.info.storeId).not.toBe(n2.info.storeId);
+    await expectStrangersRefused(cluster);
+  });
+});
