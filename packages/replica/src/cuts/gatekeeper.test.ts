@@ -15,7 +15,7 @@ it("a node that is alone after a cut for a day keeps no more questions than at f
   const clock = createManualClock();
   const first = formed(a, "c1" as ConfigurationId);
   const configuration: Configuration = withCut(
-    { ...first, members: [a, b] },
+    { ...first, members: [a, b], joined: [1, 1] },
     [a.store, b.store],
     "c2" as ConfigurationId,
   );
