@@ -51,7 +51,11 @@ function clientOf(cluster: Cluster, name: string): Client {
 async function backUp(cluster: Cluster, times: number): Promise<void> {
   const client = clientOf(cluster, "n1");
   await client.put("key", "written without n3");
-  for (let count = 0; count < times; count++) await Array.fromAsync((await client.backup()).entries);
+  for (let count = 0; count < times; count++) {
+    const keys: string[] = [];
+    for await (const page of (await client.backup()).entries) keys.push(...page.map(({ key }) => key));
+    expect(keys).toContain("kv/key");
+  }
   expect((await client.members()).epoch).toBeGreaterThan(times);
 }
 

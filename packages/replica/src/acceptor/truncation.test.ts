@@ -106,7 +106,7 @@ describe("T1 to T3: every history of seven epochs", () => {
       const lastJoint = history.findLastIndex(({ configuration }) => configuration.kind === "joint");
       expect(unchangedSince(history.slice(-1))).toBe(Math.min(history.length, lastJoint + 2));
       for (let length = 1; length < history.length; length++) {
-        if (named[length - 1] !== true) continue;
+        if (!named[length - 1]) continue;
         const disk = diskWith(x, history.slice(0, length), 1);
         disk.adopt(history.slice(-1));
         const isRetired = named.slice(length).includes(false);

@@ -49,6 +49,18 @@ describe("R3: every node keeps the chain of chosen configurations", () => {
   });
 });
 
+describe("the history for a newcomer", () => {
+  it("leaves out the oldest links that do not fit into half a frame", async () => {
+    const node = await startScriptedMember({ frameBytesMax: 1_400 });
+    void node.replica.read("k", node.clock.now() + 60_000).catch(() => undefined);
+    const [toB] = await node.take("read");
+    node.answer(toB, { kind: "refused", why: "behind", epoch: 0 });
+    const [adoption] = await node.take("adopt");
+    expect(adoption?.question.body).toMatchObject({ links: [{ configuration: { epoch: 2 } }, node.last] });
+    await node.replica.close();
+  });
+});
+
 describe("a member that moves", () => {
   it("is asked for the configuration at its new address while the joint configuration says so (R10)", async () => {
     const node = await startScriptedMember({ watchMs: 10 });
