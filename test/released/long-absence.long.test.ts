@@ -29,13 +29,13 @@ describe("a member that was down for 300 backups", () => {
       await cluster.form(...names.map((name) => ({ name, script })));
       await cluster.node("n3").kill();
       await backUp(cluster, backups);
-      for (const name of ["n1", "n2"]) await restart(cluster, name);
+      await Promise.all(["n1", "n2"].map((name) => restart(cluster, name)));
       await returnToNewcomer(cluster, script);
 
-      for (const name of ["n1", "n3"]) await restart(cluster, name);
+      await Promise.all(["n1", "n3"].map((name) => restart(cluster, name)));
       const client = clientOf(cluster, "n4");
       await client.upgrade();
-      for (const name of ["n1", "n3", "n4"]) await restart(cluster, name);
+      await Promise.all(["n1", "n3", "n4"].map((name) => restart(cluster, name)));
       expect((await client.status(cluster.node("n3").info.grpcUrl)).level).toBe(4);
       expect(await read(client)).toBe("written by n3");
     });
