@@ -84,6 +84,9 @@ catalogs:
     acorn:
       specifier: 8.19.0
       version: 8.19.0
+    amaro:
+      specifier: 1.3.0
+      version: 1.3.0
     commander:
       specifier: 15.1.0
       version: 15.1.0
@@ -96,6 +99,9 @@ catalogs:
     fastify:
       specifier: 5.12.8
       version: 5.12.8
+    get-tsconfig:
+      specifier: 4.14.8
+      version: 4.14.8
     grpc-health-check:
       specifier: 2.1.0
       version: 2.1.0
@@ -156,6 +162,9 @@ catalogs:
     xstate:
       specifier: 5.33.4
       version: 5.33.4
+    xstate-oldest:
+      specifier: npm:xstate@5.19.0
+      version: 5.19.0
     yaml:
       specifier: 2.9.1
       version: 2.9.1
@@ -272,12 +281,18 @@ importers:
       '@quorate/visualizer':
         specifier: workspace:*
         version: link:../visualizer
+      amaro:
+        specifier: 'catalog:'
+        version: 1.3.0
       commander:
         specifier: 'catalog:'
         version: 15.1.0
       fastify:
         specifier: 'catalog:'
         version: 5.12.8
+      get-tsconfig:
+        specifier: 'catalog:'
+        version: 4.14.8
       pino:
         specifier: 'catalog:'
         version: 10.4.0
@@ -477,6 +492,9 @@ importers:
       xstate:
         specifier: 'catalog:'
         version: 5.33.4
+      xstate-oldest:
+        specifier: 'catalog:'
+        version: xstate@5.19.0
 
   protos:
     dependencies:
@@ -2056,6 +2074,10 @@ packages:
   ajv@8.20.0:
     resolution: {integrity: sha512-Thbli+OlOj+iMPYFBVBfJ3OmCAnaSyNn4M1vz9T6Gka5Jt9ba/HIR56joy65tY6kx/FCF5VXNB819Y7/GUrBGA==}
 
+  amaro@1.3.0:
+    resolution: {integrity: sha512-AuQra8VNxiToMaXpQWLEeDZZqo13unyNvKq81VhdtIh0cO9ZE+fElw+rpwrdVwjzomaqB40bin8ycHmoLlhvoQ==}
+    engines: {node: '>=22'}
+
   ansi-escapes@7.3.0:
     resolution: {integrity: sha512-BvU8nYgGQBxcmMuEeUEmNTvrMVjJNSH7RgW24vXexN4Ven6qCvy4TntnvlnwnMLTVlcRQQdbRY8NKnaIoeWDNg==}
     engines: {node: '>=18'}
@@ -2314,6 +2336,9 @@ packages:
 
   get-tsconfig@4.14.3:
     resolution: {integrity: sha512-++QEw4DIY7WGoukz+/+A/8dGYPT9l9yIadnmSgZ8Rjr3YVSVDipQSO9CdnJo9ePqFqUUqh+wk9uIaoiAwsiPkA==}
+
+  get-tsconfig@4.14.8:
+    resolution: {integrity: sha512-aqQA2jGYL4N1yJe7hVWK/XqClvOfnRf5xfUU/cvML3TSVv57LBHrpJmFjnH/6WjNYY8K94nwD51VdtpSmIAfLg==}
 
   glob@14.0.6:
     resolution: {integrity: sha512-OwXjVP2svY5EyLY75Vek96C8qK43gqrt4xsZ+qSILdnaEiJPXkd62mcfUSNx/TQErQRdu5uM5kF67sfONragKw==}
@@ -3040,6 +3065,9 @@ packages:
   wrap-ansi@7.0.0:
     resolution: {integrity: sha512-YVGIj2kamLSTxw6NsZjoBxfSwsn0ycdesmc4p+Q21c5zPuZ1pl+NfxVdxPtdHvmNVOQ6XSYG4AUtyt/Fi7D16Q==}
     engines: {node: '>=10'}
+
+  xstate@5.19.0:
+    resolution: {integrity: sha512-Juh1MjeRaVWr1IRxXYvQMMRFMrei6vq6+AfP6Zk9D9YV0ZuvubN0aM6s2ITwUrq+uWtP1NTO8kOZmsM/IqeOiQ==}
 
   xstate@5.33.4:
     resolution: {integrity: sha512-eGNMu3BNqU0Z85P+ouYG5OCZqIABU+QsW6vUieFt9p9gOGs3C+BL10Exg7XdRPSXPQKlP6XoYpYf93r9VmW8mQ==}
@@ -4240,6 +4268,8 @@ snapshots:
       json-schema-traverse: 1.0.0
       require-from-string: 2.0.2
 
+  amaro@1.3.0: {}
+
   ansi-escapes@7.3.0:
     dependencies:
       environment: 1.1.0
@@ -4504,6 +4534,10 @@ snapshots:
   get-caller-file@2.0.5: {}
 
   get-tsconfig@4.14.3:
+    dependencies:
+      resolve-pkg-maps: 1.0.0
+
+  get-tsconfig@4.14.8:
     dependencies:
       resolve-pkg-maps: 1.0.0
 
@@ -5188,6 +5222,8 @@ snapshots:
       ansi-styles: 4.3.0
       string-width: 4.2.3
       strip-ansi: 6.0.1
+
+  xstate@5.19.0: {}
 
   xstate@5.33.4: {}
 

@@ -58,10 +58,12 @@ catalog:
   "@types/node": ^24.0.0
   "@vitest/coverage-v8": 5.1.1
   acorn: 8.19.0
+  amaro: 1.3.0
   commander: 15.1.0
   esbuild: 0.28.2
   fast-check: 4.10.2
   fastify: 5.12.8
+  get-tsconfig: 4.14.8
   # Release 0.1.0 needs it, whose packages are tried with today's (test/released).
   grpc-health-check: 2.1.0
   hdr-histogram-js: 3.0.1
@@ -83,5 +85,7 @@ catalog:
   vite: 8.3.8
   vitest: 5.1.1
   xstate: 5.33.4
+  # The lower bound of the peer range of @quorate/xstate.
+  xstate-oldest: npm:xstate@5.19.0
   yaml: 2.9.1
   zod: 4.6.7

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -79,6 +79,59 @@ describe("the machines of a node", () => {
     expect((await load(javascript))?.error).toContain('"type": "module"');
   });
 
+  it("may be ordinary TypeScript", async () => {
+    file("app/tsconfig.json", '{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } /* comment */ }');
+    file("app/src/bare.ts", "export enum Bare { Name = 'a' } export interface Shape { readonly name: string }");
+    file("app/src/as-js.ts", "export namespace Names { export const b = 'b' }");
+    file("app/src/as-mjs.mts", "export class Named { constructor(readonly name: string) {} }");
+    file("app/src/folder/index.ts", 'export * from "../order.model";');
+    file("app/src/order.model.ts", "export const enum Model { Name = 'd' }");
+    file("app/src/aliased.ts", "export default <string>'e';");
+    file("app/src/data.json", '{ "name": "f" }');
+    file("app/src/plain.js", "export const plain = 'g';");
+    file("app/src/types.d.ts", "export type Name = string;");
+    const machine = file(
+      "app/src/machine.ts",
+      `import { defineMachine, AnyMachine } from "@quorate/machine";
+       import { Bare, Shape } from "./bare";
+       import { Names } from "./as-js.js";
+       import { Named } from "./as-mjs.mjs";
+       import { Model } from "./folder";
+       import aliased from "@/aliased";
+       import data from "./data.json";
+       import { plain } from "./plain";
+       import { Name } from "./types";
+       const shape: Shape = new Named("c");
+       const name: Name = [Bare.Name, Names.b, shape.name, Model.Name, aliased, data.name, plain].join("");
+       export const machine: AnyMachine = ${counter("x").replace('"x"', "name")};`,
+    );
+    await expect(load(machine)).resolves.toMatchObject({ names: ["abcdefg"] });
+  });
+
+  it("have a fingerprint that covers imports without an extension, also behind a symbolic link", async () => {
+    const deploy = (limit: number) => {
+      file(`linked-${limit}/limit.ts`, `export enum Limit { Max = ${limit} }`);
+      const machine = file(
+        `linked-${limit}/machine.ts`,
+        `import { defineMachine } from "@quorate/machine"; export * from "./limit"; export default ${counter("m")};`,
+      );
+      const link = join(folder, `link-${limit}.ts`);
+      symlinkSync(machine, link);
+      return [link];
+    };
+    const [one, two] = await loadEach([deploy(1), deploy(2)]);
+    expect([one?.names, two?.names]).toEqual([["m"], ["m"]]);
+    expect(one?.fingerprints).not.toEqual(two?.fingerprints);
+  });
+
+  it("report errors with the line of the TypeScript source", async () => {
+    const machine = file(
+      "lines.ts",
+      `interface Unused {\n}\n\nenum A { B, C, D }\nexport const fail = () => {\n  throw new Error(new Error().stack);\n};\nfail();`,
+    );
+    expect((await load(machine))?.error).toContain("lines.ts:6:");
+  });
+
   it("that never finish loading are given up by name", async () => {
     const endless = file("endless.ts", "await new Promise(() => {}); export default 1;");
     const { error } = (await load(endless)) ?? {};
@@ -134,6 +187,7 @@ describe("the machines of a node", () => {
     ],
     ["missing from the file", "export const answer = 42;", "exports no machine (it exports answer)"],
     ["in a file that does not parse", "\nexport default {;", "refused.ts:2"],
+    ["in a file that imports a missing one", 'import "./absent";', "Cannot find module"],
     ["in a file that throws", 'throw new Error("no luck");', "cannot be loaded: no luck"],
     [
       "that are no machines",

@@ -1,10 +1,10 @@
-import { existsSync, readFileSync } from "node:fs";
-import { registerHooks } from "node:module";
+import { existsSync, realpathSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { pathToFileURL } from "node:url";
 import { type AnyMachine, isMachineDefinition } from "@quorate/machine";
 import { ExitCode } from "../cli/exit.ts";
 import { Sources, rememberSource } from "../machines/fingerprint.ts";
+import { hookLoading } from "../machines/module-hooks.ts";
 import { formatDurationMs } from "../units.ts";
 import { StartRefusal } from "./refusal.ts";
 
@@ -27,37 +27,14 @@ export async function loadMachines(
           throw refusal(`--machines ${file}: a machine named "${machine.name}" was already loaded; names must differ`);
         }
         machines.set(machine.name, machine);
-        rememberSource(machine, sources.of(pathToFileURL(file).href));
+        // Node identifies a module by its real path.
+        rememberSource(machine, sources.of(pathToFileURL(realpathSync(file)).href));
       }
     }
   } finally {
     hooks.deregister();
   }
   return machines;
-}
-
-/**
- * A machine file may lie anywhere, with no node_modules beside it: its `@quorate/machine` is the node's own copy. And
- * its TypeScript is an ES module, though `npm init` may have called the folder's files CommonJS.
- */
-function hookLoading(sources: Sources): { deregister(): void } {
-  const own = import.meta.resolve("@quorate/machine");
-  return registerHooks({
-    resolve: (specifier, context, next) => {
-      // Not among the sources: what it does is the release's to say.
-      if (specifier === "@quorate/machine") return { url: own, shortCircuit: true };
-      const resolved = next(specifier, context);
-      if (context.parentURL !== undefined) sources.imports(context.parentURL, resolved.url);
-      return resolved;
-    },
-    load: (url, context, next) => {
-      const { format } = context;
-      const isModule = format === "commonjs-typescript" && url.endsWith(".ts");
-      const loaded = next(url, isModule ? { ...context, format: "module-typescript" } : context);
-      const before = url.startsWith("file:") ? sources.read(url, readFileSync(fileURLToPath(url))) : undefined;
-      return before === undefined ? loaded : { ...loaded, source: before };
-    },
-  });
 }
 
 async function machinesIn(file: string, timeoutMs: number): Promise<readonly AnyMachine[]> {

@@ -1,0 +1,63 @@
+import { realpathSync, statSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import type * as Tsconfig from "get-tsconfig";
+
+// Node only strips types: it rejects enums and namespaces, keeps imports of types, and needs exact file names in imports.
+
+/** The compiler that Node itself uses. It has no type declarations. */
+interface Amaro {
+  transformSync(source: string, options: object): { readonly code: string; readonly map: string };
+}
+
+/** What the compiler throws, which is not an Error. */
+interface Diagnostic {
+  readonly message?: string;
+  readonly startLine?: number;
+}
+
+const require = createRequire(import.meta.url);
+
+/** Compiles one TypeScript module. Throws a SyntaxError that names the file and line. */
+export function compile(source: string, url: string): string {
+  const amaro = require("amaro") as Amaro;
+  // Compiling moves lines, and the stack traces in the node's log must name those of the source.
+  process.setSourceMapsEnabled(true);
+  try {
+    const transform = { verbatimModuleSyntax: false };
+    const { code, map } = amaro.transformSync(source, { mode: "transform", sourceMap: true, filename: url, transform });
+    return `${code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString("base64")}`;
+  } catch (cause) {
+    const { message = String(cause), startLine = 1 } = cause as Diagnostic;
+    throw new SyntaxError(`${message} at ${fileURLToPath(url)}:${startLine}`, { cause });
+  }
+}
+
+/** Finds the file that TypeScript means by an import that Node cannot resolve, and returns its URL. */
+export function findImport(specifier: string, parentUrl: string): string | undefined {
+  const isPath = /^(\.\.?(\/|$)|\/)/.test(specifier);
+  const paths = isPath ? [fileURLToPath(new URL(specifier, parentUrl))] : aliasesOf(specifier, parentUrl);
+  const found = paths.flatMap(candidatesOf).find(isFile);
+  return found === undefined ? undefined : pathToFileURL(realpathSync(found)).href;
+}
+
+/** Applies `paths` and `baseUrl` of the nearest tsconfig.json. */
+function aliasesOf(specifier: string, parentUrl: string): readonly string[] {
+  const { getTsconfig, createPathsMatcher } = require("get-tsconfig") as typeof Tsconfig;
+  const tsconfig = getTsconfig(dirname(fileURLToPath(parentUrl)));
+  return (tsconfig && createPathsMatcher(tsconfig)?.(specifier)) ?? [];
+}
+
+function candidatesOf(path: string): readonly string[] {
+  const completed = [path, join(path, "index")].flatMap((base) => [`${base}.ts`, `${base}.js`]);
+  return [path, path.replace(/\.([cm]?)js$/, ".$1ts"), ...completed];
+}
+
+function isFile(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}

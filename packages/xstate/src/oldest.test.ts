@@ -1,0 +1,16 @@
+import { readFileSync } from "node:fs";
+import { expect, it, vi } from "vitest";
+
+// Runs the other tests against the lower bound of the peer range.
+vi.mock("xstate", () => import("xstate-oldest"));
+
+await import("./xstate.test.ts");
+await import("./actor.test.ts");
+await import("./differential.test.ts");
+
+it("is the version at which the peer range starts", async () => {
+  const manifest = (path: string) => JSON.parse(readFileSync(new URL(path, import.meta.url), "utf8"));
+  const { version } = manifest("../node_modules/xstate-oldest/package.json");
+  expect(manifest("../package.json").peerDependencies.xstate).toBe(`^${version}`);
+  expect((await import("xstate")).createActor).toBe((await import("xstate-oldest")).createActor);
+});
