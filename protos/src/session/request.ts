@@ -74,6 +74,8 @@ export interface ReceivedRequest {
   readonly operation: SessionOperation | undefined;
   /** The caller's span, in the form of W3C Trace Context; not there where it does not trace. */
   readonly traceparent?: string;
+  /** Only present together with `traceparent`. */
+  readonly tracestate?: string;
 }
 
 /** The names of a request's fields in session.proto, with their numbers. */
@@ -91,6 +93,7 @@ const field = {
   listStates: 11,
   txn: 12,
   traceparent: 13,
+  tracestate: 14,
 } as const;
 
 /** The fields of a transaction's operations. */
@@ -114,6 +117,7 @@ export function writeRequest(
   timeoutMs: number,
   operation: SessionOperation,
   traceparent?: string,
+  tracestate?: string,
 ): void {
   const bytes = operation.kind === "put" || operation.kind === "compareAndSet" ? operation.value.length : 0;
   writer.begin(1, envelopeBytes + bytes);
@@ -121,6 +125,7 @@ export function writeRequest(
   if (timeoutMs !== 0) writer.varint(field.timeoutMs, timeoutMs);
   writeField(writer, operation, bytes);
   if (traceparent !== undefined) writer.text(field.traceparent, traceparent);
+  if (tracestate !== undefined) writer.text(field.tracestate, tracestate);
   writer.end();
 }
 
@@ -219,17 +224,20 @@ function readRequest(reader: WireReader): ReceivedRequest {
   let timeoutMs = 0;
   let operation: SessionOperation | undefined;
   let traceparent: string | undefined;
+  let tracestate: string | undefined;
   const outer = reader.enter();
   for (let number = reader.next(); number !== 0; number = reader.next()) {
     if (number === field.id) id = reader.varint();
     else if (number === field.timeoutMs) timeoutMs = reader.varint();
     else if (number >= field.get && number <= field.txn) operation = readField(reader, number);
     else if (number === field.traceparent) traceparent = reader.text();
+    else if (number === field.tracestate) tracestate = reader.text();
     else reader.skip();
   }
   reader.leave(outer);
   // Other codecs write the text that is not there, too.
-  return traceparent ? { id, timeoutMs, operation, traceparent } : { id, timeoutMs, operation };
+  if (!traceparent) return { id, timeoutMs, operation };
+  return { id, timeoutMs, operation, traceparent, ...(tracestate ? { tracestate } : {}) };
 }
 
 function readField(reader: WireReader, number: number): SessionOperation {

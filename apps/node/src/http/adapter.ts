@@ -34,8 +34,7 @@ function traced<Result>(
   { method, routeOptions, headers }: FastifyRequest,
   run: () => Promise<Result>,
 ): Promise<Result> {
-  const { traceparent } = headers;
-  const caller = typeof traceparent === "string" ? traceparent : undefined;
+  const caller = { traceparent: headers["traceparent"], tracestate: headers["tracestate"] };
   return tracing?.serve(`${method} ${routeOptions.url ?? ""}`.trim(), caller, run) ?? run();
 }
 

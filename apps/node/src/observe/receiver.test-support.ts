@@ -9,6 +9,7 @@ export interface ReceivedSpan {
   /** Empty for the first span of a trace. */
   readonly parentId: string;
   readonly name: string;
+  readonly traceState: string;
 }
 
 /** Takes traces by OTLP over http/protobuf, and reads what a test wants of them. */
@@ -45,7 +46,13 @@ function spansIn(message: Buffer): readonly ReceivedSpan[] {
   return spans.map((span) => {
     const text = (number: number, encoding: "hex" | "utf8"): string =>
       fieldsOf(span, number)[0]?.toString(encoding) ?? "";
-    return { traceId: text(1, "hex"), id: text(2, "hex"), parentId: text(4, "hex"), name: text(5, "utf8") };
+    return {
+      traceId: text(1, "hex"),
+      id: text(2, "hex"),
+      parentId: text(4, "hex"),
+      name: text(5, "utf8"),
+      traceState: text(3, "utf8"),
+    };
   });
 }
 

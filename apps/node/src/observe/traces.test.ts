@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { trace } from "@opentelemetry/api";
-import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
+import { createTraceState, trace } from "@opentelemetry/api";
+import { InMemorySpanExporter, SamplingDecision, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { connect } from "@quorate/client";
 import { pino } from "pino";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
@@ -21,7 +21,11 @@ beforeAll(async () => {
   const flags = ["--form", "--name", "n1", "--data-dir", join(folder, "n1"), "--warning-unary-request-duration", "1ms"];
   node = startNode(flags, variables);
   ready = await node.ready();
-  trace.setGlobalTracerProvider(new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter: own })] }));
+  const sampled = { decision: SamplingDecision.RECORD_AND_SAMPLED, traceState: createTraceState("a=1,b=2") };
+  const sampler = { shouldSample: () => sampled };
+  trace.setGlobalTracerProvider(
+    new TracerProvider({ sampler, spanProcessors: [new SimpleSpanProcessor({ exporter: own })] }),
+  );
 }, 60_000);
 
 afterAll(async () => {
@@ -63,7 +67,7 @@ describe("a real node that is looked into", () => {
     await client.put("a", "1");
     await client.members();
     const caller = "0af7651916cd43dd8448eb211c80319c";
-    const headers = { traceparent: `00-${caller}-b7ad6b7169203331-01` };
+    const headers = { traceparent: `00-${caller}-b7ad6b7169203331-01`, tracestate: "c=3" };
     expect((await fetch(`${ready.httpUrl}/v1/kv/a`, { headers })).status).toBe(200);
     client.close();
     node.child.kill("SIGTERM");
@@ -74,10 +78,12 @@ describe("a real node that is looked into", () => {
     const served = receiver.spans.filter(({ parentId }) => [put?.spanId, members?.spanId].includes(parentId));
     expect(served.map(({ name }) => name).toSorted()).toEqual(["put", "quorate.v1.Cluster/MemberList"]);
     const overHttp = receiver.spans.find(({ parentId }) => parentId === "b7ad6b7169203331");
-    expect(overHttp).toMatchObject({ traceId: caller, name: "GET /v1/kv/*" });
+    expect(overHttp).toMatchObject({ traceId: caller, name: "GET /v1/kv/*", traceState: "c=3" });
+    expect(served.map(({ traceState }) => traceState)).toEqual(["a=1,b=2", "a=1,b=2"]);
   });
 });
 
+const untraced = { traceparent: undefined, tracestate: undefined };
 const lines: string[] = [];
 const log = pino({ base: null }, { write: (line) => void lines.push(line) });
 
@@ -97,7 +103,8 @@ it("takes a caller's span only from a header in the form of W3C Trace Context", 
   vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", await hearing.listen());
   try {
     const tracing = await openTracing(process.env, "n1", log);
-    for (const header of Object.keys(isParent)) await tracing?.serve(header, header, () => Promise.resolve());
+    for (const header of Object.keys(isParent))
+      await tracing?.serve(header, { ...untraced, traceparent: header }, () => Promise.resolve());
     await tracing?.close();
     const heard = hearing.spans.map((span) => [span.name, span.parentId === spanId && span.traceId === traceId]);
     expect(Object.fromEntries(heard)).toEqual(isParent);
@@ -129,6 +136,57 @@ describe("the variables of OpenTelemetry", () => {
     expect(lines.splice(0)).toEqual([expect.stringContaining(`names \\"${endpoint}\\", which is no URL`)]);
   });
 
+  const unsampled = { ...untraced, traceparent: "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-00" };
+
+  it.each<[Record<string, string>, string[], string?]>([
+    [{ OTEL_TRACES_SAMPLER: "traceidratio", OTEL_TRACES_SAMPLER_ARG: "" }, ["root", "child"]],
+    [{ OTEL_TRACES_SAMPLER: "traceidratio", OTEL_TRACES_SAMPLER_ARG: " " }, ["root", "child"]],
+    [{ OTEL_TRACES_SAMPLER: "traceidratio", OTEL_TRACES_SAMPLER_ARG: "0" }, []],
+    [{ OTEL_TRACES_SAMPLER: "parentbased_traceidratio", OTEL_TRACES_SAMPLER_ARG: "-1" }, ["root"], "SAMPLER_ARG"],
+    [{ OTEL_TRACES_SAMPLER: "parentbased_traceidratio", OTEL_TRACES_SAMPLER_ARG: "half" }, ["root"], "SAMPLER_ARG"],
+    [{ OTEL_TRACES_SAMPLER: "" }, ["root"]],
+    [{ OTEL_TRACES_SAMPLER: "ALWAYS_OFF" }, []],
+    [{ OTEL_TRACES_SAMPLER: "sometimes" }, ["root"], "OTEL_TRACES_SAMPLER must be"],
+    [{ OTEL_TRACES_EXPORTER: "OTLP", OTEL_EXPORTER_OTLP_PROTOCOL: "HTTP/protobuf" }, ["root"]],
+    [{ OTEL_TRACES_EXPORTER: "console, otlp" }, ["root"], "console"],
+    [{ OTEL_SDK_DISABLED: "1" }, ["root"], "OTEL_SDK_DISABLED must be"],
+    [{ OTEL_PROPAGATORS: "none" }, ["root", "child"]],
+    [{ OTEL_PROPAGATORS: "b3,tracecontext" }, ["root"], "b3"],
+    [{ OTEL_BSP_MAX_QUEUE_SIZE: "0" }, ["root"], "OTEL_BSP_MAX_QUEUE_SIZE must be"],
+  ])("%j export the spans %j", async (variables, names, warning) => {
+    const collector = new Receiver();
+    vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", await collector.listen());
+    try {
+      const tracing = await openTracing({ ...process.env, ...variables }, "n1", log);
+      await tracing?.serve("root", untraced, () => Promise.resolve());
+      await tracing?.serve("child", unsampled, () => Promise.resolve());
+      await tracing?.close();
+      expect(collector.spans.map(({ name }) => name)).toEqual(names);
+      const warnings = warning === undefined ? [] : [expect.stringContaining(warning)];
+      expect(lines).toEqual([...warnings, expect.stringContaining("sending traces")]);
+    } finally {
+      vi.unstubAllEnvs();
+      collector.close();
+      lines.length = 0;
+    }
+  });
+
+  it("set the delay of the batch processor", async () => {
+    const collector = new Receiver();
+    vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", await collector.listen());
+    const tracing = await openTracing({ ...process.env, OTEL_BSP_SCHEDULE_DELAY: "1" }, "n1", log);
+    try {
+      await tracing?.serve("get", untraced, () => Promise.resolve());
+      // The default delay is 5 s.
+      await expect.poll(() => collector.spans.length, { timeout: 4_000 }).toBe(1);
+    } finally {
+      await tracing?.close();
+      vi.unstubAllEnvs();
+      collector.close();
+      lines.length = 0;
+    }
+  });
+
   it("may name a place where traces do not arrive, which the log says", async () => {
     const refusing = new Receiver();
     refusing.status = 400;
@@ -136,7 +194,7 @@ describe("the variables of OpenTelemetry", () => {
     vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", variables.OTEL_EXPORTER_OTLP_ENDPOINT);
     try {
       const tracing = await openTracing(variables, "n1", log);
-      await tracing?.serve("get", undefined, () => Promise.resolve());
+      await tracing?.serve("get", untraced, () => Promise.resolve());
       await tracing?.close();
       expect(refusing.spans.map(({ name }) => name)).toEqual(["get"]);
       expect(lines.splice(0).slice(1)).toEqual([expect.stringContaining("traces do not arrive")]);

@@ -7,9 +7,10 @@ import {
   SpanKind,
   SpanStatusCode,
   type Tracer,
+  defaultTextMapGetter,
   trace,
 } from "@opentelemetry/api";
-import { parseTraceParent } from "@opentelemetry/core";
+import { W3CTraceContextPropagator } from "@opentelemetry/core";
 import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-proto";
 import { defaultResource, detectResources, envDetector, resourceFromAttributes } from "@opentelemetry/resources";
 import {
@@ -24,14 +25,13 @@ import {
 import type { Delays, SlowOperation } from "@quorate/replica";
 import type { Logger } from "./log.ts";
 import { type EndedStep, RecentSteps, isPartOf } from "./steps.ts";
-import type { Tracing } from "./tracing.ts";
+import type { TraceSettings } from "./trace-settings.ts";
+import type { TraceHeaders, Tracing } from "./tracing.ts";
 
 /** How long a stop waits for the last spans to leave. */
 const closeMs = 1_000;
 /** Steps are remembered for so many keys. */
 const keysMax = 10_000;
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /** A request that is being served. */
 interface Served {
@@ -64,17 +64,20 @@ class Exporter extends OTLPTraceExporter {
 export class Traces implements Tracing {
   readonly #provider: TracerProvider;
   readonly #tracer: Tracer;
+  readonly #propagator: W3CTraceContextPropagator | undefined;
   readonly #serving = new AsyncLocalStorage<Served>();
   readonly #steps = new RecentSteps(keysMax, () => Date.now());
 
-  constructor(environment: Environment, name: string, log: Logger) {
+  constructor(settings: TraceSettings, name: string, log: Logger) {
+    this.#propagator = settings.isPropagating ? new W3CTraceContextPropagator() : undefined;
     const own = resourceFromAttributes({ "service.name": "quorate", "service.instance.id": name });
     this.#provider = new TracerProvider({
       resource: defaultResource()
         .merge(own)
         .merge(detectResources({ detectors: [envDetector] })),
-      sampler: samplerOf(environment),
-      spanProcessors: [new BatchSpanProcessor({ exporter: new Exporter(log) })],
+      sampler: samplerOf(settings),
+      spanLimits: settings.spanLimits,
+      spanProcessors: [new BatchSpanProcessor({ ...settings.batching, exporter: new Exporter(log) })],
     });
     this.#tracer = this.#provider.getTracer("@quorate/node");
   }
@@ -89,8 +92,8 @@ export class Traces implements Tracing {
     };
   }
 
-  async serve<Result>(name: string, traceparent: string | undefined, run: () => Promise<Result>): Promise<Result> {
-    const parent = contextOf(traceparent);
+  async serve<Result>(name: string, caller: TraceHeaders, run: () => Promise<Result>): Promise<Result> {
+    const parent = this.#propagator?.extract(ROOT_CONTEXT, caller, defaultTextMapGetter) ?? ROOT_CONTEXT;
     const span = this.#tracer.startSpan(name, { kind: SpanKind.SERVER }, parent);
     try {
       return await this.#serving.run({ span, context: trace.setSpan(parent, span) }, run);
@@ -135,24 +138,11 @@ export class Traces implements Tracing {
   }
 }
 
-/** The span of whoever asks; a header of another form is as none. */
-function contextOf(traceparent: string | undefined): Context {
-  const parent = parseTraceParent(traceparent ?? "");
-  return parent === null ? ROOT_CONTEXT : trace.setSpanContext(ROOT_CONTEXT, { ...parent, isRemote: true });
-}
-
-/** Reads the variables of OpenTelemetry about sampling: all traces unless they say otherwise. */
-function samplerOf({
-  OTEL_TRACES_SAMPLER: name = "parentbased_always_on",
-  OTEL_TRACES_SAMPLER_ARG: share = "1",
-}: Environment): Sampler {
-  const [, parent, kind] = /^(parentbased_)?(.*)$/.exec(name) ?? [];
-  const ratio = Number(share);
-  const root =
-    kind === "always_off"
+function samplerOf({ sampler, ratio }: TraceSettings): Sampler {
+  const root = sampler.endsWith("traceidratio")
+    ? new TraceIdRatioBasedSampler(ratio)
+    : sampler.endsWith("always_off")
       ? new AlwaysOffSampler()
-      : kind === "traceidratio"
-        ? new TraceIdRatioBasedSampler(Number.isFinite(ratio) ? ratio : 1)
-        : new AlwaysOnSampler();
-  return parent === undefined ? root : new ParentBasedSampler({ root });
+      : new AlwaysOnSampler();
+  return sampler.startsWith("parentbased_") ? new ParentBasedSampler({ root }) : root;
 }

@@ -7,6 +7,7 @@ import {
   type handleUnaryCall,
 } from "@grpc/grpc-js";
 import { type SessionOperation, encodeErrorDetails, errorDetailsKey, isMalformed } from "@quorate/protos/contract";
+import type { TraceHeaders } from "../observe/tracing.ts";
 import { nodeFor } from "../access/view.ts";
 import { bounded, deadlineOf } from "../service/deadline.ts";
 import { EdgeError, edgeErrorOf, wireStatus } from "../service/error.ts";
@@ -46,7 +47,7 @@ export function unary<Request, Response>(
     const deadline = deadlineOf(node.clock, limitMs, callerMs(call));
     // A handler may also throw before its first await; both ways end here.
     const run = async (): Promise<Response> => handler(requestOf(call), deadline, nodeFor(node, call));
-    const answer = node.tracing?.serve(call.getPath().slice(1), traceparentIn(call.metadata), run) ?? run();
+    const answer = node.tracing?.serve(call.getPath().slice(1), traceHeadersIn(call.metadata), run) ?? run();
     node.inFlight.track(bounded(node, deadline, answer)).then(
       (response) => callback(null, response),
       (error: unknown) => callback(errorResponse(node, call.getPath(), error)),
@@ -110,8 +111,8 @@ export function errorResponse(node: Node, method: string, thrown: unknown): Serv
   return { name: error.reason, message, code, details: message, metadata };
 }
 
-function traceparentIn(metadata: Metadata): string | undefined {
-  return metadata.get("traceparent")[0]?.toString();
+function traceHeadersIn(metadata: Metadata): TraceHeaders {
+  return { traceparent: metadata.get("traceparent").map(String), tracestate: metadata.get("tracestate").map(String) };
 }
 
 function requestOf<Request>({

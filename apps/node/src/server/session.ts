@@ -25,6 +25,7 @@ interface Taken {
   readonly deadline: number;
   /** The caller's span, if it told one. */
   readonly traceparent: string | undefined;
+  readonly tracestate: string | undefined;
   /** What it has of the memory for large values. */
   heldBytes: number;
 }
@@ -96,9 +97,16 @@ export class Session {
     const { clock, requestTimeoutMs } = this.#node;
     const time = clock.now();
     try {
-      const taken = readRequests(message).map(({ id, timeoutMs, operation, traceparent }) => {
+      const taken = readRequests(message).map(({ id, timeoutMs, operation, traceparent, tracestate }) => {
         const callerMs = timeoutMs === 0 ? Number.POSITIVE_INFINITY : timeoutMs;
-        return { id, operation, traceparent, heldBytes: 0, deadline: time + patienceOf(requestTimeoutMs, callerMs) };
+        return {
+          id,
+          operation,
+          traceparent,
+          tracestate,
+          heldBytes: 0,
+          deadline: time + patienceOf(requestTimeoutMs, callerMs),
+        };
       });
       // After a pause one more message may come that was under way.
       this.#waiting = this.#next < this.#waiting.length ? [...this.#waiting.slice(this.#next), ...taken] : taken;
@@ -155,10 +163,10 @@ export class Session {
     return admission === undefined ? run() : this.#hold(taken, bytes, admission).then(run);
   }
 
-  #operate({ traceparent }: Taken, operation: SessionOperation, deadline: number): Promise<SessionAnswer> {
+  #operate(taken: Taken, operation: SessionOperation, deadline: number): Promise<SessionAnswer> {
     const node = this.#node;
     if (node.tracing === undefined) return operateFor(node, operation, deadline);
-    return node.tracing.serve(operation.kind, traceparent, () => operateFor(node, operation, deadline));
+    return node.tracing.serve(operation.kind, taken, () => operateFor(node, operation, deadline));
   }
 
   async #hold(taken: Taken, bytes: number, admission: Promise<void>): Promise<void> {

@@ -5,6 +5,7 @@ import type { SessionFailure } from "@quorate/protos/contract";
 import { FrameReader, frameOf } from "./frames.ts";
 import { unsentBytesMax } from "../limits.ts";
 import { status } from "../status.ts";
+import type { TraceHeaders } from "./tracing.ts";
 
 /** How a call ended: well, before the server began with it, or with what the server or the connection said. */
 export type Ended = { readonly kind: "well" } | { readonly kind: "unsent" } | SessionFailure;
@@ -49,11 +50,11 @@ export class Call {
     timeoutMs: number | undefined,
     events: CallEvents,
     token: string | undefined,
-    traceparent: string | undefined,
+    trace: TraceHeaders | undefined,
   ) {
     this.connection = connection;
     this.events = events;
-    this.stream = this.begin(path, timeoutMs, token, traceparent);
+    this.stream = this.begin(path, timeoutMs, token, trace);
     if (this.stream === undefined) queueMicrotask(() => events.ended({ kind: "unsent" }));
   }
 
@@ -87,7 +88,7 @@ export class Call {
     path: string,
     timeoutMs: number | undefined,
     token: string | undefined,
-    traceparent: string | undefined,
+    trace: TraceHeaders | undefined,
   ): ClientHttp2Stream | undefined {
     let stream: ClientHttp2Stream;
     try {
@@ -99,7 +100,7 @@ export class Call {
         ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
         // At most eight digits are allowed.
         ...(timeoutMs === undefined ? {} : { "grpc-timeout": `${Math.min(timeoutMs, 99_999_999)}m` }),
-        ...(traceparent === undefined ? {} : { traceparent }),
+        ...trace,
       });
     } catch {
       return undefined;

@@ -11,6 +11,7 @@ import { placeOf } from "../input/url.ts";
 import { flowControlWindowBytes, keepaliveMs, keepaliveTimeoutMs } from "../limits.ts";
 import type { Encryption } from "../tls/renewal.ts";
 import { secure } from "../tls/secure.ts";
+import type { TraceHeaders } from "./tracing.ts";
 
 /** A connection that is being had. */
 export interface Attempt {
@@ -104,7 +105,7 @@ export class Connection {
   }
 
   /** Begins a call, which the node may take `timeoutMs` to answer, or as long as it likes. */
-  call(path: string, timeoutMs: number | undefined, events: CallEvents, traceparent?: string): Call {
+  call(path: string, timeoutMs: number | undefined, events: CallEvents, trace?: TraceHeaders): Call {
     this.calls++;
     if (this.calls === 1) this.session.ref();
     this.timer ??= setTimeout(() => this.ask(), keepaliveMs).unref();
@@ -116,7 +117,7 @@ export class Connection {
     const responded = ({ server, via }: IncomingHttpHeaders): void => {
       this.isProxied ||= server !== undefined || via !== undefined;
     };
-    return new Call(this.session, path, timeoutMs, { ...events, responded, ended }, this.identity.token, traceparent);
+    return new Call(this.session, path, timeoutMs, { ...events, responded, ended }, this.identity.token, trace);
   }
 
   /** Calls back once the other end shows that it is there, if it does. */

@@ -11,7 +11,7 @@ import type { Attempt, Connection } from "./connection.ts";
 import type { Answer, Method } from "./method.ts";
 import { type Unanswered, SessionCall } from "./session-call.ts";
 import { Session } from "./session.ts";
-import { traceparentOf } from "./tracing.ts";
+import { traceHeadersOf } from "./tracing.ts";
 import { type Answered, callUnary } from "./unary-call.ts";
 
 /** One node's address with the connection to it, and what this client thinks of it. */
@@ -151,7 +151,7 @@ export class Endpoint {
           else finish(how.kind === "unsent" ? how : { kind: "refused", error: how });
         },
       };
-      const call = connection.call(path, nodeMs, events, traceparentOf(request));
+      const call = connection.call(path, nodeMs, events, traceHeadersOf(request));
       const end = (kind: "late" | "stopped"): void => {
         finish(kind === "late" ? { kind } : { kind, sent: true });
         call.cancel();

@@ -15,7 +15,7 @@ import {
 } from "../limits.ts";
 import { SessionCall, sizeOf } from "./session-call.ts";
 import { status } from "../status.ts";
-import { traceparentOf } from "./tracing.ts";
+import { traceHeadersOf } from "./tracing.ts";
 import { now } from "../wait.ts";
 
 /** The prefix of a gRPC message: a compression flag and the length. */
@@ -140,7 +140,8 @@ export class Session {
   private reserve({ operation }: SessionCall): boolean {
     // Calls that were accepted before the proxy was detected have an unknown size.
     if (!this.isOpen || (this.streamBytes === 0 && this.nextId > 1)) return false;
-    writeRequest(scratch, this.nextId, timeoutMsMax, operation, traceparentOf(operation));
+    const trace = traceHeadersOf(operation);
+    writeRequest(scratch, this.nextId, timeoutMsMax, operation, trace?.traceparent, trace?.tracestate);
     const bytes = scratch.finish().length + frameHeaderBytes;
     if (this.streamBytes > 0 && this.streamBytes + bytes > proxiedStreamBytesMax) return false;
     this.streamBytes += bytes;
@@ -166,7 +167,8 @@ export class Session {
       if (writer.length > 0 && writer.length + sizeOf(operation) > sessionMessageBytesMax) this.write();
       const left = call.deadline - time;
       const nodeMs = Math.max(1, Math.floor(left - Math.min(answerReserveMs, left / 4)));
-      writeRequest(writer, call.id, nodeMs, operation, traceparentOf(operation));
+      const trace = traceHeadersOf(operation);
+      writeRequest(writer, call.id, nodeMs, operation, trace?.traceparent, trace?.tracestate);
       call.sent = true;
     }
     this.queue = taken === queue.length ? [] : queue.slice(taken);

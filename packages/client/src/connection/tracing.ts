@@ -4,8 +4,14 @@ import type * as Api from "@opentelemetry/api";
 /** Where every copy of the library, of whatever program, keeps the provider that was registered. */
 const registry = Symbol.for("opentelemetry.js.api.1");
 
-/** `traceparent` of what is sent: of an operation of a session, or of the request of a call. */
-let parents: WeakMap<object, string> | undefined;
+/** The W3C Trace Context headers of a span. */
+export interface TraceHeaders {
+  readonly traceparent: string;
+  readonly tracestate?: string;
+}
+
+/** By the operation of a session, or the request of a call. */
+let parents: WeakMap<object, TraceHeaders> | undefined;
 let api: typeof Api | undefined;
 
 /** Whether the program traces what it does. It costs a look: the library is only loaded where it does. */
@@ -20,9 +26,12 @@ export async function traced<Result>(name: string, sent: object, run: () => Prom
   const { SpanKind, SpanStatusCode, trace } = api;
   const attributes = { "db.system.name": "quorate", "db.operation.name": name };
   const span = trace.getTracer("@quorate/client").startSpan(`quorate ${name}`, { kind: SpanKind.CLIENT, attributes });
-  const { traceId, spanId, traceFlags } = span.spanContext();
+  const { traceId, spanId, traceFlags, traceState } = span.spanContext();
   parents ??= new WeakMap();
-  parents.set(sent, `00-${traceId}-${spanId}-${traceFlags.toString(16).padStart(2, "0")}`);
+  // Not the program's global propagator: it may be unset or use another format, and nodes read only this one.
+  const traceparent = `00-${traceId}-${spanId}-${traceFlags.toString(16).padStart(2, "0")}`;
+  const tracestate = traceState?.serialize();
+  parents.set(sent, tracestate ? { traceparent, tracestate } : { traceparent });
   try {
     return await run();
   } catch (error) {
@@ -35,7 +44,7 @@ export async function traced<Result>(name: string, sent: object, run: () => Prom
   }
 }
 
-/** How the nodes are to find the span of what is sent; undefined where nobody traces. */
-export function traceparentOf(sent: unknown): string | undefined {
+/** Returns the headers to send with an operation or request; undefined if it is not traced. */
+export function traceHeadersOf(sent: unknown): TraceHeaders | undefined {
   return parents?.get(sent as object);
 }

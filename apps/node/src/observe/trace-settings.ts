@@ -1,0 +1,121 @@
+// The OpenTelemetry SDK reads the variables of its exporter and resource itself, and leaves the others to the program.
+// Their specification: an empty value is unset, names are case-insensitive, an invalid value is logged and ignored.
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+type Root = "always_on" | "always_off" | "traceidratio";
+
+const roots: readonly Root[] = ["always_on", "always_off", "traceidratio"];
+const samplers = [...roots, ...roots.map((root) => `parentbased_${root}` as const)];
+
+/** What the `OTEL_*` environment variables say about traces. The defaults are those of the specification. */
+export interface TraceSettings {
+  readonly endpoint: string | undefined;
+  readonly sampler: Root | `parentbased_${Root}`;
+  /** Only for the `traceidratio` samplers. */
+  readonly ratio: number;
+  /** Whether to continue the traces of callers. */
+  readonly isPropagating: boolean;
+  readonly batching: Readonly<
+    Record<"scheduledDelayMillis" | "exportTimeoutMillis" | "maxQueueSize" | "maxExportBatchSize", number>
+  >;
+  readonly spanLimits: Readonly<Record<"attributeCountLimit" | "attributeValueLengthLimit", number>>;
+}
+
+/** Returns undefined if no traces are to be sent. */
+export function traceSettingsOf(environment: Environment, warn: (message: string) => void): TraceSettings | undefined {
+  const variables = new Variables(environment, warn);
+  if (variables.choice("OTEL_SDK_DISABLED", ["true", "false"]) === "true") return undefined;
+  const endpoint =
+    variables.text("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT") ?? variables.text("OTEL_EXPORTER_OTLP_ENDPOINT");
+  // Unlike an SDK, a node does not export to localhost by default.
+  const isExporting = variables.list("OTEL_TRACES_EXPORTER", ["otlp", "none"])?.includes("otlp");
+  if (!(isExporting ?? endpoint !== undefined)) return undefined;
+  const protocol =
+    variables.text("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL") ?? variables.text("OTEL_EXPORTER_OTLP_PROTOCOL");
+  if (protocol !== undefined && protocol.toLowerCase() !== "http/protobuf") {
+    warn(`no traces are sent: OTEL_* asks for the protocol ${protocol}, and only http/protobuf is supported`);
+    return undefined;
+  }
+  // The exporter would fall back to its default endpoint, and send the traces to the wrong place.
+  if (endpoint !== undefined && !/^https?:$/.test(URL.parse(endpoint)?.protocol ?? "")) {
+    warn(`no traces are sent: OTEL_* names "${endpoint}", which is no URL such as http://127.0.0.1:4318`);
+    return undefined;
+  }
+  const sampler = variables.choice("OTEL_TRACES_SAMPLER", samplers) ?? "parentbased_always_on";
+  const limit = (name: string): number | undefined =>
+    variables.integer(`OTEL_SPAN_${name}`, 0) ?? variables.integer(`OTEL_${name}`, 0);
+  return {
+    endpoint,
+    sampler,
+    ratio: (sampler.endsWith("traceidratio") ? variables.ratio("OTEL_TRACES_SAMPLER_ARG") : undefined) ?? 1,
+    // A node calls no other service, so baggage has nowhere to go.
+    isPropagating:
+      variables.list("OTEL_PROPAGATORS", ["tracecontext", "baggage", "none"])?.includes("tracecontext") ?? true,
+    batching: {
+      scheduledDelayMillis: variables.integer("OTEL_BSP_SCHEDULE_DELAY", 0) ?? 5_000,
+      // A timeout of 0 means no limit.
+      exportTimeoutMillis: (variables.integer("OTEL_BSP_EXPORT_TIMEOUT", 0) ?? 30_000) || integerMax,
+      maxQueueSize: variables.integer("OTEL_BSP_MAX_QUEUE_SIZE", 1) ?? 2_048,
+      maxExportBatchSize: variables.integer("OTEL_BSP_MAX_EXPORT_BATCH_SIZE", 1) ?? 512,
+    },
+    spanLimits: {
+      attributeCountLimit: limit("ATTRIBUTE_COUNT_LIMIT") ?? 128,
+      attributeValueLengthLimit: limit("ATTRIBUTE_VALUE_LENGTH_LIMIT") ?? Number.POSITIVE_INFINITY,
+    },
+  };
+}
+
+/** The longest delay that a timer accepts. */
+const integerMax = 2 ** 31 - 1;
+
+/** Each method returns undefined for a variable that is unset, empty or invalid. */
+class Variables {
+  readonly #environment: Environment;
+  readonly #warn: (message: string) => void;
+
+  constructor(environment: Environment, warn: (message: string) => void) {
+    this.#environment = environment;
+    this.#warn = warn;
+  }
+
+  text(name: string): string | undefined {
+    return this.#environment[name]?.trim() || undefined;
+  }
+
+  choice<Choice extends string>(name: string, choices: readonly Choice[]): Choice | undefined {
+    const text = this.text(name);
+    return text === undefined ? undefined : this.#oneOf(name, text, choices);
+  }
+
+  /** Leaves out the entries that are not supported. */
+  list(name: string, choices: readonly string[]): readonly string[] | undefined {
+    const entries = this.text(name)?.split(/\s*,\s*/);
+    return entries?.filter((entry) => entry !== "").flatMap((entry) => this.#oneOf(name, entry, choices) ?? []);
+  }
+
+  integer(name: string, min: number): number | undefined {
+    const isValid = (value: number): boolean => Number.isInteger(value) && value >= min && value <= integerMax;
+    return this.#number(name, isValid, `an integer between ${min} and ${integerMax}`);
+  }
+
+  ratio(name: string): number | undefined {
+    return this.#number(name, (value) => value >= 0 && value <= 1, "a number between 0 and 1");
+  }
+
+  #number(name: string, isValid: (value: number) => boolean, expected: string): number | undefined {
+    const text = this.text(name);
+    if (text === undefined) return undefined;
+    return isValid(Number(text)) ? Number(text) : this.#ignore(name, expected, text);
+  }
+
+  #oneOf<Choice extends string>(name: string, text: string, choices: readonly Choice[]): Choice | undefined {
+    const found = choices.find((choice) => choice === text.toLowerCase());
+    return found ?? this.#ignore(name, `one of ${choices.join(", ")}`, text);
+  }
+
+  #ignore(name: string, expected: string, text: string): undefined {
+    this.#warn(`${name} must be ${expected}, got ${JSON.stringify(text)}, which is ignored`);
+    return undefined;
+  }
+}
