@@ -5,6 +5,7 @@ import {
   type Rejection,
   type TransitionRun,
   migrated,
+  replayTransition,
   runTransition,
   versionOf,
 } from "@quorate/machine";
@@ -146,14 +147,14 @@ export class Fold {
   private again(state: string, event: Transition, version: number): string {
     const { name, transitions } = this.definition;
     const isKnown = Object.hasOwn(transitions, event.transition);
-    const made = isKnown ? this.make(state, event) : undefined;
+    const made = isKnown ? this.make(state, event, replayTransition) : undefined;
     if (made?.kind === "applied") return made.state ?? state;
     const what = `${name} does not accept any more what its log has as event ${version}, ${event.transition}`;
     throw failure("TRANSITION_FAILED", `${what}: ${made?.message ?? "it has no such transition"}`);
   }
 
-  private make(state: string, { transition, input }: Transition): TransitionRun {
-    return runTransition(this.definition, transition, state, input === undefined ? undefined : JSON.stringify(input));
+  private make(state: string, { transition, input }: Transition, run = runTransition): TransitionRun {
+    return run(this.definition, transition, state, input === undefined ? undefined : JSON.stringify(input));
   }
 
   /** The stored snapshot, migrated to this version of the machine; the initial state if there is no usable one. */
