@@ -35,7 +35,7 @@ export function checkOptions(options: object, known: readonly string[], where: s
 export function warnOnce(message: string): void {
   if (warned.size >= warningsMax || warned.has(message)) return;
   warned.add(message);
-  // oxlint-disable-next-line eslint/no-console -- the only channel that nodes, embedded programs and logs all have
+  // The console is the only channel that nodes, embedded programs and logs all have.
   console.warn(`quorate: ${message}`);
 }
 

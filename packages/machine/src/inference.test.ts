@@ -15,6 +15,8 @@ interface Order {
 type Door = { readonly kind: "open"; readonly since: number } | { readonly kind: "shut" };
 
 const initial: Order = { status: "open", history: [], range: [0, 0] };
+const shut = (): Door => ({ kind: "shut" });
+const off = (): "on" | "off" => "off";
 
 it("infers states with literal unions and tuples", () => {
   const order = defineMachine({
@@ -44,7 +46,7 @@ it("infers states with literal unions and tuples", () => {
 it("infers discriminated unions and bare literals", () => {
   const door = defineMachine({
     name: "door",
-    initial: { kind: "shut" } as Door,
+    initial: shut(),
     version: 2,
     migrate: () => ({ kind: "shut" }),
     transitions: {
@@ -55,7 +57,7 @@ it("infers discriminated unions and bare literals", () => {
   });
   const light = defineMachine({
     name: "light",
-    initial: "off" as "on" | "off",
+    initial: off(),
     transitions: {
       on: { apply: () => ({ state: "on" }) },
       flip: { apply: (state) => ({ state: state === "on" ? "off" : "on" }) },
