@@ -18,8 +18,17 @@ it("Prometheus scrapes a node with TLS and authentication, and notices when it i
     const file = (name: string): string => join(cluster.directory, name);
     await quorate("cert", "n1=127.0.0.1", "--out", cluster.directory);
     const node = await cluster.start("n1", [
-      ...["--form", "--listen-url", "https://127.0.0.1:0", "--listen-http-url", "https://127.0.0.1:0"],
-      ...["--cert-file", file("n1.pem"), "--key-file", file("n1.key"), "--trusted-ca-file", file("ca.pem")],
+      "--form",
+      "--listen-url",
+      "https://127.0.0.1:0",
+      "--listen-http-url",
+      "https://127.0.0.1:0",
+      "--cert-file",
+      file("n1.pem"),
+      "--key-file",
+      file("n1.key"),
+      "--trusted-ca-file",
+      file("ca.pem"),
     ]);
     const flags = ["--endpoints", node.info.grpcUrl, "--cacert", file("ca.pem"), "--timeout", "30s"];
     await quorate("user", "add", "prometheus", "--out", file("prometheus.token"), ...flags);

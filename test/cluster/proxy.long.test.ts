@@ -144,8 +144,16 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
   beforeAll(async () => {
     await begin();
     const flags = [
-      ...["--listen-url", "https://127.0.0.1:0", "--listen-http-url", "https://127.0.0.1:0"],
-      ...["--cert-file", file("node.pem"), "--key-file", file("node.key"), "--trusted-ca-file", file("ca.pem")],
+      "--listen-url",
+      "https://127.0.0.1:0",
+      "--listen-http-url",
+      "https://127.0.0.1:0",
+      "--cert-file",
+      file("node.pem"),
+      "--key-file",
+      file("node.key"),
+      "--trusted-ca-file",
+      file("ca.pem"),
     ];
     const { grpcUrl } = (await cluster.start("n1", ["--form", ...flags])).info;
     for (const name of ["n2", "n3"]) await cluster.start(name, ["--join", grpcUrl, ...flags]);
@@ -177,7 +185,7 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
     expect(await rest(proxy, "PUT", "/v1/kv/a//b%2Fc", "x".repeat(2 ** 20))).toMatchObject({ status: 201 });
     expect((await client.get("a//b/c"))?.value).toHaveLength(2 ** 20);
     await (await client.lock("job")).release();
-    const followed = await client.follow({ prefix: "followed/" });
+    const followed = client.follow({ prefix: "followed/" });
     await client.put("followed/a", "v");
     await expect.poll(() => followed.has("followed/a")).toBe(true);
     expect(client.endpoints).toEqual([proxy.url]);
@@ -208,8 +216,16 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
       await stopped;
       await client.put("rolling", name);
       await cluster.start(name, [
-        ...["--listen-url", node.info.grpcUrl, "--listen-http-url", node.info.httpUrl],
-        ...["--cert-file", file("node.pem"), "--key-file", file("node.key"), "--trusted-ca-file", file("ca.pem")],
+        "--listen-url",
+        node.info.grpcUrl,
+        "--listen-http-url",
+        node.info.httpUrl,
+        "--cert-file",
+        file("node.pem"),
+        "--key-file",
+        file("node.key"),
+        "--trusted-ca-file",
+        file("ca.pem"),
       ]);
     }
     expect(Buffer.from((await client.get("rolling"))?.value ?? []).toString()).toBe("n3");

@@ -65,7 +65,7 @@ async function leave(context: Context, set: StatefulSet): Promise<void> {
 async function unhealthyAmong(quorate: Cli, members: readonly Member[]): Promise<readonly string[]> {
   const urls = members.map(({ peerUrl }) => peerUrl);
   const checks = urls.length === 0 ? [] : await checkHealth(quorate, urls);
-  return members.filter((_, index) => checks[index]?.healthy !== true).map(({ name }) => name);
+  return members.filter((_, index) => !checks[index]?.healthy).map(({ name }) => name);
 }
 
 /** A node that is catching up is unhealthy, but it votes. */

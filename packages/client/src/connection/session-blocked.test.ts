@@ -38,7 +38,7 @@ it("keeps nothing of what is given up while its stream takes nothing, so that it
   const closed = vi.fn<() => void>();
   const unheard = (): void => {};
   const events = { heard: unheard, silent: unheard, doubted: unheard, draining: unheard, closed, ended: unheard };
-  const session = new Session(connection, events);
+  const session: Session = new Session(connection, { ...events, successor: () => session });
   const [sent, waiting] = [new Read(), new Read()];
   session.send(sent, 100);
   vi.advanceTimersByTime(1);
