@@ -34,7 +34,8 @@ it("R27: only the owner of a lease and administrators may use it", async () => {
   await ada.lock("app/grpc");
   await rest("ada", "POST", "/v1/locks/app%2Frest/acquire");
   await rest("ada", "POST", "/v1/leases", { ttlMs: 60_000 });
-  const leases = await Array.fromAsync(root.leases.list());
+  const leases: string[] = [];
+  for await (const id of root.leases.list()) leases.push(id);
   expect(leases).toHaveLength(3);
   for (const lease of leases) {
     const before = new Map(replica.registers);
@@ -92,6 +93,15 @@ it.each([
   expect(await ada.leases.keepAlive(other)).toBe(60_000);
   await rest("root", "POST", `/v1/locks/${name}/release`, { lease });
   expect(await ada.leases.keepAlive(lease)).toBe(10_000);
+});
+
+it("a lease without an owner cannot keep a lock for a user who has lost the right to it", async () => {
+  const { ada, rest, enable, change } = await setUp();
+  const { id: lease } = await ada.leases.grant(60_000);
+  await enable();
+  expect((await rest("ada", "POST", "/v1/locks/one/acquire", { lease })).statusCode).toBe(200);
+  await change({ kind: "revoke", role: "ada", grant: write("one") });
+  await expect(ada.leases.keepAlive(lease)).rejects.toMatchObject(denied);
 });
 
 it("a user who loses the right to a key cannot renew its lease while the key is attached", async () => {

@@ -39,11 +39,12 @@ export function checkAttach(node: Node, call: string, id: string, lease: Lease, 
  * The permission to record in a lease before it takes a lock; undefined if none is needed. Permissions are recorded instead of
  * lock names because one lease serves any number of locks, and a user has few permissions.
  */
-export function spanToRecord({ access }: Node, { owner, lockSpans = [] }: Lease, name: string): Span | undefined {
+export function spanToRecord(node: Node, { owner, lockSpans = [] }: Lease, name: string): Span | undefined {
   const register = keyPrefix + name;
   const covers = ({ on, isPrefix }: Span): boolean => (isPrefix ? register.startsWith(on) : register === on);
-  if (owner === undefined || lockSpans.some(covers)) return undefined;
-  return access.roll.ofId(owner)?.rights.within("write", keyPrefix).find(covers);
+  if (lockSpans.some(covers) || (owner === undefined && !isRestricted(node))) return undefined;
+  const user = owner === undefined ? node.caller : node.access.roll.ofId(owner);
+  return user?.rights?.within("write", keyPrefix).find(covers);
 }
 
 /**

@@ -28,7 +28,7 @@ async function setUp() {
     party,
     queue: () => places().map(({ lease }) => lease),
     release: (lease: string) => releaseLock(node, party(lease)),
-    overRest(body: object) {
+    overRest: (body: object) => {
       const sent = request(`${url}/v1/locks/${name}/acquire`, { method: "POST", agent: false });
       const status = new Promise((resolve) => {
         sent.on("response", (response) => resolve(response.resume().statusCode)).on("error", () => resolve("aborted"));
@@ -36,7 +36,7 @@ async function setUp() {
       onTestFinished(() => void sent.destroy());
       return { sent: sent.end(JSON.stringify(body)), status };
     },
-    overGrpc(lease: string) {
+    overGrpc: (lease: string) => {
       const { path, requestSerialize, responseDeserialize } = services.Lock.Acquire;
       const asked = { ...party(lease), waitMs: 30_000 };
       const { promise: acquired, resolve } = Promise.withResolvers<boolean | undefined>();
@@ -46,7 +46,7 @@ async function setUp() {
       return { call, acquired };
     },
     /** A request whose connection the test controls. */
-    attempt(lease: string, waitMs: number) {
+    attempt: (lease: string, waitMs: number) => {
       const [ended, state] = [new AbortController(), { isClosed: false }];
       const connection = { ended: ended.signal, isClosed: () => state.isClosed };
       const result = acquireOrLeave(node, party(lease), waitMs, connection).catch(({ reason }) => reason as string);

@@ -47,6 +47,10 @@ describe("lock", () => {
     expect((await quorate(["lock", "job", "--foreground"])).code).toBe(64);
   });
 
+  it.each([["me"], ["--ttl", "5s"]])("elect --listen rejects %s", async (...words) => {
+    expect((await quorate(["elect", "job", "--listen", ...words])).code).toBe(64);
+  });
+
   it("says that it was lost", async () => {
     for (const words of [
       ["lock", "job"],

@@ -70,10 +70,12 @@ export function electCommand(shell: Shell): Command {
   return command
     .argument("<name>", "of the lock that the leader has: 1 to 512 bytes of UTF-8")
     .argument("[proposal]", "what the others see of this process, such as its address", "")
-    .option("--listen", "print who leads, and then each other leader")
+    .addOption(new Option("--listen", "print the current leader, and then each new one").conflicts("ttl"))
     .addOption(ttlOption())
     .action(async (name: string, proposal: string, flags: Flags & { readonly listen?: true }) => {
       const { ttl: ttlMs = ttlMsDefault, listen } = flags;
+      if (listen === true && proposal !== "")
+        command.error("error: --listen takes no proposal", { code: "quorate.usage" });
       await run(command, shell, listen === true ? READ : WAIT, `election ${name}`, async (session) => {
         const { client, timeoutMs } = session;
         const stop = shell.interruption();
