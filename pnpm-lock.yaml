@@ -537,6 +537,9 @@ importers:
       '@quorate/replica':
         specifier: workspace:*
         version: link:../packages/replica
+      '@quorate/simulator':
+        specifier: workspace:*
+        version: link:../packages/simulator
       '@quorate/store-level':
         specifier: workspace:*
         version: link:../packages/store-level
