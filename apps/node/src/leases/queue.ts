@@ -26,7 +26,7 @@ export interface Entry extends Party, Pick<Lease, "grant" | "strict"> {
 /** Gives up one request's claim. The place is removed with its last claim. */
 export interface Withdrawal extends Party {
   readonly request: string;
-  /** The caller is told that it is no longer queued, so the claims of its earlier attempts end too. */
+  /** The caller is told that it is no longer queued, so a waiting place is removed unless a later request claims it. */
   readonly isFinal: boolean;
 }
 
@@ -119,7 +119,9 @@ function withdrawn(lock: Lock, withdrawal: Withdrawal): Result {
   const endsEarlier = isFinal && place !== lock.places[0];
   if (place === undefined || (place.requests === undefined && !endsEarlier)) return without(lock, () => false);
   const { requests = [] } = place;
-  const left = endsEarlier ? requests.slice(requests.indexOf(request) + 1) : requests.filter((id) => id !== request);
+  // While a later request keeps the place, an earlier one may still acquire the lock, so it must keep its claim.
+  const isLatest = requests.indexOf(request) === requests.length - 1;
+  const left = endsEarlier && isLatest ? [] : requests.filter((id) => id !== request);
   if (left.length === 0) return without(lock, (each) => each === place);
   return { lock: withRequests(lock, place, left), standing: undefined, hadPlace: true };
 }

@@ -116,6 +116,21 @@ describe("R24: a failed request never releases a lock that another request acqui
     await replica.change(register, lockChange(["withdraw", { ...entry, request: "slow", isFinal: true }]), never);
     expect(queue()).toEqual(["a"]);
   });
+
+  it("when a request between the two has timed out", async () => {
+    const { attempt, places, release, replica, queue } = await setUp();
+    const waiter = attempt("a", 60_000);
+    await vi.waitFor(() => expect(queue()).toHaveLength(2));
+    const entry = { lease: "a", by: "", value: "", least: 0, grant: places()[1]?.grant, keepsPlace: false };
+    for (const request of ["short", "reset"]) {
+      await replica.change(register, lockChange(["enter", { ...entry, request }]), never);
+    }
+    await replica.change(register, lockChange(["withdraw", { ...entry, request: "short", isFinal: true }]), never);
+    await release("first");
+    expect(await waiter.result).toBe(2);
+    await replica.change(register, lockChange(["withdraw", { ...entry, request: "reset", isFinal: false }]), never);
+    expect(queue()).toEqual(["a"]);
+  });
 });
 
 it("a place is removed when all its requests abort, or when the latest one times out", async () => {
