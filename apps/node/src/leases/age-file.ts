@@ -3,9 +3,15 @@ import { join } from "node:path";
 import type { Logger } from "../observe/log.ts";
 import type { LeaseAges } from "./ages.ts";
 
+/**
+ * A store, also that of release 0.2.0, is not created beside a file with an unknown form of name. With such a name, a node could not
+ * replace a damaged store.
+ */
+const fileName = "quorate-leases.json";
+
 /** Keeps the ages of leases in a file of the data directory. Call it before the store reports its leases. */
 export async function keepAgesIn(directory: string, ages: LeaseAges, log: Logger): Promise<void> {
-  const path = join(directory, "quorate-lease-ages");
+  const path = join(directory, fileName);
   const draft = `${path}.new`;
   let isFailing = false;
   const reporting = async (writing: Promise<void>): Promise<void> => {

@@ -1,6 +1,7 @@
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtemp, readFile, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { refuseLeftovers } from "@quorate/store-level";
 import { pino } from "pino";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { FakeReplica, fakeNode } from "../service/fake-node.test-support.ts";
@@ -68,7 +69,7 @@ it("the log stays bounded, and is complete again after a failed write", async ()
   expect(start(disk).ageOf("l1199", "r99")).toBe(1_000);
 });
 
-it("keeps the ages in the data directory", async () => {
+it("keeps the ages in the data directory, where they do not prevent the replacement of a damaged store", async () => {
   const directory = await mkdtemp(join(tmpdir(), "ages-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const clock = new MovedClock();
@@ -76,9 +77,11 @@ it("keeps the ages in the data directory", async () => {
   await keepAgesIn(directory, first, pino({ level: "silent" }));
   first.see("a", "r1", 20_000);
   await clock.move(500);
-  await vi.waitFor(() => readFile(join(directory, "quorate-lease-ages")));
+  await vi.waitFor(() => readFile(join(directory, "quorate-leases.json")));
   await keepAgesIn(directory, second, pino({ level: "silent" }));
   expect(second.see("a", "r1", 20_000).atMs).toBe(-500);
+  const names = (await readdir(directory)).flatMap((name) => [name, `${name}.new`]);
+  expect(() => refuseLeftovers(directory, names)).not.toThrow();
 });
 
 it("R24: only a keep-alive renews a lease", async () => {
