@@ -83,13 +83,16 @@ describe("a snapshot of release 0.2.0, which has no machine version", () => {
   it.each<[number, Record<string, number>]>([
     [1, { count: 2 }],
     [2, { total: 2 }],
-  ])("of version %i is skipped if the log is complete, and otherwise is migrated once its version is named", async (version, state) => {
-    expect((await logMachine(await legacy(state, false), v2, "a").get()).state).toEqual({ total: 2 });
-    const client = await legacy(state, true);
-    expect((await logMachine(client, v2, "a").get()).state).toEqual(state);
-    await logMachine(client, v2, "a", { legacySnapshotVersion: version }).snapshot();
-    expect((await logMachine(client, v2, "a").get()).state).toEqual({ total: 2 });
-  });
+  ])(
+    "of version %i is skipped if the log is complete, and otherwise is migrated once its version is named",
+    async (version, state) => {
+      expect((await logMachine(await legacy(state, false), v2, "a").get()).state).toEqual({ total: 2 });
+      const client = await legacy(state, true);
+      expect((await logMachine(client, v2, "a").get()).state).toEqual(state);
+      await logMachine(client, v2, "a", { legacySnapshotVersion: version }).snapshot();
+      expect((await logMachine(client, v2, "a").get()).state).toEqual({ total: 2 });
+    },
+  );
 
   it("takes only a positive integer as its version", () => {
     expect(() => logMachine(new Memory().client(), v2, "a", { legacySnapshotVersion: 0 })).toThrow("got 0");
