@@ -37,7 +37,7 @@ class Builder {
   }
 
   #pick<Item>(items: readonly Item[]): Item {
-    return items[(this.#choices[this.#used++] ?? 0) % items.length]!;
+    return items.at((this.#choices[this.#used++] ?? 0) % items.length)!;
   }
 
   #some<Item>(counts: readonly number[], make: () => Item): Item[] {

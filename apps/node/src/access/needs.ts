@@ -7,7 +7,7 @@ export const nothing: Need = { kind: "nothing" };
 export const anyUser: Need = { kind: "user" };
 export const administrator: Need = { kind: "administrator" };
 
-/** Leases are no keys: whoever may write something may have one, and whoever knows its id may use it. */
+/** Any user with a write permission may use leases. The lease service checks who owns each one. */
 export const anyWriter: Need = { kind: "some", right: "write", within: "kv/" };
 
 /** What an administrator may do, as a part of a call that was noted as his act when it began. */

@@ -64,39 +64,19 @@ export interface Given extends Pick<Node, "machines" | "complaints" | "clock" | 
 export function compose(options: StartOptions, { host, certificates, ...given }: Given): Parts {
   const { clock, log } = given;
   let replica: Replica | undefined;
-  const version = packageVersion();
-  const budgets = byteBudgets(budget(options));
   const status = () => replica?.status();
   const peers = new PeerWatch(status, log);
   const opened = (): Replica => replica ?? refuseEarly(options.name);
   const verified = peerVerification(options.listen.secure === true ? certificates.settings : undefined);
-  const node: Node = {
-    name: options.name,
-    version,
-    insecure: options.insecure,
-    replica: opened,
-    access: accessOf(opened, {
-      clock,
-      log,
-      askMs: options.requestTimeoutMs,
-      status,
-      hasPeerCa: verified !== "nothing",
-    }),
+  const hasPeerCa = verified !== "nothing";
+  const node = nodeOf(options, {
     ...given,
-    requestTimeoutMs: options.requestTimeoutMs,
-    reconfigTimeoutMs: options.reconfigTimeoutMs,
-    valueBytesMax: options.valueBytesMax,
-    inFlight: new InFlight(),
-    watchers: new Watchers(),
-    keeper: new Keeper(clock),
-    alarms: new AlarmClock(clock),
-    patience: new Patience(clock),
-    arriving: new ByteBudget(clock, budgets.arriving),
-    answering: new ByteBudget(clock, budgets.answering),
+    replica: opened,
+    access: accessOf(opened, { clock, log, askMs: options.requestTimeoutMs, status, hasPeerCa }),
     around: aroundOf(options, { peers, status, certificates }),
-  };
+  });
   const metrics = createMetrics({
-    version,
+    version: node.version,
     status,
     peers: () => peers.among(status()),
     watchers: node.watchers,
@@ -148,6 +128,30 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
   };
   const slow = new SlowLog({ slowMs: options.slowMs, clock, log, status });
   return { metrics, slow, transport, certificates, peerSecurity, grpc, http, health, exits, node, attach };
+}
+
+function nodeOf(
+  options: StartOptions,
+  given: Omit<Given, "host" | "certificates"> & Pick<Node, "replica" | "access" | "around">,
+): Node {
+  const { clock } = given;
+  const budgets = byteBudgets(budget(options));
+  return {
+    name: options.name,
+    version: packageVersion(),
+    insecure: options.insecure,
+    ...given,
+    requestTimeoutMs: options.requestTimeoutMs,
+    reconfigTimeoutMs: options.reconfigTimeoutMs,
+    valueBytesMax: options.valueBytesMax,
+    inFlight: new InFlight(),
+    watchers: new Watchers(),
+    keeper: new Keeper(clock),
+    alarms: new AlarmClock(clock),
+    patience: new Patience(clock),
+    arriving: new ByteBudget(clock, budgets.arriving),
+    answering: new ByteBudget(clock, budgets.answering),
+  };
 }
 
 function aroundOf(

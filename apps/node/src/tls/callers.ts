@@ -1,7 +1,7 @@
 import type { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
 import { commonNamesOf, hostsOf, named, refusal } from "@quorate/client/tls";
-import type { Identity } from "./certificates.ts";
+import type { Identity } from "./identities.ts";
 
 /** What is to be thought of a caller whose handshake is done. */
 export type Judgement =

@@ -1,10 +1,7 @@
 import { constants } from "node:crypto";
 import { stat } from "node:fs/promises";
-import type { SecureContextOptions } from "node:tls";
 import {
-  type Credentials,
   type Pair,
-  type Pem,
   credentialsOf,
   moment,
   named,
@@ -16,6 +13,7 @@ import {
 import type { Clock } from "@quorate/replica";
 import type { Logger } from "../observe/log.ts";
 import { type AuthorityInFile, authoritiesInUse } from "./chain.ts";
+import type { Identities, Identity } from "./identities.ts";
 import { type Side, type TlsSettings, sideOfClients, sideOfPeers } from "./settings.ts";
 import { authorityEndsSoon, endsSoon } from "./soon.ts";
 
@@ -23,21 +21,6 @@ const fileFlags = { certFile: "cert-file", keyFile: "key-file", trustedCaFile: "
 
 /** How often it is looked whether the files have changed. */
 const lookMs = 1_000;
-
-/** What there is for one kind of caller. */
-export interface Identity {
-  readonly credentials: Credentials;
-  /** The authority of the callers' certificates; undefined if theirs are not looked at. */
-  readonly authorities: Pem | undefined;
-  /** The same for a server. */
-  readonly server: SecureContextOptions;
-}
-
-/** What this node shows to clients and to other nodes. */
-export interface Identities {
-  readonly clients: Identity;
-  readonly peers: Identity;
-}
 
 /** The certificates of a node, as the files have them now. */
 export class Certificates {

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { certificatesIn } from "@quorate/client/tls";
-import type { Identities } from "./certificates.ts";
+import type { Identities } from "./identities.ts";
 
 /** A CA certificate and the file that it was read from. */
 export interface AuthorityInFile {

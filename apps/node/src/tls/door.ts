@@ -68,18 +68,11 @@ export function doorOf({ certificates, log, protocols, takesPeers }: DoorOptions
     options,
     guard(server) {
       trustIntermediates(server, first.server);
-      before<Socket>(server, "connection", log, (socket, goOn) =>
-        byFirstByte(socket, log, {
-          secure: goOn,
-          plain: (one) => {
-            refusals.tell(
-              one.remoteAddress,
-              "it speaks plainly, and this port speaks TLS: it has to write https:// instead of http://",
-            );
-            refusePlain(one);
-          },
-        }),
-      );
+      const plain = (socket: Socket): void => {
+        refusals.tell(socket.remoteAddress, "it sent plaintext to a TLS port; use https:// instead of http://");
+        refusePlain(socket);
+      };
+      before<Socket>(server, "connection", log, (socket, goOn) => byFirstByte(socket, log, { secure: goOn, plain }));
       before<TLSSocket>(server, "secureConnection", log, (socket, goOn) => {
         const judgement = judge(socket);
         if (judgement.kind === "welcome") return goOn(socket);

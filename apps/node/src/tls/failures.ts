@@ -1,6 +1,6 @@
 import type { X509Certificate } from "node:crypto";
 import { named, refusal } from "@quorate/client/tls";
-import type { Identity } from "./certificates.ts";
+import type { Identity } from "./identities.ts";
 
 /** What is known of a handshake that came to nothing. */
 export interface Failed {

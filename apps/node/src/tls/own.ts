@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import { hostsOf, named } from "@quorate/client/tls";
-import type { Identity } from "./certificates.ts";
+import type { Identity } from "./identities.ts";
 import { issuersOf, parseCertificates } from "./chain.ts";
 
 /** Why other nodes would refuse what this one shows at its address, a host and a port. */

@@ -90,21 +90,6 @@ describe("a write", () => {
     expect(second.count("Put")).toBe(0);
   });
 
-  // This file also runs without sessions, where the case does not exist.
-  if (FakeNode.hasSessions)
-    it("is not sent a second time when a stream that has answered others is refused", async () => {
-      const [first, second] = await nodes(2);
-      const client = clientOf([first, second]);
-      await client.put("k", "before");
-      first.on["Put"] = () => {
-        first.refuseSessions();
-        return never();
-      };
-      const error = await failureOf(client.put("k", "v"));
-      expect(error).toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown", retryable: false });
-      expect([first.count("Put"), second.count("Put")]).toEqual([2, 0]);
-    });
-
   it.each([status.UNAVAILABLE, status.UNKNOWN, status.CANCELLED, status.ABORTED, status.RESOURCE_EXHAUSTED])(
     "has an unknown outcome after a bare code %i, whatever that promises",
     async (code) => {

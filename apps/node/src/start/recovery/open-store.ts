@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Failpoint, type Replica, type ReplicaEvent, openReplica } from "@quorate/replica";
+import { type Attention, type Failpoint, type Replica, type ReplicaEvent, openReplica } from "@quorate/replica";
 import { StoreError, openLevelStore } from "@quorate/store-level";
 import { ExitCode } from "../../cli/exit.ts";
 import { accessRegister } from "../../access/content.ts";
@@ -91,10 +91,24 @@ async function openWithRoom(parts: Parts, given: OpenStoreOptions): Promise<Repl
   }
 }
 
+/** Tells the services about writes to their registers in the local store. */
+function attentionOf({ access, keeper, alarms }: Parts["node"]): Attention {
+  return {
+    prefix: timeRoom,
+    key: accessRegister,
+    taggedPrefix: "machine/",
+    stored: (key, current, isOwn) => {
+      if (key === accessRegister) access.stored(current);
+      else if (key.startsWith(timeRoom)) keeper.stored(key, current);
+      else alarms.stored(key, current, isOwn);
+    },
+  };
+}
+
 async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
   const { metrics, slow, exits, transport, certificates, node } = parts;
   const { options, failpoint } = given;
-  const { clock, log, machines, keeper, alarms, access } = node;
+  const { clock, log, machines, keeper } = node;
   const { dataDirectory, name } = options;
   let remembered: Promise<void> = Promise.resolve();
   const remember = (): void => {
@@ -145,16 +159,7 @@ async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
       slow.delays,
       node.tracing?.delays((store) => namesIn(node.replica().status(), name)(store)),
     ),
-    attention: {
-      prefix: timeRoom,
-      key: accessRegister,
-      taggedPrefix: "machine/",
-      stored: (key, current, isOwn) => {
-        if (key === accessRegister) access.stored(current);
-        else if (key.startsWith(timeRoom)) keeper.stored(key, current);
-        else alarms.stored(key, current, isOwn);
-      },
-    },
+    attention: attentionOf(node),
     beforeVoting: () => refuseCopy(options, encryptWith(certificates)),
   });
   const replica = await opening;
