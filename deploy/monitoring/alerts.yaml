@@ -9,7 +9,7 @@ groups:
           severity: critical
         annotations:
           summary: Prometheus cannot scrape any node of the cluster.
-          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratealltargetsdown
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratealltargetsdown
       - alert: QuorateTargetDown
         expr: up == 0 and on (job, instance) (up{job=~".*quorate.*"} or last_over_time(quorate_build_info[1d]))
         for: 5m
@@ -17,7 +17,7 @@ groups:
           severity: warning
         annotations:
           summary: Prometheus cannot scrape {{ $labels.instance }}.
-          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratetargetdown
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratetargetdown
       - alert: QuorateNoQuorum
         expr: (sum without (peer) (quorate_network_peer_up) + 1) <= quorate_cluster_members / 2 or sum without (op, outcome) (increase(quorate_proposer_requests_total{op="read",outcome="applied"}[3m])) == 0 and quorate_cluster_epoch > 0
         for: 1m
@@ -25,7 +25,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} reaches no quorum and answers nothing."
-          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratenoquorum
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratenoquorum
       - alert: QuorateMembersDown
         expr: max without (instance, pod) (quorate_network_peer_up) == 0
         for: 5m
@@ -33,7 +33,7 @@ groups:
           severity: warning
         annotations:
           summary: No other member hears {{ $labels.peer }}.
-          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratemembersdown
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratemembersdown
       - alert: QuorateNoFaultToleranceLeft
         expr: (sum without (peer) (quorate_network_peer_up) + 1) == floor(quorate_cluster_members / 2) + 1 and quorate_cluster_members > 2 unless quorate_cluster_joint == 1
         for: 5m
@@ -41,7 +41,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} hears just a majority: one more failure stops the cluster."
-          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratenofaulttoleranceleft
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratenofaulttoleranceleft
       - alert: QuorateMemberBehind
         expr: max without (instance, pod) (quorate_repair_behind) == 1
         for: 10m
@@ -49,7 +49,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.member }} still lacks what the others hold."
-          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratememberbehind
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratememberbehind
       - alert: QuorateOutcomeUnknown
         expr: increase(quorate_proposer_outcome_unknown_total[10m]) > 0
         for: 0m
@@ -57,7 +57,7 @@ groups:
           severity: warning
         annotations:
           summary: Clients of {{ $labels.instance }} were told that nobody can say whether their operation counts.
-          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quorateoutcomeunknown
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateoutcomeunknown
       - alert: QuorateHighFsyncDurations
         expr: histogram_quantile(0.99, rate(quorate_disk_batch_fsync_duration_seconds_bucket[5m])) > 0.1
         for: 10m
@@ -65,7 +65,7 @@ groups:
           severity: warning
         annotations:
           summary: The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to make a write durable.
-          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratehighfsyncdurations
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratehighfsyncdurations
       - alert: QuorateDiskFillingUp
         expr: quorate_disk_available_bytes < quorate_disk_size_bytes / 10 or quorate_disk_available_bytes < clamp_max(quorate_disk_size_bytes / 2, 2^30)
         for: 10m
@@ -73,7 +73,7 @@ groups:
           severity: warning
         annotations:
           summary: The disk of {{ $labels.instance }} has {{ $value | humanize1024 }}B left.
-          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratediskfillingup
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratediskfillingup
       - alert: QuorateDiskLowSpace
         expr: quorate_disk_full == 1
         for: 1m
@@ -81,7 +81,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} takes no more data: its disk is full."
-          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratedisklowspace
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratedisklowspace
       - alert: QuorateCertificateExpiresSoon
         expr: quorate_tls_certificate_expiry_timestamp_seconds - time() < clamp_max((quorate_tls_certificate_expiry_timestamp_seconds - quorate_tls_certificate_start_timestamp_seconds) * 0.2, 14 * 86400)
         for: 5m
@@ -89,7 +89,7 @@ groups:
           severity: warning
         annotations:
           summary: The certificate {{ $labels.subject }} ({{ $labels.source }}) of {{ $labels.instance }} is due for renewal.
-          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratecertificateexpiressoon
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratecertificateexpiressoon
       - alert: QuorateCertificateExpiryImminent
         expr: quorate_tls_certificate_expiry_timestamp_seconds - time() < clamp_max((quorate_tls_certificate_expiry_timestamp_seconds - quorate_tls_certificate_start_timestamp_seconds) * 0.1, 1 * 86400)
         for: 0m
@@ -97,7 +97,7 @@ groups:
           severity: critical
         annotations:
           summary: The certificate {{ $labels.subject }} ({{ $labels.source }}) of {{ $labels.instance }} is about to expire, or has expired.
-          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratecertificateexpiryimminent
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratecertificateexpiryimminent
       - alert: QuorateCorruption
         expr: quorate_store_damaged > 0
         for: 0m
@@ -105,7 +105,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} found its store damaged and had it replaced."
-          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratecorruption
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratecorruption
       - alert: QuorateAbsurdCounters
         expr: increase(quorate_absurd_counters_total[10m]) > 0
         for: 0m
@@ -113,7 +113,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} was sent what no node of this project sends."
-          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quorateabsurdcounters
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateabsurdcounters
       - alert: QuorateReconfigStuck
         expr: quorate_cluster_joint == 1
         for: 15m
@@ -121,7 +121,7 @@ groups:
           severity: warning
         annotations:
           summary: A change of the members has not ended, says {{ $labels.instance }}.
-          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quoratereconfigstuck
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratereconfigstuck
       - alert: QuorateUpgradeIncomplete
         expr: quorate_store_level > quorate_cluster_level and quorate_cluster_level > 0
         for: 10m
@@ -129,4 +129,4 @@ groups:
           severity: warning
         annotations:
           summary: The store of {{ $labels.instance }} has noted formats that the cluster does not use.
-          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations.md#quorateupgradeincomplete
+          runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateupgradeincomplete

@@ -1,12 +1,12 @@
-import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Example, examplesIn, importedPackages, readExamples, runExample } from "../../tools/checks/examples.ts";
+import { type Example, importedPackages, readExamples, runExample } from "../../tools/checks/examples.ts";
 import { packAll } from "../../tools/pack/pack.ts";
 import { run } from "../../tools/run.ts";
-import { catalogVersion, publishedPackages, readManifest, root } from "../../tools/workspace.ts";
+import { catalogVersion, publishedPackages, readManifest } from "../../tools/workspace.ts";
 
 // The published packages as a stranger gets them: packed, installed by npm into an empty project, examples run there.
 
@@ -14,8 +14,7 @@ const folder = mkdtempSync(join(tmpdir(), "quorate-consume-"));
 const project = join(folder, "project");
 const binaries = join(project, "node_modules/.bin");
 const packages = publishedPackages();
-const pages = globSync("docs/*.md", { cwd: root }).toSorted();
-const examples = [...packages.flatMap(({ path }) => readExamples(path)), ...pages.flatMap(examplesIn)];
+const examples = packages.flatMap(({ path }) => readExamples(path));
 
 /** What the examples import besides quorate, at the versions the workspace pins: "zod@4.6.7". */
 function others(all: readonly Example[]): readonly string[] {

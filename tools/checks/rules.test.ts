@@ -10,25 +10,25 @@ const rules = [
   "",
   "## R2 Frames",
 ].join("\n");
-const mutants = "| flat-ballots | R1 |\n| one-more | R1 |";
+const mutants = 'name: "flat-ballots", name: "one-more"';
 
 describe("the rules", () => {
   it("are written down, cited, and watched by mutants that exist", () => {
     const texts = new Map([["a.ts", "// Of this epoch (R1, R2)."]]);
     expect(ruleProblems(texts, rules, mutants)).toEqual([]);
-    expect(ruleProblems(texts, rules, "| flat-ballots | R1 |")).toEqual([
-      "docs/rules.md: test/mutants/TABLE.md has no one-more",
+    expect(ruleProblems(texts, rules, 'name: "flat-ballots"')).toEqual([
+      "docs/internals/rules.md: test/mutants/registry has no one-more",
     ]);
   });
 
   it("miss one that is cited, and have none that nobody cites", () => {
     const texts = new Map([
       ["a.ts", "// As R1 and R17 say."],
-      ["docs/rules.md", "R2"],
+      ["docs/internals/rules.md", "R2"],
     ]);
     expect(ruleProblems(texts, rules, mutants)).toEqual([
-      "a.ts: cites R17, which docs/rules.md does not have",
-      "docs/rules.md: nothing cites R2",
+      "a.ts: cites R17, which docs/internals/rules.md does not have",
+      "docs/internals/rules.md: nothing cites R2",
     ]);
   });
 });

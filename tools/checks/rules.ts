@@ -1,19 +1,19 @@
-// The rules of docs/rules.md and those who cite them.
+// The rules of docs/internals/rules.md and those who cite them.
 
 /** Where rules are written down, and where their mutants are. */
-export const rulesFile = "docs/rules.md";
-export const mutantsFile = "test/mutants/TABLE.md";
+export const rulesFile = "docs/internals/rules.md";
+export const mutantsFolder = "test/mutants/registry";
 
 /** Numbers begin with R1: tests of reports make up R0. */
-const citation = /\bR[1-9]\d?\b/g;
-const heading = /^#+ (R\d+) /gm;
+const citation = /\b(?:R[1-9]\d?|T[1-9])\b/g;
+const heading = /^#+ ([RT]\d+) /gm;
 /** What follows "Watched by", up to the end of the paragraph. */
 const watchers = /^.*Watched by[^]*?(?=\n\n|$(?![^]))/gm;
 const mutantName = /`([a-z]+(?:-[a-z]+)+)`/g;
 
 /**
  * What is wrong between the rules and the rest: a rule that is cited and not written down, one that nobody cites, and a
- * mutant that is named and does not exist. `texts` are the sources by path.
+ * mutant that is named and does not exist. `texts` are the sources by path, and `mutants` is the source of the registry.
  */
 export function ruleProblems(texts: ReadonlyMap<string, string>, rules: string, mutants: string): readonly string[] {
   const written = new Set([...rules.matchAll(heading)].map(([, rule]) => rule));
@@ -31,7 +31,7 @@ export function ruleProblems(texts: ReadonlyMap<string, string>, rules: string, 
       .map(([rule, file]) => `${file}: cites ${rule}, which ${rulesFile} does not have`),
     ...[...written].filter((rule) => !cited.has(rule ?? "")).map((rule) => `${rulesFile}: nothing cites ${rule}`),
     ...named
-      .filter((name) => !mutants.includes(`| ${name} |`))
-      .map((name) => `${rulesFile}: ${mutantsFile} has no ${name}`),
+      .filter((name) => !mutants.includes(`"${name}"`))
+      .map((name) => `${rulesFile}: ${mutantsFolder} has no ${name}`),
   ];
 }

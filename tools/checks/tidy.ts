@@ -1,7 +1,8 @@
-import { existsSync, globSync, readFileSync } from "node:fs";
+import { existsSync, globSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { folders } from "../layout.ts";
-import { mutantsFile, ruleProblems, rulesFile } from "./rules.ts";
+import { linkProblems } from "./links.ts";
+import { mutantsFolder, ruleProblems, rulesFile } from "./rules.ts";
 import { readManifest, root, type WorkspacePackage, workspacePackages } from "../workspace.ts";
 
 // What no other tool looks at: the shape of the workspace, the READMEs, and marks that must not stay in a text.
@@ -68,26 +69,36 @@ function byCodeUnits(a: string, b: string): number {
 }
 
 function readText(path: string): string | undefined {
-  return existsSync(join(root, path)) ? readFileSync(join(root, path), "utf8") : undefined;
+  const isFile = statSync(join(root, path), { throwIfNoEntry: false })?.isFile() === true;
+  return isFile ? readFileSync(join(root, path), "utf8") : undefined;
+}
+
+function isPresent(path: string): boolean {
+  return existsSync(join(root, path));
 }
 
 function problems(): readonly string[] {
   const all = workspacePackages();
   const repository = readManifest(".");
-  const texts = globSync("{*,{packages,apps,protos,deploy,test,tools}/**/*}.{ts,tsx,css,cjs,md,proto,yaml}", {
+  const texts = globSync("{*,{packages,apps,protos,deploy,docs,test,tools}/**/*}.{ts,tsx,css,cjs,md,proto,yaml}", {
     cwd: root,
     exclude: (path) => /(^|\/)(node_modules|dist|gen|pnpm-lock\.yaml)$/.test(path),
   });
   const sources = new Map(texts.map((file) => [file, readText(file) ?? ""]));
+  const pages = [...sources.keys(), ...globSync(".{changeset,github}/**/*.md", { cwd: root })].filter((file) =>
+    file.endsWith(".md"),
+  );
+  const mutants = [...sources].filter(([file]) => file.startsWith(mutantsFolder)).map(([, text]) => text);
   return [
     ...(repository.scripts?.["pnpm"]?.endsWith(` ${repository.packageManager}`)
       ? []
       : ["package.json: the script pnpm and packageManager name different versions"]),
     ...[...sources].flatMap(([file, text]) => findMarks(file, text)),
-    ...globSync("docs/*.md", { cwd: root }).flatMap((file) =>
-      pathProblems(file, readText(file) ?? "", (path) => existsSync(join(root, path))),
-    ),
-    ...ruleProblems(sources, readText(rulesFile) ?? "", readText(mutantsFile) ?? ""),
+    ...pages
+      .filter((file) => file.startsWith("docs/"))
+      .flatMap((file) => pathProblems(file, readText(file) ?? "", isPresent)),
+    ...pages.flatMap((file) => linkProblems(file, { exists: isPresent, read: readText })),
+    ...ruleProblems(sources, readText(rulesFile) ?? "", mutants.join("\n")),
     ...[".", ...all.map(({ path }) => path).filter((path) => path !== "test")].flatMap((path) =>
       existsSync(join(root, path, "README.md")) ? [] : [`${path}: README.md is missing`],
     ),

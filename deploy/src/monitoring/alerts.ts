@@ -144,7 +144,7 @@ export const alerts: readonly Alert[] = [
   },
 ];
 
-const manual = "https://github.com/quorate/quorate/blob/main/docs/operations.md";
+const manual = "https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md";
 
 /** The file that Prometheus reads. */
 export function ruleFile(): object {

@@ -1,12 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-const text = readFileSync(join(import.meta.dirname, "../../../docs/operations.md"), "utf8");
+const read = (page: string): string => readFileSync(join(import.meta.dirname, "../../..", page), "utf8");
 
 /** What the manual says of each metric, by its name. A test of the node keeps that table complete. */
 export const told: ReadonlyMap<string, string> = new Map(
-  text
-    .slice(text.indexOf("\n## Metrics"))
+  read("docs/reference/metrics.md")
     .split("\n")
     .filter((line) => line.startsWith("| `quorate_"))
     .flatMap((line) => {
@@ -15,5 +14,7 @@ export const told: ReadonlyMap<string, string> = new Map(
     }),
 );
 
-/** The headings of the manual. */
-export const headings: readonly string[] = [...text.matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) => heading);
+/** The headings of the alert runbooks. */
+export const headings: readonly string[] = [...read("docs/operations/alerts.md").matchAll(/^#+ (.+)$/gm)].map(
+  ([, heading = ""]) => heading,
+);

@@ -153,7 +153,7 @@ export interface Client {
   ): Promise<Progress>;
   /**
    * Lets the cluster use the newest formats; resolves at once if it does. From then on no older release can be started on
-   * any member's data (docs/operations.md).
+   * any member's data (docs/operations/upgrading.md).
    */
   upgrade(options?: ChangeOptions): Promise<Progress>;
   /** The change of the members that runs, if one does. */

@@ -40,7 +40,7 @@ const gibibyte = 1024 ** 3;
 const slowSyncUs = 20_000;
 const lateSyncUs = 100_000;
 
-/** Below it a node takes no more data soon (docs/operations.md). */
+/** Below it a node takes no more data soon (docs/operations/sizing.md). */
 const littleRoom = gibibyte;
 const usualFiles = 1_024;
 /** The share of a limit that is taken when it is worth a word. */

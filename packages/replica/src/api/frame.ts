@@ -13,7 +13,7 @@ import type {
 import type { Standing } from "./standing.ts";
 
 /**
- * Everything one peer says to another in one tick (`docs/architecture.md`). The header is named once:
+ * Everything one peer says to another in one tick (`docs/internals/architecture.md`). The header is named once:
  * `cluster`, `to`, `epoch` and `configuration` fence every message of the frame (R2, R12).
  */
 export interface Frame {

@@ -82,7 +82,7 @@ const streaksMax = 4096;
 
 /**
  * The origin's side of forwarding: finds the preferred proposer of a key, and waits for the fate of batches sent to it.
- * Leadership is a hint: a wrong one costs only time (`docs/architecture.md`).
+ * Leadership is a hint: a wrong one costs only time (`docs/internals/architecture.md`).
  */
 export class Forwarder {
   readonly #options: ForwarderOptions;

@@ -21,7 +21,7 @@ const readsMax = 64;
 const readKinds: ReadonlySet<Message["body"]["kind"]> = new Set(["read", "confirm", "observed", "confirmed"]);
 
 /**
- * Gathers the messages of one tick into one frame for each link (`docs/architecture.md`). A frame ends early when its
+ * Gathers the messages of one tick into one frame for each link (`docs/internals/architecture.md`). A frame ends early when its
  * header changes, when it would exceed the limit and when it has enough reads; order within a link is kept.
  *
  * If there are `attempted` replies, they are sent first, and all other messages a turn later. If this node stops in
