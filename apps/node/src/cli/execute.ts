@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import { ProcessGroup } from "./process-group.ts";
+import { handleSignals, killOnDeath } from "./supervision.ts";
 
 /** The exit codes of a shell for a program that is not there, and for one that a signal ended, plus its number. */
 const notFound = 127;
@@ -8,7 +9,7 @@ const signalled = 128;
 
 /**
  * Runs a program to its end, on this terminal. Resolves with what is wrong, such as "ended with 3", or with nothing if it
- * ended well.
+ * ended well. If this process is terminated meanwhile, it ends the program first.
  */
 export function execute(
   [program = "", ...rest]: readonly string[],
@@ -20,9 +21,19 @@ export function execute(
       env: { ...process.env, ...variables },
       stdio: ["pipe", "inherit", "inherit"],
     });
+    let received: NodeJS.Signals | undefined;
+    const terminate = (name: NodeJS.Signals): void => {
+      if (received !== undefined) return;
+      received = name;
+      child.kill("SIGTERM");
+      setTimeout(() => child.kill("SIGKILL"), graceMsDefault);
+    };
+    const stopHandling = handleSignals({ SIGTERM: terminate, SIGHUP: terminate });
     child.once("error", (error) => resolve(`cannot be run: ${error.message}`));
     child.once("close", (code, signal) => {
-      if (code === 0) resolve(undefined);
+      stopHandling();
+      if (received !== undefined) process.kill(process.pid, received);
+      else if (code === 0) resolve(undefined);
       else resolve(code === null ? `was ended by ${signal}` : `ended with ${code}`);
     });
     // It need not read.
@@ -63,7 +74,7 @@ export async function runTo(
     });
   });
   const group = detached && child.pid !== undefined ? new ProcessGroup(child.pid) : undefined;
-  const untie = group?.tie();
+  const untie = group?.tie() ?? (child.pid === undefined ? undefined : killOnDeath(child.pid));
   const send = (name: NodeJS.Signals): boolean => (group === undefined ? child.kill(name) : group.signal(name));
   let killing: NodeJS.Timeout | undefined;
   const terminate = (): void => {
@@ -79,10 +90,21 @@ export async function runTo(
   on(end, terminate);
   // In the foreground the terminal has already sent it.
   on(interrupt, () => void group?.signal("SIGINT"));
+  // The default action of a signal, also of a repeated one, would end this process before the program has cleaned up.
+  const stopHandling = handleSignals({
+    SIGTERM: terminate,
+    SIGHUP: terminate,
+    SIGQUIT: terminate,
+    // The first one arrives through `interrupt`.
+    SIGINT: () => interrupt.aborted && group?.signal("SIGINT"),
+    SIGUSR1: (name) => child.kill(name),
+    SIGUSR2: (name) => child.kill(name),
+  });
   const code = await exited;
   // The background jobs of a script ignore SIGINT.
   if (group !== undefined) on(interrupt, terminate);
   await group?.exited();
+  stopHandling();
   over.abort();
   clearTimeout(killing);
   untie?.();

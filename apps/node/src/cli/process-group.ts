@@ -1,6 +1,6 @@
-import { spawn } from "node:child_process";
 import { readFileSync, readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { handleSignals, killOnDeath } from "./supervision.ts";
 
 /** The processes of a command that was started as the leader of a new group. */
 export class ProcessGroup {
@@ -29,12 +29,8 @@ export class ProcessGroup {
    * this process dies. Signals from the terminal or a supervisor do not reach another group.
    */
   tie(): () => void {
-    // The pipe closes without a line only when this process dies.
-    const script = `read -r line || kill -s KILL -- -${this.#id}`;
-    const watchdog = spawn("/bin/sh", ["-c", script], { detached: true, stdio: ["pipe", "ignore", "ignore"] });
-    // An image without a shell runs the command without the watchdog.
-    watchdog.on("error", () => undefined).stdin.on("error", () => undefined);
-    const relays = Object.entries({
+    const spare = killOnDeath(-this.#id);
+    const stopRelaying = handleSignals({
       SIGTSTP: () => {
         this.signal("SIGSTOP");
         process.kill(process.pid, "SIGSTOP");
@@ -42,10 +38,9 @@ export class ProcessGroup {
       SIGCONT: () => this.signal("SIGCONT"),
       SIGWINCH: () => this.signal("SIGWINCH"),
     });
-    for (const [name, relay] of relays) process.on(name, relay);
     return () => {
-      for (const [name, relay] of relays) process.off(name, relay);
-      watchdog.stdin.end("\n");
+      stopRelaying();
+      spare();
     };
   }
 

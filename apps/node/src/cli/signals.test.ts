@@ -1,0 +1,101 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+
+const patience = { timeout: 10_000 };
+
+/** A process that supervises a script as `lock` or `watch` does. */
+const supervisor = `import { writeFileSync } from "node:fs";
+  import { execute, interruption, runTo } from ${JSON.stringify(new URL("execute.ts", import.meta.url).href)};
+  const [mode, program] = [process.argv[2], ["sh", "job.sh"]];
+  const lock = () => {
+    const [stop, end, interrupt] = [interruption(), new AbortController(), new AbortController()];
+    stop.onabort = () => (stop.reason === "SIGINT" ? interrupt : end).abort();
+    return runTo(program, {}, { end: end.signal, interrupt: interrupt.signal, isForeground: mode === "foreground" });
+  };
+  const ended = mode === "watch" ? execute(program, {}, new Uint8Array()) : lock();
+  writeFileSync("started", "");
+  process.exitCode = await ended;`;
+
+/** Logs the signals that it gets, and exits with 3 once the file `finish` exists. */
+const job = `for name in TERM INT USR1 USR2; do trap "echo $name >> log" $name; done
+  echo $$ > pid
+  while [ -e job.sh ] && [ ! -e finish ]; do sleep 0.02; done
+  exit 3`;
+
+async function start(mode: "group" | "foreground" | "watch") {
+  const cwd = mkdtempSync(join(tmpdir(), "signals-"));
+  const write = (name: string, text = "") => writeFileSync(join(cwd, name), text);
+  const read = (name: string) => readFileSync(join(cwd, name), "utf8");
+  write("main.mjs", supervisor);
+  write("job.sh", job);
+  const parent = spawn(process.execPath, ["main.mjs", mode], { cwd, stdio: "ignore" });
+  const exit = once(parent, "exit").then(([code, signal]: unknown[]) => code ?? signal);
+  onTestFinished(() => {
+    parent.kill("SIGKILL");
+    rmSync(cwd, { recursive: true });
+  });
+  await vi.waitFor(() => expect(read("started") + read("pid")).toMatch(/\n$/), patience);
+  const stat = `/proc/${read("pid").trim()}/stat`;
+  return {
+    parent,
+    isRunning: () => existsSync(stat) && !readFileSync(stat, "utf8").includes(") Z "),
+    logged: (...names: string[]) => vi.waitFor(() => expect(read("log").trim().split("\n")).toEqual(names), patience),
+    finish: () => {
+      write("finish");
+      return exit;
+    },
+  };
+}
+
+describe("a command that runs with a lock", { timeout: 30_000 }, () => {
+  it.each([
+    ["SIGTERM", "group"],
+    ["SIGHUP", "foreground"],
+    ["SIGQUIT", "group"],
+  ] as const)("may clean up when %s is repeated (%s)", async (name, mode) => {
+    const { parent, logged, finish } = await start(mode);
+    parent.kill(name);
+    await logged("TERM");
+    parent.kill(name);
+    expect(await finish()).toBe(3);
+  });
+
+  it("gets each Ctrl-C once, and a SIGTERM that follows", async () => {
+    const { parent, logged, finish } = await start("group");
+    parent.kill("SIGINT");
+    await logged("INT");
+    parent.kill("SIGINT");
+    await logged("INT", "INT");
+    parent.kill("SIGTERM");
+    await logged("INT", "INT", "TERM");
+    expect(await finish()).toBe(3);
+  });
+
+  it("gets SIGUSR1 and SIGUSR2", async () => {
+    const { parent, logged, finish } = await start("group");
+    parent.kill("SIGUSR2");
+    await logged("USR2");
+    parent.kill("SIGUSR1");
+    await logged("USR2", "USR1");
+    expect(await finish()).toBe(3);
+  });
+
+  it("is killed with its supervisor in the foreground too", async () => {
+    const { parent, isRunning } = await start("foreground");
+    expect(isRunning()).toBe(true);
+    parent.kill("SIGKILL");
+    await vi.waitFor(() => expect(isRunning()).toBe(false), patience);
+  });
+});
+
+it("a terminated watch ends its command, and waits for it", { timeout: 30_000 }, async () => {
+  const { parent, logged, finish, isRunning } = await start("watch");
+  parent.kill("SIGTERM");
+  await logged("TERM");
+  expect([parent.exitCode, parent.signalCode]).toEqual([null, null]);
+  expect([await finish(), isRunning()]).toEqual(["SIGTERM", false]);
+});
