@@ -1,5 +1,5 @@
 // For the programs of this repository that speak TLS as the client does; no part of what is promised to others.
-export { type Shown, commonNamesOf, hostsOf, moment, named, refusal, untimely } from "./tls/certificate.ts";
+export { type Shown, commonNamesOf, hostsOf, lacksUsage, moment, named, refusal, untimely } from "./tls/certificate.ts";
 export {
   type Credentials,
   type Pair,

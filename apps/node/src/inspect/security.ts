@@ -1,7 +1,7 @@
 import type { Examined, SecurityFinding } from "@quorate/client";
 import { moment, named, untimely } from "@quorate/client/tls";
 import type { Certificates } from "../tls/certificates.ts";
-import { authoritiesInUse, issuersOf, parseCertificates, sharesAuthority } from "../tls/chain.ts";
+import { authoritiesInUse, issuersOf, missingUsage, parseCertificates, sharesAuthority } from "../tls/chain.ts";
 import { authorityEndsSoon } from "../tls/soon.ts";
 import { type Finding, Findings } from "./finding.ts";
 
@@ -53,7 +53,10 @@ export function securityFindings(about: string, security: readonly SecurityFindi
 
 type Peer = Pick<Examined, "member" | "peerChain" | "peerAuthorities">;
 
-/** Finds a node whose certificate and CA file were both replaced: it looks right to itself, and to nobody else. */
+/**
+ * Finds a node that the other members would refuse: its certificate and CA file were both replaced, so that it looks right
+ * only to itself, or its chain does not allow the key usages of a node.
+ */
 export function mutualTrustFindings({ member, peerChain = "" }: Peer, all: readonly Peer[]): readonly Finding[] {
   const findings = new Findings(member);
   const distrusting = all.filter(({ member: other, peerAuthorities = "" }) => {
@@ -62,6 +65,15 @@ export function mutualTrustFindings({ member, peerChain = "" }: Peer, all: reado
   if (distrusting.length > 0) {
     const names = distrusting.map((other) => other.member).join(", ");
     findings.must("certificate", `the CA of its peer certificate is not trusted by ${names}`, trustIt);
+  }
+  const missing = all
+    .filter((other) => other.member !== member)
+    .map(({ peerAuthorities = "" }) => missingUsage(peerChain, peerAuthorities))
+    .find((each) => each !== undefined);
+  if (missing !== undefined) {
+    const todo =
+      "renew it with serverAuth and clientAuth, from a CA that allows both: open connections go on, and new ones fail";
+    findings.must("certificate", `other members refuse its peer certificate, because ${missing}`, todo);
   }
   return findings.all;
 }

@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { certificatesIn } from "@quorate/client/tls";
+import { certificatesIn, lacksUsage, named } from "@quorate/client/tls";
 import type { Identities } from "./identities.ts";
 
 /** A CA certificate and the file that it was read from. */
@@ -44,6 +44,18 @@ export function authoritiesInUse({ clients, peers }: Identities): readonly Autho
     });
   });
   return [...new Map(found.map((each) => [each.certificate.fingerprint256, each])).values()];
+}
+
+/** Why a chain that leads to `authorities` cannot identify a node, which is both a server and a client; undefined if it can. */
+export function missingUsage(chain: string, authorities: string): string | undefined {
+  const certificates = parseCertificates(chain);
+  const issuers = issuersOf(certificates, parseCertificates(authorities));
+  if (issuers === undefined) return undefined;
+  for (const certificate of [...certificates.slice(0, 1), ...issuers]) {
+    const use = (["serverAuth", "clientAuth"] as const).find((each) => lacksUsage(certificate, each));
+    if (use !== undefined) return `the extended key usage of ${named(certificate)} lacks ${use}`;
+  }
+  return undefined;
 }
 
 /** Whether the peer CA also vouches for certificates that a client CA issues. */

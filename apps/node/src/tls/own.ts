@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { hostsOf, named } from "@quorate/client/tls";
 import type { Identity } from "./identities.ts";
-import { issuersOf, parseCertificates } from "./chain.ts";
+import { issuersOf, missingUsage, parseCertificates } from "./chain.ts";
 
 /** Why other nodes would refuse what this one shows at its address, a host and a port. */
 export function problemsOfOwn({ credentials, authorities }: Identity, address: string): readonly string[] {
@@ -24,5 +24,7 @@ export function problemsOfOwn({ credentials, authorities }: Identity, address: s
       `${named(certificate, origin)} does not come from ${authorities.origin}, so that other nodes refuse it`,
     );
   }
+  const missing = authorities && missingUsage(own.chain, authorities.text);
+  if (missing !== undefined) problems.push(`other nodes refuse ${origin}, because ${missing}`);
   return problems;
 }

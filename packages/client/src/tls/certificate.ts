@@ -82,7 +82,7 @@ export function refusal(code: string, { certificate, host, authorities, now }: S
   }
   if (code === "INVALID_PURPOSE") {
     const use = host === undefined ? "clientAuth" : "serverAuth";
-    return `${it} may not be used for this: its extended key usage lacks ${use}; nodes need both serverAuth and clientAuth`;
+    return `${it} may not be used for this: ${whyUnusable(certificate, use)}; nodes need both serverAuth and clientAuth`;
   }
   if (code === "ERR_TLS_CERT_ALTNAME_INVALID") {
     const hosts = hostsOf(certificate);
@@ -90,4 +90,20 @@ export function refusal(code: string, { certificate, host, authorities, now }: S
     return `${it} ${names}, and not for ${host}: use such an address, or make a certificate that names ${host}`;
   }
   return `${it} is not valid (${code})`;
+}
+
+const usageIds = { serverAuth: "1.3.6.1.5.5.7.3.1", clientAuth: "1.3.6.1.5.5.7.3.2" };
+
+/** Whether the extended key usage of a certificate excludes this use. A certificate without that extension allows any. */
+export function lacksUsage(certificate: X509Certificate, use: keyof typeof usageIds): boolean {
+  // Node.js calls the extended key usage `keyUsage`.
+  const { keyUsage } = certificate as { readonly keyUsage: readonly string[] | undefined };
+  return keyUsage?.includes(usageIds[use]) === false;
+}
+
+/** OpenSSL reports one code for the key usage and the extended key usage of every certificate in the chain. */
+function whyUnusable(certificate: X509Certificate, use: keyof typeof usageIds): string {
+  if (lacksUsage(certificate, use)) return `its extended key usage lacks ${use}`;
+  const issuers = `its issuer ${nameIn(certificate.issuer)} or of a CA above it`;
+  return `the extended key usage of ${issuers} lacks ${use}, or its own key usage lacks digitalSignature`;
 }
