@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { describe, expect, it, vi } from "vitest";
-import { FakeNode, Refusal, never, unusedUrl } from "../fake-node.test-support.ts";
+import { Refusal, never, unusedUrl } from "../fake-node.test-support.ts";
 import { clientOf, failureOf, muteUrl, nodes } from "../harness.test-support.ts";
 
 /** Refuses the first call of a method and serves the others as usual. */
