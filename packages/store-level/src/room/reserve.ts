@@ -160,6 +160,8 @@ export class Reserve {
   /** Waits for room where there is none, and for a ballast that is too small, but no longer than that. */
   async wait(patienceMs: number): Promise<void> {
     const [filling, endMs] = [this.#filling, performance.now() + patienceMs];
+    // The last measurement may predate the batches that made the ballast grow.
+    if (filling !== undefined) this.#measure();
     if (filling !== undefined && this.#isExposed) {
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, patienceMs);
