@@ -6,9 +6,11 @@ import type { Command } from "commander";
  */
 export function checkFlags(program: Command, start: Command): void {
   // A wrapper script sets these and lets its caller override them, so the last value wins.
-  const overridable = new Set([...program.options, ...start.options].map((option) => option.name()));
-  // `start` validates its values itself, together with those of the environment and the configuration file.
-  for (const command of withSubcommands(program)) if (command !== start) checkValues(command, overridable);
+  const overridable = new Set(program.options.map((option) => option.name()));
+  // `start` validates its values itself, together with those of the environment and the configuration file, and `doctor`
+  // must accept the same command line.
+  const others = withSubcommands(program).filter((command) => command !== start && command.name() !== "doctor");
+  for (const command of others) checkValues(command, overridable);
   program.hook("preSubcommand", (_, command) => {
     const misplaced = program.options.find((option) => program.getOptionValueSource(option.attributeName()) === "cli");
     if (command === start && misplaced !== undefined) {

@@ -49,7 +49,7 @@ export function memberNamed(name: string, store = `store-${name}`): Member {
 export function stableOf(names: readonly string[], epoch = 1): Configuration {
   const first = formed(memberNamed("n1"), "c1" as Configuration["id"]);
   const parent = epoch === 1 ? undefined : ("c0" as Configuration["id"]);
-  return { ...first, epoch, parent, members: names.map((name) => memberNamed(name)) };
+  return { ...first, epoch, parent, members: names.map((name) => memberNamed(name)), joined: names.map(() => 1) };
 }
 
 /** A replica in memory: one register map, applied at once. Any method may be replaced. */
