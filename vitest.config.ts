@@ -23,7 +23,7 @@ process.env["SEED"] = String(chooseSeed(process.env["SEED"]));
 const excluded = ["**/node_modules/**", "**/dist/**", "test/rehearsal/**"];
 
 /** The tests of `npm run test:long`: slow ones, and those that need root or a system package. */
-const long = ["**/*.long.test.ts", "test/{browser,consume}/**/*.test.ts"];
+const long = ["**/*.long.test.ts", "test/{browser,chaos,cluster,consume,log}/**/*.test.ts"];
 
 /**
  * The tests of folders without a state or a platform, of which one leaves nothing behind for the next. What replaces a

@@ -1,6 +1,5 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { kill } from "./kill.ts";
 import { type Mutant, mutated } from "./mutant.ts";
 import { mutantNamed, mutants } from "./registry/index.ts";
 import { stated } from "./table.ts";
@@ -22,6 +21,11 @@ describe("the registry of mutants", () => {
     }
   });
 
+  it("names test files that exist", () => {
+    const files = mutants.flatMap(({ killer }) => (killer.by === "scenario" ? [killer.file] : []));
+    expect([...new Set(files)].filter((file) => !existsSync(new URL(`../../${file}`, import.meta.url)))).toEqual([]);
+  });
+
   it("notices a text that is there no more, or twice", () => {
     const [first] = mutants as readonly [Mutant];
     const [{ file, from }] = first.rewrites as readonly [Mutant["rewrites"][number]];
@@ -37,33 +41,5 @@ describe("the registry of mutants", () => {
     expect(rows.length, "npm run mutants writes the table").toBe(mutants.length);
     for (const [index, mutant] of mutants.entries()) expect(rows[index]).toContain(stated(mutant));
     expect(rows.filter((row) => row.includes("**survived**"))).toEqual([]);
-  });
-});
-
-/** One of each kind that a moment is enough for. All of them: `npm run mutants`. */
-const quick = [
-  "accept-below-the-promise",
-  "lowest-promise-wins",
-  "retry-without-test",
-  "no-fence",
-  "floor-not-raised",
-  "answer-before-sync",
-  "created-without-floor",
-  "configuration-compared-by-epoch",
-].map(mutantNamed);
-
-describe("the tests of the protocol", () => {
-  it("count only where they pass without the mutant", async () => {
-    const mutant = mutantNamed("birth-not-kept");
-    const killer = {
-      by: "scenario",
-      file: "packages/replica/src/operations/operation.test.ts",
-      test: "no such test",
-    } as const;
-    await expect(kill({ ...mutant, killer })).rejects.toThrow("do not pass without it");
-  });
-
-  it.each(quick.map((mutant) => [mutant.name, mutant] as const))("kill %s", async (_, mutant) => {
-    expect(await kill(mutant)).toMatchObject({ killed: true });
   });
 });

@@ -160,7 +160,7 @@ export const durability: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/store-level/src/presence.test.ts", "was renamed acknowledges no more"),
+    killer: scripted("packages/store-level/src/presence.long.test.ts", "was renamed acknowledges no more"),
   },
   {
     name: "page-with-gaps",
@@ -173,7 +173,7 @@ export const durability: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/store-level/src/records/page.test.ts", "by their size"),
+    killer: scripted("packages/store-level/src/records/page.long.test.ts", "by their size"),
   },
   {
     name: "damage-unread",

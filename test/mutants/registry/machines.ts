@@ -1,6 +1,6 @@
 import { type Mutant, scripted } from "../mutant.ts";
 
-const runnerTest = "apps/node/src/machines/runner.test.ts";
+const runnerTest = "apps/node/src/machines/runner.long.test.ts";
 const suspects = "apps/node/src/machines/suspects.ts";
 
 /** Mutants of how a node runs the code of machines. */

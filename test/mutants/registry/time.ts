@@ -2,7 +2,7 @@ import { type Mutant, scripted } from "../mutant.ts";
 
 const room = "apps/node/src/leases/";
 const keeperTest = `${room}keeper.test.ts`;
-const handlersTest = `${room}handlers.test.ts`;
+const handlersTest = `${room}handlers.long.test.ts`;
 
 /** What ends by time. */
 export const time: readonly Mutant[] = [
@@ -140,7 +140,7 @@ export const time: readonly Mutant[] = [
         to: "this.#duties.set(register, atMs + ttlMs / 2 - this.#clock.now(), atMs + ttlMs);",
       },
     ],
-    killer: scripted("apps/node/src/leases/storm.test.ts", "one holder at a time"),
+    killer: scripted("apps/node/src/leases/storm.long.test.ts", "one holder at a time"),
   },
   {
     name: "alarm-rung-again",
@@ -166,7 +166,7 @@ export const time: readonly Mutant[] = [
         to: "if (left.length >= 0) return",
       },
     ],
-    killer: scripted("apps/node/src/leases/storm.test.ts", "one holder at a time"),
+    killer: scripted("apps/node/src/leases/storm.long.test.ts", "one holder at a time"),
   },
   {
     name: "timeout-releases-holder",
@@ -205,7 +205,7 @@ export const time: readonly Mutant[] = [
         to: "grant !== undefined;",
       },
     ],
-    killer: scripted("apps/node/src/leases/storm.test.ts", "does not revive its lock"),
+    killer: scripted("apps/node/src/leases/storm.long.test.ts", "does not revive its lock"),
   },
   {
     name: "attach-renews",
@@ -270,7 +270,7 @@ export const time: readonly Mutant[] = [
         to: "const dueBy = undefined;",
       },
     ],
-    killer: scripted("apps/node/src/leases/storm.test.ts", "fire before the next transition"),
+    killer: scripted("apps/node/src/leases/storm.long.test.ts", "fire before the next transition"),
   },
   {
     name: "forwarded-overtakes-alarm",
@@ -296,7 +296,7 @@ export const time: readonly Mutant[] = [
         to: "if (due.size < 0) throw",
       },
     ],
-    killer: scripted("apps/node/src/leases/storm.test.ts", "fire before the next transition"),
+    killer: scripted("apps/node/src/leases/storm.long.test.ts", "fire before the next transition"),
   },
   {
     name: "unchosen-alarm-fires",

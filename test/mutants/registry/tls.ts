@@ -8,7 +8,7 @@ const nodesOnly = scripted(
 const access = "apps/node/src/access/";
 const peerRules = `${access}peer-authenticator.test.ts`;
 const toggled = scripted(
-  `${access}peer-authentication.test.ts`,
+  `${access}peer-authentication.long.test.ts`,
   "requires the peer key while authentication is enabled, of open streams too, and fails no write",
 );
 const userCertificates = scripted(

@@ -54,7 +54,7 @@ export interface WireStatus {
   readonly retryAfterSeconds?: number;
 }
 
-/** The one table of reasons; README.md lists it for users. */
+/** The one table of reasons; docs/reference/errors.md lists it for users. */
 export const wireStatus: Readonly<Record<EdgeReason, WireStatus>> = {
   NO_QUORUM: { code: status.UNAVAILABLE, http: 503, retryAfterSeconds: 1 },
   NOT_READY: { code: status.UNAVAILABLE, http: 503, retryAfterSeconds: 1 },

@@ -72,7 +72,9 @@ describe.each(releases)("what release %s stored", (release) => {
       const valuesOf = ({ keys }: Contents) => new Map(Object.entries(keys).map(([key, entry]) => [key, entry?.value]));
       const restored = await contentsOf([info.httpUrl], Object.keys(expected.keys), root);
       expect(valuesOf(restored)).toEqual(valuesOf(expected));
-      await expectFeatures({ directory, ...info }, features);
+      // A restore also raises every fencing token above those that the old cluster may have issued (R25).
+      const holder = { fence: expect.toSatisfy((fence: number) => fence > features.fence) };
+      await expectFeatures({ directory, ...info }, { ...features, observed: { ...features.observed, holder } });
     });
   });
 

@@ -5,7 +5,7 @@ import { clientOf, failureOf, nodes } from "../harness.test-support.ts";
 // All of this also holds with nodes that have no sessions, to which every operation goes as a call of its own.
 FakeNode.hasSessions = false;
 
-await import("./endpoints.test.ts");
+await import("./endpoints.long.test.ts");
 await import("../interrupt.test.ts");
 
 describe("a deadline of an operation that is a call of its own", () => {

@@ -1,0 +1,184 @@
+import { readFileSync } from "node:fs";
+import type { IncomingMessage } from "node:http";
+import { request } from "node:https";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { type Client, connect } from "@quorate/client";
+import { type Cluster, startCluster } from "@quorate/demo";
+import { openLog } from "@quorate/log";
+import { open } from "@quorate/node";
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFailed, onTestFinished } from "vitest";
+import reminder from "./cluster/leases/reminder.ts";
+import { quorate } from "./cluster/support/cli.ts";
+
+// Every feature once, on three real processes with TLS and authentication. The tests share the cluster; the last ones
+// change its members. The long suite tests each feature in depth.
+
+const machines = ["cluster/leases/reminder.ts", "cluster/machines/borrowed.ts"].flatMap((file) => [
+  "--machines",
+  join(import.meta.dirname, file),
+]);
+
+let cluster: Cluster;
+let tls: NonNullable<Cluster["tls"]>;
+let client: Client;
+
+beforeAll(async () => {
+  cluster = await startCluster({ names: ["n1", "n2", "n3"], flags: machines, tls: true });
+  tls = cluster.tls!;
+  client = connect({ endpoints: cluster.endpoints(), tls, timeoutMs: 30_000 });
+  // The common name of the client certificate.
+  await client.auth.change({ addUser: "client" });
+  await client.auth.change({ giveRole: { user: "client", role: "admin" } });
+  await client.auth.change({ enabled: true });
+});
+beforeEach(() => onTestFailed(() => console.error(cluster.logs())));
+afterAll(async () => {
+  client.close();
+  await cluster.close();
+});
+
+function clientAt(name: string, token?: string): Client {
+  const made = connect({ endpoints: [cluster.node(name).info.grpcUrl], tls, token, timeoutMs: 30_000 });
+  onTestFinished(() => made.close());
+  return made;
+}
+
+async function valueOf(key: string, from: Client = client): Promise<string | undefined> {
+  const entry = await from.get(key);
+  return entry && Buffer.from(entry.value).toString();
+}
+
+async function cli(...args: readonly string[]): Promise<string> {
+  const flags = ["--endpoints", cluster.endpoints().join(), "--cacert", tls.ca, "--cert", tls.cert, "--key", tls.key];
+  const { code, stdout, stderr } = await quorate([...flags, ...args], { cwd: cluster.directory });
+  expect(code, stdout + stderr).toBe(0);
+  return stdout;
+}
+
+async function http(method: string, path: string, body?: string): Promise<readonly [number | undefined, string]> {
+  const files = { ca: readFileSync(tls.ca), cert: readFileSync(tls.cert), key: readFileSync(tls.key) };
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    request(cluster.node("n2").info.httpUrl + path, { method, ...files }, resolve)
+      .on("error", reject)
+      .end(body);
+  });
+  return [response.statusCode, await text(response)];
+}
+
+it("puts, compares, lists and deletes keys through different nodes", async () => {
+  const { revision } = await client.put("kv/a", "1");
+  await clientAt("n2").compareAndSet("kv/a", { revision }, "2");
+  await expect(client.compareAndSet("kv/a", { revision }, "3")).rejects.toMatchObject({ outcome: "not-applied" });
+  expect(await valueOf("kv/a", clientAt("n3"))).toBe("2");
+  await client.put("kv/b", "1");
+  await client.delete("kv/a");
+  const keys: string[] = [];
+  for await (const key of client.listKeys({ prefix: "kv/" })) keys.push(key);
+  expect(keys).toEqual(["kv/b"]);
+});
+
+it("commits a transaction, which a followed map shows", async () => {
+  const map = await clientAt("n3").follow({ prefix: "txn/" });
+  await client.transaction(async (transaction) => {
+    transaction.put("txn/a", "1");
+    transaction.put("txn/b", "2");
+  });
+  await expect.poll(() => [...map.keys()].toSorted()).toEqual(["txn/a", "txn/b"]);
+});
+
+it("runs a state machine and its alarm", async () => {
+  const instance = client.machine(reminder, "alarm");
+  await instance.execute("set", { afterMs: 50 });
+  await expect.poll(async () => (await instance.get()).state.rings).toBe(1);
+});
+
+it("runs an XState machine", async () => {
+  const instance = client.machine("donut", "first");
+  const before = (await instance.get()).state;
+  await instance.execute("send", { type: "NEXT" });
+  expect((await instance.get()).state).not.toEqual(before);
+});
+
+it("applies a write once for its idempotency key", async () => {
+  for (const name of ["n1", "n2"]) await clientAt(name).put("once", "x", { idempotencyKey: "first" });
+  expect((await client.get("once"))?.version).toBe(1);
+});
+
+it("deletes a key when its TTL expires or its lease is revoked", async () => {
+  await client.put("expiring", "x", { ttlMs: 1_000 });
+  const { id } = await client.leases.grant(60_000);
+  await client.put("leased", "x", { lease: id });
+  expect(await valueOf("leased")).toBe("x");
+  await client.leases.revoke(id);
+  await expect.poll(async () => [await valueOf("leased"), await valueOf("expiring")]).toEqual([undefined, undefined]);
+});
+
+it("passes a lock and a leadership on with a higher fencing token", async () => {
+  const other = clientAt("n2");
+  const first = await client.lock("job");
+  await expect(other.lock("job", { timeoutMs: 0 })).rejects.toMatchObject({ reason: "LOCKED" });
+  const waiting = other.lock("job");
+  await first.release();
+  expect((await waiting).fence).toBeGreaterThan(first.fence);
+
+  const leader = await client.election("scheduler").campaign("a");
+  const campaigning = other.election("scheduler").campaign("b");
+  await leader.resign();
+  expect((await campaigning).fence).toBeGreaterThan(leader.fence);
+});
+
+it("appends to a log", async () => {
+  await openLog<string>(client, "orders").append(["tea", "cup"]);
+  const events: string[] = [];
+  for await (const { event } of openLog<string>(clientAt("n3"), "orders").read()) events.push(event);
+  expect(events).toEqual(["tea", "cup"]);
+});
+
+it("denies a user without permission", async () => {
+  await client.auth.change({ addUser: "guest" });
+  const { token } = await client.auth.change({ addToken: "guest" });
+  await expect(clientAt("n1", token).put("k", "x")).rejects.toMatchObject({ reason: "PERMISSION_DENIED" });
+});
+
+it("serves REST, metrics and the visualizer", async () => {
+  expect((await http("PUT", "/v1/kv/rest", "hello"))[0]).toBe(201);
+  expect(await http("GET", "/v1/kv/rest")).toEqual([200, "hello"]);
+  expect(await http("GET", "/metrics")).toEqual([200, expect.stringContaining("quorate_cluster_members 3")]);
+  expect(await http("GET", "/ui/")).toEqual([200, expect.stringContaining("<script")]);
+});
+
+it("serves the CLI and its diagnostics", async () => {
+  await cli("put", "cli", "hello");
+  expect(await cli("explain", "cli")).toContain("n3");
+  expect(await cli("doctor")).toContain("n3");
+});
+
+it("survives an interrupted backup, and restores a complete one into a new cluster", async () => {
+  await client.put("saved", "x");
+  const interrupt = new AbortController();
+  await client.backup({ signal: interrupt.signal });
+  interrupt.abort();
+  await cli("backup", "save", "all.backup");
+  const restored = await cluster.start("restored", ["--form", "--restore", join(cluster.directory, "all.backup")]);
+  onTestFinished(async () => void (await restored.stop()));
+  expect(await valueOf("saved", clientAt("restored"))).toBe("x");
+});
+
+it("serves while a member is dead, and replaces it with an embedded node", async () => {
+  await cluster.node("n3").kill();
+  await client.put("degraded", "x");
+  const certificates = join(cluster.directory, "certs");
+  const embedded = await open({
+    name: "n4",
+    dir: join(cluster.directory, "n4"),
+    listen: "https://127.0.0.1:0",
+    join: cluster.endpoints(),
+    tls: { trustedCaFile: tls.ca, certFile: join(certificates, "node.pem"), keyFile: join(certificates, "node.key") },
+  });
+  onTestFinished(() => embedded.close());
+  await client.removeMember("n3");
+  expect((await client.members()).members.map(({ name }) => name)).toEqual(["n1", "n2", "n4"]);
+  await cluster.node("n2").kill();
+  expect(await valueOf("degraded", embedded)).toBe("x");
+});

@@ -1,0 +1,31 @@
+import { describe, expect, it } from "vitest";
+import { kill } from "./kill.ts";
+import { mutantNamed } from "./registry/index.ts";
+
+/** One of each kind that a moment is enough for. All of them: `npm run mutants`. */
+const quick = [
+  "accept-below-the-promise",
+  "lowest-promise-wins",
+  "retry-without-test",
+  "no-fence",
+  "floor-not-raised",
+  "answer-before-sync",
+  "created-without-floor",
+  "configuration-compared-by-epoch",
+].map(mutantNamed);
+
+describe("the tests of the protocol", () => {
+  it("count only where they pass without the mutant", async () => {
+    const mutant = mutantNamed("birth-not-kept");
+    const killer = {
+      by: "scenario",
+      file: "packages/replica/src/operations/operation.test.ts",
+      test: "no such test",
+    } as const;
+    await expect(kill({ ...mutant, killer })).rejects.toThrow("do not pass without it");
+  });
+
+  it.each(quick.map((mutant) => [mutant.name, mutant] as const))("kill %s", async (_, mutant) => {
+    expect(await kill(mutant)).toMatchObject({ killed: true });
+  });
+});
