@@ -32,7 +32,13 @@ const grown: Readonly<Record<string, Grown>> = {
   },
   "0.2.0": {
     "@quorate/synod": ["Brand"],
+    "@quorate/membership": ["newestLevel"],
+    "@quorate/replica": ["Settling"],
+    "@quorate/transport-grpc": ["PeerCredentials"],
+    // Unchanged, but the compiler cannot compare two copies of a conditional type.
+    "@quorate/client": ["ExecuteArguments"],
     "@quorate/protos": ["WireReader", "WireWriter"],
+    "@quorate/simulator": ["Playback", "Stage", "Situation"],
   },
 };
 

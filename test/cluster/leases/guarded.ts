@@ -64,6 +64,11 @@ export class GuardedNumbers {
         await exited;
       }),
     );
+    return this.account();
+  }
+
+  /** The totals so far. */
+  account(): Account {
     const all = [...this.#all.values()];
     const sum = (of: (guarded: Guarded) => number): number => all.reduce((total, each) => total + of(each), 0);
     return {

@@ -36,7 +36,9 @@ it(
       try {
         const start = () => numbers.start(cluster.endpoints(), Number(clients) / 2, Number(locks), ttlMs);
         const [steady, frozen] = [start(), start()];
-        for (let turn = 0, endsAt = performance.now() + Number(forMs); performance.now() < endsAt; turn++) {
+        const endsAt = performance.now() + Number(forMs);
+        // Without a stale holder's write, the fencing token was never needed and the test shows nothing.
+        for (let turn = 0; performance.now() < endsAt || numbers.account().late === 0; turn++) {
           await sleep(500);
           await numbers.freeze(frozen);
           const place = turn % members.length;
@@ -57,7 +59,6 @@ it(
         console.log(`locks: ${JSON.stringify(account)}`);
         expect(account.written).toBeGreaterThan(100);
         expect(account.lost.checked).toBe(0);
-        // Or the check was not needed, and this test showed nothing.
         expect(account.late).toBeGreaterThan(0);
       } finally {
         numbers.kill();

@@ -89,7 +89,9 @@ function replaceType(name: string, old: string, today: string): void {
   );
   const find = (folder: string): string => {
     const files = globSync("dist/**/*.d.ts", { cwd: folder }).map((file) => join(folder, file));
-    const found = files.find((file) => declaration.test(readFileSync(file, "utf8")));
+    const declaring = files.filter((file) => declaration.test(readFileSync(file, "utf8")));
+    // An internal type may have the name of an exported class.
+    const found = declaring.find((file) => readFileSync(file, "utf8").includes(`class ${name} `)) ?? declaring[0];
     if (found === undefined) throw new Error(`${folder} declares no ${name}`);
     return found;
   };

@@ -30,8 +30,8 @@ export async function createProject(release?: string): Promise<string> {
   if (release !== undefined) await unpack(packagesOf(release), modules);
   else for (const { path, manifest } of publishedPackages()) link(join(root, path), join(modules, manifest.name));
   const installed = globSync("@quorate/*", { cwd: modules }).map((name) => readPackage(join(modules, name)));
-  // The examples import one that no package has to bring.
-  const wanted = ["zod", ...installed.flatMap(({ dependencies = {} }) => Object.keys(dependencies))];
+  // The examples also import packages that users install themselves.
+  const wanted = ["zod", "xstate", ...installed.flatMap(({ dependencies = {} }) => Object.keys(dependencies))];
   for (const name of new Set(wanted)) {
     if (!name.startsWith("@quorate/")) link(inWorkspace(name), join(modules, name));
   }
