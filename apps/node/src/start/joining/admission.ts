@@ -82,6 +82,7 @@ async function askOnce(neighbour: Neighbour, self: Self, options: StartOptions, 
     if (error.reason !== undefined && hopeless.has(error.reason)) {
       throw new StartRefusal(ExitCode.error, error.reason, `${self.name} is not admitted: ${error.message}`);
     }
-    return error.message;
+    if (error.reason !== "UNAUTHENTICATED") return error.message;
+    return `${error.message}; to join, set QUORATE_TOKEN_FILE to a file with an administrator's token`;
   }
 }
