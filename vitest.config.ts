@@ -23,7 +23,9 @@ process.env["SEED"] = String(chooseSeed(process.env["SEED"]));
 const excluded = ["**/node_modules/**", "**/dist/**", "test/rehearsal/**"];
 
 /** The tests of `npm run test:long`: slow ones, and those that need root or a system package. */
-const long = ["**/*.long.test.ts", "test/{browser,chaos,cluster,consume,log}/**/*.test.ts"];
+const longUnit = ["{packages,apps,tools,protos,deploy}/**/*.long.test.ts"];
+const longCluster = ["test/**/*.long.test.ts", "test/{browser,chaos,cluster,consume,log}/**/*.test.ts"];
+const long = [...longUnit, ...longCluster];
 
 /**
  * The tests of folders without a state or a platform, of which one leaves nothing behind for the next. What replaces a
@@ -32,6 +34,9 @@ const long = ["**/*.long.test.ts", "test/{browser,chaos,cluster,consume,log}/**/
 const pure = [...folders.filter((folder) => folder.pure).map(({ path }) => path), "protos", "apps/visualizer"]
   .flatMap((path) => globSync(`${path}/src/**/*.test.ts`, { cwd: import.meta.dirname }))
   .filter((file) => !readFileSync(join(import.meta.dirname, file), "utf8").includes("vi.mock("));
+
+/** One worker per core: by default vitest leaves one core free, and many tests wait for timers. */
+const units = { maxWorkers: "100%", testTimeout: 60_000, hookTimeout: 60_000, sequence: { groupOrder: 0 } };
 
 /** Real processes wait for each other half of the time: two files run at once, after all other tests. */
 const realProcesses = {
@@ -58,35 +63,20 @@ export default defineConfig({
     env: { SEED: process.env["SEED"] },
     expect: { poll: { timeout: 30_000 } },
     projects: [
-      {
-        // A process for many files, which loads what they share once: that is half of the processor time.
-        extends: true,
-        test: {
-          name: "pure",
-          isolate: false,
-          maxWorkers: "100%",
-          include: pure,
-          exclude: long,
-          testTimeout: 60_000,
-          hookTimeout: 60_000,
-          sequence: { groupOrder: 0 },
-        },
-      },
+      // Many files share a process, which loads their common modules once. That halves the CPU time.
+      { extends: true, test: { name: "pure", include: pure, exclude: long, isolate: false, ...units } },
       {
         extends: true,
         test: {
           name: "unit",
-          // One for each core: many wait for timers, and by default one core is left free.
-          maxWorkers: "100%",
-          include: ["{packages,apps,tools}/**/*.test.ts", "{protos,deploy}/**/*.test.ts"],
+          include: ["{packages,apps,tools,protos,deploy}/**/*.test.ts"],
           exclude: [...long, ...pure],
-          testTimeout: 60_000,
-          hookTimeout: 60_000,
-          sequence: { groupOrder: 0 },
+          ...units,
         },
       },
       { extends: true, test: { name: "cluster", include: ["test/**/*.test.ts"], exclude: long, ...realProcesses } },
-      { extends: true, test: { name: "long", include: long, ...realProcesses } },
+      { extends: true, test: { name: "long-unit", include: longUnit, ...units } },
+      { extends: true, test: { name: "long-cluster", include: longCluster, ...realProcesses } },
     ],
   },
 });

@@ -71,7 +71,7 @@ function failuresIn({ name, status, assertionResults }: FileReport): readonly st
 /** The projects of vitest.config.ts that each suite runs, and its deadline. */
 const suites = {
   quick: { projects: ["pure", "unit", "cluster"], deadlineMs: 20 * 60_000 },
-  long: { projects: ["long"], deadlineMs: 60 * 60_000 },
+  long: { projects: ["long-unit", "long-cluster"], deadlineMs: 75 * 60_000 },
 };
 
 /** Runs a suite with this seed, printing a line for each file as it ends, and counts its tests. */
