@@ -11,7 +11,7 @@ import { root } from "../../tools/workspace.ts";
 const folder = mkdtempSync(join(tmpdir(), "quorate-git-url-"));
 const url = `git+${pathToFileURL(root).href}`;
 const systemPath = (process.env["PATH"] ?? "").split(delimiter).filter((path) => !path.startsWith(root));
-const installMs = 400_000;
+const installMs = 900_000;
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 

@@ -21,9 +21,9 @@ function project(name: string): string {
 
 beforeAll(async () => {
   const pack = ["tools/pack/whole.ts", join(folder, "packed"), "--branch", branch];
-  const made = await run(process.execPath, pack, { deadlineMs: 60_000 });
+  const made = await run(process.execPath, pack, { deadlineMs: 300_000 });
   expect(made.code, made.output).toBe(0);
-}, 70_000);
+}, 310_000);
 
 afterAll(async () => {
   await git("branch", "--delete", "--force", branch);

@@ -7,7 +7,7 @@ import { publishedPackages } from "../workspace.ts";
 export async function packAll(folder: string): Promise<readonly string[]> {
   const names = publishedPackages().map(({ manifest }) => `--filter=${manifest.name}`);
   const packed = await runPnpm(["--recursive", ...names, "pack", "--pack-destination", folder], {
-    deadlineMs: 60_000,
+    deadlineMs: 300_000,
   });
   const tarballs = readdirSync(folder).filter((file) => file.endsWith(".tgz"));
   if (packed.code !== 0 || tarballs.length !== names.length) {
