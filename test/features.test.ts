@@ -79,10 +79,10 @@ it("puts, compares, lists and deletes keys through different nodes", async () =>
 });
 
 it("commits a transaction, which a followed map shows", async () => {
-  const map = await clientAt("n3").follow({ prefix: "txn/" });
+  const map = clientAt("n3").follow({ prefix: "txn/" });
   await client.transaction(async (transaction) => {
-    transaction.put("txn/a", "1");
-    transaction.put("txn/b", "2");
+    await transaction.put("txn/a", "1");
+    await transaction.put("txn/b", "2");
   });
   await expect.poll(() => [...map.keys()].toSorted()).toEqual(["txn/a", "txn/b"]);
 });

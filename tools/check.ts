@@ -24,7 +24,7 @@ const checks: Readonly<Record<string, () => Promise<Ended>>> = {
   readmes: script("checks/readmes.ts"),
 };
 
-const longChecks = new Set(["packages", "readmes"]);
+const longChecks = new Set(["unused", "generated", "packages", "readmes"]);
 
 const { values, positionals: selected } = parseArgs({ allowPositionals: true, options: { long: { type: "boolean" } } });
 const isLong = values.long === true;

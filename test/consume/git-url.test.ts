@@ -34,7 +34,7 @@ start n4 --standby
 at() { quorate "\${@:2}" --endpoints "$(url "$1")"; }
 at n1 put greeting hello
 at n2 execute counter visits add
-at n3 member add n4 --peer-url "$(url n4)"
+at n3 member add n4 --peer-urls "$(url n4)"
 at n4 get greeting
 echo "count $(at n4 execute counter visits add)"`;
 

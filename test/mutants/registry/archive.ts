@@ -54,6 +54,6 @@ export const archive: readonly Mutant[] = [
         to: "const least = fence;",
       },
     ],
-    killer: scripted("apps/node/src/start/joining/restoring.test.ts", "all its locks give higher numbers"),
+    killer: scripted("apps/node/src/start/joining/restoring.long.test.ts", "all its locks give higher numbers"),
   },
 ];

@@ -13,7 +13,7 @@ export const newcomers: readonly Mutant[] = [
         to: "const { allowDegraded = true } =",
       },
     ],
-    killer: scripted("packages/replica/src/membership/newcomer-lost.test.ts", "a newcomer that dies"),
+    killer: scripted("packages/replica/src/membership/newcomer-lost.long.test.ts", "a newcomer that dies"),
   },
   {
     name: "newcomer-left-behind",

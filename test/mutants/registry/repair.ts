@@ -80,7 +80,7 @@ export const repair: readonly Mutant[] = [
         to: "clock.now() + roundMs)",
       },
     ],
-    killer: scripted("packages/replica/src/repair/repair.test.ts", "nobody but the slowest one holds"),
+    killer: scripted("packages/replica/src/repair/repair.long.test.ts", "nobody but the slowest one holds"),
   },
   {
     name: "repair-after-starts-only",
@@ -119,7 +119,7 @@ export const repair: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/replica/src/repair/repair.test.ts", "until it has compared itself with a majority"),
+    killer: scripted("packages/replica/src/repair/repair.long.test.ts", "until it has compared itself with a majority"),
   },
   {
     name: "slow-is-silent",
@@ -132,6 +132,6 @@ export const repair: readonly Mutant[] = [
         to: "questions.length > 0 || ",
       },
     ],
-    killer: scripted("packages/replica/src/repair/repair.test.ts", "everybody takes 4000 ms"),
+    killer: scripted("packages/replica/src/repair/repair.long.test.ts", "everybody takes 4000 ms"),
   },
 ];

@@ -12,7 +12,7 @@ const toggled = scripted(
   "requires the peer key while authentication is enabled, of open streams too, and fails no write",
 );
 const userCertificates = scripted(
-  "apps/node/src/tls/user-certificates.test.ts",
+  "apps/node/src/tls/user-certificates.long.test.ts",
   "does not take the certificate of a restricted or deleted user for a node's",
 );
 
