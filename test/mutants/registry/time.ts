@@ -22,7 +22,7 @@ export const time: readonly Mutant[] = [
   {
     name: "renewal-overlooked",
     rule: "R24",
-    breaks: "a lease is ended whatever revision it has by then",
+    breaks: "a lease expires without a check of its revision",
     rewrites: [
       {
         file: `${room}lease.ts`,
@@ -64,7 +64,7 @@ export const time: readonly Mutant[] = [
   {
     name: "number-begins-anew",
     rule: "R24",
-    breaks: "the numbers of a lock begin anew when nobody has it",
+    breaks: "fencing tokens restart at 1 when the lock is free",
     rewrites: [
       {
         file: `${room}queue.ts`,
@@ -77,7 +77,7 @@ export const time: readonly Mutant[] = [
   {
     name: "kept-key-deleted",
     rule: "R24",
-    breaks: "the end of a lease deletes a key that was written anew without it",
+    breaks: "lease expiry deletes a key that was overwritten without the lease",
     rewrites: [
       {
         file: `${room}lease.ts`,
