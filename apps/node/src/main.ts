@@ -16,6 +16,7 @@ if (major < 22 || (major === 22 && minor < 18) || (major === 23 && minor < 8)) {
   // Imported only now: an older Node may fail to load the rest, with less clear words.
   const [verb] = process.argv.slice(2);
   const isDone =
-    verb === "get" && (await (await import("./cli/verbs/quick-get.ts")).quickGet(process.argv.slice(2), process.env));
+    verb === "get" &&
+    (await (await import("./cli/commands/quick-get.ts")).quickGet(process.argv.slice(2), process.env));
   if (!isDone) await (await import("./cli/main.ts")).main();
 }

@@ -1,7 +1,6 @@
 import { type Mutant, scripted } from "../mutant.ts";
 
-const room = "apps/node/src/access/";
-const accessTest = `${room}access.test.ts`;
+const accessTest = "apps/node/src/services/auth/access.test.ts";
 
 /** Who may do what. */
 export const access: readonly Mutant[] = [
@@ -11,7 +10,7 @@ export const access: readonly Mutant[] = [
     breaks: "whoever was known when a stream was opened stays known on it, whatever becomes of the user and its token",
     rewrites: [
       {
-        file: `${room}caller.ts`,
+        file: "apps/node/src/services/auth/caller.ts",
         from: "if (roll === this.#seen && this.#known?.isNode !== true) return this.#known;",
         to: "if (this.#seen?.users.isEnabled === true) return this.#known;",
       },
@@ -24,7 +23,7 @@ export const access: readonly Mutant[] = [
     breaks: "a node that was cut off goes by the users that it knew, however long ago",
     rewrites: [
       {
-        file: `${room}access.ts`,
+        file: "apps/node/src/services/auth/access.ts",
         from: "    if (this.#isHeard) return undefined;",
         to: "    if (this.#version >= 0) return undefined;",
       },
@@ -35,7 +34,13 @@ export const access: readonly Mutant[] = [
     name: "comparisons-need-no-right",
     rule: "R27",
     breaks: "a transaction compares what its caller may not read, and so finds it out",
-    rewrites: [{ file: `${room}needs.ts`, from: "wanted: [...compared, ...done]", to: "wanted: done" }],
+    rewrites: [
+      {
+        file: "apps/node/src/services/auth/required-permissions.ts",
+        from: "wanted: [...compared, ...done]",
+        to: "wanted: done",
+      },
+    ],
     killer: scripted(accessTest, "does all of a transaction or nothing"),
   },
   {
@@ -44,7 +49,7 @@ export const access: readonly Mutant[] = [
     breaks: "a list looks through all keys, those too that its caller may not read",
     rewrites: [
       {
-        file: `${room}lists.ts`,
+        file: "apps/node/src/services/auth/readable-ranges.ts",
         from: "  if (isAll(spans, room + prefix)) return await list({});",
         to: "  if (spans.length > 0) return await list({});",
       },
@@ -57,7 +62,7 @@ export const access: readonly Mutant[] = [
     breaks: "whoever waits for a lock gets it, or reads a backup to its end, though the right was taken away meanwhile",
     rewrites: [
       {
-        file: `${room}operation.ts`,
+        file: "apps/node/src/api/operation.ts",
         from: "if (caller !== undefined && !access.isOff) access.check",
         to: "if (caller !== undefined && access.isOff) access.check",
       },

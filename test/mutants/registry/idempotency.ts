@@ -1,7 +1,7 @@
 import { type Mutant, scripted } from "../mutant.ts";
 
-const record = "apps/node/src/leases/once-record.ts";
-const recordTest = "apps/node/src/leases/once.test.ts";
+const record = "apps/node/src/services/idempotency/record.ts";
+const recordTest = "apps/node/src/services/idempotency/idempotency.test.ts";
 
 /** Requests with an idempotency key. */
 export const idempotency: readonly Mutant[] = [
@@ -24,7 +24,7 @@ export const idempotency: readonly Mutant[] = [
     rule: "R27",
     breaks: "a user gets the result that another user's idempotency key recorded",
     rewrites: [{ file: record, from: " && (record.user ?? user) === user", to: "" }],
-    killer: scripted("apps/node/src/leases/once-client.test.ts", "are scoped to the user at format level 4"),
+    killer: scripted("apps/node/src/grpc/idempotency-client.test.ts", "are scoped to the user at format level 4"),
   },
   {
     name: "last-attempt-decides",

@@ -1,7 +1,7 @@
 import { type Mutant, scripted } from "../mutant.ts";
 
-const runnerTest = "apps/node/src/machines/runner.long.test.ts";
-const suspects = "apps/node/src/machines/suspects.ts";
+const runnerTest = "apps/node/src/sandbox/runner.long.test.ts";
+const suspects = "apps/node/src/sandbox/quarantine.ts";
 
 /** Mutants of how a node runs the code of machines. */
 export const machines: readonly Mutant[] = [
@@ -11,18 +11,18 @@ export const machines: readonly Mutant[] = [
     breaks: "a forwarded transition is applied by whatever code the node has for a machine of that name",
     rewrites: [
       {
-        file: "apps/node/src/service/commands.ts",
+        file: "apps/node/src/services/kv/commands.ts",
         from: "machine?.fingerprint === fingerprint ?",
         to: "machine !== undefined && fingerprint !== undefined ?",
       },
     ],
-    killer: scripted("apps/node/src/service/commands.test.ts", "where the machine of that name has other code"),
+    killer: scripted("apps/node/src/services/kv/commands.test.ts", "where the machine of that name has other code"),
   },
   {
     name: "first-one-is-guilty",
     rule: "R30",
     breaks: "when a process has to be stopped, the first job that was sent to it is blamed",
-    rewrites: [{ file: "apps/node/src/machines/lane.ts", from: ": all[index];", to: ": all[0];" }],
+    rewrites: [{ file: "apps/node/src/sandbox/job-queue.ts", from: ": all[index];", to: ": all[0];" }],
     killer: scripted(runnerTest, "finds what never ends among others"),
   },
   {
@@ -52,7 +52,7 @@ export const machines: readonly Mutant[] = [
     rewrites: [
       { file: suspects, from: "if (!this.#proven.has(name)) return name;", to: 'if (name !== "") return name;' },
     ],
-    killer: scripted("apps/node/src/machines/suspects.test.ts", "is refused to nobody else"),
+    killer: scripted("apps/node/src/sandbox/quarantine.test.ts", "is refused to nobody else"),
   },
   {
     name: "made-for-another-state",
@@ -60,12 +60,12 @@ export const machines: readonly Mutant[] = [
     breaks: "what a transition made of one state is written over another",
     rewrites: [
       {
-        file: "apps/node/src/machines/evaluation.ts",
+        file: "apps/node/src/services/machines/evaluation.ts",
         from: "(this.#made.isFinal || isSame(this.#made, content))",
         to: "(this.#made.isFinal || content !== undefined)",
       },
     ],
-    killer: scripted("apps/node/src/machines/evaluation.test.ts", "is made anew on any other"),
+    killer: scripted("apps/node/src/services/machines/evaluation.test.ts", "is made anew on any other"),
   },
   {
     name: "held-up-round-goes-on",
@@ -89,7 +89,7 @@ export const machines: readonly Mutant[] = [
     breaks: "the thread that votes gets texts of any length from the process of machines",
     rewrites: [
       {
-        file: "apps/node/src/machines/child.ts",
+        file: "apps/node/src/sandbox/child.ts",
         from: "if (length <= textLengthMax) return run;",
         to: "if (length >= 0) return run;",
       },

@@ -1,8 +1,7 @@
 import { type Mutant, scripted } from "../mutant.ts";
 
-const room = "apps/node/src/leases/";
-const keeperTest = `${room}keeper.test.ts`;
-const handlersTest = `${room}handlers.long.test.ts`;
+const keeperTest = "apps/node/src/services/leases/expiry.test.ts";
+const handlersTest = "apps/node/src/grpc/leases.long.test.ts";
 
 /** What ends by time. */
 export const time: readonly Mutant[] = [
@@ -12,7 +11,7 @@ export const time: readonly Mutant[] = [
     breaks: "a lease that was renewed is ended at the time of its first revision",
     rewrites: [
       {
-        file: `${room}keeper.ts`,
+        file: "apps/node/src/services/leases/expiry.ts",
         from: "else if (this.ages.get(register)?.renewal !== renewalOf(current)) this.#see(register, current);",
         to: "else if (this.ages.get(register) === undefined) this.#see(register, current);",
       },
@@ -25,7 +24,7 @@ export const time: readonly Mutant[] = [
     breaks: "a lease expires without a check of its revision",
     rewrites: [
       {
-        file: `${room}lease.ts`,
+        file: "apps/node/src/services/leases/lease.ts",
         from: "(current) => renewalOf(current) === renewal",
         to: "() => true",
       },
@@ -67,7 +66,7 @@ export const time: readonly Mutant[] = [
     breaks: "fencing tokens restart at 1 when the lock is free",
     rewrites: [
       {
-        file: `${room}queue.ts`,
+        file: "apps/node/src/services/leases/queue.ts",
         from: "{ fence: lock.fence, places }",
         to: "{ fence: places.length === 0 ? 0 : lock.fence, places }",
       },
@@ -80,7 +79,7 @@ export const time: readonly Mutant[] = [
     breaks: "lease expiry deletes a key that was overwritten without the lease",
     rewrites: [
       {
-        file: `${room}lease.ts`,
+        file: "apps/node/src/services/leases/lease.ts",
         from: "if (contents.get(each)?.tag === id) writes.set(each, undefined);",
         to: "if (contents.get(each)?.tag !== undefined || id !== undefined) writes.set(each, undefined);",
       },
@@ -122,12 +121,12 @@ export const time: readonly Mutant[] = [
     breaks: "an alarm is set by the earlier one of two clocks that differ, and comes early by the other",
     rewrites: [
       {
-        file: "apps/node/src/service/moment.ts",
+        file: "apps/node/src/services/base/agreed-time.ts",
         from: "replica().timeAtMost?.();",
         to: "replica().time?.();",
       },
     ],
-    killer: scripted("apps/node/src/service/machine.test.ts", "the later of two clocks that differ"),
+    killer: scripted("apps/node/src/services/machines/execute.test.ts", "the later of two clocks that differ"),
   },
   {
     name: "ended-half-way",
@@ -135,12 +134,12 @@ export const time: readonly Mutant[] = [
     breaks: "a lease is ended after half of its time",
     rewrites: [
       {
-        file: `${room}keeper.ts`,
+        file: "apps/node/src/services/leases/expiry.ts",
         from: "this.#duties.set(register, atMs + ttlMs - this.#clock.now(), atMs + ttlMs);",
         to: "this.#duties.set(register, atMs + ttlMs / 2 - this.#clock.now(), atMs + ttlMs);",
       },
     ],
-    killer: scripted("apps/node/src/leases/storm.long.test.ts", "one holder at a time"),
+    killer: scripted("apps/node/src/services/leases/faults.long.test.ts", "one holder at a time"),
   },
   {
     name: "alarm-rung-again",
@@ -148,12 +147,12 @@ export const time: readonly Mutant[] = [
     breaks: "an alarm is taken for one that was set later under the same name",
     rewrites: [
       {
-        file: "apps/node/src/machines/tag.ts",
+        file: "apps/node/src/services/machines/tag.ts",
         from: "return alarm !== undefined && isSameAlarm(alarm, expected) ?",
         to: "return alarm !== undefined && expected !== undefined ?",
       },
     ],
-    killer: scripted("apps/node/src/alarms/ring.test.ts", "an alarm rings once"),
+    killer: scripted("apps/node/src/services/alarms/fire.test.ts", "an alarm rings once"),
   },
   {
     name: "dead-request-releases",
@@ -161,12 +160,12 @@ export const time: readonly Mutant[] = [
     breaks: "a failed request removes a place that its retry has claimed",
     rewrites: [
       {
-        file: "apps/node/src/leases/queue.ts",
+        file: "apps/node/src/services/leases/queue.ts",
         from: "if (left.length === 0) return",
         to: "if (left.length >= 0) return",
       },
     ],
-    killer: scripted("apps/node/src/leases/storm.long.test.ts", "one holder at a time"),
+    killer: scripted("apps/node/src/services/leases/faults.long.test.ts", "one holder at a time"),
   },
   {
     name: "timeout-releases-holder",
@@ -174,12 +173,12 @@ export const time: readonly Mutant[] = [
     breaks: "a request that times out removes its place although that has become the first",
     rewrites: [
       {
-        file: "apps/node/src/leases/queue.ts",
+        file: "apps/node/src/services/leases/queue.ts",
         from: "isFinal && place !== lock.places[0]",
         to: "isFinal",
       },
     ],
-    killer: scripted("apps/node/src/leases/waiters.test.ts", "when it timed out just before its turn"),
+    killer: scripted("apps/node/src/services/leases/waiters.test.ts", "when it timed out just before its turn"),
   },
   {
     name: "half-close-unnoticed",
@@ -192,7 +191,7 @@ export const time: readonly Mutant[] = [
         to: "socket.once",
       },
     ],
-    killer: scripted("apps/node/src/leases/waiters.test.ts", "closes its connection leaves the queue"),
+    killer: scripted("apps/node/src/services/leases/waiters.test.ts", "closes its connection leaves the queue"),
   },
   {
     name: "regrant-revives-lock",
@@ -200,12 +199,12 @@ export const time: readonly Mutant[] = [
     breaks: "a place counts for any lease with its id",
     rewrites: [
       {
-        file: "apps/node/src/leases/content.ts",
+        file: "apps/node/src/services/leases/content.ts",
         from: "place.grant === grant;",
         to: "grant !== undefined;",
       },
     ],
-    killer: scripted("apps/node/src/leases/storm.long.test.ts", "does not revive its lock"),
+    killer: scripted("apps/node/src/services/leases/faults.long.test.ts", "does not revive its lock"),
   },
   {
     name: "attach-renews",
@@ -213,12 +212,12 @@ export const time: readonly Mutant[] = [
     breaks: "attaching a key restarts the TTL of a lease",
     rewrites: [
       {
-        file: "apps/node/src/leases/content.ts",
+        file: "apps/node/src/services/leases/content.ts",
         from: "renewal?.version === current.version ?",
         to: "renewal?.version === -1 ?",
       },
     ],
-    killer: scripted("apps/node/src/leases/ages.test.ts", "only a keep-alive renews"),
+    killer: scripted("apps/node/src/services/leases/ages.test.ts", "only a keep-alive renews"),
   },
   {
     name: "renewal-after-attach-missed",
@@ -226,12 +225,12 @@ export const time: readonly Mutant[] = [
     breaks: "a keep-alive after a key was attached does not count",
     rewrites: [
       {
-        file: "apps/node/src/leases/content.ts",
+        file: "apps/node/src/services/leases/content.ts",
         from: "renewal?.version === current.version ?",
         to: "renewal !== undefined ?",
       },
     ],
-    killer: scripted("apps/node/src/leases/ages.test.ts", "only a keep-alive renews"),
+    killer: scripted("apps/node/src/services/leases/ages.test.ts", "only a keep-alive renews"),
   },
   {
     name: "restart-renews",
@@ -239,12 +238,12 @@ export const time: readonly Mutant[] = [
     breaks: "a restart counts every TTL from zero",
     rewrites: [
       {
-        file: "apps/node/src/leases/ages.ts",
+        file: "apps/node/src/services/leases/ages.ts",
         from: "atMs: nowMs - (lastMs - atMs)",
         to: "atMs: nowMs",
       },
     ],
-    killer: scripted("apps/node/src/leases/ages.test.ts", "adds up over restarts"),
+    killer: scripted("apps/node/src/services/leases/ages.test.ts", "adds up over restarts"),
   },
   {
     name: "age-of-earlier-renewal",
@@ -252,12 +251,12 @@ export const time: readonly Mutant[] = [
     breaks: "a renewal inherits the age of the one before it",
     rewrites: [
       {
-        file: "apps/node/src/leases/ages.ts",
+        file: "apps/node/src/services/leases/ages.ts",
         from: "known?.renewal === renewal ?",
         to: "known !== undefined ?",
       },
     ],
-    killer: scripted("apps/node/src/leases/ages.test.ts", "adds up over restarts"),
+    killer: scripted("apps/node/src/services/leases/ages.test.ts", "adds up over restarts"),
   },
   {
     name: "transition-overtakes-alarm",
@@ -265,12 +264,12 @@ export const time: readonly Mutant[] = [
     breaks: "a transition runs although an alarm of its instance is due",
     rewrites: [
       {
-        file: "apps/node/src/service/machine.ts",
+        file: "apps/node/src/services/machines/execute.ts",
         from: "const dueBy = dueByOf(register);",
         to: "const dueBy = undefined;",
       },
     ],
-    killer: scripted("apps/node/src/leases/storm.long.test.ts", "fire before the next transition"),
+    killer: scripted("apps/node/src/services/leases/faults.long.test.ts", "fire before the next transition"),
   },
   {
     name: "forwarded-overtakes-alarm",
@@ -278,12 +277,12 @@ export const time: readonly Mutant[] = [
     breaks: "a forwarded transition runs although an alarm is due",
     rewrites: [
       {
-        file: "apps/node/src/service/commands.ts",
+        file: "apps/node/src/services/kv/commands.ts",
         from: "unlessAlarmDue(change, dueBy)",
         to: "unlessAlarmDue(change, undefined)",
       },
     ],
-    killer: scripted("apps/node/src/alarms/catch-up.test.ts", "a forwarded transition"),
+    killer: scripted("apps/node/src/services/alarms/catch-up.test.ts", "a forwarded transition"),
   },
   {
     name: "transaction-overtakes-alarm",
@@ -291,12 +290,12 @@ export const time: readonly Mutant[] = [
     breaks: "a transaction runs although an alarm is due",
     rewrites: [
       {
-        file: "apps/node/src/alarms/catch-up.ts",
+        file: "apps/node/src/services/alarms/catch-up.ts",
         from: "if (due.size > 0) throw",
         to: "if (due.size < 0) throw",
       },
     ],
-    killer: scripted("apps/node/src/leases/storm.long.test.ts", "fire before the next transition"),
+    killer: scripted("apps/node/src/services/leases/faults.long.test.ts", "fire before the next transition"),
   },
   {
     name: "unchosen-alarm-fires",
@@ -304,12 +303,12 @@ export const time: readonly Mutant[] = [
     breaks: "an alarm is identified by its operation alone, whichever attempt set it",
     rewrites: [
       {
-        file: "apps/node/src/machines/tag.ts",
+        file: "apps/node/src/services/machines/tag.ts",
         from: '["set", "at", "transition", "input", "by"]',
         to: '["set"]',
       },
     ],
-    killer: scripted("apps/node/src/alarms/ring.test.ts", "an attempt that was not chosen"),
+    killer: scripted("apps/node/src/services/alarms/fire.test.ts", "an attempt that was not chosen"),
   },
   {
     name: "lease-of-another-user",
@@ -317,12 +316,12 @@ export const time: readonly Mutant[] = [
     breaks: "any user who knows the id of a lease may use it",
     rewrites: [
       {
-        file: "apps/node/src/leases/permissions.ts",
+        file: "apps/node/src/services/leases/permissions.ts",
         from: "if (owner === undefined || !isRestricted(node) ||",
         to: 'if (owner !== "" || !isRestricted(node) ||',
       },
     ],
-    killer: scripted("apps/node/src/leases/permissions.test.ts", "only the owner of a lease"),
+    killer: scripted("apps/node/src/services/leases/permissions.test.ts", "only the owner of a lease"),
   },
   {
     name: "lock-outlives-right",
@@ -330,12 +329,15 @@ export const time: readonly Mutant[] = [
     breaks: "a user renews a lock after losing the right to it",
     rewrites: [
       {
-        file: "apps/node/src/leases/lease.ts",
+        file: "apps/node/src/services/leases/lease.ts",
         from: "  await checkLocks(node, id, lease, deadline);\n",
         to: "",
       },
     ],
-    killer: scripted("apps/node/src/leases/permissions.test.ts", "cannot renew a lease that holds such a lock"),
+    killer: scripted(
+      "apps/node/src/services/leases/permissions.test.ts",
+      "cannot renew a lease that holds such a lock",
+    ),
   },
   {
     name: "newer-state-overwritten",
@@ -343,11 +345,14 @@ export const time: readonly Mutant[] = [
     breaks: "an older version of a machine changes a state that a newer one wrote",
     rewrites: [
       {
-        file: "apps/node/src/machines/inline.ts",
+        file: "apps/node/src/services/machines/inline.ts",
         from: "if (written > version) return",
         to: "if (written > version + 1_000) return",
       },
     ],
-    killer: scripted("apps/node/src/machines/inline.test.ts", "leaves a state alone that a newer version wrote"),
+    killer: scripted(
+      "apps/node/src/services/machines/inline.test.ts",
+      "leaves a state alone that a newer version wrote",
+    ),
   },
 ];

@@ -1,18 +1,17 @@
 import { type Mutant, scripted } from "../mutant.ts";
 
 const nodesOnly = scripted(
-  "apps/node/src/tls/nodes-only.test.ts",
+  "apps/node/src/grpc/peer-only.test.ts",
   "a client's certificate does not speak as a node, whatever its connection is called",
 );
 
-const access = "apps/node/src/access/";
-const peerRules = `${access}peer-authenticator.test.ts`;
+const peerRules = "apps/node/src/start/security/peer-authenticator.test.ts";
 const toggled = scripted(
-  `${access}peer-authentication.long.test.ts`,
+  "apps/node/src/start/security/peer-authentication.long.test.ts",
   "requires the peer key while authentication is enabled, of open streams too, and fails no write",
 );
 const userCertificates = scripted(
-  "apps/node/src/tls/user-certificates.long.test.ts",
+  "apps/node/src/net/tls/user-certificates.long.test.ts",
   "does not take the certificate of a restricted or deleted user for a node's",
 );
 
@@ -24,7 +23,7 @@ export const tls: readonly Mutant[] = [
     breaks: "the calls of nodes are taken from everybody who is let in",
     rewrites: [
       {
-        file: "apps/node/src/server/grpc.ts",
+        file: "apps/node/src/grpc/server.ts",
         from: "separate ? [refuseNodesCalls(peerPaths)] : [];",
         to: "[refuseNodesCalls([])];",
       },
@@ -35,7 +34,7 @@ export const tls: readonly Mutant[] = [
     name: "client-called-a-node",
     rule: "R27",
     breaks: "any certificate of an authority that nodes and clients share is one of a node",
-    rewrites: [{ file: "apps/node/src/tls/callers.ts", from: "if (lack !== undefined)", to: 'if (lack === "")' }],
+    rewrites: [{ file: "apps/node/src/net/tls/callers.ts", from: "if (lack !== undefined)", to: 'if (lack === "")' }],
     killer: nodesOnly,
   },
   {
@@ -57,7 +56,7 @@ export const tls: readonly Mutant[] = [
     breaks: "a peer key that was readable while authentication was disabled is required again",
     rewrites: [
       {
-        file: `${access}peer-keys.ts`,
+        file: "apps/node/src/services/auth/peer-keys.ts",
         from: "current: freshKey, previous",
         to: "current: previous[0] ?? freshKey, previous",
       },
@@ -69,7 +68,11 @@ export const tls: readonly Mutant[] = [
     rule: "R27",
     breaks: "a member requires a peer key that only its own store has accepted, and is locked out",
     rewrites: [
-      { file: `${access}peer-authenticator.ts`, from: "access.isConfirmed && this.#adopt(", to: "this.#adopt(" },
+      {
+        file: "apps/node/src/start/security/peer-authenticator.ts",
+        from: "access.isConfirmed && this.#adopt(",
+        to: "this.#adopt(",
+      },
     ],
     killer: scripted(peerRules, "requires a key only once a quorum has confirmed it"),
   },
@@ -78,7 +81,11 @@ export const tls: readonly Mutant[] = [
     rule: "R27",
     breaks: "a restricted user's certificate with serverAuth may change the members",
     rewrites: [
-      { file: `${access}caller.ts`, from: " && roll.restrictedAmong(this.#unlessUser) === undefined)", to: ")" },
+      {
+        file: "apps/node/src/services/auth/caller.ts",
+        from: " && roll.restrictedAmong(this.#unlessUser) === undefined)",
+        to: ")",
+      },
     ],
     killer: userCertificates,
   },
@@ -88,7 +95,7 @@ export const tls: readonly Mutant[] = [
     breaks: "a restricted user's certificate with serverAuth may use the peer service",
     rewrites: [
       {
-        file: `${access}peer-authenticator.ts`,
+        file: "apps/node/src/start/security/peer-authenticator.ts",
         from: "user === undefined || this.#isMember(caller, user)",
         to: 'user !== ""',
       },

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from "commander";
-import { parseDurationMs, UnitError } from "../units.ts";
-import { parsePeerUrl, UrlError } from "../url.ts";
+import { parseDurationMs, UnitError } from "../services/base/units.ts";
+import { parsePeerUrl, UrlError } from "../base/url.ts";
 
 /** How results are written: for people, for programs, as a table. */
 export type WriteOut = "simple" | "json" | "table";

@@ -1,8 +1,8 @@
 import { performance } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
-import { startCommand } from "../start/settings/command.ts";
+import { startCommand } from "./commands/start.ts";
 import { execute, interruption, runTo } from "./execute.ts";
-import { outliveItsReader } from "./outlive.ts";
+import { outliveItsReader } from "./broken-pipe.ts";
 import { runProgram } from "./program.ts";
 
 /** Runs the command line of this process and sets its exit code. */

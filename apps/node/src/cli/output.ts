@@ -1,4 +1,4 @@
-import { valueInJson } from "../json-value.ts";
+import { valueInJson } from "../base/json-value.ts";
 import type { WriteOut } from "./arguments.ts";
 import type { Sink } from "./shell.ts";
 

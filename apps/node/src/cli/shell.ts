@@ -1,6 +1,6 @@
 import type { Client, ConnectOptions } from "@quorate/client";
 import type { RunOptions } from "./execute.ts";
-import { ExitCode } from "./exit.ts";
+import { ExitCode } from "../base/exit-code.ts";
 
 /** A stream the command line writes to. */
 export interface Sink {

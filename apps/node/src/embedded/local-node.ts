@@ -1,12 +1,12 @@
 import type { LocalNode, WatchableNode } from "@quorate/client/local";
 import type { SessionAnswer, SessionOperation } from "@quorate/protos/contract";
-import { bytesOf, failureOf, operate } from "../server/operate.ts";
-import { smallBytes } from "../service/byte-budget.ts";
-import { bounded, deadlineOf } from "../service/deadline.ts";
-import { EdgeError } from "../service/error.ts";
-import type { Node } from "../service/node.ts";
+import { bytesOf, failureOf, operate } from "../api/operate.ts";
+import { smallBytes } from "../services/base/byte-budget.ts";
+import { bounded, deadlineOf } from "../services/base/deadline.ts";
+import { EdgeError } from "../services/base/error.ts";
+import type { Node } from "../services/base/node.ts";
 import { localWatch } from "./local-watch.ts";
-import { Turns } from "./turns.ts";
+import { Turns } from "./semaphore.ts";
 
 /** How many operations run at a time, as many as of one session. The others wait for their turn. */
 const operationsMax = 4_096;

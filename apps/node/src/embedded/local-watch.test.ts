@@ -2,7 +2,7 @@ import { connectLocally } from "@quorate/client/local";
 import { defineMachine } from "@quorate/machine";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
-import { FakeReplica, fakeNode } from "../service/fake-node.test-support.ts";
+import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
 import { localNode } from "./local-node.ts";
 
 const counter = defineMachine({

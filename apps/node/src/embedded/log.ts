@@ -1,5 +1,5 @@
 import { type Logger, pino } from "pino";
-import { type LogLevel, createLogger } from "../observe/log.ts";
+import { type LogLevel, createLogger } from "../base/log.ts";
 
 /** One line of a node's log. */
 export interface LogEntry {

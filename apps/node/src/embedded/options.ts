@@ -3,11 +3,11 @@ import { type AnyMachine, isMachineDefinition } from "@quorate/machine";
 import type { FlagName } from "../start/settings/flags.ts";
 import { type StartOptions, readOptions } from "../start/settings/options.ts";
 import { type Given, UsageError } from "../start/settings/sources.ts";
-import { requireWordIfEmpty } from "../start/settings/word.ts";
+import { requireWordIfEmpty } from "../start/settings/bootstrap-mode.ts";
 import { isObject } from "./object.ts";
 import { type OpenTls, tlsGiven, tlsOptionOf } from "./tls.ts";
 import type { LogEntry, LogOptions } from "./log.ts";
-import type { LogLevel } from "../observe/log.ts";
+import type { LogLevel } from "../base/log.ts";
 
 /** What {@link open} takes. Everything has a default, the same as the flag of `quorate start`. */
 export interface OpenOptions {

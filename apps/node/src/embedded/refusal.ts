@@ -1,7 +1,7 @@
 import { QuorateError } from "@quorate/client";
 import { status } from "@grpc/grpc-js";
 import { StoreError } from "@quorate/store-level";
-import { StartRefusal } from "../start/refusal.ts";
+import { StartRefusal } from "../base/start-refusal.ts";
 import { UsageError } from "../start/settings/sources.ts";
 import { inOptions } from "./options.ts";
 

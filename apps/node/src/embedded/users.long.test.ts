@@ -4,13 +4,13 @@ import { join } from "node:path";
 import { connect } from "@quorate/client";
 import { OperationError } from "@quorate/replica";
 import { expect, it, vi } from "vitest";
-import { beginAccess } from "../access/begin.ts";
-import { newToken, storedToken } from "../access/caller.ts";
-import { operator } from "../access/change.ts";
-import { accessRegister, decodeUsers } from "../access/content.ts";
-import { makeChange } from "../access/handlers.ts";
-import { leaveNote } from "../access/note.ts";
-import { FakeReplica, fakeNode } from "../service/fake-node.test-support.ts";
+import { beginAccess } from "../start/security/start-auth.ts";
+import { newToken, storedToken } from "../services/auth/caller.ts";
+import { operator } from "../services/auth/change.ts";
+import { accessRegister, decodeUsers } from "../services/auth/content.ts";
+import { makeChange } from "../grpc/auth.ts";
+import { leaveNote } from "../start/security/auth-recovery-file.ts";
+import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
 import { open } from "./open.ts";
 
 it("lets the program around a node do everything, whoever else has to say who he is", async () => {

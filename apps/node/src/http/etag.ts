@@ -1,5 +1,5 @@
-import { EdgeError } from "../service/error.ts";
-import type { Condition } from "../service/kv.ts";
+import { EdgeError } from "../services/base/error.ts";
+import type { Condition } from "../services/kv/kv.ts";
 
 /** The conditional headers of a request, as they came. */
 export interface ConditionalHeaders {

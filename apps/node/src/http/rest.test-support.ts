@@ -3,11 +3,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { defineMachine } from "@quorate/machine";
 import type { InjectOptions } from "fastify";
 import { expect } from "vitest";
-import { Crowd } from "../listen/crowd.ts";
-import { createMetrics } from "../observe/metrics.ts";
-import { FakeReplica, type NodeChanges, fakeNode } from "../service/fake-node.test-support.ts";
+import { Crowd } from "../net/connection-limiter.ts";
+import { createMetrics } from "../telemetry/metrics.ts";
+import { FakeReplica, type NodeChanges, fakeNode } from "../services/fake-node.test-support.ts";
 import { createHttpServer, createRoutes } from "./server.ts";
-import type { VisitorOptions } from "./visitors.ts";
+import type { VisitorOptions } from "./origin-checks.ts";
 
 const launch = defineMachine({
   name: "icbm",

@@ -1,7 +1,7 @@
 import type { Clock } from "@quorate/replica";
-import { ExitCode } from "../cli/exit.ts";
-import type { Logger } from "../observe/log.ts";
-import type { Tracing } from "../observe/tracing.ts";
+import { ExitCode } from "../base/exit-code.ts";
+import type { Logger } from "../base/log.ts";
+import type { Tracing } from "../services/base/tracing.ts";
 import type { Exits } from "./exits.ts";
 import type { Host } from "./host.ts";
 import { startAgain } from "./recovery/start-again.ts";

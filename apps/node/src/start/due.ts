@@ -1,6 +1,6 @@
-import { ringAlarm } from "../alarms/ring.ts";
-import { endLease, rankOf } from "../leases/lease.ts";
-import type { Node } from "../service/node.ts";
+import { ringAlarm } from "../services/alarms/fire.ts";
+import { endLease, rankOf } from "../services/leases/lease.ts";
+import type { Node } from "../services/base/node.ts";
 
 /** From now on this node ends leases and rings alarms, if it is a member. */
 export function beginWhatIsDue(node: Node): void {

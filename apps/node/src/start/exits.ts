@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AcceptorStore, Replica, ReplicaEvent } from "@quorate/replica";
-import { type Logger, logSettled } from "../observe/log.ts";
+import { type Logger, logSettled } from "../base/log.ts";
 import type { Host } from "./host.ts";
 import { type Stoppable, stopAtOnce, stopGracefully } from "./shutdown.ts";
 

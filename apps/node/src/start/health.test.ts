@@ -1,6 +1,6 @@
 import { pino } from "pino";
 import { describe, expect, it } from "vitest";
-import type { Node } from "../service/node.ts";
+import type { Node } from "../services/base/node.ts";
 import { HealthWatch } from "./health.ts";
 
 /** A watch over a node that reaches a quorum or not, and what it said; `look` waits until it has looked once more. */

@@ -1,5 +1,5 @@
-import type { Node } from "../service/node.ts";
-import { checkReady, readyMsMax } from "../service/status.ts";
+import type { Node } from "../services/base/node.ts";
+import { checkReady, readyMsMax } from "../services/cluster/status.ts";
 
 const intervalMs = 1_000;
 /** A node that cannot serve is looked at more often: whoever waits for it shall hear soon that it can. */

@@ -1,5 +1,5 @@
-import type { Logger } from "../observe/log.ts";
-import { becomeMember } from "./joining/birth.ts";
+import type { Logger } from "../base/log.ts";
+import { becomeMember } from "./joining/bootstrap.ts";
 import { followAddress } from "./joining/moved.ts";
 import type { RunningNode } from "./open.ts";
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type NodeProcess, startBare, startNode } from "./process.test-support.ts";
-import { Rarely } from "./joining/rarely.ts";
+import { Rarely } from "../base/log-throttle.ts";
 
 const slow = { timeout: 60_000 };
 let folder: string;

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Clock, Replica } from "@quorate/replica";
 import type { HttpServer } from "../http/server.ts";
-import type { Crowd } from "../listen/crowd.ts";
-import type { GrpcServer } from "../server/grpc.ts";
-import type { InFlight } from "../service/in-flight.ts";
-import type { AlarmClock } from "../alarms/alarm-clock.ts";
-import type { Keeper } from "../leases/keeper.ts";
-import type { Watchers } from "../service/watchers.ts";
+import type { Crowd } from "../net/connection-limiter.ts";
+import type { GrpcServer } from "../grpc/server.ts";
+import type { InFlight } from "../services/base/in-flight.ts";
+import type { AlarmClock } from "../services/alarms/alarm-scheduler.ts";
+import type { Keeper } from "../services/leases/expiry.ts";
+import type { Watchers } from "../services/watch/watchers.ts";
 import type { Host } from "./host.ts";
 
 /** Together with the peer streams' second these stay within the ten seconds a stop may take. */

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { ExitCode } from "../cli/exit.ts";
+import { ExitCode } from "../base/exit-code.ts";
 import { addAdministrator, testNodes } from "../embedded/cluster.test-support.ts";
 import { startNode } from "./process.test-support.ts";
 

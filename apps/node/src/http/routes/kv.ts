@@ -1,10 +1,10 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { type Life, putWithLease } from "../../leases/put.ts";
-import { EdgeError } from "../../service/error.ts";
-import { type Condition, type Written, deleteKey, getKey, putKey, putKeyIf } from "../../service/kv.ts";
-import type { Node } from "../../service/node.ts";
-import { nodeFor } from "../../access/view.ts";
-import { type Precondition, putWithLeaseOnce, stepOnceIf } from "../../leases/once.ts";
+import { type Life, putWithLease } from "../../services/leases/put.ts";
+import { EdgeError } from "../../services/base/error.ts";
+import { type Condition, type Written, deleteKey, getKey, putKey, putKeyIf } from "../../services/kv/kv.ts";
+import type { Node } from "../../services/base/node.ts";
+import { nodeFor } from "../../api/view.ts";
+import { type Precondition, putWithLeaseOnce, stepOnceIf } from "../../services/idempotency/idempotency.ts";
 import { bodyOf, idempotencyKeyOf, operate } from "../adapter.ts";
 import { conditionOf, entityTag } from "../etag.ts";
 import { allIn, durationIn, parametersOf } from "../query.ts";

@@ -1,8 +1,8 @@
 import type { FastifyInstance, FastifyRequest } from "fastify";
-import { valueInJson } from "../../json-value.ts";
-import { type PageQuery, listKeys, listStates, readKeys } from "../../service/list.ts";
-import type { Node } from "../../service/node.ts";
-import { nodeFor } from "../../access/view.ts";
+import { valueInJson } from "../../base/json-value.ts";
+import { type PageQuery, listKeys, listStates, readKeys } from "../../services/kv/list.ts";
+import type { Node } from "../../services/base/node.ts";
+import { nodeFor } from "../../api/view.ts";
 import { operate } from "../adapter.ts";
 import { allIn, countIn, isTrueIn, keysOnlyIn, parametersOf } from "../query.ts";
 

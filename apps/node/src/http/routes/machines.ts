@@ -1,10 +1,10 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import * as v from "valibot";
-import { nodeFor } from "../../access/view.ts";
-import { EdgeError } from "../../service/error.ts";
-import { deleteState, execute, parseJson, pendingAlarms, readState } from "../../service/machine.ts";
-import type { Node } from "../../service/node.ts";
-import { stepOnce, stepOnceIf } from "../../leases/once.ts";
+import { nodeFor } from "../../api/view.ts";
+import { EdgeError } from "../../services/base/error.ts";
+import { deleteState, execute, parseJson, pendingAlarms, readState } from "../../services/machines/execute.ts";
+import type { Node } from "../../services/base/node.ts";
+import { stepOnce, stepOnceIf } from "../../services/idempotency/idempotency.ts";
 import { bodyOf, idempotencyKeyOf, operate } from "../adapter.ts";
 import { entityTag } from "../etag.ts";
 import { deletePreconditionOf } from "./kv.ts";

@@ -1,9 +1,9 @@
 import type { Member } from "@quorate/membership";
 import type { FastifyInstance } from "fastify";
-import type { Metrics } from "../../observe/metrics.ts";
-import { EdgeError } from "../../service/error.ts";
-import { type Node, headerOf, knownMembership } from "../../service/node.ts";
-import { checkReady, checkWhole, readyMsMax, statusOf } from "../../service/status.ts";
+import type { Metrics } from "../../telemetry/metrics.ts";
+import { EdgeError } from "../../services/base/error.ts";
+import { type Node, headerOf, knownMembership } from "../../services/base/node.ts";
+import { checkReady, checkWhole, readyMsMax, statusOf } from "../../services/cluster/status.ts";
 import { operate } from "../adapter.ts";
 
 /** What the operator's pages need beside the node. */

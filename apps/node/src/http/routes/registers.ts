@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyRequest } from "fastify";
-import type { Node } from "../../service/node.ts";
-import { type RegistersRequest, listRegisters } from "../../service/registers.ts";
+import type { Node } from "../../services/base/node.ts";
+import { type RegistersRequest, listRegisters } from "../../services/cluster/registers.ts";
 import { operate } from "../adapter.ts";
 import { countIn, parametersOf } from "../query.ts";
 

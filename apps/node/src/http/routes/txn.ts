@@ -1,13 +1,13 @@
 import { TxnError, type Txn, type TxnStep, readTxnDocument, txnOutcomes } from "@quorate/protos/contract";
 import type { FastifyInstance } from "fastify";
-import { allowTxn } from "../../access/operation.ts";
-import { nodeFor } from "../../access/view.ts";
-import { transactOnce } from "../../leases/once.ts";
-import { EdgeError } from "../../service/error.ts";
-import { parseJson } from "../../service/machine.ts";
-import type { Node } from "../../service/node.ts";
-import { transact } from "../../service/txn.ts";
-import { txnResultInJson } from "../../txn-json.ts";
+import { allowTxn } from "../../api/operation.ts";
+import { nodeFor } from "../../api/view.ts";
+import { transactOnce } from "../../services/idempotency/idempotency.ts";
+import { EdgeError } from "../../services/base/error.ts";
+import { parseJson } from "../../services/machines/execute.ts";
+import type { Node } from "../../services/base/node.ts";
+import { transact } from "../../services/txn/txn.ts";
+import { txnResultInJson } from "../../base/txn-json.ts";
 import { bodyOf, idempotencyKeyOf, operate } from "../adapter.ts";
 import { textOf } from "./machines.ts";
 

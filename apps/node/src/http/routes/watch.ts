@@ -1,11 +1,11 @@
 import { Readable } from "node:stream";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { valueInJson } from "../../json-value.ts";
-import { nodeFor } from "../../access/view.ts";
-import { watchFor } from "../../access/watched.ts";
-import { EdgeError, type EdgeReason } from "../../service/error.ts";
-import type { Node } from "../../service/node.ts";
-import type { Told, WatchRequest, Watched } from "../../service/watch.ts";
+import { valueInJson } from "../../base/json-value.ts";
+import { nodeFor } from "../../api/view.ts";
+import { watchFor } from "../../services/watch/authorized-watch.ts";
+import { EdgeError, type EdgeReason } from "../../services/base/error.ts";
+import type { Node } from "../../services/base/node.ts";
+import type { Told, WatchRequest, Watched } from "../../services/watch/watch.ts";
 import { sendThrown } from "../adapter.ts";
 import { keysOnlyIn, parametersOf } from "../query.ts";
 

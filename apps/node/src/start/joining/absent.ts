@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeId } from "@quorate/membership";
-import type { Logger } from "../../observe/log.ts";
-import { AskError, type Neighbour } from "./neighbour.ts";
+import type { Logger } from "../../base/log.ts";
+import { AskError, type Neighbour } from "./peer-client.ts";
 
 const lookMs = 1_000;
 

@@ -1,8 +1,8 @@
 import { memberWith } from "@quorate/membership";
 import type { ReplicaStatus } from "@quorate/replica";
-import { formatUrl, isWildcard } from "../../url.ts";
+import { formatUrl, isWildcard } from "../../base/url.ts";
 import type { StartOptions } from "../settings/options.ts";
-import { listedUrl } from "../settings/word.ts";
+import { listedUrl } from "../settings/bootstrap-mode.ts";
 
 type Reachable = Pick<StartOptions, "name" | "advertiseUrl" | "listen" | "word">;
 

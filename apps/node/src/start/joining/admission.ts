@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Encrypt } from "@quorate/transport-grpc";
-import { ExitCode } from "../../cli/exit.ts";
-import type { Logger } from "../../observe/log.ts";
+import { ExitCode } from "../../base/exit-code.ts";
+import type { Logger } from "../../base/log.ts";
 import { type Self, standingIn, storeMismatch } from "./identity.ts";
-import { AskError, type Neighbour, neighbourAt } from "./neighbour.ts";
+import { AskError, type Neighbour, neighbourAt } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
-import { StartRefusal } from "../refusal.ts";
+import { StartRefusal } from "../../base/start-refusal.ts";
 
 const retryMinMs = 250;
 const retryMaxMs = 2_000;

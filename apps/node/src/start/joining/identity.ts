@@ -1,10 +1,10 @@
 import type { MemberListResponseReceived, MemberReceived } from "@quorate/protos/contract";
-import { ExitCode } from "../../cli/exit.ts";
-import { formatSizeBytes } from "../../units.ts";
-import { formatUrl } from "../../url.ts";
+import { ExitCode } from "../../base/exit-code.ts";
+import { formatSizeBytes } from "../../services/base/units.ts";
+import { formatUrl } from "../../base/url.ts";
 import { type StartOptions, readOptions } from "../settings/options.ts";
 import { wordsOf } from "../settings/tls.ts";
-import { StartRefusal } from "../refusal.ts";
+import { StartRefusal } from "../../base/start-refusal.ts";
 
 /** This node as a cluster may know it. */
 export interface Self {

@@ -2,12 +2,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { memberWith } from "@quorate/membership";
 import { OperationError, type Replica } from "@quorate/replica";
 import type { Encrypt } from "@quorate/transport-grpc";
-import { passIn } from "../../access/pass.ts";
-import type { Logger } from "../../observe/log.ts";
+import { passIn } from "../security/member-token.ts";
+import type { Logger } from "../../base/log.ts";
 import { standingIn } from "./identity.ts";
-import { AskError, type Neighbour, neighbourAt } from "./neighbour.ts";
+import { AskError, type Neighbour, neighbourAt } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
-import type { Word } from "../settings/word.ts";
+import type { Word } from "../settings/bootstrap-mode.ts";
 
 const retryMinMs = 250;
 const retryMaxMs = 5_000;

@@ -5,12 +5,12 @@ import { StoreError, openLevelStore, refuseLeftovers } from "@quorate/store-leve
 import type { BackupFiles } from "../../backup/files.ts";
 import type { Entry } from "../../backup/format/block.ts";
 import { BackupError } from "../../backup/format/problem.ts";
-import { ExitCode } from "../../cli/exit.ts";
-import { RestoredFences } from "../../leases/fences.ts";
-import type { Logger } from "../../observe/log.ts";
-import { systemRandom } from "../../ports/random.ts";
+import { ExitCode } from "../../base/exit-code.ts";
+import { RestoredFences } from "../../services/leases/fencing-tokens.ts";
+import type { Logger } from "../../base/log.ts";
+import { systemRandom } from "../../base/random.ts";
 import { memberNote } from "../recovery/note.ts";
-import { StartRefusal } from "../refusal.ts";
+import { StartRefusal } from "../../base/start-refusal.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { addressAtBirth } from "./address.ts";
 
@@ -39,7 +39,7 @@ export async function restoreIfAsked({ options, failpoint, log }: Restoring): Pr
   const before = await namesIn(dataDirectory);
   const hasNone = before?.includes("CURRENT") === false;
   // Loaded only now: hardly a node needs it.
-  const { checkFiles } = await import("../../backup/together.ts");
+  const { checkFiles } = await import("../../backup/backup-set.ts");
   let isOurs = false;
   const begin = async (): Promise<void> => {
     // Only once it is open a store shows whether it is a member's, which needs no backup any more.
@@ -78,7 +78,7 @@ async function found(
   begin: () => Promise<void>,
   { options, failpoint, log }: Restoring,
 ): Promise<Founded> {
-  const { openTogether } = await import("../../backup/together.ts");
+  const { openTogether } = await import("../../backup/backup-set.ts");
   const pages = async function* (): AsyncGenerator<readonly Kept[], void, void> {
     await begin();
     const { about, entries } = await openTogether(restore);

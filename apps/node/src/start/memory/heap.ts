@@ -1,7 +1,7 @@
 import { setFlagsFromString } from "node:v8";
 import { allocatorSettings } from "./allocator.ts";
-import { budgetOf } from "./budget.ts";
-import { memoryBytes } from "./memory.ts";
+import { budgetOf } from "../../base/memory-budget.ts";
+import { memoryBytes } from "../../base/memory-limit.ts";
 import { replaceProcess } from "./replace-process.ts";
 
 const mebibyte = 1024 * 1024;

@@ -1,7 +1,7 @@
-import type { Logger } from "../../observe/log.ts";
-import { leastMemory, plentyBytes } from "./budget.ts";
+import type { Logger } from "../../base/log.ts";
+import { leastMemory, plentyBytes } from "../../base/memory-budget.ts";
 import { budget } from "../settings/limits.ts";
-import { memoryBytes } from "./memory.ts";
+import { memoryBytes } from "../../base/memory-limit.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { freeUnused } from "./unused.ts";
 

@@ -1,10 +1,10 @@
 import type { Encrypt } from "@quorate/transport-grpc";
-import { ExitCode } from "../../cli/exit.ts";
-import { passIn } from "../../access/pass.ts";
-import { formatUrl } from "../../url.ts";
-import { AskError, neighbourAt } from "../joining/neighbour.ts";
+import { ExitCode } from "../../base/exit-code.ts";
+import { passIn } from "../security/member-token.ts";
+import { formatUrl } from "../../base/url.ts";
+import { AskError, neighbourAt } from "../joining/peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
-import { StartRefusal } from "../refusal.ts";
+import { StartRefusal } from "../../base/start-refusal.ts";
 import { memberNote } from "./note.ts";
 
 /**

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Encrypt } from "@quorate/transport-grpc";
-import { ExitCode } from "../../cli/exit.ts";
-import { passIn } from "../../access/pass.ts";
-import type { Logger } from "../../observe/log.ts";
+import { ExitCode } from "../../base/exit-code.ts";
+import { passIn } from "../security/member-token.ts";
+import type { Logger } from "../../base/log.ts";
 import { type Self, standingIn, storeMismatch } from "../joining/identity.ts";
-import { AskError, type Neighbour, neighbourAt } from "../joining/neighbour.ts";
+import { AskError, type Neighbour, neighbourAt } from "../joining/peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
-import { StartRefusal } from "../refusal.ts";
+import { StartRefusal } from "../../base/start-refusal.ts";
 import type { Membership } from "./note.ts";
 import { noteSuccessor } from "./recovery.ts";
 

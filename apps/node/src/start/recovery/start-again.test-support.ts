@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { pino } from "pino";
-import { Helper } from "../../machines/helper.ts";
+import { Helper } from "../../sandbox/machine-process.ts";
 import { startAgain } from "./start-again.ts";
 
 // Starts two processes for machines, then itself again, and says how many processes it had started before and after that.

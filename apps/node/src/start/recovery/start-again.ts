@@ -1,7 +1,7 @@
 import type { AcceptorStore } from "@quorate/replica";
-import { ExitCode } from "../../cli/exit.ts";
-import { endHelpers } from "../../machines/helper.ts";
-import type { Logger } from "../../observe/log.ts";
+import { ExitCode } from "../../base/exit-code.ts";
+import { endHelpers } from "../../sandbox/machine-process.ts";
+import type { Logger } from "../../base/log.ts";
 import { replaceProcess } from "../memory/replace-process.ts";
 
 /** How long a store that failed may take to close, and then what was started to end. */

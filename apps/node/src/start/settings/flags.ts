@@ -1,4 +1,4 @@
-import { logFormats, logLevels } from "../../observe/log-words.ts";
+import { logFormats, logLevels } from "../../base/log-options.ts";
 import { type TlsFlagName, tlsFlags } from "./tls-flags.ts";
 
 /** The names of the server's flags, as the contract lists them. */

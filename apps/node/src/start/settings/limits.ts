@@ -1,9 +1,9 @@
 import type { ReplicaLimits } from "@quorate/replica";
 import type { TransportLimits } from "@quorate/transport-grpc";
-import type { CrowdLimits } from "../../listen/crowd.ts";
-import { descriptorsMax } from "../../listen/descriptors.ts";
-import { type Budget, budgetOf } from "../memory/budget.ts";
-import { memoryBytes } from "../memory/memory.ts";
+import type { CrowdLimits } from "../../net/connection-limiter.ts";
+import { descriptorsMax } from "../../net/descriptors.ts";
+import { type Budget, budgetOf } from "../../base/memory-budget.ts";
+import { memoryBytes } from "../../base/memory-limit.ts";
 import type { StartOptions } from "./options.ts";
 
 const kibibyte = 1024;

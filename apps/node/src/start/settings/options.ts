@@ -3,14 +3,14 @@ import { resolve } from "node:path";
 import type { NodeId, Target } from "@quorate/membership";
 import * as v from "valibot";
 import { type BackupFiles, standard } from "../../backup/files.ts";
-import { type LogFormat, type LogLevel, logFormats, logLevels } from "../../observe/log.ts";
-import { parseDurationMs, parseSizeBytes } from "../../units.ts";
-import { type TlsSettings, hasCertificate } from "../../tls/settings.ts";
-import { type NodeUrl, formatUrl, isLoopback, parseListenUrl, parsePeerUrl } from "../../url.ts";
+import { type LogFormat, type LogLevel, logFormats, logLevels } from "../../base/log.ts";
+import { parseDurationMs, parseSizeBytes } from "../../services/base/units.ts";
+import { type TlsSettings, hasCertificate } from "../../net/tls/settings.ts";
+import { type NodeUrl, formatUrl, isLoopback, parseListenUrl, parsePeerUrl } from "../../base/url.ts";
 import type { FlagName } from "./flags.ts";
 import { type GivenFlags, UsageError } from "./sources.ts";
 import { tlsOf } from "./tls.ts";
-import { type Word, wordOf } from "./word.ts";
+import { type Word, wordOf } from "./bootstrap-mode.ts";
 
 /** Everything a node is started with, checked. */
 export interface StartOptions {

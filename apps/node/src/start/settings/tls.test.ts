@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { knowsNodes, sideOfClients, sideOfPeers } from "../../tls/settings.ts";
+import { knowsNodes, sideOfClients, sideOfPeers } from "../../net/tls/settings.ts";
 import { readOptions } from "./options.ts";
 import { UsageError, gather } from "./sources.ts";
 

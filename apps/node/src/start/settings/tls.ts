@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { type TlsSettings, problemIn } from "../../tls/settings.ts";
+import { type TlsSettings, problemIn } from "../../net/tls/settings.ts";
 import { UsageError } from "./sources.ts";
 import type { TlsFlagName } from "./tls-flags.ts";
 

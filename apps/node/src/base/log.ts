@@ -1,0 +1,61 @@
+import { type DestinationStream, type Logger, pino } from "pino";
+import { Lines } from "./log-writer.ts";
+import type { LogFormat, LogLevel } from "./log-options.ts";
+
+export { type LogFormat, type LogLevel, logFormats, logLevels } from "./log-options.ts";
+export type { Logger };
+
+/** One for all loggers of the process, so that their lines stay whole and in order. */
+let stderr: Lines | undefined;
+
+/**
+ * A logger on stderr; stdout stays free for the ready line. Whatever becomes of stderr, the process lives on and does
+ * not wait for it.
+ */
+export function createLogger(name: string, level: LogLevel, format: LogFormat): Logger {
+  const lines = (stderr ??= openStderr((lost) => log.warn(`${lost} lines of this log could not be written`)));
+  const target: DestinationStream = {
+    write: (line) => lines.write(format === "json" ? line : consoleLine(line)),
+  };
+  const log = pino({ level, base: { node: name }, timestamp: () => `,"time":"${new Date().toISOString()}"` }, target);
+  return log;
+}
+
+function openStderr(onLost: (lines: number) => void): Lines {
+  const lines = new Lines(2, onLost);
+  process.on("exit", () => lines.finish());
+  return lines;
+}
+
+/** Resolves when what was logged is written, or cannot be. */
+export async function logSettled(): Promise<void> {
+  await stderr?.settle();
+}
+
+/** One JSON record as a short line for people: time, level, message, then the remaining fields as `key=value`. */
+export function consoleLine(record: string): string {
+  const { level, time, msg, node, err, ...fields } = JSON.parse(record) as Record<string, unknown>;
+  const clock = String(time).slice(11, 23);
+  const rest = Object.entries(fields)
+    .map(([key, value]) => ` ${key}=${shown(value)}`)
+    .join("");
+  return `${clock} ${levelName(level).padEnd(5)} ${shown(node)}: ${text(msg)}${rest}${stackOf(err)}\n`;
+}
+
+function text(message: unknown): string {
+  return typeof message === "string" ? message : "";
+}
+
+function levelName(level: unknown): string {
+  return (pino.levels.labels[Number(level)] ?? String(level)).toUpperCase();
+}
+
+function shown(value: unknown): string {
+  return typeof value === "string" && /^[^\s"=]+$/.test(value) ? value : JSON.stringify(value);
+}
+
+function stackOf(error: unknown): string {
+  if (typeof error !== "object" || error === null) return "";
+  const { stack, message } = error as { stack?: unknown; message?: unknown };
+  return `\n  ${String(stack ?? message).replaceAll("\n", "\n  ")}`;
+}

@@ -1,0 +1,116 @@
+import { readFileSync, readdirSync, readlinkSync } from "node:fs";
+import { type FileHandle, appendFile, mkdtemp, open, readFile, readdir, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { accessRegister, encodeUsers } from "../services/auth/content.ts";
+import { leaveNote, notesIn, removeNotes } from "../start/security/auth-recovery-file.ts";
+import { introduceSelf } from "../start/security/member-token.ts";
+import { keepToken } from "../cli/token.ts";
+import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
+import { writeSmallFile } from "./small-file.ts";
+import { damageNote, removedNote } from "../start/recovery/note.ts";
+import { writeCertificates } from "../net/tls/issuing.ts";
+
+let directory: string;
+
+beforeEach(async () => {
+  directory = await mkdtemp(join(tmpdir(), "quorate-small-"));
+});
+
+afterEach(async () => {
+  vi.restoreAllMocks();
+  await rm(directory, { recursive: true });
+});
+
+/** What was synced, and how each file was then that the directory had: a loss of power keeps no more than that for sure. */
+async function syncs(): Promise<{ readonly synced: string; readonly files: Readonly<Record<string, string>> }[]> {
+  const seen: Awaited<ReturnType<typeof syncs>> = [];
+  const handle = await open(directory);
+  const proto = Object.getPrototypeOf(handle) as FileHandle;
+  await handle.close();
+  vi.spyOn(proto, "sync").mockImplementation(async function (this: FileHandle) {
+    const names = readdirSync(directory, { withFileTypes: true }).filter((entry) => entry.isFile());
+    const files = names.map(({ name }) => [name, readFileSync(join(directory, name), "utf8")]);
+    seen.push({ synced: basename(readlinkSync(`/proc/self/fd/${this.fd}`)), files: Object.fromEntries(files) });
+    await this.datasync();
+  });
+  return seen;
+}
+
+it("a small file has the old content until the new one is on the disk, and then its directory is synced", async () => {
+  const path = join(directory, "a");
+  await writeFile(path, "old");
+  const seen = await syncs();
+  await writeSmallFile(path, "new", { mode: 0o600 });
+  expect(seen).toEqual([
+    { synced: "a.new", files: { a: "old", "a.new": "new" } },
+    { synced: basename(directory), files: { a: "new" } },
+  ]);
+});
+
+it("a small file that cannot be written leaves the old one, and nothing else", async () => {
+  await writeFile(join(directory, "a"), "old");
+  const handle = await open(directory);
+  const full = Object.assign(new Error("no space left"), { code: "ENOSPC" });
+  vi.spyOn(Object.getPrototypeOf(handle) as FileHandle, "writeFile").mockRejectedValue(full);
+  await handle.close();
+  await expect(writeSmallFile(join(directory, "a"), "new")).rejects.toBe(full);
+  expect(await readdir(directory)).toEqual(["a"]);
+  expect(await readFile(join(directory, "a"), "utf8")).toBe("old");
+});
+
+const writers: readonly (readonly [name: string, write: () => Promise<unknown>])[] = [
+  ["quorate-pass", introduced],
+  ["quorate-removed.json", () => removedNote.write(directory, { node: "n1", store: "s1" })],
+  ["quorate-users.json", () => leaveNote(directory, { kind: "disable" })],
+  ["n1.key", () => writeCertificates({ folder: directory, nodes: [{ name: "n1", hosts: [] }], clients: [], days: 1 })],
+  ["token", () => keepToken(join(directory, "token"), async () => "secret")],
+];
+
+it.each(writers)("%s is in its directory for good once it is written", async (name, write) => {
+  await writeFile(join(directory, "CURRENT"), "");
+  const seen = await syncs();
+  await write();
+  const whole = readFileSync(join(directory, name), "utf8");
+  expect(whole).not.toBe("");
+  expect(seen.filter(({ synced }) => synced === basename(directory)).at(-1)?.files[name]).toBe(whole);
+  // Nobody finds a part of it under its name, whenever the power fails.
+  for (const { files } of seen) if (name !== "token") expect([undefined, whole]).toContain(files[name]);
+});
+
+it("what is removed does not come back", async () => {
+  await writeFile(join(directory, "CURRENT"), "");
+  await leaveNote(directory, { kind: "disable" });
+  const seen = await syncs();
+  await removeNotes(directory);
+  await damageNote.remove(directory);
+  expect(seen.map(({ synced }) => synced)).toEqual([basename(directory), basename(directory)]);
+});
+
+it("notes are all there that are left at the same instant, and what a loss of power left of one is no harm", async () => {
+  await writeFile(join(directory, "CURRENT"), "");
+  const users = Array.from({ length: 20 }, (_, at) => `user-${at}`);
+  await Promise.all(users.map((user) => leaveNote(directory, { kind: "addUser", user, id: user })));
+  await appendFile(join(directory, "quorate-users.json"), '{"writ');
+  expect((await notesIn(directory)).changes).toHaveLength(users.length);
+  await leaveNote(directory, { kind: "disable" });
+  const { changes } = await notesIn(directory);
+  expect(changes.slice(0, -1).map((change) => "user" in change && change.user)).toEqual(expect.arrayContaining(users));
+  expect([changes.length, changes.at(-1)]).toEqual([users.length + 1, { kind: "disable" }]);
+});
+
+/** A node makes itself known as soon as there are users. */
+async function introduced(): Promise<void> {
+  const replica = new FakeReplica();
+  const node = fakeNode(replica);
+  const token = { id: "1", hash: "", createdMs: 0 };
+  const root = { name: "root", id: "1", roles: ["admin"], tokens: [token] };
+  const payload = encodeUsers({ isEnabled: true, users: [root], roles: [] });
+  await replica.change(accessRegister, () => ({ kind: "write", payload, output: undefined }), 0);
+  await node.access.ask(0);
+  introduceSelf(node, directory);
+  const known = () => Buffer.from(replica.registers.get(accessRegister)?.payload ?? []).toString();
+  await expect.poll(known).toContain('"nodes":[');
+  node.keeper.stop();
+}

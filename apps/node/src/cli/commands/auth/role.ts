@@ -1,0 +1,139 @@
+import type { AuthChange, Permission } from "@quorate/client";
+import type { Command } from "commander";
+import { InvalidInput } from "../../failure.ts";
+import { writeJson, writeRows } from "../../output.ts";
+import type { Shell } from "../../shell.ts";
+import { READ, WRITE, run, verb } from "../../command.ts";
+
+/** `quorate role add|list|show|delete|grant|revoke`. */
+export function roleCommand(shell: Shell): Command {
+  const command = verb("role", "what users may do", [
+    "role add reader",
+    "role grant reader read --prefix config/",
+    "role grant reader execute --machine counter",
+    "role list",
+  ]);
+  const verbs = [
+    simple(shell, "add"),
+    simple(shell, "delete"),
+    list(shell),
+    show(shell),
+    permission(shell, "grant"),
+    permission(shell, "revoke"),
+  ];
+  for (const one of verbs) command.addCommand(one);
+  return command;
+}
+
+/** Makes one change, and says that it is done. */
+export async function change(
+  command: Command,
+  shell: Shell,
+  subject: string,
+  wanted: AuthChange,
+  done: string,
+): Promise<void> {
+  await run(command, shell, WRITE, subject, async ({ client, writeOut }) => {
+    await client.auth.change(wanted);
+    if (writeOut === "json") writeJson(shell.stdout, wanted);
+    else shell.stdout.write(`${done}\n`);
+  });
+}
+
+/** For an option that may be given more than once. */
+export function repeated(text: string, before: readonly string[]): readonly string[] {
+  return [...before, text];
+}
+
+function simple(shell: Shell, name: "add" | "delete"): Command {
+  const what = name === "add" ? "add a role that allows nothing yet" : "delete a role, and take it from all users";
+  const command = verb(name, what, [`role ${name} reader`]);
+  return command.argument("<role>", "its name").action((role: string) => {
+    const wanted = name === "add" ? { addRole: role } : { deleteRole: role };
+    return change(command, shell, `role ${role}`, wanted, `role ${role} ${name === "add" ? "added" : "deleted"}`);
+  });
+}
+
+function list(shell: Shell): Command {
+  const command = verb("list", "list the roles with what they allow", ["role list"]);
+  return command.action(async () => {
+    await run(command, shell, READ, "", async ({ client, writeOut }) => {
+      const { roles } = await client.auth.list();
+      const rows = roles.map(({ name, permissions }) => [name, permissions.map(permissionText).join("; ")]);
+      writeRows(shell.stdout, writeOut, { columns: ["ROLE", "PERMISSIONS"], rows }, { roles });
+    });
+  });
+}
+
+function show(shell: Shell): Command {
+  const command = verb("show", "show what a role allows, a line each", ["role show reader"]).alias("get");
+  return command.argument("<role>", "its name").action(async (name: string) => {
+    await run(command, shell, READ, `role ${name}`, async ({ client, writeOut }) => {
+      const role = (await client.auth.list()).roles.find((each) => each.name === name.normalize("NFC"));
+      if (role === undefined) throw new InvalidInput(`there is no role ${name}`, "`quorate role list` shows them");
+      const rows = role.permissions.map((each) => [each.right, placeText(each)]);
+      writeRows(shell.stdout, writeOut, { columns: ["RIGHT", "ON"], rows }, role);
+    });
+  });
+}
+
+interface Place {
+  readonly prefix?: string;
+  readonly machine?: string;
+  readonly everything?: true;
+}
+
+function permission(shell: Shell, name: "grant" | "revoke"): Command {
+  const isGranted = name === "grant";
+  const command = verb(name, isGranted ? "let a role do something more" : "take a permission from a role", [
+    `role ${name} reader read --prefix config/`,
+    `role ${name} reader write config/colour`,
+    `role ${name} reader execute --machine counter visits`,
+  ]).alias(`${name}-permission`);
+  return command
+    .argument("<role>", "its name")
+    .argument("<right>", "read, write, readwrite, execute, or admin for all of them")
+    .argument("[key]", "one key, or one instance of the machine")
+    .option("--prefix <prefix>", "all keys, or instances, that begin so")
+    .option("--machine <name>", "of this machine, instead of keys")
+    .option("--everything", "all keys and all machines")
+    .action(async (role: string, right: string, key: string | undefined, place: Place) => {
+      const on = placeOf(command, key, place);
+      const rights = right.toLowerCase() === "readwrite" ? ["read", "write"] : [right.toLowerCase()];
+      if (isGranted && on.prefix && /[\p{L}\p{N}]$/u.test(on.on)) {
+        const wider = `${place.prefix}s`;
+        shell.stderr.write(
+          `note: this is for ${wider} as well; end the prefix with a separator, such as /, if it should not be\n`,
+        );
+      }
+      for (const each of rights) {
+        const wanted = { role, permission: { right: each, ...on } };
+        const done = `role ${role} may ${isGranted ? "" : "not "}${permissionText(wanted.permission)}${isGranted ? "" : " any more"}`;
+        await change(command, shell, `role ${role}`, isGranted ? { grant: wanted } : { revoke: wanted }, done);
+        if (shell.exitCode !== 0) return;
+      }
+    });
+}
+
+function placeOf(
+  command: Command,
+  key: string | undefined,
+  { prefix, machine, everything }: Place,
+): Pick<Permission, "on" | "prefix"> {
+  const given = [key, prefix, everything].filter((one) => one !== undefined);
+  if (given.length > 1 || (given.length === 0 && machine === undefined) || (everything && machine !== undefined)) {
+    const how = "give a key, --prefix, --machine or --everything";
+    command.error(`error: what is the permission on? ${how}`, { code: "quorate.usage" });
+  }
+  if (everything) return { on: "", prefix: true };
+  const room = machine === undefined ? "kv/" : `machine/${machine}/`;
+  return { on: room + (key ?? prefix ?? ""), prefix: key === undefined };
+}
+
+export function permissionText(given: Permission): string {
+  return `${given.right} ${placeText(given)}`;
+}
+
+function placeText({ on, prefix }: Permission): string {
+  return on === "" ? "everything" : `${on}${prefix ? "*" : ""}`;
+}

@@ -1,0 +1,85 @@
+import type { Command } from "commander";
+import { newToken, storedToken } from "../../../services/auth/caller.ts";
+import { leaveNote } from "../../../start/security/auth-recovery-file.ts";
+import { writeJson, writeRows } from "../../output.ts";
+import type { Shell } from "../../shell.ts";
+import { keepToken } from "../../token.ts";
+import { READ, WRITE, run, verb } from "../../command.ts";
+import { leaving } from "./note.ts";
+import { change } from "./role.ts";
+
+/** `quorate token add|list|revoke`. */
+export function tokenCommand(shell: Shell): Command {
+  const command = verb("token", "the secrets by which users say who they are", [
+    "token add alice --out alice.token",
+    "token list alice",
+    "token revoke ID",
+  ]);
+  for (const one of [add(shell), list(shell), revoke(shell)]) command.addCommand(one);
+  return command;
+}
+
+function add(shell: Shell): Command {
+  const command = verb("add", "make one more token for a user: it is shown now, and never again", [
+    "token add alice --out alice.token",
+    "token add alice",
+  ]);
+  return command
+    .argument("<user>", "whose it is")
+    .option("--out <file>", "keep it in this new file, which nobody else can read, and do not print it")
+    .option("--data-dir <directory>", "without a token: have the node that keeps its data there add it when it starts")
+    .action(async (user: string, { out, dataDir }: { readonly out?: string; readonly dataDir?: string }) => {
+      if (dataDir !== undefined) return await addOffline(shell, user, dataDir, out);
+      await run(command, shell, WRITE, `user ${user}`, async ({ client, writeOut }) => {
+        let id = "";
+        const make = async (): Promise<string> => {
+          const { token = "", tokenId = "" } = await client.auth.change({ addToken: user });
+          id = tokenId;
+          return token;
+        };
+        if (out !== undefined) {
+          await keepToken(out, make);
+          if (writeOut === "json") writeJson(shell.stdout, { id, file: out });
+          else shell.stdout.write(`token ${id} is in ${out}\n`);
+          return;
+        }
+        const token = await make();
+        if (writeOut === "json") writeJson(shell.stdout, { id, token });
+        else shell.stdout.write(`${token}\n`);
+      });
+    });
+}
+
+/** The token is made here, and the node is told no more of it than the cluster keeps. */
+async function addOffline(shell: Shell, user: string, directory: string, out: string | undefined): Promise<void> {
+  const token = newToken();
+  await leaving(shell, directory, async () => {
+    const leave = async (): Promise<string> => {
+      await leaveNote(directory, { kind: "addToken", user, token: storedToken(token) });
+      return token;
+    };
+    if (out === undefined) shell.stdout.write(`${await leave()}\n`);
+    else await keepToken(out, leave);
+  });
+}
+
+function list(shell: Shell): Command {
+  const command = verb("list", "list the ids of tokens, with when they were made", ["token list", "token list alice"]);
+  return command.argument("[user]", "whose tokens; all unless given").action(async (user: string | undefined) => {
+    await run(command, shell, READ, "", async ({ client, writeOut }) => {
+      const { users } = await client.auth.list();
+      const tokens = users
+        .filter(({ name }) => user === undefined || name === user.normalize("NFC"))
+        .flatMap(({ name, tokens: own }) => own.map((token) => ({ user: name, ...token })));
+      const rows = tokens.map(({ id, user: name, createdMs }) => [id, name, new Date(createdMs).toISOString()]);
+      writeRows(shell.stdout, writeOut, { columns: ["ID", "USER", "CREATED"], rows }, { tokens });
+    });
+  });
+}
+
+function revoke(shell: Shell): Command {
+  const command = verb("revoke", "end a token, and all that it holds open", ["token revoke ID"]);
+  return command
+    .argument("<id>", "as token list shows it")
+    .action((id: string) => change(command, shell, `token ${id}`, { revokeToken: id }, `token ${id} revoked`));
+}

@@ -1,0 +1,20 @@
+import type { Command } from "commander";
+import type { Shell } from "../../shell.ts";
+import { verb } from "../../command.ts";
+import { inspectCommand } from "./inspect.ts";
+import { saveCommand } from "./save.ts";
+import { getCommand, putCommand } from "./restore-key.ts";
+
+/** `quorate backup save|inspect|get|put`. */
+export function backupCommand(shell: Shell): Command {
+  const command = verb("backup", "files with all that a cluster holds", [
+    "backup save monday.backup",
+    "backup inspect monday.backup",
+    "backup put monday.backup config/color",
+    "start --form --restore monday.backup",
+  ]);
+  for (const one of [saveCommand(shell), inspectCommand(shell), getCommand(shell), putCommand(shell)]) {
+    command.addCommand(one);
+  }
+  return command;
+}

@@ -1,0 +1,24 @@
+import type { Command } from "commander";
+import type { WriteOut } from "../../arguments.ts";
+import { explain, writeFailure } from "../../failure.ts";
+import type { Shell } from "../../shell.ts";
+import { READ, checkEncoding, common, verbName } from "../../command.ts";
+
+/** Runs a verb that asks no node. Any failure is written in words and becomes the exit code. */
+export async function offline(
+  command: Command,
+  shell: Shell,
+  subject: string,
+  act: (writeOut: WriteOut | undefined) => Promise<void>,
+): Promise<void> {
+  const { writeOut, timeoutMs } = common(command, shell, READ);
+  try {
+    checkEncoding(shell.argv);
+    await act(writeOut);
+  } catch (error) {
+    const verb = verbName(command);
+    const failure = explain(error, { verb, subject, effect: "read", endpoints: [], timeoutMs });
+    writeFailure(shell.stderr, writeOut, verb, failure);
+    shell.exitCode = failure.exitCode;
+  }
+}

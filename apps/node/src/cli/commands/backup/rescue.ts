@@ -1,0 +1,99 @@
+import type { Command } from "commander";
+import type { Rescued } from "../../../backup/rescue.ts";
+import { ExitCode } from "../../../base/exit-code.ts";
+import { InvalidInput } from "../../failure.ts";
+import type { Shell } from "../../shell.ts";
+import { verb } from "../../command.ts";
+import { packageVersion } from "../version.ts";
+import { countLine } from "./count-line.ts";
+import { type Passphrase, withPassphrase } from "./inspect.ts";
+import { offline } from "./offline.ts";
+import { type OutputFlags, checkOutput, withOverwrite, writeTo } from "./output-file.ts";
+import { writeBackup } from "./summary.ts";
+
+interface RescueFlags extends Passphrase, OutputFlags {
+  readonly out?: string;
+  readonly unsafe?: true;
+}
+
+const whyUnsafe =
+  "a majority of the members is needed to know what was acknowledged; from fewer stores it may be missing. " +
+  "Add --unsafe if the others are lost for good";
+
+/** `quorate rescue DIR… --unsafe --out FILE`. */
+export function rescueCommand(shell: Shell): Command {
+  const command = verb(
+    "rescue",
+    "make a backup of the data directories that are left when a majority of the members is lost for good",
+    ["rescue n3 --unsafe --out rescued.backup", "start --form --restore rescued.backup --name n1 --data-dir n1-new"],
+  );
+  withOverwrite(withPassphrase(command))
+    .argument("<directories...>", "the data directories that are left, of nodes that do not run; they stay as they are")
+    .option("--unsafe", "say that what is missing may be lost")
+    .option("--out <file>", 'the backup to write; "-" is standard output');
+  return command.action(async (given: readonly string[], flags: RescueFlags) => {
+    const { unsafe, passphraseFile } = flags;
+    const refuse = (why: string): never => command.error(`error: ${why}`, { code: "quorate.usage" });
+    if (unsafe !== true) refuse(whyUnsafe);
+    if (flags.out === undefined) return refuse("--out is missing: the file for the backup");
+    let { out } = flags;
+    await offline(command, shell, `directories ${given.join(", ")}`, async (writeOut) => {
+      const [{ passphraseIn }, { rescue }, { StoreError }] = await Promise.all([
+        import("../../../backup/files.ts"),
+        import("../../../backup/rescue.ts"),
+        import("@quorate/store-level"),
+      ]);
+      out = await checkOutput(shell, out, flags);
+      const line = countLine(shell, "rescued");
+      const onProgress = (registers: number): void => line.show(registers, undefined);
+      const passphrase = await passphraseIn(passphraseFile);
+      const wanted = { directories: given, out, passphrase, writtenBy: packageVersion(), onProgress };
+      let fileBytes = 0;
+      const rescued = await writeTo(shell, out, flags, (target) =>
+        rescue(wanted, {
+          ...target,
+          write: async (bytes) => {
+            fileBytes += bytes.length;
+            await target.write(bytes);
+          },
+        }),
+      )
+        .catch((error: unknown) => {
+          if (!(error instanceof StoreError)) throw error;
+          const [what = "", where = ""] = error.message.split("\n");
+          throw new InvalidInput(`${what} ${where}`, nextFor(error.code));
+        })
+        .finally(() => line.finish());
+      const sink = out === "-" ? shell.stderr : shell.stdout;
+      if (writeOut === undefined || writeOut === "simple") sink.write(storesOf(rescued));
+      const isEncrypted = passphrase !== undefined;
+      const { about, totals, survey } = rescued;
+      const directories = survey.members.map(({ member, store }) => {
+        return { member: member.node, directory: store.directory, writtenAt: store.writtenAt.toISOString() };
+      });
+      const leftOut = survey.strangers.map(({ directory }) => directory);
+      writeBackup(sink, writeOut, out, { about, totals, isEncrypted, fileBytes }, { directories, leftOut });
+    });
+    if (shell.exitCode === ExitCode.ok && out !== "-") {
+      shell.stderr.write(`next: quorate start --form --restore ${out}, with an empty --data-dir\n`);
+    }
+  });
+}
+
+function nextFor(code: string): string {
+  if (code === "LOCKED") return "stop the node first: a rescue reads only what nobody writes";
+  if (code === "CORRUPT") return "nothing in this directory can be read any more; leave it out, if there are others";
+  return "name the data directories of members, as --data-dir had them";
+}
+
+function storesOf({ survey, isWhole }: Rescued): string {
+  const { members, strangers } = survey;
+  const lines = [
+    ...members.map(({ member, store }) => {
+      return `${member.node}: ${store.directory}, last written ${store.writtenAt.toISOString()}`;
+    }),
+    ...strangers.map(({ directory }) => `left out: ${directory}, whose store is no member any more, or never was`),
+    ...(isWhole ? ["these are a majority: nothing that was acknowledged is missing"] : []),
+  ];
+  return lines.map((line) => `${line}\n`).join("");
+}

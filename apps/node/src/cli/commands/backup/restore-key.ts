@@ -1,0 +1,97 @@
+import type { ExpectedEntry, Written } from "@quorate/client";
+import type { Command } from "commander";
+import type { Entry } from "../../../backup/format/block.ts";
+import { writeEntry } from "../../entry.ts";
+import { ExitCode } from "../../../base/exit-code.ts";
+import { InvalidInput } from "../../failure.ts";
+import { valueAsJson, writeJson } from "../../output.ts";
+import type { Shell } from "../../shell.ts";
+import { WRITE, run, verb } from "../../command.ts";
+import { type Passphrase, withPassphrase } from "./inspect.ts";
+import { offline } from "./offline.ts";
+
+interface WhichFlags extends Passphrase {
+  readonly machine?: string;
+}
+
+interface PutFlags extends WhichFlags {
+  readonly ifRevision?: string;
+  readonly ifAbsent?: true;
+}
+
+function withWhich(command: Command): Command {
+  return withPassphrase(command)
+    .argument("<file>", "the backup; one that was made --since another needs both: FILE,FILE")
+    .argument("<key>", "the key, or with --machine the id of an instance")
+    .option("--machine <name>", "the state of this machine's instance, instead of a key");
+}
+
+/** `quorate backup get FILE KEY`: prints what a backup has, as `get` and `state` do. */
+export function getCommand(shell: Shell): Command {
+  const command = verb("get", "read a key, or the state of a machine, in a backup; exit code 4 if it is not in it", [
+    "backup get monday.backup config/color",
+    "backup get monday.backup launch-1 --machine icbm",
+  ]);
+  withWhich(command).option("--print-value-only", "print the bytes of the value and nothing else");
+  return command.action(async (file: string, key: string, flags: WhichFlags & { readonly printValueOnly?: true }) => {
+    await offline(command, shell, `${key} in ${file}`, async (writeOut) => {
+      const found = await find(file, key, flags);
+      if (found?.payload === undefined) {
+        shell.exitCode = ExitCode.preconditionFailed;
+        return;
+      }
+      const { payload, version } = found;
+      const isAlone = flags.printValueOnly === true;
+      if (writeOut === "json") return writeJson(shell.stdout, { key, ...valueAsJson(payload), version });
+      if (flags.machine === undefined || isAlone) return writeEntry(shell.stdout, key, payload, isAlone);
+      shell.stdout.write(payload);
+      shell.stdout.write("\n");
+    });
+  });
+}
+
+/** `quorate backup put FILE KEY`: writes it into the cluster, as it was. */
+export function putCommand(shell: Shell): Command {
+  const command = verb("put", "write a key, or the state of a machine, back into the cluster as a backup has it", [
+    "backup put monday.backup config/color",
+    "backup put monday.backup config/color --if-absent",
+    "backup put monday.backup launch-1 --machine icbm",
+  ]);
+  withWhich(command)
+    .option("--if-revision <revision>", "write only if it has this revision, else exit code 4")
+    .option("--if-absent", "write only if there is none, else exit code 4");
+  return command.action(async (file: string, key: string, flags: PutFlags) => {
+    const { ifRevision, ifAbsent } = flags;
+    if (ifRevision !== undefined && ifAbsent === true) {
+      command.error("error: --if-revision and --if-absent exclude each other", { code: "quorate.usage" });
+    }
+    const expected = expectedBy(flags);
+    await run(command, shell, WRITE, `${key} from ${file}`, async ({ client, timeoutMs, writeOut }) => {
+      const found = await find(file, key, flags);
+      if (found?.payload === undefined) {
+        throw new InvalidInput(`the backup does not have ${key}`, "`quorate backup inspect` says what it has");
+      }
+      const { key: register, payload: value, tag } = found;
+      const put = (): Promise<Written> => {
+        if (flags.machine !== undefined) return client.putState({ key: register, value, tag }, { timeoutMs, expected });
+        return expected === undefined ? client.put(key, value) : client.compareAndSet(key, expected, value);
+      };
+      const { revision, version } = await put();
+      if (writeOut === "json") writeJson(shell.stdout, { revision, version });
+      else shell.stdout.write(`OK ${revision}\n`);
+    });
+  });
+}
+
+function expectedBy({ ifRevision, ifAbsent }: PutFlags): ExpectedEntry | undefined {
+  if (ifAbsent === true) return { absent: true };
+  return ifRevision === undefined ? undefined : { revision: ifRevision };
+}
+
+async function find(file: string, key: string, { machine, passphraseFile }: WhichFlags): Promise<Entry | undefined> {
+  const { findIn } = await import("../../../backup/backup-set.ts");
+  return await findIn(
+    { files: file.split(","), passphraseFile },
+    machine === undefined ? `kv/${key}` : `machine/${machine}/${key}`,
+  );
+}

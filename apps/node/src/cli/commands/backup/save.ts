@@ -1,0 +1,89 @@
+import type { Backup } from "@quorate/client";
+import type { Command } from "commander";
+import type { About, Totals } from "../../../backup/format/about.ts";
+import type { Entry } from "../../../backup/format/block.ts";
+import type { BackupTarget } from "../../../backup/target.ts";
+import type { Shell } from "../../shell.ts";
+import { type VerbKind, run, verb } from "../../command.ts";
+import { packageVersion } from "../version.ts";
+import { countLine } from "./count-line.ts";
+import { type Passphrase, withPassphrase } from "./inspect.ts";
+import { type OutputFlags, checkOutput, withOverwrite, writeTo } from "./output-file.ts";
+import { writeBackup } from "./summary.ts";
+
+interface SaveFlags extends Passphrase, OutputFlags {
+  readonly since?: string;
+}
+
+/** Its patience is for the beginning: how long the rest takes depends on how much there is. */
+const SAVE: VerbKind = { effect: "read", timeoutMs: 60_000, findMsMax: 5_000 };
+
+/** `quorate backup save FILE [--since FILE]`. */
+export function saveCommand(shell: Shell): Command {
+  const command = verb(
+    "save",
+    "write all that the cluster holds, as of one instant, to a file; clients go on meanwhile",
+    [
+      "backup save monday.backup",
+      "backup save tuesday.backup --since monday.backup",
+      "backup save - --passphrase-file secret | ssh elsewhere 'cat >monday.backup'",
+    ],
+  );
+  withOverwrite(withPassphrase(command))
+    .argument("<file>", 'the file to write; "-" is standard output')
+    .option("--since <file>", "write only what differs from this whole backup; a restore needs both then");
+  return command.action(async (file: string, flags: SaveFlags) => {
+    await run(command, shell, SAVE, `backup ${file}`, async ({ client, timeoutMs, writeOut }) => {
+      const { passphraseIn } = await import("../../../backup/files.ts");
+      const passphrase = await passphraseIn(flags.passphraseFile);
+      const output = await checkOutput(shell, file, flags);
+      const line = countLine(shell, "saved");
+      const described = await writeTo(shell, output, flags, async (target) => {
+        const backup = await client.backup({ timeoutMs });
+        const onProgress = (count: number): void => line.show(count, backup.registers);
+        return await write(backup, { target, passphrase, since: flags.since, onProgress });
+      }).finally(() => line.finish());
+      writeBackup(output === "-" ? shell.stderr : shell.stdout, writeOut, file, described);
+    });
+  });
+}
+
+interface Writing {
+  readonly target: BackupTarget;
+  readonly passphrase: Uint8Array | undefined;
+  readonly since: string | undefined;
+  readonly onProgress: (count: number) => void;
+}
+
+async function write(
+  backup: Backup,
+  { target, passphrase, since, onProgress }: Writing,
+): Promise<{ about: About; totals: Totals; isEncrypted: boolean; fileBytes: number }> {
+  const [{ BackupWriter }, { differencesFrom }] = await Promise.all([
+    import("../../../backup/format/writer.ts"),
+    import("../../../backup/backup-set.ts"),
+  ]);
+  const { clusterId: cluster, takenAt, epoch, members } = backup;
+  const present = presentIn(backup);
+  const later = since === undefined ? undefined : await differencesFrom(since, passphrase, { cluster, present });
+  const about: About = {
+    id: crypto.randomUUID(),
+    takenAt: takenAt.toISOString(),
+    cluster,
+    epoch,
+    members,
+    writtenBy: packageVersion(),
+    since: later?.since,
+  };
+  const writer = await BackupWriter.begin(target, about, passphrase);
+  for await (const page of later?.entries ?? present) {
+    await writer.add(page);
+    onProgress(writer.count);
+  }
+  const totals = await writer.end();
+  return { about, totals, isEncrypted: passphrase !== undefined, fileBytes: writer.bytes };
+}
+
+async function* presentIn({ entries }: Backup): AsyncGenerator<readonly Entry[], void, void> {
+  for await (const page of entries) yield page.map(({ value, ...entry }) => ({ ...entry, payload: value }));
+}

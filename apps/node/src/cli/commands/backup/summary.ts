@@ -1,0 +1,116 @@
+import type { About, Group, Totals } from "../../../backup/format/about.ts";
+import { formatDurationMs } from "../../../services/base/units.ts";
+import type { WriteOut } from "../../arguments.ts";
+import { cellOf, writeJson, writeRows } from "../../output.ts";
+import type { Sink } from "../../shell.ts";
+
+/** A backup that was written or read to its end. */
+export interface Described {
+  readonly about: About;
+  readonly totals: Totals;
+  readonly isEncrypted: boolean;
+  /** Of the file itself. */
+  readonly fileBytes: number;
+}
+
+/** Says what a backup has in it, and what not. `more` is for programs. */
+export function writeBackup(
+  sink: Sink,
+  writeOut: WriteOut | undefined,
+  file: string,
+  described: Described,
+  more: object = {},
+): void {
+  if (writeOut === "json") return writeJson(sink, { ...documentOf(file, described), ...more });
+  if (writeOut === "table") {
+    const { prefixes, instances } = described.totals;
+    const rows = [...prefixes.map((each) => rowOf("keys", each)), ...instances.map((each) => rowOf("machine", each))];
+    return writeRows(sink, writeOut, { columns: ["WHAT", "NAME", "COUNT", "BYTES"], rows }, undefined);
+  }
+  sink.write(
+    linesOf(described)
+      .map((line) => `${line}\n`)
+      .join(""),
+  );
+}
+
+function rowOf(what: string, { name, count, bytes }: Group): readonly string[] {
+  return [what, name === "" ? "(others)" : name, String(count), String(bytes)];
+}
+
+function documentOf(file: string, { about, totals, isEncrypted, fileBytes }: Described): object {
+  const { id, takenAt, cluster, epoch, members, writtenBy, since = null, rescued = null } = about;
+  const { count, bytes, deleted, keys, machines, leases, locks, prefixes, instances } = totals;
+  return {
+    file,
+    id,
+    takenAt,
+    clusterId: cluster,
+    epoch,
+    members,
+    writtenBy,
+    encrypted: isEncrypted,
+    whole: since === null,
+    since,
+    mayMiss: rescued,
+    keys,
+    machines,
+    leases,
+    locks,
+    deleted,
+    registers: count,
+    bytes,
+    fileBytes,
+    prefixes: prefixes.map(({ name, ...rest }) => ({ prefix: name, ...rest })),
+    instances: instances.map(({ name, ...rest }) => ({ machine: name, ...rest })),
+  };
+}
+
+function linesOf({ about, totals, isEncrypted, fileBytes }: Described): readonly string[] {
+  const { takenAt, cluster, epoch, members, writtenBy, since, rescued } = about;
+  const { keys, machines, leases, locks, deleted, bytes } = totals;
+  const agoMs = Date.now() - Date.parse(takenAt);
+  const ago = agoMs > 0 ? ` (${agoInWords(agoMs)} ago)` : "";
+  const what = [
+    counted(keys, "key"),
+    counted(machines, "machine"),
+    ...(leases === 0 ? [] : [counted(leases, "lease")]),
+    ...(locks === 0 ? [] : [counted(locks, "lock")]),
+    ...(since === undefined ? [] : [`${deleted} deleted since`]),
+  ];
+  return [
+    `cluster ${cluster} as of ${takenAt}${ago}`,
+    `epoch ${epoch}, from ${members.join(", ")}, by quorate ${writtenBy}${isEncrypted ? ", encrypted" : ""}`,
+    ...(since === undefined ? [] : [`only what differs from the backup ${since.id} of ${since.takenAt}`]),
+    `${what.join(", ")}: ${size(bytes)} in a file of ${size(fileBytes)}`,
+    ...groupLines("", totals.prefixes),
+    ...groupLines("machine ", totals.instances),
+    ...(rescued ?? []).map((doubt) => `may be missing: ${doubt}`),
+    "not in it: the members and their addresses, revisions, and the code of machines",
+  ];
+}
+
+function groupLines(what: string, groups: readonly Group[]): readonly string[] {
+  if (groups.length < 2 && what === "") return [];
+  return groups.map(
+    ({ name, count, bytes }) => `  ${what}${name === "" ? "others" : cellOf(name)}: ${count}, ${size(bytes)}`,
+  );
+}
+
+/** A number with its noun. */
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+/** Bytes as a person reads them. */
+function size(bytes: number): string {
+  const units = ["B", "KiB", "MiB", "GiB", "TiB"];
+  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return `${Number((bytes / 1024 ** power).toFixed(1))} ${units[power]}`;
+}
+
+function agoInWords(ms: number): string {
+  const [hourMs, dayMs] = [60 * 60 * 1_000, 24 * 60 * 60 * 1_000];
+  if (ms < hourMs) return formatDurationMs(ms);
+  return ms < 2 * dayMs ? `${Math.floor(ms / hourMs)}h` : `${Math.floor(ms / dayMs)} days`;
+}

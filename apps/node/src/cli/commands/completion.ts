@@ -1,0 +1,68 @@
+import { type Command, Argument, type Option } from "commander";
+import { logFormats, logLevels } from "../../base/log-options.ts";
+import type { Shell } from "../shell.ts";
+import { verb } from "../command.ts";
+import { type Flag, type Place, type Values, bashScript, fishScript, zshScript } from "./completion-scripts.ts";
+
+const scripts = { bash: bashScript, zsh: zshScript, fish: fishScript } as const;
+const shells = Object.keys(scripts) as (keyof typeof scripts)[];
+
+/** Values that a user chooses from a few words, by the flag. */
+const words: Readonly<Record<string, readonly string[]>> = {
+  "--write-out": ["simple", "json", "table"],
+  "--order": ["ascend", "descend"],
+  "--log-level": logLevels,
+  "--log-format": logFormats,
+};
+
+/** `quorate completion bash|zsh|fish`: a script that completes what the program has; `program` is the whole of it. */
+export function completionCommand(shell: Shell, program: Command): Command {
+  const command = verb("completion", "print a script by which a shell completes verbs and flags", [
+    "completion bash >/etc/bash_completion.d/quorate   # or in ~/.bashrc: source <(quorate completion bash)",
+    "completion zsh >~/.zfunc/_quorate                 # in a folder of $fpath",
+    "completion fish >~/.config/fish/completions/quorate.fish",
+  ]);
+  return command
+    .addArgument(new Argument("<shell>", "the shell").choices(shells))
+    .action((name: keyof typeof scripts) => {
+      shell.stdout.write(scripts[name](placesIn(program)));
+    });
+}
+
+/** Every place of the command line where a word may follow, made from the commands themselves. */
+function placesIn(command: Command, path = ""): readonly Place[] {
+  const help = command.createHelp();
+  const verbs = help.visibleCommands(command);
+  const [first] = command.registeredArguments;
+  const place = {
+    path,
+    words: [
+      ...verbs.map((each) => ({ word: each.name(), about: each.description() })),
+      ...(first?.argChoices ?? []).map((word) => ({ word, about: first?.description ?? "" })),
+    ],
+    flags: help.visibleOptions(command).map(flagOf),
+    takesFiles: command.registeredArguments.some((argument) => isFile(argument.name()) || isFolder(argument.name())),
+  };
+  return [place, ...command.commands.flatMap((each) => placesIn(each, `${path} ${each.name()}`))];
+}
+
+function flagOf(option: Option): Flag {
+  const names = [option.short, option.long].filter((name) => typeof name === "string");
+  return { names, about: option.description, values: valuesOf(option) };
+}
+
+function valuesOf({ long, flags, required, optional }: Option): Values {
+  if (!required && !optional) return "none";
+  const chosen = words[long ?? ""];
+  if (chosen !== undefined) return chosen;
+  const [, name = ""] = /[<[](.*)[>\]]/.exec(flags) ?? [];
+  return isFolder(name) ? "folders" : isFile(name) ? "files" : "any";
+}
+
+function isFile(name: string): boolean {
+  return /^files?$/.test(name);
+}
+
+function isFolder(name: string): boolean {
+  return /^(director(y|ies)|folder)$/.test(name);
+}

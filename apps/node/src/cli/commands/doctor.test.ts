@@ -1,0 +1,204 @@
+import type * as promises from "node:dns/promises";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, it, vi } from "vitest";
+import { hostFacts } from "../../services/fake-node.test-support.ts";
+import { type Given, failure, failureThat, quorate } from "../fake-cluster.test-support.ts";
+
+/** A name server that is asked for this host says nothing. */
+const silentHost = "silent.example";
+vi.mock("node:dns/promises", async (original) => {
+  const dns = await original<typeof promises>();
+  const lookup = (...asked: Parameters<typeof dns.lookup>): Promise<unknown> =>
+    asked[0] === silentHost ? new Promise(() => undefined) : dns.lookup(...asked);
+  return { ...dns, lookup };
+});
+
+const members = [{ name: "n1", storeId: "s1", peerUrl: "http://n1:1" }];
+const said = { clusterId: "c", member: "n1", epoch: 1, storeId: "s1", stage: "member", joint: false };
+const examine = () => {
+  const facts = {
+    nodeVersion: "24",
+    wallMs: Date.now(),
+    tookMs: 0,
+    host: hostFacts,
+    room: "ample",
+    unreached: [],
+    certificates: [],
+  };
+  return { ...said, members, joining: [], ...facts };
+};
+const status = { ...said, members: 1, version: "1", level: 2, storeLevel: 2, standings: [], machines: [] };
+const answers: Given["answers"] = {
+  examine,
+  status: { ...status, collection: { waiting: 0, blockedBy: [], collected: 0 } },
+  health: "serving",
+};
+
+describe("doctor", () => {
+  it("exits with 0 where nothing must be done, with a line for each thing that it looked at", async () => {
+    const { code, stdout } = await quorate(["doctor", "--endpoints", "http://n1:1"], { answers });
+    expect(code).toBe(0);
+    expect(stdout).toMatch(/^note {2}cluster spare: .*\n {6}do: have three members/);
+    expect(stdout).toMatch(/\nok {4}n1 disk: a sync takes 0.8 ms, at worst 2 ms\n/);
+    expect(stdout).toMatch(/\nnothing must be done\n$/);
+  });
+
+  it("exits with 5 where something must, and says the same to programs", async () => {
+    const sick = { ...answers, health: "not serving" };
+    const { code, stdout } = await quorate(["doctor", "--endpoints", "http://n1:1", "-w", "json"], { answers: sick });
+    expect(code).toBe(5);
+    const { healthy, findings } = JSON.parse(stdout);
+    expect(healthy).toBe(false);
+    expect(findings[0]).toMatchObject({ urgency: "must", about: "n1", check: "quorum", todo: expect.any(String) });
+  });
+
+  it("takes silence for a finding", async () => {
+    const silent = { examine: failure("UNREACHABLE", "not-applied", 14) };
+    const { code, stdout } = await quorate(["doctor", "--endpoints", "http://n1:1"], { answers: silent });
+    expect(code).toBe(5);
+    expect(stdout).toMatch(/^must {2}cluster endpoints: no node of a cluster answers/);
+  });
+
+  it("sends nobody to look for a node that only wants another certificate", async () => {
+    const wants = "https://n1:1 ended the connection in its handshake: it wants a certificate from this end";
+    const shut = { examine: failureThat(wants, "UNREACHABLE", "not-applied", 14) };
+    const { code, stdout } = await quorate(["doctor", "--endpoints", "https://n1:1"], { answers: shut });
+    expect(code).toBe(5);
+    expect(stdout).toMatch(
+      /it wants a certificate from this end\n {6}do: correct what the message names; `quorate cert/,
+    );
+  });
+});
+
+it("leaves it to the failure of any verb to say that its caller may not ask", async () => {
+  const refused = { examine: failure("PERMISSION_DENIED", "not-applied", 7) };
+  const { stdout, stderr } = await quorate(["doctor", "--endpoints", "http://n1:1"], { answers: refused });
+  expect([stdout, stderr]).toEqual(["", expect.stringContaining("PERMISSION_DENIED")]);
+});
+
+describe("doctor before the first start", () => {
+  const directory = mkdtempSync(join(tmpdir(), "quorate-doctor-"));
+  const taken = createServer();
+  afterAll(() => {
+    taken.close();
+    rmSync(directory, { recursive: true, force: true });
+  });
+  const flags = [
+    "doctor",
+    "--name",
+    "n1",
+    "--listen-url",
+    "http://127.0.0.1:0",
+    "--listen-http-url",
+    "http://127.0.0.1:0",
+  ];
+
+  it("looks at the directory, the ports and the address, and asks no node", async () => {
+    const fresh = join(directory, "data");
+    const { code, stdout, calls } = await quorate([
+      ...flags,
+      "--data-dir",
+      fresh,
+      "--advertise-url",
+      "http://127.0.0.1:1",
+    ]);
+    expect([code, calls]).toEqual([0, []]);
+    expect(stdout).toContain(`n1 directory: ${fresh} is not there yet`);
+    expect(stdout).toContain("n1 port: --listen-url http://127.0.0.1:0 is free");
+    expect(stdout).toContain("n1 disk: a sync takes");
+  });
+
+  it("names a port that is taken, a directory of somebody else's, and flags that `start` refuses", async () => {
+    await once(taken.listen(0, "127.0.0.1"), "listening");
+    const { port } = taken.address() as AddressInfo;
+    writeFileSync(join(directory, "letter.txt"), "");
+    const { code, stdout } = await quorate([
+      ...flags,
+      "--data-dir",
+      directory,
+      "--listen-url",
+      `http://127.0.0.1:${port}`,
+    ]);
+    expect(code).toBe(5);
+    expect(stdout).toMatch(/must {2}n1 port: --listen-url .* cannot be listened at\n {6}do: the port is taken/);
+    expect(stdout).toMatch(/must {2}n1 directory: .*letter\.txt/);
+    const refused = await quorate([...flags, "--listen-url", "http://0.0.0.0:0"]);
+    expect([refused.code, refused.stdout]).toEqual([5, expect.stringMatching(/^must {2}start flags: .*--insecure/)]);
+  });
+
+  it("minds how a node is to begin only where it has not begun yet, as `start` does", async () => {
+    const [fresh, begun] = [join(directory, "data"), join(directory, "begun")];
+    mkdirSync(begun);
+    writeFileSync(join(begun, "CURRENT"), "");
+    const wrong = ["--form", "--standby"];
+    expect((await quorate([...flags, "--data-dir", fresh])).stdout).toMatch(/note {2}n1 flags: .* say how to begin/);
+    expect((await quorate([...flags, "--data-dir", fresh, ...wrong])).stdout).toMatch(/must {2}n1 flags: .* exclude/);
+    const { code, stdout } = await quorate([...flags, "--data-dir", begun, ...wrong]);
+    expect([code, stdout]).toEqual([0, expect.not.stringContaining("n1 flags")]);
+  });
+
+  it("asks the nodes that it is to join, whose clocks it has to share", async () => {
+    const late = { ...answers, examine: () => ({ ...examine(), wallMs: Date.now() + 60_000 }) };
+    const argv = [...flags, "--data-dir", join(directory, "data"), "--join", "http://n1:1", "--name", "n2"];
+    const { code, stdout } = await quorate(argv, { answers: late });
+    expect(code).toBe(5);
+    expect(stdout).toMatch(/must {2}cluster clocks: the clock of n2 is 60 s behind that of n1/);
+  });
+
+  it("says what it found here where the others may not be asked, and how they may be", async () => {
+    const [fresh, begun] = [join(directory, "data"), join(directory, "member")];
+    mkdirSync(begun);
+    writeFileSync(join(begun, "CURRENT"), "");
+    const refused = { answers: { examine: failure("UNAUTHENTICATED", "not-applied", 16) } };
+    const joining = await quorate([...flags, "--data-dir", fresh, "--join", "http://127.0.0.1:1"], refused);
+    expect([joining.code, joining.stderr]).toEqual([5, ""]);
+    expect(joining.stdout).toContain(`ok    n1 directory: ${fresh} is not there yet`);
+    expect(joining.stdout).toMatch(/\nmust {2}cluster access: it went UNAUTHENTICATED\n {6}do: .*--token-file FILE/);
+    // A member needs no token to go on, only to be told more.
+    const member = await quorate([...flags, "--data-dir", begun, "--join", "http://127.0.0.1:1"], refused);
+    expect([member.code, member.stdout]).toEqual([0, expect.stringContaining("note  cluster access: ")]);
+    const both = await quorate([...flags, "--data-dir", fresh, "--endpoints", "http://127.0.0.1:1"], refused);
+    expect([both.code, both.stdout]).toEqual([5, expect.stringMatching(/n1 directory: [^]*must {2}cluster access: /)]);
+  });
+
+  it("waits for no name server beyond its time", async () => {
+    const silent = [
+      "--insecure",
+      "--advertise-url",
+      `http://${silentHost}:1`,
+      "--listen-http-url",
+      `http://${silentHost}:0`,
+    ];
+    const { code, stdout } = await quorate([
+      ...flags,
+      "--data-dir",
+      join(directory, "data"),
+      ...silent,
+      "--timeout",
+      "50ms",
+    ]);
+    expect(code).toBe(5);
+    expect(stdout).toMatch(/must {2}n1 address: silent\.example does not resolve: no answer within 50ms/);
+    expect(stdout).toMatch(
+      /must {2}n1 port: --listen-http-url .* cannot be listened at\n {6}do: .*no answer within 50ms/,
+    );
+  });
+
+  it("takes all that `start` does, and calls the others with the certificates that the node would show", async () => {
+    const data = ["--data-dir", join(directory, "data"), "--log-level", "warn", "--cors", "*"];
+    const own = { cert: join(directory, "n.pem"), key: join(directory, "n.key"), ca: join(directory, "ca.pem") };
+    const tls = ["--cert-file", own.cert, "--key-file", own.key, "--trusted-ca-file", own.ca, "--client-cert-auth"];
+    const asked = await quorate([...flags, ...data, ...tls, "--join", "https://n1:1"], { answers });
+    expect(asked.connected.at(-1)).toMatchObject({ endpoints: ["https://n1:1"], tls: own });
+    expect(asked.closed).toBe(asked.connected.length);
+    const other = ["--cacert", "other.pem"];
+    const told = await quorate([...flags, ...data, ...tls, ...other, "--join", "https://n1:1"], { answers });
+    expect(told.connected.at(-1)?.tls).toEqual({ ca: "other.pem" });
+    const { code, stdout } = await quorate([...flags, ...data, "--form"]);
+    expect([code, stdout]).toEqual([0, expect.stringContaining("nothing must be done")]);
+  });
+});

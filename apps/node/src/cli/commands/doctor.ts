@@ -1,0 +1,151 @@
+import type { Client, TlsOptions } from "@quorate/client";
+import type { Command } from "commander";
+import type { Patient } from "../../diagnostics/cluster-findings.ts";
+import type { Finding } from "../../diagnostics/finding.ts";
+import { survey } from "../../diagnostics/survey.ts";
+import { byFlag, optionOf } from "./start.ts";
+import { flags } from "../../start/settings/flags.ts";
+import type { StartOptions } from "../../start/settings/options.ts";
+import { isEmpty } from "../../start/settings/bootstrap-mode.ts";
+import { ExitCode } from "../../base/exit-code.ts";
+import { explain, isQuorateError, wayToConnect } from "../failure.ts";
+import { cellOf, writeJson, writeRows } from "../output.ts";
+import type { Shell } from "../shell.ts";
+import { READ, run, type Session, verb } from "../command.ts";
+import { permitted } from "../permitted-urls.ts";
+
+const mayNotAsk: ReadonlySet<string> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED"]);
+
+/** `quorate doctor`: what is wrong with a cluster, or would be with a node that is yet to be started. */
+export function doctorCommand(shell: Shell): Command {
+  const command = verb(
+    "doctor",
+    "find out what is wrong, and what to do: with a running cluster, or with the flags of `start` before that; exit code 5 if something must be done",
+    [
+      "doctor --endpoints http://127.0.0.1:4270",
+      "doctor --data-dir /var/lib/quorate --listen-url http://127.0.0.1:4270   # before the first start",
+    ],
+  );
+  for (const flag of flags) command.addOption(optionOf(flag));
+  command.option("--config-file <file>", "the file that `start` is to have");
+  return command.action(async () => {
+    await run(command, shell, READ, "", async (session) => {
+      const given = byFlag(command, command.opts());
+      const isLocal = ["config-file", ...flags.map(({ name }) => name)].some((name) => given[name] !== undefined);
+      const local = isLocal ? await beforeStart(session, given) : [];
+      const { endpoints } = session;
+      if (!isLocal) print(session, await examineCluster(session, endpoints));
+      else if (given["endpoints"] === undefined) print(session, local);
+      else print(session, [...local, ...(await examineOthers(session, endpoints, "must"))]);
+    });
+  });
+}
+
+async function examineCluster(
+  { client, discovery, shell, timeoutMs }: Session,
+  endpoints: readonly string[],
+  here?: string,
+): Promise<readonly Finding[]> {
+  const { clusterFindings } = await import("../../diagnostics/cluster-findings.ts");
+  const options = { timeoutMs };
+  const ask = async (endpoint: string): Promise<Patient> => {
+    const sentAt = shell.now();
+    const examined = await client.examine(endpoint, options);
+    const onTheWayMs = Math.max(0, shell.now() - sentAt - examined.tookMs);
+    const aheadMs = examined.wallMs + onTheWayMs / 2 - Date.now();
+    const [status, health] = await Promise.all([client.status(endpoint, options), client.health(endpoint, options)]);
+    return { ...examined, status, isServing: health === "serving", aheadMs, unsureMs: onTheWayMs / 2 };
+  };
+  try {
+    return clusterFindings(await survey(endpoints, permitted(endpoints, discovery, ask)), here);
+  } catch (error) {
+    // Whoever may not ask is told so, as by any verb: that is no fault of the cluster.
+    if (!isQuorateError(error) || mayNotAsk.has(error.reason)) throw error;
+    const found = `no node of a cluster answers: ${error.message}`;
+    return [{ urgency: "must", about: "cluster", check: "endpoints", found, todo: wayToConnect(error.message) }];
+  }
+}
+
+/** The same beside what was found here: a refusal is one finding more, of this urgency, and hides no other. */
+async function examineOthers(
+  session: Session,
+  endpoints: readonly string[],
+  urgency: Finding["urgency"],
+  here?: string,
+): Promise<readonly Finding[]> {
+  try {
+    return await examineCluster(session, endpoints, here);
+  } catch (error) {
+    if (!isQuorateError(error)) throw error;
+    const { timeoutMs } = session;
+    const { message, next } = explain(error, { verb: "doctor", subject: "", effect: "read", endpoints, timeoutMs });
+    return [{ urgency, about: "cluster", check: "access", found: message, todo: next }];
+  }
+}
+
+/** What the start would meet on this machine, and how the nodes are that it has to find. */
+async function beforeStart(session: Session, given: Readonly<Record<string, unknown>>): Promise<readonly Finding[]> {
+  const [{ findingsBeforeStart, neighboursOf, tlsOfNode }, { readOptions }, { UsageError, gather }] = await Promise.all(
+    [
+      import("../inspect/before-start.ts"),
+      import("../../start/settings/options.ts"),
+      import("../../start/settings/sources.ts"),
+    ],
+  );
+  try {
+    const options = readOptions(gather(given, session.shell.env));
+    const found = await findingsBeforeStart(options, session.timeoutMs);
+    const neighbours = neighboursOf(options);
+    const tls = session.tls ?? tlsOfNode(options);
+    const others = neighbours.length === 0 ? [] : await examineNeighbours(session, neighbours, tls, options);
+    return [...found, ...(options.word.kind === "initial-cluster" ? others.map(perhapsLater) : others)];
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    return [{ urgency: "must", about: "start", check: "flags", found: error.message, todo: "correct the flags" }];
+  }
+}
+
+/** Asks the nodes that the start has to find, with the certificates that it would use. */
+async function examineNeighbours(
+  session: Session,
+  endpoints: readonly string[],
+  tls: TlsOptions | undefined,
+  { name, word, dataDirectory }: StartOptions,
+): Promise<readonly Finding[]> {
+  const { shell, timeoutMs, token } = session;
+  let client: Client | undefined;
+  try {
+    client = await shell.connect({ endpoints, timeoutMs, tls, token });
+    // Only who is yet to be admitted has to say who asks.
+    const urgency = word.kind === "join" && isEmpty(dataDirectory) ? "must" : "note";
+    return await examineOthers({ ...session, client }, endpoints, urgency, name);
+  } catch (error) {
+    // Files that cannot be used are among the findings already.
+    if (client !== undefined || !(error instanceof TypeError)) throw error;
+    return [];
+  } finally {
+    client?.close();
+  }
+}
+
+/** The others of an initial cluster need not run yet. */
+function perhapsLater(finding: Finding): Finding {
+  return finding.check === "endpoints" ? { ...finding, urgency: "note", todo: "start the others, too" } : finding;
+}
+
+function print({ shell, writeOut }: Session, findings: readonly Finding[]): void {
+  const toDo = findings.filter(({ urgency }) => urgency === "must").length;
+  if (toDo > 0) shell.exitCode = ExitCode.notHealthy;
+  if (writeOut === "json") return writeJson(shell.stdout, { healthy: toDo === 0, findings });
+  if (writeOut === "table") {
+    const rows = findings.map(({ urgency, about, check, found, todo = "-" }) => [urgency, about, check, found, todo]);
+    return writeRows(shell.stdout, writeOut, { columns: ["", "ABOUT", "CHECK", "FOUND", "DO"], rows }, undefined);
+  }
+  for (const { urgency, about, check, found, todo } of findings) {
+    const advice = todo === undefined ? "" : `      do: ${cellOf(todo)}\n`;
+    shell.stdout.write(`${urgency.padEnd(4)}  ${about} ${check}: ${cellOf(found)}\n${advice}`);
+  }
+  const summary =
+    toDo === 0 ? "nothing must be done" : toDo === 1 ? "1 thing must be done" : `${toDo} things must be done`;
+  shell.stdout.write(`${summary}\n`);
+}

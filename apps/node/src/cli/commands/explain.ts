@@ -1,0 +1,160 @@
+import type { Inspectable, Inspected, Member, StoredRegister } from "@quorate/client";
+import type { Command } from "commander";
+import type { Standing, Witness } from "../../diagnostics/explanation.ts";
+import { type Survey, survey } from "../../diagnostics/survey.ts";
+import { valueInJson } from "../../base/json-value.ts";
+import { type Rows, cellOf, writeJson, writeRows } from "../output.ts";
+import type { Shell } from "../shell.ts";
+import { READ, run, type Session, verb } from "../command.ts";
+import { permitted } from "../permitted-urls.ts";
+import { type MemberStatus, memberRows } from "./members.ts";
+
+interface ExplainOptions {
+  readonly showValues?: true;
+}
+
+/** Characters of a value in a table. */
+const shownMax = 40;
+
+/** `quorate explain KEY` or `MACHINE ID`: what each member holds of it, and what comes next. */
+export function explainCommand(shell: Shell): Command {
+  const command = verb(
+    "explain",
+    "show what each member promised and accepted for a key, who is behind, and what the next read or write will do",
+    [
+      "explain greeting",
+      "explain icbm launch-1             # an instance of a machine",
+      "explain greeting --show-values -w json",
+    ],
+  );
+  return command
+    .argument("<key>", "a key; with an id after it, the name of a machine")
+    .argument("[id]", "the instance of that machine")
+    .option("--show-values", "show what each member holds, too, and not only of which ballot it is")
+    .action(async (name: string, id: string | undefined, { showValues }: ExplainOptions) => {
+      const what = id === undefined ? { key: name } : { machine: name, id };
+      const subject = id === undefined ? `key ${JSON.stringify(name)}` : `machine "${name}", id ${JSON.stringify(id)}`;
+      await run(command, shell, READ, subject, (session) => explainAll(session, what, subject, showValues === true));
+    });
+}
+
+async function explainAll(
+  { client, discovery, endpoints, shell, timeoutMs, writeOut }: Session,
+  what: Inspectable,
+  subject: string,
+  withValue: boolean,
+): Promise<void> {
+  const { answers, silent, newest } = await survey(
+    endpoints,
+    permitted(endpoints, discovery, (endpoint) => client.inspect(endpoint, what, { withValue, timeoutMs })),
+  );
+  // Loaded only now: other verbs know nothing of ballots.
+  const { explainRegister, registerName } = await import("../../diagnostics/explanation.ts");
+  const { epoch, joint, members, joining } = newest;
+  const witnesses = memberRows(members, joining, joint).map(({ status, ...member }): Seen => {
+    const answer = answers.find(({ answer: { storeId } }) => storeId === member.storeId)?.answer;
+    const error = answer === undefined ? whySilent(member, answers, silent) : undefined;
+    return { member, status, answer, error };
+  });
+  const explained = explainRegister(newest, witnesses);
+  const seen = witnesses.map((witness, index) => ({ ...witness, standing: explained.standings[index] ?? "silent" }));
+  if (writeOut === "json") {
+    const shown = seen.map(asJson);
+    const { chosen = null, next } = explained;
+    return writeJson(shell.stdout, { ...what, epoch, joint, members: shown, chosen, next });
+  }
+  const count = `${seen.length} ${seen.length === 1 ? "member" : "members"}`;
+  shell.stdout.write(`${cellOf(subject)}: ${count}, epoch ${epoch}${joint ? ", while the members change" : ""}\n`);
+  const ballot = ballotsWith(answers);
+  writeRows(shell.stdout, writeOut, rowsOf(seen, ballot, withValue), undefined);
+  const { chosen, newest: register, next } = explained;
+  const lines = [
+    ...silences(seen),
+    ...(chosen === undefined
+      ? []
+      : [`accepted by a quorum: ${ballot(chosen.ballot)}, by ${chosen.members.join(", ")}`]),
+    ...carried(register, registerName),
+    `next: ${next}`,
+  ];
+  shell.stdout.write(lines.map((line) => `${cellOf(line)}\n`).join(""));
+}
+
+interface Seen extends Witness {
+  readonly status: MemberStatus;
+}
+
+type Judged = Seen & { readonly standing: Standing };
+
+function whySilent(
+  { name, storeId, peerUrl }: Member,
+  answers: Survey<Inspected>["answers"],
+  silent: Survey<Inspected>["silent"],
+): string {
+  const other = answers.find(({ endpoint }) => endpoint === peerUrl)?.answer;
+  if (other !== undefined) return `${peerUrl} is store ${other.storeId} of ${other.member}, not ${storeId} of ${name}`;
+  const error = silent.find(({ endpoint }) => endpoint === peerUrl)?.error;
+  return error === undefined ? `${peerUrl} was not asked` : `${error.message} [${error.reason}]`;
+}
+
+function asJson({ member, status, answer, error, standing }: Judged): object {
+  const { register } = answer ?? {};
+  const { value, ...stored } = register ?? { value: undefined };
+  const shown = value === undefined ? {} : valueInJson(value);
+  const said = answer === undefined ? { error } : { register: register === undefined ? null : { ...stored, ...shown } };
+  return { ...member, status, standing, ...said };
+}
+
+/** Shows a ballot with the name of its node in place of the number at its end, which means something to nobody. */
+function ballotsWith(answers: Survey<Inspected>["answers"]): (ballot?: string) => string {
+  const names = new Map(answers.map(({ answer: { process, member } }) => [process, member]));
+  return (ballot = "") => {
+    const [epoch, counter, process = ""] = ballot.split(".");
+    return ballot === "" ? "-" : `${epoch}.${counter} ${names.get(process) ?? process.slice(0, 8)}`;
+  };
+}
+
+function rowsOf(seen: readonly Judged[], ballot: (ballot?: string) => string, withValue: boolean): Rows {
+  const rows = seen.map(({ member: { name }, answer, standing }) => {
+    const { kind = "nothing", promised, accepted, version, value } = answer?.register ?? {};
+    const cells =
+      answer === undefined ? ["?", "?", "?", "?"] : [ballot(promised), ballot(accepted), kind, `${version ?? "-"}`];
+    return [name, ...cells, standing, ...(withValue ? [value === undefined ? "-" : valueInCell(value)] : [])];
+  });
+  const columns = ["MEMBER", "PROMISED", "ACCEPTED", "HOLDS", "VERSION", "STATE", ...(withValue ? ["VALUE"] : [])];
+  return { columns, rows };
+}
+
+function valueInCell(value: Uint8Array): string {
+  const shown = valueInJson(value);
+  const text = "value" in shown ? JSON.stringify(shown.value) : `base64 ${shown.valueBase64}`;
+  return text.length <= shownMax ? text : `${text.slice(0, shownMax).toWellFormed()}… (${value.length} bytes)`;
+}
+
+function silences(seen: readonly Judged[]): readonly string[] {
+  return seen.flatMap(({ member: { name }, error }) =>
+    error === undefined ? [] : [`${name} does not answer: ${error}`],
+  );
+}
+
+/** What is kept beside a value. */
+function carried(register: StoredRegister | undefined, nameOf: (register: string) => string): readonly string[] {
+  if (register === undefined) return [];
+  const { lease, hold, note, alarms, collection } = register;
+  return [
+    ...(lease === undefined ? [] : [leaseInWords(lease)]),
+    ...(hold === undefined
+      ? []
+      : [`held by transaction ${hold.transaction}, which ${nameOf(hold.home)} decides about`]),
+    ...(note === undefined
+      ? []
+      : [`transaction ${note.transaction} is decided, and may still write ${note.registers.map(nameOf).join(", ")}`]),
+    ...alarms.map(({ name, at, transition }) => `alarm ${name}: ${transition} at ${at.toISOString()}`),
+    ...(collection === undefined
+      ? []
+      : [`deleted; its room is given back when every member has answered (${collection})`]),
+  ];
+}
+
+function leaseInWords(lease: string): string {
+  return lease.startsWith("~") ? "it has a time to live of its own" : `it lives as long as the lease ${lease}`;
+}

@@ -1,0 +1,165 @@
+import type { Lock } from "@quorate/client";
+import { type Command, Option } from "commander";
+import { durationArgument } from "../arguments.ts";
+import { exitCodeOfSignal } from "../execute.ts";
+import { ExitCode } from "../../base/exit-code.ts";
+import { writeJson } from "../output.ts";
+import type { Shell } from "../shell.ts";
+import { READ, type Session, type VerbKind, run, verb } from "../command.ts";
+
+const ttlMsDefault = 10_000;
+
+/** They wait for their turn, however long that takes, unless `--timeout` says otherwise. */
+const WAIT: VerbKind = { effect: "write", timeoutMs: Number.POSITIVE_INFINITY, findMsMax: 5_000 };
+
+interface Flags {
+  readonly ttl?: number;
+}
+
+interface LockFlags extends Flags {
+  readonly try?: true;
+  readonly foreground?: true;
+}
+
+/** `quorate lock NAME [-- COMMAND]`. */
+export function lockCommand(shell: Shell): Command {
+  const command = verb("lock", "wait for a lock, and run a command with it, or hold it until Ctrl-C", [
+    "lock nightly-report -- ./report.sh   # it finds the lock's number in QUORATE_FENCE",
+    "lock nightly-report                  # prints the number",
+    "lock nightly-report --timeout 1s -- ./report.sh",
+    "lock nightly-report --try -- ./report.sh   # exits with 4 if the lock is held",
+  ]);
+  return command
+    .argument("<name>", "1 to 512 bytes of UTF-8")
+    .argument(
+      "[command...]",
+      "after --; the lock is held until its whole process group has exited, which gets SIGTERM if the lock is lost",
+    )
+    .addOption(ttlOption())
+    .addOption(new Option("--try", "fail at once if the lock is held").conflicts("timeout"))
+    .option("--foreground", "let the command prompt on /dev/tty; its children are then not signalled or awaited")
+    .action(async (name: string, program: readonly string[], flags: LockFlags) => {
+      const { ttl: ttlMs = ttlMsDefault, foreground: isForeground = false } = flags;
+      if (isForeground && program.length === 0) {
+        command.error("error: --foreground requires a command", { code: "quorate.usage" });
+      }
+      await run(command, shell, WAIT, `lock ${name}`, async (session) => {
+        const { client, writeOut } = session;
+        const timeoutMs = flags.try === true ? 0 : session.timeoutMs;
+        const stop = shell.interruption();
+        const lock = await unlessStopped(shell, stop, client.lock(name, { ttlMs, timeoutMs, signal: stop }));
+        if (lock === undefined) return;
+        try {
+          if (program.length > 0) return await runWith(session, lock, program, stop, isForeground);
+          if (writeOut === "json") writeJson(shell.stdout, { name, fence: lock.fence });
+          else shell.stdout.write(`${lock.fence}\n`);
+          await held(shell, lock, stop);
+        } finally {
+          await lock.release().catch(() => undefined);
+        }
+      });
+    });
+}
+
+/** `quorate elect NAME [PROPOSAL]`. */
+export function electCommand(shell: Shell): Command {
+  const command = verb("elect", "wait until this process leads, and lead until Ctrl-C; or listen who does", [
+    "elect scheduler http://10.0.0.7:8080",
+    "elect scheduler --listen              # prints each leader's proposal",
+  ]);
+  return command
+    .argument("<name>", "of the lock that the leader has: 1 to 512 bytes of UTF-8")
+    .argument("[proposal]", "what the others see of this process, such as its address", "")
+    .addOption(new Option("--listen", "print the current leader, and then each new one").conflicts("ttl"))
+    .addOption(ttlOption())
+    .action(async (name: string, proposal: string, flags: Flags & { readonly listen?: true }) => {
+      const { ttl: ttlMs = ttlMsDefault, listen } = flags;
+      if (listen === true && proposal !== "")
+        command.error("error: --listen takes no proposal", { code: "quorate.usage" });
+      await run(command, shell, listen === true ? READ : WAIT, `election ${name}`, async (session) => {
+        const { client, timeoutMs } = session;
+        const stop = shell.interruption();
+        if (listen === true) return await follow(session, name, stop);
+        const asked = client.lock(name, { ttlMs, timeoutMs, value: proposal, signal: stop });
+        const lock = await unlessStopped(shell, stop, asked);
+        if (lock === undefined) return;
+        try {
+          writeLeader(session, { fence: lock.fence, proposal });
+          await held(shell, lock, stop);
+        } finally {
+          await lock.release().catch(() => undefined);
+        }
+      });
+    });
+}
+
+/** The lock; undefined if somebody had this process end while it waited, which its exit code says as a shell would. */
+async function unlessStopped(shell: Shell, stop: AbortSignal, lock: Promise<Lock>): Promise<Lock | undefined> {
+  try {
+    return await lock;
+  } catch (error) {
+    if (!stop.aborted) throw error;
+    shell.exitCode = exitCodeOfSignal(stop.reason) as ExitCode;
+    return undefined;
+  }
+}
+
+function ttlOption(): Option {
+  return new Option("--ttl <duration>", "how long it outlives a process that has died (default 10s)").argParser(
+    durationArgument,
+  );
+}
+
+async function follow(session: Session, name: string, stop: AbortSignal): Promise<void> {
+  const { client, shell } = session;
+  try {
+    for await (const leader of client.election(name).observe({ signal: stop })) {
+      if (shell.unread?.aborted === true) return;
+      if (leader !== undefined) writeLeader(session, leader);
+    }
+  } catch (error) {
+    if (!stop.aborted) throw error;
+  }
+}
+
+function writeLeader(
+  { shell, writeOut }: Session,
+  { fence, proposal }: { readonly fence: number; readonly proposal: string },
+): void {
+  if (writeOut === "json") writeJson(shell.stdout, { fence, proposal });
+  else shell.stdout.write(`${proposal}\n`);
+}
+
+/** Until Ctrl-C, or the lock is lost. */
+async function held(shell: Shell, { signal, name }: Lock, stop: AbortSignal): Promise<void> {
+  await new Promise<void>((resolve) => {
+    for (const either of [signal, stop]) {
+      either.addEventListener("abort", () => resolve());
+      if (either.aborted) resolve();
+    }
+  });
+  if (signal.aborted) lost(shell, name);
+}
+
+async function runWith(
+  { shell }: Session,
+  lock: Lock,
+  program: readonly string[],
+  stop: AbortSignal,
+  isForeground: boolean,
+): Promise<void> {
+  const variables = { QUORATE_FENCE: String(lock.fence), QUORATE_LOCK: lock.name };
+  const [terminate, interrupt] = [new AbortController(), new AbortController()];
+  const relay = (): void => (stop.reason === "SIGINT" ? interrupt : terminate).abort();
+  if (stop.aborted) relay();
+  else stop.addEventListener("abort", relay);
+  const end = AbortSignal.any([lock.signal, terminate.signal]);
+  const code = await shell.runTo(program, variables, { end, interrupt: interrupt.signal, isForeground });
+  if (lock.signal.aborted) lost(shell, lock.name);
+  else shell.exitCode = code as ExitCode;
+}
+
+function lost(shell: Shell, name: string): void {
+  shell.stderr.write(`quorate: the lock ${name} was lost; somebody else may have it\n`);
+  shell.exitCode = ExitCode.outcomeUnknown;
+}

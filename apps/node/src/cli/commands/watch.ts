@@ -1,0 +1,133 @@
+import type { KeyEvent, StateEvent, Watching } from "@quorate/client";
+import type { Command } from "commander";
+import { valueInJson } from "../../base/json-value.ts";
+import { writeEntry } from "../entry.ts";
+import { ExitCode } from "../../base/exit-code.ts";
+import { cellOf, valueAsJson, writeJson } from "../output.ts";
+import type { Shell } from "../shell.ts";
+import { READ, checkPrefix, run, type Session, verb } from "../command.ts";
+
+interface WatchFlags {
+  readonly prefix?: string;
+  readonly machine?: string;
+}
+
+type AnyEvent = KeyEvent | StateEvent<unknown>;
+/** One that is printed, and for which a command runs. */
+type Change = Exclude<AnyEvent, { readonly type: "synced" }>;
+
+/** An environment holds no longer text than this, and none with a zero in it. */
+const variableLengthMax = 100_000;
+
+/** `quorate watch KEY|--prefix P [-- COMMAND]`: prints what there is, then every change, until it is ended. */
+export function watchCommand(shell: Shell): Command {
+  const command = verb(
+    "watch",
+    "print what there is, then every change as it comes: PUT or DELETE, the key, its value",
+    [
+      "watch config/limit",
+      "watch --prefix config/",
+      "watch --prefix config/ -w json    # an event to a line",
+      "watch config/limit -- ./reload    # runs it for each event, which is in QUORATE_WATCH_KEY and others",
+      "watch --machine orders            # the states of all instances, or of one: watch --machine orders o-17",
+    ],
+  );
+  return command
+    .usage("[options] [key] [-- command...]")
+    .argument("[words...]", "the key, or with --machine the id of an instance; behind -- a command and its arguments")
+    .option("--prefix <prefix>", 'all keys, or ids, that begin with this; "" for all there are')
+    .option("--machine <name>", "the states of this machine's instances instead of keys")
+    .action(async (words: readonly string[], { prefix, machine }: WatchFlags) => {
+      const separator = shell.argv.indexOf("--");
+      const program = separator < 0 ? [] : shell.argv.slice(separator + 1);
+      const names = words.slice(0, words.length - program.length);
+      const refuse = (why: string): never => command.error(`error: ${why}`, { code: "quorate.usage" });
+      const [name] = names;
+      checkPrefix(command, shell, prefix);
+      if (names.length > 1) refuse("give one key; a command comes behind --, as in `quorate watch KEY -- COMMAND`");
+      if (name !== undefined && prefix !== undefined) refuse("give a key or --prefix, not both");
+      if (name === undefined && prefix === undefined && machine === undefined) {
+        refuse("missing required argument 'key', or --prefix");
+      }
+      const subject = name === undefined ? `keys "${prefix ?? ""}…"` : `key "${name}"`;
+      await run(command, shell, READ, machine === undefined ? subject : `machine ${machine}`, async (session) => {
+        const events = begin(session, name, prefix, machine);
+        shell.unread?.addEventListener("abort", () => events.close());
+        await (program.length === 0 ? printEach(session, events) : runEach(session, events, program));
+      });
+    });
+}
+
+function begin(
+  { client }: Session,
+  name: string | undefined,
+  prefix: string | undefined,
+  machine: string | undefined,
+): Watching<AnyEvent> {
+  if (machine !== undefined) return client.watch({ machine, id: name, prefix });
+  return client.watch(name === undefined ? { prefix: prefix ?? "" } : { key: name });
+}
+
+async function printEach({ shell, writeOut }: Session, events: Watching<AnyEvent>): Promise<void> {
+  const { stdout } = shell;
+  if (writeOut === "table") stdout.write(rowOf(["EVENT", "KEY", "VALUE", "REVISION"]));
+  for await (const event of events) {
+    if (writeOut === "json") writeJson(stdout, inJson(event));
+    else if (event.type === "synced") continue;
+    else if (writeOut === "table") {
+      const revision = event.type === "put" ? event.revision : "";
+      const value = valueAsJson(valueOf(event)).value;
+      stdout.write(rowOf([event.type.toUpperCase(), nameOf(event), value, revision]));
+    } else {
+      stdout.write(`${event.type.toUpperCase()}\n`);
+      writeEntry(stdout, nameOf(event), valueOf(event), false);
+    }
+  }
+}
+
+async function runEach({ shell }: Session, events: Watching<AnyEvent>, program: readonly string[]): Promise<void> {
+  for await (const event of events) {
+    if (event.type === "synced") continue;
+    const problem = await shell.execute(program, variablesOf(event), valueOf(event));
+    if (problem === undefined) continue;
+    shell.stderr.write(`quorate watch: ${program.join(" ")} ${problem}, for ${nameOf(event)}\n`);
+    shell.exitCode = ExitCode.error;
+    return;
+  }
+}
+
+/** A table without an end cannot know how wide its columns are to be. */
+function rowOf(cells: readonly string[]): string {
+  const widths = [6, 24, 24];
+  return `${cells
+    .map((cell, index) => cellOf(cell).padEnd(widths[index] ?? 0))
+    .join("  ")
+    .trimEnd()}\n`;
+}
+
+function inJson(event: AnyEvent): object {
+  if (event.type !== "put" || "id" in event) return event;
+  const { type, key, value, revision, version } = event;
+  return { type, key, ...valueInJson(value), revision, version };
+}
+
+/** As etcdctl names them, with another beginning; the value is on standard input, too, byte for byte. */
+function variablesOf(event: Change): Readonly<Record<string, string>> {
+  const all = {
+    QUORATE_WATCH_EVENT_TYPE: event.type.toUpperCase(),
+    QUORATE_WATCH_KEY: nameOf(event),
+    QUORATE_WATCH_VALUE: Buffer.from(valueOf(event)).toString(),
+    QUORATE_WATCH_REVISION: event.type === "put" ? event.revision : "",
+  };
+  const fit = Object.entries(all).filter(([, text]) => text.length <= variableLengthMax && !text.includes("\0"));
+  return Object.fromEntries(fit);
+}
+
+function nameOf(event: Change): string {
+  return "id" in event ? event.id : event.key;
+}
+
+function valueOf(event: Change): Uint8Array {
+  if (event.type === "delete") return new Uint8Array(0);
+  return "id" in event ? Buffer.from(JSON.stringify(event.state)) : event.value;
+}

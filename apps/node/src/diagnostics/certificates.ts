@@ -1,0 +1,34 @@
+import type { X509Certificate } from "node:crypto";
+import { isIP } from "node:net";
+import type { CertificateFacts } from "@quorate/client";
+import { named } from "@quorate/client/tls";
+import type { Certificates } from "../net/tls/certificates.ts";
+import { parseListenUrl } from "../base/url.ts";
+
+/** What a node shows to clients and to other nodes, who look for it at the address. */
+export function certificateFacts(
+  { now: { clients, peers } }: Pick<Certificates, "now">,
+  address: string | undefined,
+): readonly CertificateFacts[] {
+  const { host = "", secure = false } = address === undefined ? {} : parseListenUrl(address);
+  const shown = [clients, peers].flatMap(({ credentials }) => {
+    const { own, verifies } = credentials;
+    // Where nobody verifies, no name matters.
+    const isNamed =
+      own === undefined || !verifies || !secure || names(own.certificate, host.replace(/^\[(.*)\]$/, "$1"));
+    return own === undefined ? [] : [{ own, unnamed: isNamed ? "" : host }];
+  });
+  const files = new Map(shown.map((each) => [each.own.origin, each]));
+  return [...files.values()].map(({ own: { certificate, origin }, unnamed }) => ({
+    name: named(certificate, origin),
+    fromMs: Date.parse(certificate.validFrom),
+    untilMs: Date.parse(certificate.validTo),
+    unnamed,
+  }));
+}
+
+function names(certificate: X509Certificate, host: string): boolean {
+  return (
+    (isIP(host) === 0 ? certificate.checkHost(host, { subject: "never" }) : certificate.checkIP(host)) !== undefined
+  );
+}

@@ -1,0 +1,197 @@
+import type { Member, NodeStatus } from "@quorate/client";
+import { describe, expect, it } from "vitest";
+import { failure } from "../cli/fake-cluster.test-support.ts";
+import { hostFacts } from "../services/fake-node.test-support.ts";
+import { type Patient, clusterFindings } from "./cluster-findings.ts";
+import type { Survey } from "./survey.ts";
+
+const member = (name: string): Member => ({
+  name,
+  storeId: `s-${name}`,
+  peerUrl: `http://10.0.0.${name.slice(1)}:4270`,
+});
+const three = ["n1", "n2", "n3"].map(member);
+
+function patient(name: string, more: Partial<Patient> = {}, status: Partial<NodeStatus> = {}): Patient {
+  const { storeId } = member(name);
+  const shared = { clusterId: "c1", member: name, epoch: 3, storeId, stage: "member", joint: false };
+  return {
+    ...shared,
+    members: three,
+    joining: [],
+    nodeVersion: "24",
+    wallMs: 0,
+    tookMs: 0,
+    host: hostFacts,
+    room: "ample",
+    unreached: [],
+    certificates: [],
+    isServing: true,
+    aheadMs: 0,
+    unsureMs: 1,
+    ...more,
+    status: {
+      ...shared,
+      members: 3,
+      version: "1.0.0",
+      registers: 1,
+      durableSequence: 1,
+      pendingOperations: 0,
+      collection: { waiting: 0, blockedBy: [], collected: 0 },
+      standings: [],
+      level: 2,
+      storeLevel: 2,
+      insecure: false,
+      machines: ["icbm"],
+      ...status,
+    },
+  };
+}
+
+function surveyOf(patients: readonly Patient[], silent: Readonly<Record<string, string>> = {}): Survey<Patient> {
+  const [newest = expect.unreachable()] = patients;
+  return {
+    answers: patients.map((answer) => ({ endpoint: member(answer.member).peerUrl, answer })),
+    silent: Object.entries(silent).map(([name, reason]) => {
+      return { endpoint: member(name).peerUrl, error: failure(reason, "not-applied", 14) };
+    }),
+    newest,
+  };
+}
+
+/** What is said besides that all is well. */
+const worries = (...given: Parameters<typeof clusterFindings>): readonly string[] =>
+  clusterFindings(...given)
+    .filter(({ urgency }) => urgency !== "ok")
+    .map(({ urgency, about, check, found }) => `${urgency} ${about} ${check}: ${found}`);
+
+const healthy = ["n1", "n2", "n3"].map((name) => patient(name));
+const but = (name: string, more: Partial<Patient>, status?: Partial<NodeStatus>): readonly Patient[] =>
+  healthy.map((each) => (each.member === name ? patient(name, more, status) : each));
+
+describe("what is said of a cluster", () => {
+  it("is that all is well, only where all is", () => {
+    expect(worries(surveyOf(healthy))).toEqual([]);
+  });
+
+  it("names who is dead once, and not as unreached by each of the others", () => {
+    const unreached = [member("n3").peerUrl];
+    const alive = ["n1", "n2"].map((name) => patient(name, { unreached }));
+    expect(worries(surveyOf(alive, { n3: "UNREACHABLE" }))).toEqual([
+      "must cluster members: n3 does not answer: it went UNREACHABLE",
+    ]);
+  });
+
+  it("says that nothing works where too few answer, whatever the last ones say of themselves", () => {
+    const [first] = worries(surveyOf([patient("n1")], { n2: "DEADLINE", n3: "DEADLINE" })).filter((each) =>
+      each.includes("quorum"),
+    );
+    expect(first).toBe("must cluster quorum: 1 of 3 members answer, and 2 are needed: nothing is read or written");
+  });
+
+  it("names the way back for a majority that is lost for good, which no change of members is", () => {
+    const found = clusterFindings(surveyOf([patient("n1")], { n2: "DEADLINE", n3: "DEADLINE" }));
+    const quorum = found.find(({ about, check }) => about === "cluster" && check === "quorum");
+    expect(quorum?.todo).toContain("quorate rescue");
+  });
+
+  it("tells a member that only this command does not reach from a dead one, and one of an older release", () => {
+    const alive = ["n1", "n2"].map((name) => patient(name));
+    expect(worries(surveyOf(alive, { n3: "UNREACHABLE" }))).toEqual([
+      expect.stringMatching(/^note cluster members: n3 answers the others, and not this command/),
+    ]);
+    expect(worries(surveyOf(alive, { n3: "UNIMPLEMENTED" }))).toEqual([
+      "note cluster members: n3 runs an older release, which cannot be examined",
+    ]);
+  });
+
+  it.each(["UNREACHABLE", "UNIMPLEMENTED"])(
+    "misses no quorum where the others are alive all the same: %s",
+    (reason) => {
+      const said = worries(surveyOf([patient("n1")], { n2: reason, n3: reason }));
+      expect(said).toHaveLength(2);
+      expect(said.filter((each) => !each.startsWith("note cluster members"))).toEqual([]);
+      const joint = patient("n1", { joint: true, joining: three });
+      expect(worries(surveyOf([joint], { n2: reason, n3: reason })).filter((each) => each.startsWith("must"))).toEqual(
+        [],
+      );
+    },
+  );
+
+  it("counts those who join as well while the members change, for both majorities decide", () => {
+    const joining = ["n3", "n4", "n5"].map(member);
+    const peers = ["n4", "n5"].map((name) => member(name).peerUrl);
+    const changing = healthy.map((each) => ({ ...each, joint: true, joining, unreached: peers }));
+    expect(worries(surveyOf(changing, { n4: "UNREACHABLE", n5: "UNREACHABLE" }))).toContain(
+      "must cluster quorum: 1 of 3 members to come answer, and 2 are needed: nothing is read or written",
+    );
+  });
+
+  it("names the wall between two that are alive", () => {
+    expect(worries(surveyOf(but("n2", { unreached: [member("n3").peerUrl] })))).toEqual([
+      "must n2 peers: it does not reach n3 at http://10.0.0.3:4270",
+    ]);
+  });
+
+  it("names the clock that differs from the others', as far as the way there lets it be known", () => {
+    expect(worries(surveyOf(but("n2", { aheadMs: 5_000 })))).toEqual([
+      "must cluster clocks: the clock of n2 is 5 s ahead of that of n3",
+    ]);
+    expect(worries(surveyOf(but("n2", { aheadMs: -500 })))).toEqual([
+      "note cluster clocks: the clock of n2 is 0.5 s behind that of n1",
+    ]);
+    expect(worries(surveyOf(but("n2", { aheadMs: 5_000, unsureMs: 5_000 })))).toEqual([]);
+    const ahead = healthy.map((each) => ({ ...each, aheadMs: 60_000 }));
+    expect(worries(surveyOf(ahead))).toEqual([]);
+    expect(worries(surveyOf(ahead), "n4")).toEqual(["must cluster clocks: the clock of n4 is 60 s behind that of n2"]);
+  });
+
+  it("tells of half-done changes, of members and of formats", () => {
+    const joint = { joint: true, joining: [...three, member("n4")] };
+    const changing = healthy.map((each) => ({ ...each, ...joint }));
+    expect(worries(surveyOf([...changing, patient("n4", joint)]))).toEqual([
+      "note cluster change: the members are changing from n1, n2, n3 to n1, n2, n3, n4",
+    ]);
+    expect(worries(surveyOf(changing, { n4: "DEADLINE" }))).toContain(
+      "must cluster change: the members are changing from n1, n2, n3 to n1, n2, n3, n4, and n4 does not answer",
+    );
+    expect(worries(surveyOf(but("n1", {}, { level: 1, storeLevel: 2 })))).toEqual([
+      "must cluster formats: an upgrade was begun on n1 and not completed",
+    ]);
+  });
+
+  it("tells who is behind, full, without a quorum, other than the rest, or open to everybody", () => {
+    const standings = [{ name: "n1", storeId: "s-n1", state: "catching up", missing: 7, comparedMs: 1 }];
+    expect(worries(surveyOf(but("n1", {}, { standings })))).toEqual([
+      "must n1 behind: it still copies what it missed, 7 registers known",
+    ]);
+    expect(worries(surveyOf(but("n1", { room: "low" })))).toEqual([
+      "must n1 space: its disk is full: it takes no more data",
+    ]);
+    expect(worries(surveyOf(but("n1", { isServing: false })))).toEqual([
+      "must n1 quorum: it reaches no quorum, or is stopping",
+    ]);
+    expect(worries(surveyOf(but("n1", {}, { machines: [] })))).toEqual([
+      "must cluster machines: n1 lacks the machine icbm",
+    ]);
+    expect(worries(surveyOf(but("n1", {}, { version: "2.0.0" })))).toEqual([
+      "note cluster versions: n1: 2.0.0; n2, n3: 1.0.0",
+    ]);
+    expect(worries(surveyOf(but("n1", {}, { insecure: true })))).toEqual([
+      "note n1 encryption: it listens beyond loopback without encryption",
+    ]);
+    expect(worries(surveyOf(but("n2", { clusterId: "c2" })))).toContain(
+      "must n2 cluster: it belongs to cluster c2, and n1 to c1",
+    );
+  });
+
+  it("names an address that leads the others to themselves", () => {
+    const local = { ...member("n1"), peerUrl: "http://127.0.0.1:4270" };
+    const members = [local, ...three.slice(1)];
+    const all = healthy.map((each) => ({ ...each, members }));
+    const survey = { ...surveyOf(all), answers: all.map((answer) => ({ endpoint: "x", answer })) };
+    expect(worries(survey)).toEqual([
+      "must n1 address: the others look for it at http://127.0.0.1:4270, which leads each of them to itself",
+    ]);
+  });
+});

@@ -1,0 +1,49 @@
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, describe, expect, it } from "vitest";
+import { hostFacts } from "../services/fake-node.test-support.ts";
+import { hostFindings } from "./finding.ts";
+import { examineHost, onceAtATime } from "./host.ts";
+
+const directory = mkdtempSync(join(tmpdir(), "quorate-host-"));
+const needs = { directory, valueBytesMax: 1024 ** 2, hasMachines: false };
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
+
+describe("the machine of a node", () => {
+  it("is measured, and left as it was", async () => {
+    const facts = await examineHost(needs);
+    expect(facts.problem).toBe("");
+    expect(facts.syncUs).toBeGreaterThan(0);
+    expect(facts.syncUsMax).toBeGreaterThanOrEqual(facts.syncUs ?? Number.POSITIVE_INFINITY);
+    for (const count of [facts.freeBytes, facts.memoryBytes, facts.memoryBytesMax]) expect(count).toBeGreaterThan(0);
+    expect(readdirSync(directory)).toEqual([]);
+  });
+
+  it("may have a directory that nothing can be written to", async () => {
+    const facts = await examineHost({ ...needs, directory: join(directory, "gone") });
+    expect(facts).toMatchObject({ syncUs: undefined, problem: expect.stringContaining("ENOENT") });
+    expect(hostFindings("n1", facts)).toContainEqual(expect.objectContaining({ urgency: "must", check: "disk" }));
+  });
+
+  it("is measured once for all who ask at the same time", async () => {
+    let runs = 0;
+    const ask = onceAtATime(async () => ({ ...hostFacts, filesOpen: ++runs }));
+    expect((await Promise.all([ask(), ask()])).map(({ filesOpen }) => filesOpen)).toEqual([1, 1]);
+    expect((await ask()).filesOpen).toBe(2);
+  });
+
+  it.each([
+    [{ syncUs: 150_000 }, "must disk"],
+    [{ syncUs: 30_000 }, "note disk"],
+    [{ freeBytes: 5e8 }, "note space"],
+    [{ filesOpen: 4_000 }, "must files"],
+    [{ filesMax: 256 }, "note files"],
+    [{ memoryBytesMax: 1e8 }, "must memory"],
+    [{ memoryBytes: 2e9 }, "note memory"],
+  ])("is judged: %j", (facts, judgement) => {
+    const worries = hostFindings("n1", { ...hostFacts, ...facts }).filter(({ urgency }) => urgency !== "ok");
+    expect(worries.map(({ urgency, check }) => `${urgency} ${check}`)).toEqual([judgement]);
+    expect(worries[0]?.todo).toBeTruthy();
+  });
+});

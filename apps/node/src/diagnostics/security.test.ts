@@ -1,0 +1,97 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { connect } from "@quorate/client";
+import { pino } from "pino";
+import { expect, it, onTestFinished } from "vitest";
+import { testNodes } from "../embedded/cluster.test-support.ts";
+import { tlsOf } from "../start/settings/tls.ts";
+import { Certificates } from "../net/tls/certificates.ts";
+import { type TestCertificate, testPki } from "../net/tls/pki.test-support.ts";
+import { clusterFindings } from "./cluster-findings.ts";
+import { survey } from "./survey.ts";
+import { type TrustFacts, mutualTrustFindings, trustFacts } from "./security.ts";
+
+const hourMs = 3_600_000;
+const named = { "peer-cert-allowed-cn": ["n1"] };
+
+function factsOf(own: TestCertificate, caFile: string, flags: Parameters<typeof tlsOf>[0] = named): TrustFacts {
+  const settings = tlsOf({ "cert-file": own.certFile, "key-file": own.keyFile, "trusted-ca-file": caFile, ...flags });
+  return trustFacts(new Certificates(settings, undefined, pino({ level: "silent" })), Date.now());
+}
+
+function finding(urgent: boolean, found: RegExp): unknown {
+  return expect.objectContaining({ urgent, found: expect.stringMatching(found) });
+}
+
+it("warns of a CA that clients and peers share, unless the nodes' names are listed", async () => {
+  const { issue } = testPki();
+  const ca = await issue("ca", { subject: "CN=ca", isCa: true });
+  const below = await issue("below", { subject: "CN=below", isCa: true, issuer: ca });
+  const other = await issue("other", { subject: "CN=other", isCa: true });
+  const n1 = await issue("n1", { subject: "CN=n1", issuer: ca });
+  const forPeers = { "peer-trusted-ca-file": ca.certFile };
+  const shared = [finding(false, /share a CA/)];
+  expect(factsOf(n1, ca.certFile, {}).security).toEqual(shared);
+  expect(factsOf(n1, below.certFile, forPeers).security).toEqual(shared);
+  expect(factsOf(n1, other.certFile, forPeers).security).toEqual([]);
+  expect(factsOf(n1, ca.certFile).security).toEqual([]);
+});
+
+it("reports a certificate from another CA of the same name, whether or not its own node trusts that CA", async () => {
+  const { issue } = testPki();
+  const ca = await issue("ca", { subject: "CN=ca", isCa: true });
+  const namesake = await issue("namesake", { subject: "CN=ca", isCa: true });
+  const n1 = await issue("n1", { subject: "CN=n1", issuer: namesake, chain: [namesake] });
+  const n2 = await issue("n2", { subject: "CN=n2", issuer: ca });
+  expect(factsOf(n1, ca.certFile).security).toEqual([finding(true, /CN=n1.*not issued by a CA in .*ca\.pem/)]);
+  const [one, two] = [
+    { member: "n1", ...factsOf(n1, namesake.certFile) },
+    { member: "n2", ...factsOf(n2, ca.certFile) },
+  ];
+  expect(mutualTrustFindings(one, [one, two])).toMatchObject([
+    { urgency: "must", found: expect.stringContaining("not trusted by n2") },
+  ]);
+  expect(mutualTrustFindings(two, [two, { ...two, member: "n3" }])).toEqual([]);
+});
+
+it("reports a CA in use that expires within the hour, and not one that was rotated out", async () => {
+  const { issue, folder } = testPki();
+  const root = await issue("root", { subject: "CN=root", isCa: true });
+  const old = await issue("old", { subject: "CN=old", isCa: true, issuer: root, lifetimeMs: hourMs });
+  const ofOld = await issue("a", { subject: "CN=n1", issuer: old, chain: [old] });
+  const ofRoot = await issue("b", { subject: "CN=n1", issuer: root });
+  const both = join(folder, "both.pem");
+  writeFileSync(both, [old, root].map(({ certFile }) => readFileSync(certFile, "utf8")).join(""));
+  const expiring = [finding(true, /CN=old.*expires on/)];
+  for (const trusted of [old.certFile, root.certFile, both]) expect(factsOf(ofOld, trusted).security).toEqual(expiring);
+  expect(factsOf(ofRoot, old.certFile, { ...named, "peer-trusted-ca-file": root.certFile }).security).toEqual(expiring);
+  expect(factsOf(ofRoot, both).security).toEqual([]);
+});
+
+it("fails a running cluster in which one certificate was renewed by an untrusted CA", async () => {
+  const { issue } = testPki();
+  const { start, logOf } = testNodes();
+  const ca = await issue("ca", { subject: "CN=ca", isCa: true });
+  const tlsFor = async (name: string, issuer: TestCertificate) => {
+    const { certFile, keyFile } = await issue(name, { subject: `CN=${name}`, issuer });
+    return { certFile, keyFile, trustedCaFile: ca.certFile };
+  };
+  const n1 = await start("n1", { tls: await tlsFor("n1", ca) });
+  await start("n2", { tls: await tlsFor("n2", ca), join: [n1.url] });
+  await tlsFor("n2", await issue("other", { subject: "CN=other", isCa: true }));
+  await expect.poll(() => logOf("n2")).toContain("does not come from");
+  const problems = async (insecureSkipVerify: boolean) => {
+    const client = connect({ endpoints: [n1.url], tls: { ca: ca.certFile, insecureSkipVerify }, timeoutMs: 5_000 });
+    onTestFinished(() => client.close());
+    const surveyed = await survey([n1.url], async (endpoint) => {
+      const [examined, status] = await Promise.all([client.examine(endpoint), client.status(endpoint)]);
+      return { ...examined, status, isServing: true, aheadMs: 0, unsureMs: 0 };
+    });
+    const findings = clusterFindings(surveyed).filter(
+      ({ urgency, check }) => urgency === "must" && check === "certificate",
+    );
+    return findings.map(({ found }) => found).join("\n");
+  };
+  expect(await problems(false)).toMatch(/n2 presents a certificate that is not accepted.*CN=other/);
+  expect(await problems(true)).toMatch(/CN=n2.*was not issued by a CA in/);
+});

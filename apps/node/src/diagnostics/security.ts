@@ -1,0 +1,83 @@
+import type { Examined, SecurityFinding } from "@quorate/client";
+import { moment, named, untimely } from "@quorate/client/tls";
+import type { Certificates } from "../net/tls/certificates.ts";
+import { authoritiesInUse, issuersOf, missingUsage, parseCertificates, sharesAuthority } from "../net/tls/chain.ts";
+import { authorityEndsSoon } from "../net/tls/expiry.ts";
+import { type Finding, Findings } from "./finding.ts";
+
+/** What a node reports of its TLS setup, beside its own certificates. */
+export type TrustFacts = Required<Pick<Examined, "security" | "peerChain" | "peerAuthorities">>;
+
+export function trustFacts({ now, settings }: Pick<Certificates, "now" | "settings">, nowMs: number): TrustFacts {
+  const security: SecurityFinding[] = [];
+  for (const { certificate, origin } of authoritiesInUse(now)) {
+    const [fromMs, untilMs] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];
+    const isSoon = authorityEndsSoon(fromMs, untilMs, nowMs);
+    const why =
+      untimely(certificate, new Date(nowMs)) ?? (isSoon ? `expires on ${moment(new Date(untilMs))}` : undefined);
+    if (why === undefined) continue;
+    const todo = "add a new CA to the trusted CA file of every node and client, then renew the certificates with it";
+    security.push({
+      urgent: true,
+      check: "certificate",
+      found: `a CA in use, ${named(certificate, origin)}, ${why}`,
+      todo,
+    });
+  }
+  const { credentials, authorities } = now.peers;
+  const { own } = credentials;
+  if (own === undefined || authorities === undefined) return { security, peerChain: "", peerAuthorities: "" };
+  if (!isTrusted(own.chain, authorities.text)) {
+    const found = `${named(own.certificate, own.origin)} was not issued by a CA in ${authorities.origin}`;
+    security.push({ urgent: true, check: "certificate", found, todo: trustIt });
+  }
+  if (settings.peers.allowedNames === undefined && sharesAuthority(now)) {
+    security.push({
+      urgent: false,
+      check: "peer access",
+      found: "clients and peers share a CA, so a client certificate with serverAuth may be accepted as a node's",
+      todo: "list the nodes' common names in --peer-cert-allowed-cn, or give them their own --peer-trusted-ca-file",
+    });
+  }
+  return { security, peerChain: own.chain, peerAuthorities: authorities.text };
+}
+
+const trustIt =
+  "renew it with a trusted CA, or add its CA to the trusted CA file of every node: open connections go on, and new ones fail";
+
+export function securityFindings(about: string, security: readonly SecurityFinding[] = []): readonly Finding[] {
+  return security.map(({ urgent, check, found, todo }) => {
+    return { urgency: urgent ? "must" : "note", about, check, found, todo };
+  });
+}
+
+type Peer = Pick<Examined, "member" | "peerChain" | "peerAuthorities">;
+
+/**
+ * Finds a node that the other members would refuse: its certificate and CA file were both replaced, so that it looks right
+ * only to itself, or its chain does not allow the key usages of a node.
+ */
+export function mutualTrustFindings({ member, peerChain = "" }: Peer, all: readonly Peer[]): readonly Finding[] {
+  const findings = new Findings(member);
+  const distrusting = all.filter(({ member: other, peerAuthorities = "" }) => {
+    return other !== member && peerChain !== "" && peerAuthorities !== "" && !isTrusted(peerChain, peerAuthorities);
+  });
+  if (distrusting.length > 0) {
+    const names = distrusting.map((other) => other.member).join(", ");
+    findings.must("certificate", `the CA of its peer certificate is not trusted by ${names}`, trustIt);
+  }
+  const missing = all
+    .filter((other) => other.member !== member)
+    .map(({ peerAuthorities = "" }) => missingUsage(peerChain, peerAuthorities))
+    .find((each) => each !== undefined);
+  if (missing !== undefined) {
+    const todo =
+      "renew it with serverAuth and clientAuth, from a CA that allows both: open connections go on, and new ones fail";
+    findings.must("certificate", `other members refuse its peer certificate, because ${missing}`, todo);
+  }
+  return findings.all;
+}
+
+function isTrusted(chain: string, authorities: string): boolean {
+  return issuersOf(parseCertificates(chain), parseCertificates(authorities)) !== undefined;
+}

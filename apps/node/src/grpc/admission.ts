@@ -1,0 +1,65 @@
+import type { ServerHttp2Stream } from "node:http2";
+import { Duplex } from "node:stream";
+import { type ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
+import { smallBytes } from "../services/base/byte-budget.ts";
+import { deadlineOf } from "../services/base/deadline.ts";
+import type { Node } from "../services/base/node.ts";
+import { errorResponse } from "./adapter.ts";
+import { warnOfMissingField } from "./private-fields.ts";
+
+/** A flag whether it is compressed, and its length in four bytes. */
+const prefixBytes = 5;
+
+/**
+ * Admission control for unary calls. A large request is read only when the node has memory for it, and a large response is
+ * counted until it is sent. Streaming calls have their own limits. This must get the library's own call: an interceptor before
+ * it must not wrap the call.
+ */
+export function paced(node: Node): ServerInterceptor {
+  return ({ path, requestStream, responseStream }, call) => {
+    if (requestStream || responseStream) return call as ServerInterceptingCall;
+    // grpc-js exposes neither the length of an incoming message nor its send buffer.
+    const { stream } = call as unknown as { readonly stream?: unknown };
+    if (!isStream(stream)) {
+      warnOfMissingField(node, "the HTTP/2 stream of a grpc-js call");
+      return call as ServerInterceptingCall;
+    }
+    const { arriving, answering, clock, requestTimeoutMs } = node;
+    stream.once("data", (first: Buffer) => {
+      const bytes = lengthIn(first, node.valueBytesMax);
+      if (bytes <= smallBytes) return;
+      const admission = arriving.take(
+        bytes,
+        deadlineOf(clock, requestTimeoutMs, Number(call.getDeadline()) - Date.now()),
+      );
+      const admitted = (): void => {
+        if (stream.closed || stream.destroyed) return arriving.give(bytes);
+        stream.once("close", () => arriving.give(bytes));
+        stream.resume();
+      };
+      if (admission === undefined) return admitted();
+      stream.pause();
+      admission.then(admitted, (error: unknown) => {
+        const { code, details, metadata } = errorResponse(node, path, error);
+        call.sendStatus({ code: code ?? status.INTERNAL, details: details ?? "", metadata: metadata ?? null });
+      });
+    });
+    const send = call.sendMessage.bind(call);
+    call.sendMessage = (message, callback) => {
+      send(message, callback);
+      const bytes = stream.writableLength;
+      if (bytes <= smallBytes || stream.closed) return;
+      stream.once("close", answering.lend(bytes));
+    };
+    return call as ServerInterceptingCall;
+  };
+}
+
+function isStream(value: unknown): value is ServerHttp2Stream {
+  return value instanceof Duplex;
+}
+
+function lengthIn(first: Buffer, most: number): number {
+  // How long it is uncompressed shows only at its end.
+  return first.length < prefixBytes || first[0] !== 0 ? most : first.readUInt32BE(1);
+}

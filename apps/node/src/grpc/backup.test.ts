@@ -1,0 +1,175 @@
+import { type Client, connect } from "@quorate/client";
+import { exchangeMethod } from "@quorate/protos/contract";
+import { type Cut, type CutEntry, type Kept, OperationError, foundCluster } from "@quorate/replica";
+import { createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
+import { pino } from "pino";
+import { beforeEach, expect, it, onTestFinished } from "vitest";
+import { Crowd } from "../net/connection-limiter.ts";
+import { createGrpcServer } from "./server.ts";
+import { FakeReplica, fakeNode, memberNamed } from "../services/fake-node.test-support.ts";
+
+let replica: FakeReplica;
+let client: Client;
+
+beforeEach(async () => {
+  replica = new FakeReplica();
+  const peer = {
+    definition: { Exchange: exchangeMethod },
+    implementation: { Exchange: (call: { end(): void }) => call.end() },
+  };
+  const crowd = new Crowd({ clients: 10, spare: 2 }, pino({ level: "silent" }));
+  const server = createGrpcServer(fakeNode(replica), peer, crowd, {});
+  const port = await server.listen({ host: "127.0.0.1", port: 0 });
+  client = connect({ endpoints: [`http://127.0.0.1:${port}`], timeoutMs: 5_000 });
+  onTestFinished(async () => {
+    client.close();
+    await server.stop(1_000);
+  });
+});
+
+/** What a store has of these contents. */
+async function stored(contents: readonly Kept[]): Promise<readonly CutEntry[]> {
+  const disk = createMemoryDisk();
+  let drawn = 0;
+  const { node, address } = memberNamed("n1");
+  const options = { node, address, store: createMemoryStore(disk), random: { uint32: () => ++drawn } };
+  await foundCluster(
+    options,
+    (async function* () {
+      yield contents;
+    })(),
+  );
+  const store = createMemoryStore(disk);
+  await store.open();
+  const { entries } = await store.list("\u0001", 1_000, 1e9);
+  return entries.map(([key, { accepted, value = new Uint8Array() }]) => ({ key, ballot: accepted, content: value }));
+}
+
+function cutOf(pages: () => AsyncIterable<readonly CutEntry[]>): { readonly cut: Cut; readonly closed: () => number } {
+  let closed = 0;
+  const cut: Cut = {
+    epoch: 9,
+    level: 2,
+    members: [memberNamed("n1").node, memberNamed("n2").node],
+    registers: 3,
+    pages,
+    close: async () => void closed++,
+  };
+  return { cut, closed: () => closed };
+}
+
+it("a backup comes with all that is in it, and with when and of whom it is", async () => {
+  const contents = ["a", "b", "c"].map((key): Kept => {
+    return { key: `kv/${key}`, payload: Buffer.from(key), version: 7, tag: key === "b" ? "lease" : undefined };
+  });
+  const entries = await stored(contents);
+  const { cut, closed } = cutOf(async function* () {
+    for (const entry of entries) yield [entry];
+  });
+  replica.cut = async () => cut;
+  const before = Date.now();
+  const backup = await client.backup();
+  expect(backup).toMatchObject({ epoch: 9, members: ["n1", "n2"], registers: 3 });
+  expect(backup.takenAt.getTime()).toBeGreaterThanOrEqual(before);
+  const found = [];
+  for await (const page of backup.entries) found.push(...page);
+  expect(found.map(({ value, ...entry }) => ({ ...entry, payload: Buffer.from(value) }))).toEqual(
+    contents.map(({ tag, ...entry }) => (tag === undefined ? entry : { ...entry, tag })),
+  );
+  await expect.poll(closed).toBe(1);
+});
+
+it("a node lets go of the cut when its caller wants nothing of it", async () => {
+  const [entry] = await stored([{ key: "kv/a", payload: Buffer.alloc(1_000_000), version: 1 }]);
+  const { cut, closed } = cutOf(async function* () {
+    for (let sent = 0; sent < 1_000; sent++) yield entry === undefined ? [] : [entry];
+  });
+  replica.cut = async () => cut;
+  const { entries } = await client.backup();
+  await entries.return?.();
+  await expect.poll(closed, { timeout: 5_000 }).toBe(1);
+});
+
+it("a node sends no more than its caller takes, and lets go of the cut when that is gone", async () => {
+  const [entry] = await stored([{ key: "kv/a", payload: Buffer.alloc(1_000_000), version: 1 }]);
+  let sent = 0;
+  const { cut, closed } = cutOf(async function* () {
+    for (; sent < 1_000; sent++) yield entry === undefined ? [] : [entry];
+  });
+  replica.cut = async () => cut;
+  const backup = await client.backup();
+  await backup.entries.next();
+  const counts: number[] = [];
+  // It goes on until all buffers between the two are full.
+  await expect.poll(() => counts.push(sent) > 3 && counts.at(-1) === counts.at(-4), { timeout: 5_000 }).toBe(true);
+  expect(sent).toBeLessThan(200);
+  await backup.entries.return?.();
+  await expect.poll(closed, { timeout: 5_000 }).toBe(1);
+});
+
+it("a backup ends with its signal, whatever has come by then, and the node lets go of the cut", async () => {
+  const [entry] = await stored([{ key: "kv/a", payload: Buffer.from("a"), version: 1 }]);
+  for (const taken of [0, 3]) {
+    const goOn = Promise.withResolvers<void>();
+    const { cut, closed } = cutOf(async function* () {
+      for (let sent = 0; sent < 3; sent++) yield entry === undefined ? [] : [entry];
+      await goOn.promise;
+    });
+    replica.cut = async () => cut;
+    const stop = new AbortController();
+    const { entries } = await client.backup({ signal: stop.signal });
+    for (let read = 0; read < taken; read++) await entries.next();
+    const waiting = taken === 0 ? undefined : entries.next();
+    const reason = new Error("it is late");
+    stop.abort(reason);
+    const ended = { reason: "CANCELLED", outcome: "not-applied", retryable: false, cause: reason };
+    await expect(waiting ?? entries.next()).rejects.toMatchObject(ended);
+    expect(await entries.next()).toEqual({ done: true, value: undefined });
+    goOn.resolve();
+    await expect.poll(closed, { timeout: 5_000 }).toBe(1);
+  }
+}, 10_000);
+
+it("a backup ends with its signal while the node waits for a member that is down", async () => {
+  const [asked, goOn] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const { cut, closed } = cutOf(async function* () {});
+  replica.cut = async () => {
+    asked.resolve();
+    await goOn.promise;
+    return cut;
+  };
+  const stop = new AbortController();
+  const backup = client.backup({ signal: stop.signal });
+  await asked.promise;
+  // What is answered later comes later, so the first word of the backup has come.
+  await client.get("a");
+  stop.abort();
+  await expect(backup).rejects.toMatchObject({ reason: "CANCELLED" });
+  goOn.resolve();
+  await expect.poll(closed, { timeout: 5_000 }).toBe(1);
+}, 10_000);
+
+it("what ends a cut early ends the backup with its reason, at the beginning and later", async () => {
+  await expect(client.backup()).rejects.toMatchObject({ reason: "NOT_READY", outcome: "not-applied" });
+  const { cut } = cutOf(async function* () {
+    yield [];
+    throw new OperationError("NO_QUORUM", "not-applied", "n2 lost what it kept");
+  });
+  replica.cut = async () => cut;
+  const { entries } = await client.backup();
+  await expect(entries.next()).rejects.toMatchObject({ reason: "NO_QUORUM" });
+});
+
+it("a machine gets a state back, if it has the revision that is expected", async () => {
+  const entry = { key: "machine/bell/a/b", value: Buffer.from('{"n":1}'), tag: '{"version":2}' };
+  const { revision, version } = await client.putState(entry, { expected: { absent: true } });
+  expect(version).toBe(1);
+  expect(replica.registers.get("machine/bell/a/b")).toMatchObject({ tag: '{"version":2}', revision });
+  const refused = (reason: string) => ({ reason, outcome: "not-applied" });
+  await expect(client.putState(entry, { expected: { absent: true } })).rejects.toMatchObject(refused("KEY_EXISTS"));
+  const other = { expected: { revision: "1.1.x.0" } };
+  await expect(client.putState(entry, other)).rejects.toMatchObject(refused("REVISION_MISMATCH"));
+  const broken = { ...entry, value: Buffer.from("{") };
+  await expect(client.putState(broken)).rejects.toMatchObject(refused("INVALID_ARGUMENT"));
+  await client.putState(entry, { expected: { revision } });
+});

@@ -1,0 +1,66 @@
+import { Client, Server, ServerCredentials, credentials } from "@grpc/grpc-js";
+import type { ServiceError } from "@grpc/grpc-js";
+import { services } from "@quorate/protos/contract";
+import { describe, expect, it } from "vitest";
+import { isOfOneAnswer, soundStatus } from "./error-boundary.ts";
+
+/** What a caller hears of an error with these details, sent by a handler that takes no care. */
+async function heard(details: string): Promise<ServiceError | null> {
+  const server = new Server({ interceptors: [soundStatus] });
+  server.addService(
+    { Get: services.KV.Get },
+    { Get: (_: unknown, reply: (error: object) => void) => reply({ code: 9, details }) },
+  );
+  const port = await new Promise<number>((resolve, reject) => {
+    server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) =>
+      error === null ? resolve(bound) : reject(error),
+    );
+  });
+  const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
+  const { path, requestSerialize, responseDeserialize } = services.KV.Get;
+  try {
+    return await new Promise((resolve) => {
+      const deadline = { deadline: Date.now() + 5_000 };
+      client.makeUnaryRequest(path, requestSerialize, responseDeserialize, { key: "k" }, deadline, resolve);
+    });
+  } finally {
+    client.close();
+    server.forceShutdown();
+  }
+}
+
+describe("the status of a call", () => {
+  it("arrives although its text holds half a character", async () => {
+    await expect(heard("half \ud83d")).resolves.toMatchObject({ code: 9, details: "half \ufffd" });
+  });
+
+  it("arrives although its text is long, and none of it is ASCII", async () => {
+    const error = await heard("漢".repeat(10_000));
+    expect(error).toMatchObject({ code: 9, details: expect.stringMatching(/^漢{200,}…$/) });
+  });
+});
+
+describe("an error that nobody caught", () => {
+  const thrown = (...frames: string[]): Error => {
+    const error = new Error("unexpected");
+    error.stack = ["Error: unexpected", ...frames.map((frame) => `    at ${frame}`)].join("\n");
+    return error;
+  };
+  const library = "Call.sendStatus (/app/node_modules/@grpc/grpc-js/build/src/server-interceptors.js:745:100)";
+
+  it("is of one answer where a response was written or a request read", () => {
+    expect(isOfOneAnswer(thrown("encodeURI (<anonymous>)", library))).toBe(true);
+    expect(isOfOneAnswer(thrown("node:internal/http2/core:1:1", "a (/app/apps/node/dist/grpc/session.js:1:1)"))).toBe(
+      true,
+    );
+    expect(isOfOneAnswer(thrown("reply (/app/node_modules/fastify/lib/reply.js:1:1)"))).toBe(true);
+  });
+
+  it("is more where the engine was at work, or where nothing tells", () => {
+    expect(isOfOneAnswer(thrown("store (/app/packages/store-level/dist/store.js:1:1)"))).toBe(false);
+    expect(isOfOneAnswer(thrown(library, "tick (/app/node_modules/@quorate/replica/dist/tick.js:1:1)"))).toBe(false);
+    expect(isOfOneAnswer(thrown("open (/app/apps/node/dist/start/open.js:1:1)"))).toBe(false);
+    expect(isOfOneAnswer(thrown("node:internal/fs:1:1"))).toBe(false);
+    expect(isOfOneAnswer("a text")).toBe(false);
+  });
+});

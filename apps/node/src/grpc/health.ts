@@ -1,0 +1,97 @@
+import {
+  type Server,
+  type ServerWritableStream,
+  type handleServerStreamingCall,
+  type handleUnaryCall,
+  status,
+} from "@grpc/grpc-js";
+import { WireReader, WireWriter, overBytes } from "@quorate/protos/contract";
+import { shown } from "../services/kv/kv.ts";
+
+/** The numbers of health.proto, which is short enough to be read and written by hand: its library loads two others. */
+const numbers = { SERVING: 1, NOT_SERVING: 2, SERVICE_UNKNOWN: 3 } as const;
+
+export type ServingStatus = Exclude<keyof typeof numbers, "SERVICE_UNKNOWN">;
+
+type Watcher = ServerWritableStream<Buffer, Buffer>;
+
+/** `grpc.health.v1`: what each service says of itself. The empty name stands for the node as a whole. */
+export class Health {
+  readonly #statuses = new Map<string, ServingStatus>();
+  readonly #watchers = new Map<string, Set<Watcher>>();
+
+  /** Tells everybody who watches the service, if this is news. */
+  setStatus(service: string, serving: ServingStatus): void {
+    if (this.#statuses.get(service) === serving) return;
+    this.#statuses.set(service, serving);
+    for (const watcher of this.#watchers.get(service) ?? []) watcher.write(written(serving));
+  }
+
+  /** Ends what would hold up a server that stops: watching has no end of its own. */
+  end(): void {
+    for (const watchers of this.#watchers.values()) for (const watcher of watchers) watcher.end();
+    this.#watchers.clear();
+  }
+
+  addTo(server: Pick<Server, "addService">): void {
+    const Check: handleUnaryCall<Buffer, Buffer> = ({ request }, answer) => {
+      const service = serviceIn(request);
+      if (service === undefined) return answer(malformed);
+      const serving = this.#statuses.get(service);
+      if (serving !== undefined) answer(null, written(serving));
+      else answer({ code: status.NOT_FOUND, details: `there is no service ${shown(service)}` });
+    };
+    const Watch: handleServerStreamingCall<Buffer, Buffer> = (call) => {
+      const service = serviceIn(call.request);
+      if (service === undefined) return void call.emit("error", malformed);
+      const watchers = this.#watchers.get(service) ?? new Set();
+      this.#watchers.set(service, watchers.add(call));
+      call.on("cancelled", () => {
+        watchers.delete(call);
+        if (watchers.size === 0) this.#watchers.delete(service);
+      });
+      call.write(written(this.#statuses.get(service) ?? "SERVICE_UNKNOWN"));
+    };
+    const List: handleUnaryCall<Buffer, Buffer> = (_, answer) => answer(null, this.#all());
+    const method = (name: string, responseStream = false) =>
+      overBytes(`/grpc.health.v1.Health/${name}`, { requestStream: false, responseStream });
+    const methods = { Check: method("Check"), Watch: method("Watch", true), List: method("List") };
+    server.addService(methods, { Check, Watch, List });
+  }
+
+  /** A map: each entry is a message of its key and its value. */
+  #all(): Buffer {
+    const writer = new WireWriter();
+    for (const [service, serving] of this.#statuses) {
+      writer.begin(1);
+      writer.text(1, service);
+      writer.begin(2);
+      writer.varint(1, numbers[serving]);
+      writer.end();
+      writer.end();
+    }
+    return writer.finish();
+  }
+}
+
+function written(serving: keyof typeof numbers): Buffer {
+  // One byte for the field, one for its number.
+  return Buffer.of(0x08, numbers[serving]);
+}
+
+const malformed = { code: status.INVALID_ARGUMENT, details: "the request cannot be decoded" };
+
+/** The name in a request; undefined if that cannot be decoded. */
+function serviceIn(request: Buffer): string | undefined {
+  try {
+    const reader = new WireReader(request);
+    let service = "";
+    for (let field = reader.next(); field !== 0; field = reader.next()) {
+      if (field === 1) service = reader.text();
+      else reader.skip();
+    }
+    return service;
+  } catch {
+    return undefined;
+  }
+}

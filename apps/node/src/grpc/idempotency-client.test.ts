@@ -1,0 +1,145 @@
+import { Metadata, credentials, status } from "@grpc/grpc-js";
+import { type Client, connect } from "@quorate/client";
+import { defineMachine } from "@quorate/machine";
+import { clients } from "@quorate/protos/contract";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { edgesOf, tokenOf } from "../api/interfaces.test-support.ts";
+import { stableOf } from "../services/fake-node.test-support.ts";
+
+const counter = defineMachine({
+  name: "counter",
+  initial: 0,
+  transitions: { add: { apply: (state: number) => ({ state: state + 1, output: state + 1 }) } },
+});
+
+async function setUp() {
+  const everything = [{ right: "admin", on: "", isPrefix: true }] as const;
+  const edges = await edgesOf({ ada: everything, bob: everything }, { machines: new Map([["counter", counter]]) });
+  const clientOf = (user: string): Client => {
+    const client = connect({ endpoints: [edges.url], token: tokenOf(user) });
+    onTestFinished(() => client.close());
+    return client;
+  };
+  const records = () => [...edges.replica.registers.keys()].filter((key) => key.includes("~done")).toSorted();
+  return { ...edges, ada: clientOf("ada"), bob: clientOf("bob"), records };
+}
+
+const add = async (client: Client) =>
+  (await client.machine(counter, "a").execute("add", undefined, { idempotencyKey: "1" })).output;
+
+describe("the client's idempotencyKey", () => {
+  const once = { idempotencyKey: "once" };
+
+  it("applies a transaction once", async () => {
+    const { ada } = await setUp();
+    // oxlint-disable-next-line unicorn/no-thenable -- a transaction has a list of that name
+    const txn = () => ada.txn({ then: [{ execute: { machine: "counter", id: "a", transition: "add" } }] }, once);
+    const first = { succeeded: true, results: [{ output: 1 }] };
+    expect([await txn(), await txn()]).toEqual([first, first]);
+  });
+
+  it("does not delete a key or an instance that was written since", async () => {
+    const { ada } = await setUp();
+    const instance = ada.machine(counter, "a");
+    const [key, state] = [await ada.put("k", "1"), await instance.execute("add")];
+    for (let round = 0; round < 2; round++) {
+      expect(await ada.delete("k", { idempotencyKey: "a", ifRevision: key.revision })).toEqual({ deleted: 1 });
+      expect(await instance.delete({ idempotencyKey: "b", ifRevision: state.revision })).toEqual({ deleted: 1 });
+      await Promise.all([ada.put("k", "2"), instance.execute("add")]);
+    }
+    expect([(await ada.get("k"))?.version, (await instance.get()).state]).toEqual([2, 2]);
+    const stale = ada.delete("k", { idempotencyKey: "c", ifRevision: key.revision });
+    await expect(stale).rejects.toMatchObject({ reason: "REVISION_MISMATCH", outcome: "not-applied" });
+  });
+
+  it("writes a key with a TTL once, over gRPC and HTTP alike, and does not restart the TTL", async () => {
+    const { ada, http, replica } = await setUp();
+    const put = (ttlMs: number) => ada.put("k", "v", { ...once, ttlMs });
+    expect(await put(60_000)).toEqual({ revision: "", version: 1, created: true });
+    expect(replica.registers.get("kv/k")?.tag).toBeDefined();
+    const before = new Map(replica.registers);
+    expect(await put(60_000)).toEqual({ revision: "", version: 1, created: true });
+    const headers = { "idempotency-key": "once" };
+    expect((await http.inject({ method: "PUT", url: "/v1/kv/k?ttl=1m", headers, payload: "v" })).statusCode).toBe(201);
+    await expect(put(30_000)).rejects.toMatchObject({ reason: "INVALID_ARGUMENT" });
+    expect(replica.registers).toEqual(before);
+  });
+
+  it("keeps the result of a put with a lease after the lease has ended", async () => {
+    const { ada } = await setUp();
+    const { id: lease } = await ada.leases.grant(60_000);
+    const put = (idempotencyKey: string) => ada.put("k", "v", { lease, idempotencyKey });
+    const first = await put("a");
+    await ada.leases.revoke(lease);
+    expect([await put("a"), await ada.get("k")]).toEqual([first, undefined]);
+    await expect(put("b")).rejects.toMatchObject({ reason: "LEASE_NOT_FOUND", metadata: { recorded: "true" } });
+  });
+
+  it("is rejected as gRPC metadata, where it would have no effect", async () => {
+    const { port, replica } = await setUp();
+    const kv = new clients.KV(`127.0.0.1:${port}`, credentials.createInsecure());
+    onTestFinished(() => kv.close());
+    const metadata = Metadata.fromHttp2Headers({ "idempotency-key": "a" });
+    const error = await new Promise((resolve) => void kv.Put({ key: "k" }, metadata, resolve));
+    expect([error, replica.registers.has("kv/k")]).toMatchObject([{ code: status.INVALID_ARGUMENT }, false]);
+  });
+
+  it("keeps the result of a compare-and-set", async () => {
+    const { ada } = await setUp();
+    const create = (idempotencyKey: string) => ada.compareAndSet("k", { absent: true }, "v", { idempotencyKey });
+    expect(await create("a")).toEqual(await create("a"));
+    await expect(create("b")).rejects.toMatchObject({ reason: "KEY_EXISTS", outcome: "not-applied" });
+    await ada.delete("k");
+    await expect(create("b")).rejects.toMatchObject({ reason: "KEY_EXISTS" });
+    expect(await ada.get("k")).toBeUndefined();
+  });
+});
+
+describe("idempotency keys with authentication", () => {
+  it.each([3, 4])("are scoped to the user at format level %i", async (level) => {
+    const { ada, bob, enable, replica } = await setUp();
+    replica.configuration = { ...stableOf(["n1"]), level };
+    await enable();
+    expect([await add(ada), await add(bob), await add(ada), await add(bob)]).toEqual([1, 2, 1, 2]);
+  });
+
+  it("are scoped to the user over HTTP", async () => {
+    const { ada, http, enable } = await setUp();
+    await enable();
+    for (const user of ["ada", "bob", "ada", "bob"]) {
+      const headers = { authorization: `Bearer ${tokenOf(user)}`, "idempotency-key": "1" };
+      expect((await http.inject({ method: "PUT", url: "/v1/kv/k", headers, payload: user })).statusCode).toBeLessThan(
+        300,
+      );
+    }
+    expect((await ada.get("k"))?.version).toBe(2);
+  });
+
+  it("still count for the second user after the first user's record has expired", async () => {
+    const { ada, bob, enable, replica, records } = await setUp();
+    await enable();
+    await add(ada);
+    const [first = ""] = records();
+    await add(bob);
+    replica.registers.delete(first);
+    expect([await add(bob), await add(ada), await add(bob)]).toEqual([2, 3, 2]);
+  });
+
+  it("count for every user if they were recorded without a user, as release 0.2.0 does", async () => {
+    const { ada, enable } = await setUp();
+    await add(ada);
+    await enable();
+    expect(await add(ada)).toBe(1);
+  });
+
+  it("keep the record that a 0.2.0 member reads alive as long as any user's", async () => {
+    const { ada, bob, enable, replica, records } = await setUp();
+    replica.configuration = { ...stableOf(["n1"]), level: 3 };
+    await enable();
+    await add(ada);
+    const [shared = ""] = records();
+    expect(shared).toMatch(/^time\/lease\/~done\.[\w-]{32}$/);
+    await add(bob);
+    expect(replica.registers.get(shared)?.version).toBe(2);
+  });
+});

@@ -1,0 +1,227 @@
+import { type Client, connect } from "@quorate/client";
+import { exchangeMethod } from "@quorate/protos/contract";
+import { pino } from "pino";
+import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { Crowd } from "../net/connection-limiter.ts";
+import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
+import { endLease } from "../services/leases/lease.ts";
+import { acquireLock, holderOf } from "../services/leases/lock.ts";
+import type { Node } from "../services/base/node.ts";
+import { createGrpcServer } from "./server.ts";
+
+let client: Client;
+let other: Client;
+let node: Node;
+
+beforeEach(async () => {
+  node = fakeNode(new FakeReplica());
+  const peer = {
+    definition: { Exchange: exchangeMethod },
+    implementation: { Exchange: (call: { end(): void }) => call.end() },
+  };
+  const server = createGrpcServer(node, peer, new Crowd({ clients: 10, spare: 2 }, pino({ level: "silent" })), {});
+  const port = await server.listen({ host: "127.0.0.1", port: 0 });
+  [client, other] = [0, 1].map(() => connect({ endpoints: [`http://127.0.0.1:${port}`], timeoutMs: 5_000 })) as [
+    Client,
+    Client,
+  ];
+  onTestFinished(async () => {
+    client.close();
+    other.close();
+    node.keeper.stop();
+    await server.stop(1_000);
+  });
+});
+
+const refusal = (reason: string) => expect.objectContaining({ reason, outcome: "not-applied" });
+
+async function idsOf(ids: AsyncIterable<string>): Promise<string[]> {
+  const all: string[] = [];
+  for await (const id of ids) all.push(id);
+  return all;
+}
+
+describe("a lease", () => {
+  it("is granted, renewed, shown, listed and ended, each of them safe to repeat", async () => {
+    const { id } = await client.leases.grant(5_000);
+    expect(await client.leases.keepAlive(id)).toBe(5_000);
+    const shown = { ttlMs: 5_000, keys: [] };
+    const status = await client.leases.status(id);
+    expect(status).toMatchObject(shown);
+    expect(status.remainingMs).toBeGreaterThan(3_000);
+    expect(await idsOf(client.leases.list())).toEqual([id]);
+    expect([await client.leases.revoke(id), await client.leases.revoke(id)]).toEqual([true, false]);
+    await expect(client.leases.keepAlive(id)).rejects.toEqual(refusal("LEASE_NOT_FOUND"));
+    await expect(client.leases.status(id)).rejects.toEqual(refusal("LEASE_NOT_FOUND"));
+  });
+
+  it("takes its keys along, but none that was written anew without it", async () => {
+    const { id } = await client.leases.grant(5_000);
+    for (const key of ["a", "b", "c"]) expect((await client.put(key, key, { lease: id })).created).toBe(true);
+    await client.put("b", "kept");
+    await client.delete("c");
+    await client.put("c", "another one");
+    expect((await client.leases.status(id)).keys).toEqual(["a"]);
+    await client.leases.revoke(id);
+    const values = await Promise.all(["a", "b", "c"].map(async (key) => (await client.get(key))?.value));
+    expect(values.map((value) => value && Buffer.from(value).toString())).toEqual([undefined, "kept", "another one"]);
+    await expect(client.put("d", "", { lease: id })).rejects.toEqual(refusal("LEASE_NOT_FOUND"));
+    expect(await client.get("d")).toBeUndefined();
+  });
+
+  it("of a key's own lasts from its last writing", async () => {
+    const first = await client.put("a", "1", { ttlMs: 1_500 });
+    const second = await client.put("a", "2", { ttlMs: 60_000 });
+    expect([first.version, second.version]).toEqual([1, 2]);
+    expect((await client.get("a"))?.revision).toBe(second.revision);
+    expect(await idsOf(client.leases.list())).toEqual([]);
+    expect(node.keeper.leases).toBe(1);
+  });
+
+  it("that somebody renewed is not ended by whoever saw it before", async () => {
+    const { id } = await client.leases.grant(5_000);
+    const register = `time/lease/${id}`;
+    const seen = (await node.replica().read(register, 1e9))?.revision;
+    await client.leases.keepAlive(id);
+    expect(await endLease(node, register, seen, 1e9)).toMatchObject({ kind: "renewed" });
+    const now = (await node.replica().read(register, 1e9))?.revision;
+    expect(await endLease(node, register, now, 1e9)).toEqual({ kind: "ended" });
+    expect(await endLease(node, register, now, 1e9)).toEqual({ kind: "gone" });
+  });
+
+  it.each([
+    ["a time to live below a second", () => client.leases.grant(999)],
+    ["one above a day", () => client.put("a", "", { ttlMs: 86_400_001 })],
+    ["no number", () => client.leases.grant(Number.NaN)],
+    ["an id of another form", () => client.leases.keepAlive("a/b")],
+    ["the own lease of a key", () => client.leases.revoke("~x")],
+    ["a name without letters", () => client.lock("")],
+  ])("refuses %s", async (_, call) => {
+    await expect(call()).rejects.toEqual(refusal("INVALID_ARGUMENT"));
+  });
+
+  it("takes many keys at once in few transactions, each in the order of its writing, and says which had no room", async () => {
+    const { id } = await client.leases.grant(60_000);
+    const replica = node.replica();
+    const transact: typeof replica.transact = replica.transact.bind(replica);
+    // As long as a real one takes: meanwhile others arrive.
+    const slow = vi.spyOn(replica, "transact").mockImplementation(async (...asked) => {
+      await new Promise((resolve) => setTimeout(resolve, 10));
+      return transact(...asked);
+    });
+    const keys = Array.from({ length: 1_005 }, (_, index) => `k${index}`);
+    const written = await Promise.allSettled(keys.map((key) => client.put(key, "first", { lease: id })));
+    expect(written.filter(({ status }) => status === "fulfilled")).toHaveLength(1_000);
+    const refused = written.flatMap((one) => (one.status === "rejected" ? [one.reason as unknown] : []));
+    expect(refused).toEqual(Array.from({ length: 5 }, () => refusal("INVALID_ARGUMENT")));
+    expect(slow.mock.calls.length).toBeLessThan(100);
+    const again = await Promise.all(["2", "3", "4"].map((value) => client.put("k0", value, { lease: id })));
+    expect(again.map(({ version, created }) => [version, created])).toEqual(
+      [2, 3, 4].map((version) => [version, false]),
+    );
+    const entry = await client.get("k0");
+    expect([entry?.revision, entry && Buffer.from(entry.value).toString()]).toEqual([again[2]?.revision, "4"]);
+  });
+
+  it("has room for a thousand keys", async () => {
+    const { id } = await client.leases.grant(60_000);
+    await Promise.all(Array.from({ length: 1_000 }, (_, index) => client.put(`k${index}`, "", { lease: id })));
+    await client.put("k999", "again", { lease: id });
+    await expect(client.put("one more", "", { lease: id })).rejects.toMatchObject({
+      reason: "INVALID_ARGUMENT",
+      retryable: false,
+      metadata: { limit: "1000" },
+    });
+    // Those that are gone, or another's, take no room.
+    await client.delete("k0");
+    await client.put("k1", "kept");
+    await client.put("one more", "", { lease: id });
+    expect((await client.leases.status(id)).keys).toHaveLength(999);
+    await client.leases.revoke(id);
+    expect(await client.get("k0")).toBeUndefined();
+  });
+});
+
+describe("a lock", () => {
+  it("is had by one after the other, in the order in which they came, with growing numbers", async () => {
+    const order: number[] = [];
+    const first = await client.lock("job");
+    const rest = [1, 2, 3].map(async (turn) => {
+      const lock = await (turn % 2 === 0 ? client : other).lock("job");
+      order.push(turn, lock.fence);
+      await lock.release();
+    });
+    await expect.poll(async () => (await node.replica().read("time/lock/job", 1e9))?.version).toBeGreaterThan(3);
+    expect(order).toEqual([]);
+    await first.release();
+    await Promise.all(rest);
+    expect(order.filter((_, index) => index % 2 === 1)).toEqual([2, 3, 4]);
+    await using last = await client.lock("job");
+    expect(last.fence).toBe(5);
+  });
+
+  it("that is not free in time leaves no place behind", async () => {
+    await using held = await client.lock("job");
+    await expect(other.lock("job", { timeoutMs: 50 })).rejects.toEqual(refusal("LOCKED"));
+    const stop = new AbortController();
+    const waiting = other.lock("job", { signal: stop.signal });
+    stop.abort();
+    await expect(waiting).rejects.toMatchObject({ reason: "CANCELLED" });
+    await held.release();
+    expect((await other.lock("job", { timeoutMs: 1_000 })).fence).toBeGreaterThan(held.fence);
+  });
+
+  it("tells its holder when its lease was ended, and lets the next one have it", async () => {
+    const lock = await client.lock("job", { ttlMs: 1_000 });
+    const [lease] = await idsOf(client.leases.list());
+    const next = other.lock("job");
+    await client.leases.revoke(lease ?? "");
+    expect((await next).fence).toBe(lock.fence + 1);
+    await expect.poll(() => lock.signal.aborted).toBe(true);
+    expect(lock.signal.reason).toMatchObject({ reason: "LEASE_LOST" });
+  });
+
+  it("is not kept from anybody by those who died in its row", async () => {
+    await using _held = await client.lock("job");
+    const ids = await Promise.all(Array.from({ length: 100 }, async () => (await client.leases.grant(60_000)).id));
+    const join = (index: number) => {
+      const place = { name: "job", lease: ids[index % ids.length] ?? "", by: String(index), value: "" };
+      return acquireLock(node, place, 0);
+    };
+    for (let index = 0; index < 999; index++) await join(index);
+    await expect(join(999)).rejects.toMatchObject({ reason: "OVERLOADED" });
+    await Promise.all(ids.map((id) => client.leases.revoke(id)));
+    const next = other.lock("job");
+    await expect
+      .poll(async () => (await holderOf(node, { name: "job", otherThan: undefined }, 0)).waiting)
+      .toBeLessThan(400);
+    const before = (await node.replica().read("time/lock/job", 1e9))?.version ?? 0;
+    await _held.release();
+    expect((await next).fence).toBe(1_001);
+    // One release, and the dead in one or two steps.
+    expect((await node.replica().read("time/lock/job", 1e9))?.version).toBeLessThanOrEqual(before + 3);
+  });
+
+  it("is lost by whoever closes its client", async () => {
+    const lock = await client.lock("job");
+    expect(lock.signal.aborted).toBe(false);
+    client.close();
+    expect(lock.signal.aborted).toBe(true);
+  });
+});
+
+it("an election is a lock whose holder has something to say", async () => {
+  const election = other.election("scheduler");
+  expect(await election.leader()).toBeUndefined();
+  const stop = new AbortController();
+  const seen = election.observe({ signal: stop.signal });
+  expect(await seen.next()).toEqual({ done: false, value: undefined });
+  const a = await client.election("scheduler").campaign("http://a");
+  expect((await seen.next()).value).toEqual({ fence: a.fence, proposal: "http://a" });
+  const b = other.election("scheduler").campaign("http://b");
+  await a.resign();
+  expect((await seen.next()).value).toMatchObject({ proposal: "http://b" });
+  await expect(client.lock("scheduler", { timeoutMs: 20 })).rejects.toEqual(refusal("LOCKED"));
+  await (await b).resign();
+  stop.abort();
+});

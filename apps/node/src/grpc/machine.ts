@@ -1,0 +1,29 @@
+import type { MachineHandlers } from "@quorate/protos/contract";
+import type { Node } from "../services/base/node.ts";
+import { pendingAlarms } from "../services/machines/execute.ts";
+import { operation, unary } from "./adapter.ts";
+import { header } from "./header.ts";
+
+/** The handlers of `quorate.v1.Machine`. */
+export function machineHandlers(node: Node): MachineHandlers {
+  return {
+    Execute: operation(node, ({ machine, id, transition, inputJson }) => {
+      return { kind: "execute", machine, id, transition, inputJson };
+    }),
+    Get: operation(node, ({ machine, id }) => ({ kind: "readState", machine, id })),
+    Delete: operation(node, ({ machine, id, ifRevision }) => ({ kind: "deleteState", machine, id, ifRevision })),
+    List: operation(node, ({ machine, prefix, after, limit, reverse, snapshot, mark }) => {
+      return { kind: "listStates", machine, prefix, after, limit, reverse, snapshot, mark };
+    }),
+    Alarms: unary(node, async ({ machine, id }, deadline) => {
+      const alarms = await pendingAlarms(node, machine, id, deadline);
+      const shown = alarms.map(({ name, at, transition, input = "" }) => ({
+        name,
+        atMs: at,
+        transition,
+        inputJson: input,
+      }));
+      return { header: header(node), alarms: shown };
+    }),
+  };
+}

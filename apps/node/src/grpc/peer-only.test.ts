@@ -1,0 +1,79 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Client, status } from "@grpc/grpc-js";
+import { readCredentials, secure } from "@quorate/client/tls";
+import { exchangeMethod } from "@quorate/protos/contract";
+import { type Encrypt, PeerCredentials, placeOf, targetOf } from "@quorate/transport-grpc";
+import { pino } from "pino";
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
+import { edgesOf } from "../api/interfaces.test-support.ts";
+import { Crowd } from "../net/connection-limiter.ts";
+import { createGrpcServer } from "./server.ts";
+import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
+import { Certificates } from "../net/tls/certificates.ts";
+import { encryptWith } from "../net/tls/dial.ts";
+import { neighbourAt } from "../start/joining/peer-client.ts";
+import { writeCertificates } from "../net/tls/issuing.ts";
+
+const log = pino({ level: "silent" });
+
+/** How a call that only nodes make ends on this connection. */
+function exchange(address: string, encrypt: Encrypt): Promise<status> {
+  const client = new Client(targetOf(address), new PeerCredentials(placeOf(address), encrypt));
+  onTestFinished(() => client.close());
+  const { path, requestSerialize, responseDeserialize } = exchangeMethod;
+  const stream = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
+  stream.on("error", () => undefined).resume();
+  return new Promise((resolve) => stream.on("status", ({ code }) => resolve(code)));
+}
+
+const folder = mkdtempSync(join(tmpdir(), "quorate-nodes-only-"));
+const file = (name: string): string => join(folder, name);
+const trustedCaFile = file("ca.pem");
+
+function certificatesOf(name: string): Certificates {
+  const [certFile, keyFile] = [file(`${name}.pem`), file(`${name}.key`)];
+  const clients = { certFile, keyFile, trustedCaFile, certAuth: true, auto: false };
+  const none = { certFile: undefined, keyFile: undefined, trustedCaFile: undefined, certAuth: false, auto: false };
+  const peers = { ...none, allowedNames: undefined };
+  return new Certificates({ clients, peers, minVersion: "TLSv1.2" }, undefined, log);
+}
+
+beforeAll(async () => {
+  const nodes = ["n1", "n2"].map((name) => ({ name, hosts: [] }));
+  await writeCertificates({ folder, nodes, clients: ["alice"], days: 2 });
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+it("a client's certificate does not speak as a node, whatever its connection is called", async () => {
+  const peer = {
+    definition: { Exchange: exchangeMethod },
+    implementation: { Exchange: (call: { end(): void }) => call.end() },
+  };
+  const crowd = new Crowd({ clients: 9, spare: 2 }, log);
+  const server = createGrpcServer(fakeNode(new FakeReplica()), peer, crowd, {}, certificatesOf("n1"));
+  onTestFinished(() => server.stop(100));
+  const address = `https://127.0.0.1:${await server.listen({ host: "127.0.0.1", port: 0 })}`;
+  const alice = readCredentials({ ca: trustedCaFile, cert: file("alice.pem"), key: file("alice.key") });
+  const asClient: Encrypt = (socket, { host, port }) => secure({ host, port, socket }, alice).ready;
+  expect(await exchange(address, asClient)).toBe(status.PERMISSION_DENIED);
+  expect(await exchange(address, encryptWith(certificatesOf("alice")))).toBe(status.UNAVAILABLE);
+  expect(await exchange(address, encryptWith(certificatesOf("n1")))).toBe(status.OK);
+});
+
+it("a node's certificate needs no user for what administrators may do, and is named in the log for it", async () => {
+  const { node, port, enable } = await edgesOf({}, {}, certificatesOf("n1"));
+  await enable();
+  const allowed = vi.spyOn(node.access.audit, "allowed");
+  const url = `https://127.0.0.1:${port}`;
+  const other = neighbourAt(url, new AbortController().signal, encryptWith(certificatesOf("n2")));
+  onTestFinished(() => other.close());
+  await other.members();
+  expect(allowed).not.toHaveBeenCalled();
+  await other.admit("n2", "https://127.0.0.1:1", () => undefined);
+  const from = expect.stringContaining("127.0.0.1:");
+  expect(allowed.mock.calls).toEqual([
+    [{ user: "node with certificate n2", from, call: "/quorate.v1.Cluster/MemberAdd", on: "n2" }],
+  ]);
+});

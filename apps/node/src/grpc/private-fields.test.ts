@@ -1,0 +1,93 @@
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import {
+  type ChannelCredentials,
+  Client,
+  Server,
+  ServerCredentials,
+  type ServerDuplexStream,
+  credentials,
+} from "@grpc/grpc-js";
+import { clients, exchangeMethod, operateMethod } from "@quorate/protos/contract";
+import { pino } from "pino";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { Crowd } from "../net/connection-limiter.ts";
+import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
+import { Certificates } from "../net/tls/certificates.ts";
+import { writeCertificates } from "../net/tls/issuing.ts";
+import { createGrpcServer } from "./server.ts";
+import { paced } from "./admission.ts";
+import { Sessions } from "./sessions.ts";
+
+// These tests use the real grpc-js server, so they fail when an upgrade of it or of Node.js removes a private field.
+
+const value = Buffer.alloc(500_000, 1);
+
+async function mutualTls(): Promise<readonly [Certificates, ChannelCredentials]> {
+  const folder = await mkdtemp(join(tmpdir(), "quorate-private-fields-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  await writeCertificates({ folder, nodes: [{ name: "n1", hosts: ["localhost"] }], clients: ["alice"], days: 2 });
+  const file = (name: string): string => join(folder, name);
+  const own = { certFile: file("n1.pem"), keyFile: file("n1.key"), trustedCaFile: file("ca.pem") };
+  const none = { certFile: undefined, keyFile: undefined, trustedCaFile: undefined, certAuth: false, auto: false };
+  const sides = { clients: { ...none, ...own, certAuth: true }, peers: { ...none, allowedNames: undefined } };
+  const pems = await Promise.all(["ca.pem", "alice.key", "alice.pem"].map((name) => readFile(file(name))));
+  const certificates = new Certificates({ ...sides, minVersion: "TLSv1.2" }, undefined, pino({ level: "silent" }));
+  return [certificates, credentials.createSsl(pems[0], pems[1], pems[2])];
+}
+
+async function serve([certificates, secrets]: readonly [Certificates | undefined, ChannelCredentials]) {
+  const node = fakeNode(new FakeReplica(), { valueBytesMax: value.length });
+  const peer = { definition: { Exchange: exchangeMethod }, implementation: { Exchange: () => undefined } };
+  const server = createGrpcServer(node, peer, new Crowd({ clients: 9, spare: 2 }, node.log), {}, certificates);
+  onTestFinished(() => server.stop(100));
+  const target = `127.0.0.1:${await server.listen({ host: "127.0.0.1", port: 0 })}`;
+  const kv = new clients.KV(target, secrets, { "grpc.ssl_target_name_override": "localhost" });
+  onTestFinished(() => kv.close());
+  return { node, kv };
+}
+
+const plaintext = async () => [undefined, credentials.createInsecure()] as const;
+
+describe("memory limits that depend on private fields", () => {
+  // With a peer CA, another interceptor comes first.
+  it.each([
+    ["plaintext", plaintext],
+    ["mutual TLS", mutualTls],
+  ])("count large unary requests and unsent responses over %s", async (_, security) => {
+    const { node, kv } = await serve(await security());
+    const [admitted, unsent] = [vi.spyOn(node.arriving, "take"), vi.spyOn(node.answering, "lend")];
+    await promisify((done: (error: Error | null) => void) => kv.put({ key: "a", value }, done))();
+    expect(admitted.mock.calls.map(([bytes]) => bytes >= value.length)).toEqual([true]);
+    await promisify((done: (error: Error | null) => void) => kv.get({ key: "a" }, done))();
+    expect(unsent.mock.calls.map(([bytes]) => bytes >= value.length)).toEqual([true]);
+  });
+
+  it("let a session read only one message ahead", async () => {
+    const sessions = new Sessions(fakeNode(new FakeReplica()));
+    const server = new Server();
+    onTestFinished(() => server.forceShutdown());
+    const readAhead = Promise.withResolvers<number>();
+    const Operate = (call: ServerDuplexStream<Buffer, Buffer>): void => {
+      sessions.handler(call);
+      readAhead.resolve(call.readableHighWaterMark);
+    };
+    server.addService({ Operate: operateMethod }, { Operate });
+    const port = await promisify(server.bindAsync.bind(server))("127.0.0.1:0", ServerCredentials.createInsecure());
+    const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
+    onTestFinished(() => client.close());
+    const { path, requestSerialize, responseDeserialize } = operateMethod;
+    client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize).on("error", () => undefined);
+    expect(await readAhead.promise).toBe(1);
+  });
+
+  it("log one warning if a field is missing", () => {
+    const node = fakeNode(new FakeReplica());
+    const warn = vi.spyOn(node.log, "warn");
+    const method = { path: "/quorate.v1.KV/Put", requestStream: false, responseStream: false };
+    for (let calls = 0; calls < 2; calls++) paced(node)(method as never, {} as never);
+    expect(warn.mock.calls).toEqual([[expect.stringContaining("memory limit")]]);
+  });
+});

@@ -1,0 +1,13 @@
+import type { Node } from "../services/base/node.ts";
+
+const reported = new Set<string>();
+
+/**
+ * Logs, once per process, that a memory limit is off. Some limits depend on private fields of grpc-js and Node.js, which another
+ * version may lack; private-fields.test.ts checks the pinned versions.
+ */
+export function warnOfMissingField({ log }: Pick<Node, "log">, field: string): void {
+  if (reported.has(field)) return;
+  reported.add(field);
+  log.warn(`cannot access ${field} in this version, so the memory limit for large gRPC messages is not enforced`);
+}

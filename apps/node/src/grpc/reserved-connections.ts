@@ -1,0 +1,20 @@
+import { type ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
+import type { Crowd } from "../net/connection-limiter.ts";
+import { EdgeError } from "../services/base/error.ts";
+import type { Node } from "../services/base/node.ts";
+import { errorResponse } from "./adapter.ts";
+
+/** Answers every call of another method than these with OVERLOADED, on connections beyond the crowd's limit. */
+export function refuseAllBut(paths: readonly string[], node: Node, crowd: Crowd): ServerInterceptor {
+  return ({ path }, call) => {
+    if (paths.includes(path)) crowd.keep(call.getPeer());
+    else {
+      call.start = () => {
+        const error = new EdgeError("OVERLOADED", `${node.name} has too many connections; use another node, or fewer`);
+        const { details = "", metadata = null } = errorResponse(node, path, error);
+        call.sendStatus({ code: status.RESOURCE_EXHAUSTED, details, metadata });
+      };
+    }
+    return call as ServerInterceptingCall;
+  };
+}

@@ -1,0 +1,97 @@
+import { once } from "node:events";
+import { connect } from "node:http2";
+import { Client, type ServiceError, credentials, status } from "@grpc/grpc-js";
+import { clients, exchangeMethod, services } from "@quorate/protos/contract";
+import { pino } from "pino";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { Crowd } from "../net/connection-limiter.ts";
+import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
+import type { Node } from "../services/base/node.ts";
+import { type GrpcServer, createGrpcServer } from "./server.ts";
+
+const log = pino({ level: "silent" });
+const channels: Client[] = [];
+let server: GrpcServer;
+let node: Node;
+
+afterEach(async () => {
+  for (const channel of channels.splice(0)) channel.close();
+  await server.stop(1_000);
+});
+
+/** A server of this many connections, and two more; its peers are greeted by an end. */
+async function serve(clientsMax: number): Promise<string> {
+  const peer = {
+    definition: { Exchange: exchangeMethod },
+    implementation: { Exchange: (call: { end(): void }) => call.end() },
+  };
+  const crowd = new Crowd({ clients: clientsMax, spare: 2 }, log);
+  node = fakeNode(new FakeReplica());
+  server = createGrpcServer(node, peer, crowd, {});
+  return `127.0.0.1:${await server.listen({ host: "127.0.0.1", port: 0 })}`;
+}
+
+/** How a call over a connection of its own ends. */
+function ask(target: string): Promise<{ readonly code: number; readonly reason: unknown }> {
+  const client = new clients.Maintenance(target, credentials.createInsecure(), { "grpc.use_local_subchannel_pool": 1 });
+  channels.push(client);
+  return new Promise((resolve) => {
+    client.status({}, (error: ServiceError | null) =>
+      resolve({ code: error?.code ?? 0, reason: error?.metadata.get("quorate-reason")[0] }),
+    );
+  });
+}
+
+describe("a node with all the clients it takes", () => {
+  it("tells the next one, serves another node, and takes clients again when one has left", async () => {
+    const warn = vi.spyOn(log, "warn");
+    const target = await serve(1);
+    expect(await ask(target)).toMatchObject({ code: status.OK });
+    expect(await ask(target)).toEqual({ code: status.RESOURCE_EXHAUSTED, reason: "OVERLOADED" });
+    const peer = new Client(target, credentials.createInsecure(), { "grpc.use_local_subchannel_pool": 1 });
+    channels.push(peer);
+    const { path, requestSerialize, responseDeserialize } = exchangeMethod;
+    const stream = peer.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
+    const code = await new Promise((resolve) => {
+      stream.on("error", () => undefined).on("status", (ended) => resolve(ended.code));
+      stream.resume();
+    });
+    expect(code).toBe(status.OK);
+    for (const channel of channels.splice(0)) channel.close();
+    await expect.poll(async () => (await ask(target)).code, { timeout: 5_000 }).toBe(status.OK);
+    expect(warn).toHaveBeenCalledTimes(1);
+  });
+});
+
+it("lets go at once of a caller whose process has ended", async () => {
+  const session = connect(`http://${await serve(1)}`);
+  const headers = { ":method": "POST", ":path": services.Watch.Watch.path, "content-type": "application/grpc" };
+  const stream = session.request({ ...headers, te: "trailers" });
+  await once(stream, "response");
+  expect(node.watchers.streams).toBe(1);
+  // All that the node hears of it is the end of the connection.
+  session.destroy();
+  await expect.poll(() => node.watchers.streams, { timeout: 2_000 }).toBe(0);
+});
+
+describe("a node that is asked for its services", () => {
+  const list = Buffer.of(0x3a, 0x01, 0x2a);
+
+  it.each(["v1", "v1alpha"])("tells them by reflection %s, again and again", async (version) => {
+    const channel = new Client(await serve(2), credentials.createInsecure());
+    channels.push(channel);
+    const path = `/grpc.reflection.${version}.ServerReflection/ServerReflectionInfo`;
+    const asIs = (bytes: Buffer): Buffer => bytes;
+    for (let calls = 0; calls < 2; calls++) {
+      const stream = channel.makeBidiStreamRequest(path, asIs, asIs);
+      const answers: string[] = [];
+      const ended = once(stream, "status");
+      stream.on("data", (answer: Buffer) => answers.push(answer.toString()));
+      for (let asked = 0; asked < 2; asked++) stream.write(list);
+      stream.end();
+      expect(await ended).toMatchObject([{ code: status.OK }]);
+      expect(answers).toHaveLength(2);
+      for (const answer of answers) expect(answer).toContain("quorate.v1.Session");
+    }
+  });
+});

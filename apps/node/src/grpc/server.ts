@@ -1,0 +1,142 @@
+import type { Socket } from "node:net";
+import { Server, ServerCredentials, type ServerOptions } from "@grpc/grpc-js";
+import { lenient, operateMethod, services } from "@quorate/protos/contract";
+import type { PeerService } from "@quorate/transport-grpc";
+import { guardedServer } from "./guard.ts";
+import { authHandlers } from "./auth.ts";
+import type { Crowd } from "../net/connection-limiter.ts";
+import { isolated } from "../net/isolate.ts";
+import { Listener } from "../net/listener.ts";
+import type { Node } from "../services/base/node.ts";
+import type { Certificates } from "../net/tls/certificates.ts";
+import { entryOf } from "../net/tls/http2-listener.ts";
+import { plainly } from "../net/tls/first-byte.ts";
+import { refuseNodesCalls } from "./peer-only.ts";
+import { type PeerVerification, peerVerification } from "../net/tls/settings.ts";
+import type { NodeUrl } from "../base/url.ts";
+import { soundStatus } from "./error-boundary.ts";
+import { clusterHandlers } from "./cluster.ts";
+import { Health, type ServingStatus } from "./health.ts";
+import { kvHandlers } from "./kv.ts";
+import { leaseHandlers, lockHandlers } from "./leases.ts";
+import { machineHandlers } from "./machine.ts";
+import { maintenanceHandlers } from "./maintenance.ts";
+import { paced } from "./admission.ts";
+import { addReflection } from "./reflection.ts";
+import { refuseAllBut } from "./reserved-connections.ts";
+import { Sessions } from "./sessions.ts";
+import { watchHandlers } from "./watch.ts";
+
+/** The gRPC side of a node: peers, client services, health and reflection on one port. */
+export interface GrpcServer {
+  /** Resolves with the port that was bound; rejects with what the operating system said. */
+  listen(url: NodeUrl): Promise<number>;
+  /** What `grpc.health.v1` answers for the node as a whole and for each of its client services. */
+  setHealth(status: ServingStatus): void;
+  /** Tells the callers of open sessions to go on elsewhere. */
+  drain(): void;
+  /** Refuses new calls, ends the sessions, waits for those in flight at most `timeoutMs`, then cuts them off. */
+  stop(timeoutMs: number): Promise<void>;
+}
+
+const clientServices = ["KV", "Machine", "Session", "Watch", "Lease", "Lock", "Cluster", "Maintenance", "Auth"].map(
+  (name) => `quorate.v1.${name}`,
+);
+
+/** How long a client that was refused may keep its connection. */
+const refusedMs = 1_000;
+
+/**
+ * Builds the server, not yet listening. `options` are those the peer transport wants. Connections beyond the crowd's
+ * limit go to a second server, which serves nobody but the other nodes. With certificates it speaks TLS; where these
+ * tell who is a node, nodes have a server of their own, and nobody else may speak as one.
+ */
+export function createGrpcServer(
+  node: Node,
+  peer: PeerService,
+  crowd: Crowd,
+  options: ServerOptions,
+  certificates?: Certificates,
+): GrpcServer {
+  const sessions = new Sessions(node);
+  const health = new Health();
+  const serverWith = (more: ServerOptions, verified: PeerVerification = "nothing"): Server => {
+    const server = new Server({ ...options, ...more });
+    server.addService(peer.definition, peer.implementation);
+    const edge = guardedServer(node, server, verified);
+    edge.addService(lenient(services.KV), kvHandlers(node));
+    edge.addService(lenient(services.Machine), machineHandlers(node));
+    edge.addService({ Operate: operateMethod }, { Operate: sessions.handler });
+    edge.addService(lenient(services.Watch), watchHandlers(node));
+    edge.addService(lenient(services.Lease), leaseHandlers(node));
+    edge.addService(lenient(services.Lock), lockHandlers(node));
+    edge.addService(lenient(services.Cluster), clusterHandlers(node));
+    edge.addService(lenient(services.Maintenance), maintenanceHandlers(node));
+    edge.addService(lenient(services.Auth), authHandlers(node));
+    health.addTo(edge);
+    addReflection(edge);
+    return server;
+  };
+  const peerPaths = Object.values(peer.definition).map(({ path }) => path);
+  const verified = peerVerification(certificates?.settings);
+  const separate = verified !== "nothing";
+  const foreign = separate ? [refuseNodesCalls(peerPaths)] : [];
+  const served = serverWith({ interceptors: [soundStatus, ...foreign, paced(node)] });
+  const spare = serverWith({
+    interceptors: [soundStatus, refuseAllBut(separate ? [] : peerPaths, node, crowd)],
+    "grpc.max_connection_idle_ms": refusedMs,
+  });
+  const forNodes = separate ? serverWith({ interceptors: [soundStatus, paced(node)] }, verified) : undefined;
+  const nodes = forNodes && injectorOf(forNodes);
+  const placeIn = (server: Server): ((socket: Socket) => void) => {
+    const injector = injectorOf(server);
+    if (certificates === undefined) return plainly(node.log, (socket) => injector.injectConnection(socket));
+    return entryOf(certificates, node.log, (socket, isNode) => {
+      if (!isNode || nodes === undefined) return injector.injectConnection(socket);
+      crowd.keep(`${socket.remoteAddress}:${socket.remotePort}`);
+      nodes.injectConnection(socket);
+    });
+  };
+  const places = { served: placeIn(served), spare: placeIn(spare) };
+  const take = (socket: Socket): void => {
+    const place = crowd.admit(socket);
+    if (place === "none") socket.destroy();
+    else places[place](socket);
+  };
+  // Half open, the connection of a process that has ended would keep its streams until the next ping.
+  const listener = new Listener(isolated(node.log, take), { allowHalfOpen: false });
+  const setHealth = (status: ServingStatus): void => {
+    for (const service of ["", ...clientServices]) health.setStatus(service, status);
+  };
+  setHealth("NOT_SERVING");
+  return {
+    listen: (url) => listener.listen(url),
+    setHealth,
+    drain: () => sessions.drain(),
+    stop: async (timeoutMs) => {
+      listener.close();
+      sessions.close();
+      health.end();
+      const servers = [served, spare, ...(forNodes === undefined ? [] : [forNodes])];
+      await Promise.all(servers.map((server) => stop(server, timeoutMs)));
+    },
+  };
+}
+
+function injectorOf(server: Server): ReturnType<Server["createConnectionInjector"]> {
+  return server.createConnectionInjector(ServerCredentials.createInsecure());
+}
+
+/** A call that never ends, such as an open stream, must not hold up the stop. */
+function stop(server: Server, timeoutMs: number): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(() => {
+      server.forceShutdown();
+      resolve();
+    }, timeoutMs);
+    server.tryShutdown(() => {
+      clearTimeout(timer);
+      resolve();
+    });
+  });
+}

@@ -1,0 +1,35 @@
+import { Duplex } from "node:stream";
+import { setImmediate as turn } from "node:timers/promises";
+import type { ServerDuplexStream } from "@grpc/grpc-js";
+import { WireWriter, writeRequest } from "@quorate/protos/contract";
+import { expect, it } from "vitest";
+import { processClock } from "../base/clock.ts";
+import { ByteBudget } from "../services/base/byte-budget.ts";
+import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
+import { Session } from "./session.ts";
+
+it("a session whose value waits for memory leaves the next ones with their sender", async () => {
+  const bytesMax = 100_000;
+  const arriving = new ByteBudget(processClock, { bytesMax, waitingMax: 10 });
+  void arriving.take(bytesMax, 0);
+  const node = fakeNode(new FakeReplica(), { arriving, valueBytesMax: bytesMax });
+  let taken = 0;
+  /** A caller that always has one more value, as gRPC makes its streams. */
+  const call = new Duplex({
+    objectMode: true,
+    read(): void {
+      setImmediate(() => this.push(message(++taken)));
+    },
+    write: (_chunk, _encoding, done) => done(),
+  });
+  const session = new Session(node, call as unknown as ServerDuplexStream<Buffer, Buffer>, () => undefined);
+  for (let turns = 0; turns < 100; turns++) await turn();
+  session.close();
+  expect(taken).toBeLessThanOrEqual(3);
+});
+
+function message(id: number): Buffer {
+  const writer = new WireWriter();
+  writeRequest(writer, id, 0, { kind: "put", key: `k${id}`, value: new Uint8Array(50_000) });
+  return writer.finish();
+}

@@ -1,0 +1,88 @@
+import { connectLocally } from "@quorate/client/local";
+import { defineMachine, reject } from "@quorate/machine";
+import { OperationError } from "@quorate/replica";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { localNode } from "../embedded/local-node.ts";
+import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
+
+const amount = {
+  "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value: value as number }) },
+} as const;
+
+const article = defineMachine({
+  name: "article",
+  initial: 5,
+  transitions: {
+    take: {
+      input: amount,
+      apply: (stock: number, count: number) => (count > stock ? reject("SOLD_OUT") : { state: stock - count }),
+    },
+  },
+});
+
+function setUp() {
+  const replica = new FakeReplica();
+  const node = localNode(fakeNode(replica, { machines: new Map([[article.name, article]]) }), "http://127.0.0.1:1");
+  const [{ client }, { client: other }] = [connectLocally(node, 5_000), connectLocally(node, 5_000)];
+  onTestFinished(() => {
+    client.close();
+    other.close();
+  });
+  return { replica, client, other };
+}
+
+describe("a function that fails after reading one thing", () => {
+  it("runs again if a transition rejected it because the instance has changed", async () => {
+    const { client, other } = setUp();
+    const seen: number[] = [];
+    await client.transaction(async (tx) => {
+      const { state } = await tx.machine(article, "a").get();
+      if (seen.push(state) === 1) await other.machine("article", "a").execute("take", 1);
+      await tx.machine("article", "a").execute("take", state);
+    });
+    expect([seen, (await client.machine(article, "a").get()).state]).toEqual([[5, 4], 0]);
+  });
+
+  it("runs again if it threw and the key has changed", async () => {
+    const { client, other } = setUp();
+    const found = await client.transaction(async (tx) => {
+      if ((await tx.get("k")) !== undefined) return true;
+      await other.put("k", "v");
+      throw new Error("missing");
+    });
+    expect(found).toBe(true);
+  });
+
+  it("runs again in an update, too", async () => {
+    const { client, other } = setUp();
+    const { value } = await client.update<number>("k", async (old) => {
+      if (old !== undefined) return old + 1;
+      await other.put("k", "1");
+      throw new Error("missing");
+    });
+    expect(value).toBe(2);
+  });
+
+  it("fails with its own error, after one run, if nothing has changed", async () => {
+    const { client } = setUp();
+    let runs = 0;
+    const fail = (): never => {
+      throw new Error(`run ${++runs}`);
+    };
+    await expect(client.transaction((tx) => tx.get("k").then(fail))).rejects.toThrow("run 1");
+    await expect(client.update("k", fail)).rejects.toThrow("run 2");
+  });
+
+  it("fails with the outage if its read cannot be verified", async () => {
+    const { client, replica } = setUp();
+    const failing = client.transaction(
+      async (tx) => {
+        await tx.get("k");
+        replica.failure = new OperationError("NO_QUORUM", "not-applied", "no quorum");
+        throw new Error("missing");
+      },
+      { timeoutMs: 500 },
+    );
+    await expect(failing).rejects.toMatchObject({ reason: "NO_QUORUM", outcome: "not-applied" });
+  });
+});

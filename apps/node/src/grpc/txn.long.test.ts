@@ -1,0 +1,282 @@
+import { type ServiceError, credentials } from "@grpc/grpc-js";
+import { type Client, connect } from "@quorate/client";
+import { connectLocally } from "@quorate/client/local";
+import { defineMachine, reject } from "@quorate/machine";
+import { type TxnResponseReceived, clients, exchangeMethod } from "@quorate/protos/contract";
+import { OperationError } from "@quorate/replica";
+import { pino } from "pino";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { localNode } from "../embedded/local-node.ts";
+import { Crowd } from "../net/connection-limiter.ts";
+import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
+import { createGrpcServer } from "./server.ts";
+
+const log = pino({ level: "silent" });
+
+const article = defineMachine({
+  name: "article",
+  initial: { stock: 3 },
+  transitions: {
+    take: {
+      apply: ({ stock }: { stock: number }) =>
+        stock === 0 ? reject("SOLD_OUT") : { state: { stock: stock - 1 }, output: stock - 1 },
+    },
+  },
+});
+
+async function served(replica: FakeReplica): Promise<{ readonly target: string; readonly client: Client }> {
+  const node = fakeNode(replica, { machines: new Map([[article.name, article]]) });
+  const peer = {
+    definition: { Exchange: exchangeMethod },
+    implementation: { Exchange: (call: { end(): void }) => call.end() },
+  };
+  const server = createGrpcServer(node, peer, new Crowd({ clients: 10, spare: 2 }, log), {});
+  const target = `127.0.0.1:${await server.listen({ host: "127.0.0.1", port: 0 })}`;
+  const client = connect({ endpoints: [`http://${target}`], timeoutMs: 5_000 });
+  onTestFinished(async () => {
+    client.close();
+    await server.stop(1_000);
+  });
+  return { target, client };
+}
+
+function local(replica: FakeReplica): { readonly client: Client } {
+  const node = fakeNode(replica, { machines: new Map([[article.name, article]]) });
+  const connection = connectLocally(localNode(node, "http://127.0.0.1:1"), 5_000);
+  onTestFinished(() => connection.close());
+  return connection;
+}
+
+const text = (value: Uint8Array | undefined): string | undefined => value && Buffer.from(value).toString();
+
+describe.each([
+  ["over a connection", served],
+  ["in the process of its node", local],
+])("a transaction of a client %s", (_, open) => {
+  const setUp = async () => {
+    const replica = new FakeReplica();
+    const { client } = await open(replica);
+    return { replica, client, value: async (key: string) => text((await client.get(key))?.value) };
+  };
+
+  it("changes keys and machines together when its function returns, and sees before what it will have done", async () => {
+    const { client, replica, value } = await setUp();
+    await client.put("note", "old");
+    const seen = await client.transaction(async (tx) => {
+      const { state } = await tx.machine(article, "mug").get();
+      const first = await tx.machine(article, "mug").execute("take");
+      const second = await tx.machine("article", "mug").execute("take");
+      const before = text((await tx.get("note"))?.value);
+      await tx.put("note", "new");
+      await tx.put("gone", "soon");
+      await tx.delete("gone");
+      const after = { note: text((await tx.get("note"))?.value), gone: await tx.get("gone") };
+      expect([...replica.registers.keys()]).toEqual(["kv/note"]);
+      return [
+        state.stock,
+        first.output,
+        second.output,
+        (await tx.machine(article, "mug").get()).state.stock,
+        before,
+        after,
+      ];
+    });
+    expect(seen).toEqual([3, 2, 1, 1, "old", { note: "new", gone: undefined }]);
+    expect([await value("note"), await value("gone")]).toEqual(["new", undefined]);
+    expect((await client.machine(article, "mug").get()).state).toEqual({ stock: 1 });
+  });
+
+  it("runs again when something that it read has changed, whether it only read it or was answered by it", async () => {
+    const { client, value } = await setUp();
+    let runs = 0;
+    const stock = await client.transaction(async (tx) => {
+      const limit = text((await tx.get("limit"))?.value);
+      if (++runs === 1) await client.put("limit", "7");
+      const { output } = await tx.machine(article, "mug").execute("take");
+      if (runs === 2) await client.machine(article, "mug").execute("take");
+      await tx.put("seen", `${limit}`);
+      return output;
+    });
+    expect([runs, stock, await value("seen")]).toEqual([3, 1, "7"]);
+    expect((await client.machine(article, "mug").get()).state).toEqual({ stock: 1 });
+  });
+
+  it("changes nothing when a transition refuses, even if that is caught", async () => {
+    const { client, value } = await setUp();
+    for (let taken = 0; taken < 3; taken++) await client.machine(article, "mug").execute("take");
+    const refused = client.transaction(async (tx) => {
+      await tx.put("order", "1");
+      await tx
+        .machine(article, "mug")
+        .execute("take")
+        .catch(() => undefined);
+    });
+    await expect(refused).rejects.toMatchObject({
+      reason: "REJECTED_BY_TRANSITION",
+      outcome: "not-applied",
+      refusal: { code: "SOLD_OUT" },
+    });
+    expect(await value("order")).toBeUndefined();
+  });
+
+  it("hears of what it did not wait for, and does it in the order in which it was asked for", async () => {
+    const { client } = await setUp();
+    const took = client.transaction((tx) => {
+      const mug = tx.machine(article, "mug");
+      return Promise.all([mug.execute("take"), mug.execute("take"), mug.execute("take")]);
+    });
+    expect((await took).map(({ output }) => output)).toEqual([2, 1, 0]);
+    const refused = client.transaction((tx) => void tx.machine(article, "mug").execute("take"));
+    await expect(refused).rejects.toMatchObject({ reason: "REJECTED_BY_TRANSITION" });
+  });
+
+  it("ends with what its function throws, unless that saw what never was there at one time", async () => {
+    const { client, value } = await setUp();
+    await client.txn({ then: [{ put: { key: "a", value: "1" } }, { put: { key: "b", value: "1" } }] });
+    const mistake = new Error("a is not b");
+    let runs = 0;
+    const compared = (isOther: boolean) =>
+      client.transaction(async (tx) => {
+        const a = text((await tx.get("a"))?.value);
+        const both = [{ put: { key: "a", value: "2" } }, { put: { key: "b", value: "2" } }];
+        if (++runs === 1) await client.txn({ then: both });
+        const b = text((await tx.get("b"))?.value);
+        await tx.put("c", "written");
+        if (a !== b || isOther) throw mistake;
+      });
+    await compared(false);
+    expect([runs, await value("c")]).toEqual([2, "written"]);
+    await client.delete("c");
+    await expect(compared(true)).rejects.toBe(mistake);
+    expect(await value("c")).toBeUndefined();
+  });
+
+  it("never runs again after an unknown outcome", async () => {
+    const { client, replica } = await setUp();
+    let runs = 0;
+    replica.transact = () => Promise.reject(new OperationError("OUTCOME_UNKNOWN", "unknown", "no quorum"));
+    const lost = client.transaction(async (tx) => {
+      runs++;
+      await tx.put("a", "1");
+      await tx.put("b", "1");
+    });
+    await expect(lost).rejects.toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
+    expect(runs).toBe(1);
+  });
+
+  it("refuses what is done within it but not by it, and what comes after its end", async () => {
+    const { client, value } = await setUp();
+    await expect(client.transaction(() => client.transaction(() => undefined))).rejects.toMatchObject({
+      reason: "INVALID_ARGUMENT",
+      message: expect.stringContaining("runs again"),
+    });
+    await expect(client.transaction(() => client.update("a", () => ({})))).rejects.toMatchObject({
+      outcome: "not-applied",
+    });
+    const left = await client.transaction((tx) => ({ tx }));
+    await expect(left.tx.put("a", "1")).rejects.toThrow("is over");
+    expect(await value("a")).toBeUndefined();
+    await expect(client.transaction(() => "another may begin then")).resolves.toBeTypeOf("string");
+  });
+
+  it("gets its turn beside others that begin again at once", async () => {
+    const { client, value } = await setUp();
+    const rest = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+    const increment = (): Promise<void> =>
+      client.transaction(async (tx) => {
+        const count = Number(text((await tx.get("count"))?.value) ?? 0);
+        await rest(5);
+        await tx.put("count", String(count + 1));
+      });
+    let [others, isOver] = [0, false];
+    const busy = (async () => {
+      for (; !isOver; others++) {
+        await increment();
+        await rest(2);
+      }
+    })();
+    for (let count = 0; count < 20; count++) await increment();
+    const meanwhile = others;
+    isOver = true;
+    await busy;
+    expect(meanwhile).toBeLessThan(60);
+    expect(await value("count")).toBe(String(20 + others));
+  });
+
+  it("ends in its time, however long its function takes or others are faster", async () => {
+    const { client } = await setUp();
+    const endless = client.transaction(() => new Promise(() => undefined), { timeoutMs: 50 });
+    await expect(endless).rejects.toMatchObject({ reason: "DEADLINE", outcome: "not-applied" });
+    const signal = AbortSignal.timeout(50);
+    const stopped = client.transaction(() => new Promise(() => undefined), { signal });
+    await expect(stopped).rejects.toMatchObject({
+      reason: "CANCELLED",
+      outcome: "not-applied",
+      cause: expect.any(DOMException),
+    });
+    const beaten = client.transaction(
+      async (tx) => {
+        await tx.get("a");
+        await client.put("a", "faster");
+        await tx.put("a", "slower");
+      },
+      { timeoutMs: 2_000 },
+    );
+    await expect(beaten).rejects.toMatchObject({ reason: "DEADLINE", outcome: "not-applied" });
+  });
+});
+
+describe("update", () => {
+  it("changes the JSON of a key, and runs again when somebody was faster", async () => {
+    const { client } = local(new FakeReplica());
+    await expect(client.update("config", (old) => ({ ...old, beta: true }))).resolves.toMatchObject({
+      value: { beta: true },
+    });
+    let runs = 0;
+    const { revision } = await client.update("config", async (old) => {
+      if (++runs === 1) await client.put("config", '{"other":1}');
+      return { ...old, beta: false };
+    });
+    const entry = await client.get("config");
+    expect([runs, text(entry?.value), entry?.revision]).toEqual([2, '{"other":1,"beta":false}', revision]);
+    const counts = Array.from({ length: 20 }, () => client.update<number>("count", (count = 0) => count + 1));
+    await Promise.all(counts);
+    expect(text((await client.get("count"))?.value)).toBe("20");
+  });
+
+  it("refuses a key that holds something else, and a function that returns nothing", async () => {
+    const { client } = local(new FakeReplica());
+    await client.put("a", "plain text");
+    await expect(client.update("a", (old) => old ?? {})).rejects.toThrow("something else than JSON");
+    await expect(client.update("b", (() => undefined) as never)).rejects.toThrow("returned nothing");
+    expect(text((await client.get("a"))?.value)).toBe("plain text");
+  });
+});
+
+describe("KV.Txn", () => {
+  it("answers a call of its own, with any library", async () => {
+    const { target } = await served(new FakeReplica());
+    const kv = new clients.KV(target, credentials.createInsecure());
+    onTestFinished(() => kv.close());
+    const ask = (request: Parameters<typeof kv.txn>[0]): Promise<TxnResponseReceived | undefined> =>
+      new Promise((resolve, fail) => {
+        kv.txn(request, (error: ServiceError | null, response) => (error === null ? resolve(response) : fail(error)));
+      });
+    const answer = await ask({
+      compare: [{ key: "a", absent: {} }],
+      success: [
+        { put: { key: "a", value: Buffer.from("1") } },
+        { get: { key: "a" } },
+        { execute: { machine: "article", id: "mug", transition: "take" } },
+      ],
+    });
+    expect(answer).toMatchObject({
+      header: { member: "n1" },
+      succeeded: true,
+      results: [{ put: { created: true } }, { get: { value: Buffer.from("1") } }, { execute: { outputJson: "2" } }],
+    });
+    await expect(ask({ compare: [{ key: "a", result: 9 as never, absent: {} }] })).rejects.toThrow("relation");
+    await expect(ask({ success: [{}] })).rejects.toThrow("does not know");
+    await expect(ask({ success: [{ delete: { key: "a", ifRevision: "r" } }] })).rejects.toThrow("compare the revision");
+  });
+});

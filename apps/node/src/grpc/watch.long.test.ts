@@ -1,0 +1,196 @@
+import { type ClientDuplexStream, Server, ServerCredentials, credentials, status } from "@grpc/grpc-js";
+import { defineMachine } from "@quorate/machine";
+import {
+  type WatchCreate,
+  type WatchRequest,
+  type WatchResponseReceived,
+  clients,
+  lenient,
+  services,
+} from "@quorate/protos/contract";
+import { OperationError } from "@quorate/replica";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
+import { execute } from "../services/machines/execute.ts";
+import { putKey } from "../services/kv/kv.ts";
+import type { Node } from "../services/base/node.ts";
+import { watchHandlers } from "./watch.ts";
+
+const soon = Number.POSITIVE_INFINITY;
+
+const counter = defineMachine({
+  name: "counter",
+  initial: { count: 0 },
+  transitions: { add: { apply: ({ count }) => ({ state: { count: count + 1 } }) } },
+});
+
+/** Somebody who watches as any gRPC library would. */
+class Caller {
+  readonly stream: ClientDuplexStream<WatchRequest, WatchResponseReceived>;
+  readonly messages: WatchResponseReceived[] = [];
+  readonly ended: Promise<{ readonly code: number }>;
+
+  constructor(stream: ClientDuplexStream<WatchRequest, WatchResponseReceived>) {
+    this.stream = stream;
+    stream.on("data", (message: WatchResponseReceived) => this.messages.push(message));
+    stream.on("error", () => undefined);
+    this.ended = new Promise((resolve) => stream.on("status", resolve));
+  }
+
+  watch(create: WatchCreate): void {
+    this.stream.write({ create });
+  }
+
+  /** What was told of a watch: "PUT a=1", "SYNCED". */
+  told(id: number): readonly string[] {
+    const events = this.messages.flatMap(({ watches }) => watches.filter((one) => one.id === id));
+    return events.flatMap(({ events, error }) => [
+      ...events.map(({ kind, key, value }) => `${kind} ${key}${value.length > 0 ? `=${value.toString()}` : ""}`.trim()),
+      ...(error === null ? [] : [error.reason]),
+    ]);
+  }
+}
+
+async function serve(node: Node): Promise<() => Caller> {
+  const server = new Server();
+  server.addService(lenient(services.Watch), watchHandlers(node));
+  const port = await new Promise<number>((resolve, reject) => {
+    server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) =>
+      error === null ? resolve(bound) : reject(error),
+    );
+  });
+  const client = new clients.Watch(`127.0.0.1:${port}`, credentials.createInsecure());
+  onTestFinished(() => {
+    client.close();
+    server.forceShutdown();
+  });
+  return () => new Caller(client.watch());
+}
+
+describe("a stream of watches", () => {
+  it("tells each watch what there is, then what changes, of keys and of machines", async () => {
+    const node = fakeNode(new FakeReplica(), { machines: new Map([["counter", counter]]) });
+    await putKey(node, "a/1", Buffer.from("one"), soon);
+    await execute(node, { machine: "counter", id: "c1", transition: "add", input: undefined }, soon);
+    const caller = (await serve(node))();
+    caller.watch({ id: 1, prefix: "a/" });
+    caller.watch({ id: 2, key: "b" });
+    caller.watch({ id: 3, machine: { name: "counter" } });
+    caller.watch({ id: 4, machine: { name: "counter", id: "c2" }, keysOnly: true });
+    await vi.waitFor(() => expect([1, 2, 3, 4].map((id) => caller.told(id).at(-1))).toEqual(Array(4).fill("SYNCED")));
+    await putKey(node, "a/2", Buffer.from("two"), soon);
+    await putKey(node, "b", Buffer.from("bee"), soon);
+    await putKey(node, "bb", Buffer.from("no"), soon);
+    await execute(node, { machine: "counter", id: "c2", transition: "add", input: undefined }, soon);
+    await vi.waitFor(() => expect(caller.told(4)).toEqual(["SYNCED", "PUT c2"]));
+    expect(caller.told(1)).toEqual(["PUT a/1=one", "SYNCED", "PUT a/2=two"]);
+    expect(caller.told(2)).toEqual(["SYNCED", "PUT b=bee"]);
+    expect(caller.told(3)).toEqual(['PUT c1={"count":1}', "SYNCED", 'PUT c2={"count":1}']);
+    expect(caller.messages.every(({ header }) => header?.member === "n1")).toBe(true);
+    expect([node.watchers.streams, node.watchers.watches]).toEqual([1, 4]);
+  });
+
+  it("ends one watch and not the others: when it is cancelled, and when it cannot be", async () => {
+    const node = fakeNode(new FakeReplica());
+    const caller = (await serve(node))();
+    caller.watch({ id: 1, prefix: "" });
+    caller.watch({ id: 2, key: "a" });
+    caller.watch({ id: 3, key: "" });
+    caller.watch({ id: 4 });
+    caller.watch({ id: 5, machine: { name: "nobody" } });
+    caller.stream.write({ cancel: 2 });
+    caller.stream.write({ progress: 1 });
+    await vi.waitFor(() => expect(caller.told(1)).toEqual(["SYNCED", "PROGRESS"]));
+    await putKey(node, "a", Buffer.from("1"), soon);
+    await vi.waitFor(() => expect(caller.told(1)).toContain("PUT a=1"));
+    expect(caller.told(2)).not.toContain("PUT a=1");
+    expect([3, 4, 5].map((id) => caller.told(id))).toEqual([
+      ["INVALID_ARGUMENT"],
+      ["INVALID_ARGUMENT"],
+      ["UNKNOWN_MACHINE"],
+    ]);
+    expect(node.watchers.watches).toBe(1);
+  });
+
+  it("says that it is there at once, and every second in which nothing happens", async () => {
+    const caller = (await serve(fakeNode(new FakeReplica())))();
+    const startedAt = performance.now();
+    await vi.waitFor(() => expect(caller.messages.length).toBe(1), 900);
+    await vi.waitFor(() => expect(caller.messages.length).toBe(3), 5_000);
+    expect(performance.now() - startedAt).toBeGreaterThan(1_800);
+    expect(caller.messages.every(({ watches }) => watches.length === 0)).toBe(true);
+  });
+
+  it("goes on for those who have said all, and ends with the last watch", async () => {
+    const replica = new FakeReplica();
+    const node = fakeNode(replica);
+    const caller = (await serve(node))();
+    caller.watch({ id: 1, key: "a" });
+    caller.stream.end();
+    await vi.waitFor(() => expect(caller.told(1)).toEqual(["SYNCED"]));
+    await putKey(node, "a", Buffer.from("1"), soon);
+    await vi.waitFor(() => expect(caller.told(1)).toEqual(["SYNCED", "PUT a=1"]));
+    const watch = replica.watch.bind(replica);
+    replica.watch = (query) => ({
+      ...watch(query),
+      next: () => Promise.reject(new OperationError("NOT_A_MEMBER", "not-applied", "gone")),
+    });
+    const other = (await serve(node))();
+    other.watch({ id: 1, key: "a" });
+    other.stream.end();
+    expect(await other.ended).toMatchObject({ code: status.OK });
+    expect(other.told(1)).toEqual(["NOT_A_MEMBER"]);
+  });
+
+  it("ends well when the node drains, having said why, and lets go of everything when the caller leaves", async () => {
+    const node = fakeNode(new FakeReplica());
+    const call = await serve(node);
+    const [one, other] = [call(), call()];
+    for (const caller of [one, other]) caller.watch({ id: 1, prefix: "" });
+    await vi.waitFor(() => expect(node.watchers.watches).toBe(2));
+    other.stream.cancel();
+    await vi.waitFor(() => expect(node.watchers.watches).toBe(1));
+    node.watchers.drain();
+    expect(await one.ended).toMatchObject({ code: status.OK });
+    expect(one.messages.at(-1)?.draining).toBe(true);
+    expect([node.watchers.streams, node.watchers.watches]).toEqual([0, 0]);
+    expect(await call().ended).toMatchObject({ code: status.OK });
+  });
+
+  it("sends its callers elsewhere while the node is cut off", async () => {
+    const node = fakeNode(new FakeReplica());
+    const call = await serve(node);
+    const caller = call();
+    await vi.waitFor(() => expect(caller.messages).not.toEqual([]));
+    for (const now of [0, 5_000]) node.watchers.reach(false, now);
+    expect(await caller.ended).toMatchObject({ code: status.OK });
+    expect(caller.messages.at(-1)?.draining).toBe(true);
+    expect(await call().ended).toMatchObject({ code: status.UNAVAILABLE });
+  });
+
+  it("takes no more from a watch than its caller reads", async () => {
+    const replica = new FakeReplica();
+    const node = fakeNode(replica);
+    const watch = replica.watch.bind(replica);
+    const current = { payload: Buffer.alloc(1024 * 1024), revision: "r", version: 1 };
+    let taken = 0;
+    replica.watch = (query) => ({
+      ...watch(query),
+      next: async () => [{ kind: "put", key: `kv/${taken++}`, current, position: "p" }],
+    });
+    const caller = (await serve(node))();
+    caller.stream.pause();
+    caller.watch({ id: 1, prefix: "" });
+    await vi.waitFor(() => expect(taken).toBeGreaterThan(4));
+    // As long as it takes to send as much again.
+    let before = -1;
+    await vi.waitFor(() => {
+      const isStill = before === taken;
+      before = taken;
+      expect(isStill).toBe(true);
+    }, 5_000);
+    expect(taken).toBeLessThan(60);
+    caller.stream.resume();
+    await vi.waitFor(() => expect(taken).toBeGreaterThan(before + 10), 5_000);
+  });
+});

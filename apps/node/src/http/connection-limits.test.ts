@@ -1,0 +1,50 @@
+import { type Socket, connect } from "node:net";
+import { once } from "node:events";
+import { afterEach, describe, expect, it } from "vitest";
+import { Crowd } from "../net/connection-limiter.ts";
+import { openCertificates } from "../net/tls/open.ts";
+import { rest } from "./rest.test-support.ts";
+import { type HttpServer, createHttpServer } from "./server.ts";
+
+const sockets: Socket[] = [];
+let server: HttpServer;
+afterEach(async () => {
+  for (const socket of sockets.splice(0)) socket.destroy();
+  await server.stop(1_000);
+});
+
+describe("a node with all the connections it takes", () => {
+  it("refuses a request over one more, but says whether it lives", async () => {
+    const { node, options } = rest();
+    server = createHttpServer(node, { ...options, crowd: new Crowd({ clients: 1, spare: 2 }, node.log) });
+    const port = await server.listenAt({ host: "127.0.0.1", port: 0 });
+    const upload = connect(port, "127.0.0.1");
+    sockets.push(upload);
+    upload.write("PUT /v1/kv/k HTTP/1.1\r\nhost: localhost\r\ncontent-length: 5\r\nexpect: 100-continue\r\n\r\n");
+    await once(upload, "data");
+    const answer = await fetch(`http://127.0.0.1:${port}/v1/kv/k`);
+    expect(answer.status).toBe(429);
+    expect(answer.headers.get("connection")).toBe("close");
+    expect(await answer.json()).toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
+    expect((await fetch(`http://127.0.0.1:${port}/livez`)).status).toBe(200);
+  });
+});
+
+it("a stop waits for nobody who never began to speak TLS, and keeps nobody who has left", {
+  timeout: 9_000,
+}, async () => {
+  const { node, options } = rest();
+  const none = { certFile: undefined, keyFile: undefined, trustedCaFile: undefined, certAuth: false, auto: false };
+  const peers = { ...none, allowedNames: undefined };
+  const tls = { clients: { ...none, auto: true }, peers, minVersion: "TLSv1.2" } as const;
+  const certificates = await openCertificates({ name: "n1", tls }, node.log);
+  server = createHttpServer(node, { ...options, certificates });
+  const port = await server.listenAt({ host: "127.0.0.1", port: 0 });
+  // The listener of a second address leaves connections half open.
+  const second = await server.listenAt({ host: "127.0.0.1", port: 0 });
+  const [silent, gone] = [connect(port, "127.0.0.1").resume(), connect(second, "127.0.0.1").resume()];
+  sockets.push(silent, gone);
+  gone.end();
+  await once(gone, "close");
+  await Promise.all([once(silent, "close"), server.stop(100)]);
+});

@@ -1,0 +1,42 @@
+import type { Socket } from "node:net";
+import type { TLSSocket } from "node:tls";
+import type { FastifyInstance, FastifyRequest } from "fastify";
+import { EdgeError } from "../services/base/error.ts";
+import type { Node } from "../services/base/node.ts";
+import { certifiedName } from "../net/tls/certified-name.ts";
+import type { Credentials } from "../services/auth/caller.ts";
+import { routeRules } from "./route-permissions.ts";
+import { letIn, nodeFor } from "../api/view.ts";
+
+/** Puts every route behind its rule, before anything of a body is read. */
+export function guardRoutes(server: FastifyInstance, node: Node): void {
+  const { access } = node;
+  const admit = async (request: FastifyRequest): Promise<void> => {
+    const rule = routeRules.get(request.routeOptions.url ?? "");
+    // What leads nowhere tells everybody so.
+    if (request.is404 || (access.isOff && rule?.isLong !== true)) return;
+    const caller = nodeFor(node, request).caller ?? access.callerWith(credentialsOf(request));
+    letIn(node, request, caller);
+    const need = rule?.need(request);
+    if (need?.kind === "nothing") return;
+    await (rule?.isLocal === true ? access.heardIfAnybodyIs() : access.heard());
+    if (access.isOff) return;
+    const call = `${request.method} ${request.routeOptions.url}`;
+    if (need === undefined) throw new EdgeError("PERMISSION_DENIED", `nobody may call ${call}: it has no rule`);
+    access.check({ caller, call, need });
+  };
+  server.addHook("onRequest", admit);
+  // A body may have taken an hour, in which users were enabled or a right was taken away.
+  server.addHook("preHandler", async (request) => {
+    if (request.body !== undefined) await admit(request);
+  });
+}
+
+function credentialsOf({ headers, raw }: FastifyRequest): Credentials {
+  const socket: Socket & Partial<Pick<TLSSocket, "authorized" | "getPeerCertificate">> = raw.socket;
+  return {
+    authorization: headers.authorization,
+    certified: () => certifiedName(socket),
+    from: () => `${socket.remoteAddress}:${socket.remotePort}`,
+  };
+}

@@ -1,0 +1,51 @@
+import { once } from "node:events";
+import { type AddressInfo, type Server, createServer } from "node:net";
+import { afterEach, describe, expect, it } from "vitest";
+import { listenEverywhere } from "./listen-all.ts";
+import { Listener } from "./listener.ts";
+
+const opened: { close(): unknown }[] = [];
+afterEach(() => {
+  for (const each of opened.splice(0)) each.close();
+});
+
+async function taken(host: string): Promise<number> {
+  const server: Server = createServer();
+  opened.push(server);
+  server.listen({ host, port: 0 });
+  await once(server, "listening");
+  return (server.address() as AddressInfo).port;
+}
+
+function listener(): Listener {
+  const made = new Listener((socket) => socket.end(), { allowHalfOpen: false });
+  opened.push(made);
+  return made;
+}
+
+describe("listening at a URL", () => {
+  it.each([
+    ["127.0.0.1", "localhost"],
+    ["127.0.0.1", "0.0.0.0"],
+    ["0.0.0.0", "127.0.0.1"],
+  ])("is refused when %s is taken and %s is asked for", async (other, host) => {
+    const port = await taken(other);
+    await expect(listener().listen({ host, port })).rejects.toMatchObject({ code: "EADDRINUSE" });
+  });
+
+  it("takes the same port at every address of the host", async () => {
+    const bound: string[] = [];
+    const port = await listenEverywhere({ host: "localhost", port: 0 }, (address, wanted) => {
+      bound.push(`${address} ${wanted}`);
+      return Promise.resolve(7);
+    });
+    expect(port).toBe(7);
+    expect(bound[0]).toMatch(/ 0$/);
+    for (const further of bound.slice(1)) expect(further).toMatch(/ 7$/);
+  });
+
+  it("leaves out an address that the machine does not have, unless it is the only one", async () => {
+    const absent = Object.assign(new Error("no such address"), { code: "EADDRNOTAVAIL" });
+    await expect(listenEverywhere({ host: "[::1]", port: 1 }, () => Promise.reject(absent))).rejects.toBe(absent);
+  });
+});

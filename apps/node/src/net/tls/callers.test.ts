@@ -1,0 +1,149 @@
+import { X509Certificate } from "node:crypto";
+import { TlsError, type Pem, hostsOf, pairOf, readPem, refusal, untimely } from "@quorate/client/tls";
+import { beforeAll, describe, expect, it, vi } from "vitest";
+import { type Authority, type Issued, issue, makeAuthority, readAuthority } from "./certificate-authority.ts";
+import { judgeClient, judgePeer } from "./callers.ts";
+import { whyFailed } from "./failures.ts";
+
+const dayMs = 86_400_000;
+const now = new Date();
+let authority: Authority;
+let node: Issued;
+let client: Issued;
+let foreign: Issued;
+let old: Issued;
+
+/** As if it were made so many days ago. */
+async function daysAgo<Result>(days: number, make: () => Promise<Result>): Promise<Result> {
+  const past = vi.spyOn(Date, "now").mockReturnValue(now.getTime() - days * dayMs);
+  try {
+    return await make();
+  } finally {
+    past.mockRestore();
+  }
+}
+
+beforeAll(async () => {
+  authority = await makeAuthority("ours", 30);
+  const hosts = ["n1.example", "*.db.example", "10.0.0.1", "fd00::1"];
+  node = await issue(authority, { name: "n1", hosts, days: 9 });
+  client = await issue(authority, { name: "alice", hosts: [], days: 9 });
+  foreign = await issue(await makeAuthority("theirs", 30), { name: "n9", hosts, days: 9 });
+  old = await daysAgo(3, () => issue(authority, { name: "n0", hosts, days: 2 }));
+});
+
+const pem = (text: string, origin = "file.pem"): Pem => ({ text, origin });
+const certificateIn = (issued: Issued): X509Certificate => new X509Certificate(issued.cert);
+
+describe("a certificate and its key", () => {
+  it("are read as editors, shells and manifests leave them", () => {
+    const { cert, key } = node;
+    const marked = Buffer.from(`\ufeff${cert.replaceAll("\n", "\r\n")}`);
+    const wide = Buffer.from(`\ufeff${key}`, "utf16le");
+    const indented = cert.replaceAll(/^/gm, "    ");
+    for (const form of [marked, indented]) {
+      expect(pairOf(readPem(form, "cert"), readPem(wide, "key")).certificate.subject).toBe("CN=n1");
+    }
+  });
+
+  it("are found among the authorities, and shown first", () => {
+    const { chain } = pairOf(pem(`${authority.cert}${node.cert}`), pem(node.key));
+    expect(new X509Certificate(chain).subject).toBe("CN=n1");
+    expect(chain.match(/BEGIN/g)).toHaveLength(2);
+  });
+
+  it.each([
+    [
+      "of different pairs",
+      () => pairOf(pem(node.cert), pem(client.key, "b.key")),
+      /b\.key does not belong to .*CN=n1 \(file\.pem\)/,
+    ],
+    ["exchanged", () => pairOf(pem(node.key), pem(node.cert)), /holds a key; were the two exchanged/],
+    [
+      "half written",
+      () => pairOf(pem(node.cert.slice(0, 200)), pem(node.key)),
+      /file\.pem holds only a part of a certificate/,
+    ],
+    ["half a key", () => pairOf(pem(node.cert), pem(node.key.slice(0, 100))), /only a part of a key/],
+    [
+      "that are not there",
+      () => readPem("/there/is/none.pem", "--cert"),
+      /--cert \/there\/is\/none\.pem cannot be read/,
+    ],
+    ["that are not PEM", () => readPem(Buffer.from([48, 130]), "cert"), /is not PEM/],
+  ])("%s are refused with what is wrong", (_, read, message) => {
+    expect(read).toThrow(TlsError);
+    expect(read).toThrow(message);
+  });
+});
+
+it("an authority signs nothing that would outlive it", async () => {
+  const brief = await makeAuthority("brief", 3);
+  const { validTo } = certificateIn(await issue(brief, { name: "n1", hosts: [], days: 9 }));
+  expect(validTo).toBe(certificateIn(brief).validTo);
+  const over = await daysAgo(9, () => makeAuthority("over", 3));
+  await expect(readAuthority(over)).rejects.toThrow(/CN=over \(ca\.pem\) expired on .*another --out/);
+});
+
+describe("why a certificate is refused", () => {
+  const shown = (issued: Issued) => ({ certificate: certificateIn(issued), authorities: "/ca.pem", now });
+
+  it("names the day on which it ended, or the clock that is wrong", () => {
+    expect(refusal("CERT_HAS_EXPIRED", shown(old))).toMatch(/CN=n0 expired on \d{4}-\d\d-\d\d .*renew it/);
+    const early = new Date(now.getTime() - 5 * dayMs);
+    expect(untimely(certificateIn(node), early)).toMatch(/counts only from .*correct the clock/);
+    expect(untimely(certificateIn(node), now)).toBeUndefined();
+  });
+
+  it("names the addresses that it is for", () => {
+    const text = refusal("ERR_TLS_CERT_ALTNAME_INVALID", { ...shown(node), host: "n2.example" });
+    expect(text).toMatch(/CN=n1 is for n1\.example, \*\.db\.example, 10\.0\.0\.1, .*and not for n2\.example/);
+    expect(hostsOf(certificateIn(client))).toEqual([]);
+  });
+
+  it("names the authority that nobody knows", () => {
+    expect(refusal("UNABLE_TO_VERIFY_LEAF_SIGNATURE", shown(foreign))).toMatch(
+      /CN=n9 was issued by CN=theirs, which \/ca\.pem/,
+    );
+  });
+});
+
+describe("a caller", () => {
+  const known = { authorities: pem("", "/ca.pem") };
+  const shows = (issued: Issued | undefined, problem?: string) => ({
+    certificate: issued && certificateIn(issued),
+    isAuthorized: issued !== undefined && problem === undefined,
+    problem: String(problem),
+  });
+  const refused = (why: RegExp) => ({ kind: "refused", why: expect.stringMatching(why) as string });
+  const welcome = { kind: "welcome" };
+
+  it("needs a certificate where one is wanted, and none that does not count anywhere", () => {
+    expect(judgeClient(shows(undefined), known, true)).toEqual(refused(/--client-cert-auth/));
+    expect(judgeClient(shows(undefined), known, false)).toEqual(welcome);
+    expect(judgeClient(shows(client), known, true)).toEqual(welcome);
+    expect(judgeClient(shows(old, "CERT_HAS_EXPIRED"), known, false)).toEqual(refused(/CN=n0 expired/));
+  });
+
+  it("speaks as a node with the certificate of one alone", () => {
+    expect(judgePeer(shows(node), known, undefined)).toEqual(welcome);
+    expect(judgePeer(shows(client), known, undefined)).toEqual(refused(/CN=alice is a client's/));
+    expect(judgePeer(shows(undefined), known, undefined)).toEqual(refused(/no certificate/));
+    expect(judgePeer(shows(node), known, ["n2", "n3"])).toEqual(refused(/CN=n1 .*--peer-cert-allowed-cn/));
+    expect(judgePeer(shows(node), known, ["n1"])).toEqual(welcome);
+  });
+
+  it("that names no protocol is not said to have shown nothing, though its certificate is not kept", () => {
+    const failed = { code: "ECONNRESET", problem: "CERT_HAS_EXPIRED", certificate: undefined };
+    const identity = { authorities: undefined } as unknown as Parameters<typeof whyFailed>[1];
+    expect(whyFailed(failed, identity)).toBe("its certificate is not valid (CERT_HAS_EXPIRED)");
+  });
+
+  it("that only leaves is not told of", () => {
+    const own = pairOf(pem(node.cert), pem(node.key));
+    const identity = { credentials: { own }, authorities: undefined } as unknown as Parameters<typeof whyFailed>[1];
+    const failed = (code: string) => whyFailed({ code, problem: undefined, certificate: undefined }, identity);
+    expect(failed("ECONNRESET")).toBeUndefined();
+    expect(failed("ERR_SSL_TLSV1_ALERT_UNKNOWN_CA")).toMatch(/does not accept the certificate CN=n1 .*"unknown ca"/);
+  });
+});

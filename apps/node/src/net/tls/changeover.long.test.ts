@@ -1,0 +1,66 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connect } from "@quorate/client";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { type NodeProcess, startBare } from "../../start/process.test-support.ts";
+import { writeCertificates } from "./issuing.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "quorate-changeover-"));
+const file = (name: string): string => join(folder, name);
+const nodes: NodeProcess[] = [];
+
+beforeAll(() => writeCertificates({ folder, nodes: [{ name: "node", hosts: [] }], clients: ["alice"], days: 2 }));
+afterAll(async () => {
+  for (const node of nodes) node.child.kill("SIGKILL");
+  await Promise.all(nodes.map((node) => node.ended()));
+  rmSync(folder, { recursive: true });
+});
+
+async function start(name: string, url: string, ...flags: readonly string[]): Promise<NodeProcess> {
+  const http = `${url.slice(0, url.indexOf(":"))}://127.0.0.1:0`;
+  const node = startBare([
+    "--name",
+    name,
+    "--data-dir",
+    file(name),
+    "--listen-url",
+    url,
+    "--listen-http-url",
+    http,
+    ...flags,
+  ]);
+  nodes.push(node);
+  await node.ready();
+  return node;
+}
+
+it("a cluster goes over to TLS node by node, though none knows of the other's certificate before", {
+  timeout: 90_000,
+}, async () => {
+  const first = await start("n1", "http://127.0.0.1:0", "--form");
+  const { grpcUrl: one } = await first.ready();
+  const second = await start("n2", "http://127.0.0.1:0", "--join", one);
+  const { grpcUrl: two } = await second.ready();
+  const tls = { ca: file("ca.pem"), cert: file("alice.pem"), key: file("alice.key") };
+  const client = connect({ endpoints: [one, two], tls, timeoutMs: 30_000 });
+  const files = ["--cert-file", file("node.pem"), "--key-file", file("node.key"), "--trusted-ca-file", file("ca.pem")];
+  const secure = [one, two].map((url) => url.replace("http:", "https:"));
+  try {
+    await client.put("key", "plain");
+    for (const [index, node] of [first, second].entries()) {
+      node.child.kill("SIGTERM");
+      await node.ended();
+      await start(`n${index + 1}`, secure[index] ?? "", ...files, "--client-cert-auth");
+      await client.put("key", `with ${index + 1}`);
+    }
+    const urls = async (): Promise<readonly string[]> => (await client.members()).members.map(({ peerUrl }) => peerUrl);
+    await expect.poll(urls, { timeout: 30_000 }).toEqual(secure);
+    expect(String(Buffer.from((await client.get("key"))?.value ?? []))).toBe("with 2");
+    const nobody = connect({ endpoints: secure, tls: { ca: tls.ca }, timeoutMs: 1_000 });
+    await expect(nobody.get("key")).rejects.toMatchObject({ reason: "UNREACHABLE" });
+    nobody.close();
+  } finally {
+    client.close();
+  }
+});

@@ -1,0 +1,125 @@
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { type AddressInfo, type Server, connect, createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { TLSSocket } from "node:tls";
+import { readCredentials, secure } from "@quorate/client/tls";
+import { pino } from "pino";
+import { afterAll, beforeAll, beforeEach, expect, it, vi } from "vitest";
+import { processClock } from "../../base/clock.ts";
+import { Certificates } from "./certificates.ts";
+import { encryptWith } from "./dial.ts";
+import { entryOf } from "./http2-listener.ts";
+import { writeCertificates } from "./issuing.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "quorate-door-"));
+const file = (name: string): string => join(folder, name);
+const nodes = [{ name: "n1", hosts: [] }];
+let lines: string[] = [];
+let certificates: Certificates;
+let server: Server;
+let port: number;
+
+function certificatesOf(name: string): Certificates {
+  const side = {
+    certFile: file(`${name}.pem`),
+    keyFile: file(`${name}.key`),
+    trustedCaFile: file("ca.pem"),
+    certAuth: true,
+    auto: false,
+  };
+  const none = { certFile: undefined, keyFile: undefined, trustedCaFile: undefined, certAuth: false, auto: false };
+  const log = pino({ base: null }, { write: (line: string) => void lines.push(line) });
+  return new Certificates(
+    { clients: side, peers: { ...none, allowedNames: undefined }, minVersion: "TLSv1.2" },
+    undefined,
+    log,
+  );
+}
+
+beforeAll(async () => {
+  await writeCertificates({ folder, nodes, clients: ["alice", "old"], days: 9 });
+  const past = vi.spyOn(Date, "now").mockReturnValue(Date.now() - 5 * 86_400_000);
+  await writeCertificates({ folder, nodes: [], clients: ["old"], days: 2 });
+  past.mockRestore();
+  certificates = certificatesOf("n1");
+  const log = pino({ base: null }, { write: (line: string) => void lines.push(line) });
+  // Says who was let in, as an HTTP/2 server would say its first word.
+  const enter = entryOf(certificates, log, (socket: TLSSocket, isNode) => {
+    socket.on("error", () => undefined);
+    socket.write(isNode ? "a node" : "a client");
+  });
+  server = createServer(enter).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  ({ port } = server.address() as AddressInfo);
+});
+beforeEach(() => {
+  lines = [];
+});
+afterAll(() => {
+  server.close();
+  rmSync(folder, { recursive: true });
+});
+
+/** What a client with these files hears, or why it hears nothing. */
+async function heardBy(name: string | undefined, host = "127.0.0.1"): Promise<string> {
+  const own = name === undefined ? {} : { cert: file(`${name}.pem`), key: file(`${name}.key`) };
+  return await heard(secure({ host, port }, readCredentials({ ca: file("ca.pem"), ...own })).ready);
+}
+
+async function heard(ready: Promise<TLSSocket>): Promise<string> {
+  try {
+    const socket = await ready;
+    const said = String(socket.read());
+    socket.destroy();
+    return said;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
+/** The same for a node. */
+async function heardByNode(name: string): Promise<string> {
+  const place = { host: "127.0.0.1", port, secure: true };
+  return await heard(encryptWith(certificatesOf(name))(connect(port, "127.0.0.1"), place));
+}
+
+it("clients and nodes are told apart by what they show", async () => {
+  expect(await heardBy("alice")).toBe("a client");
+  expect(await heardByNode("n1")).toBe("a node");
+  expect(await heardByNode("alice")).toMatch(/may not accept the certificate CN=alice/);
+  expect(lines.join("")).toMatch(/CN=alice is a client's and cannot speak as a node/);
+});
+
+it("who shows nothing, or what has expired, is refused, and both ends can say why", async () => {
+  expect(await heardBy(undefined)).toMatch(/wants a certificate from this end/);
+  expect(await heardBy("old")).toMatch(/the certificate CN=old \(.*old\.pem\) expired on/);
+  await expect.poll(() => lines.join("")).toMatch(/showed no certificate(.|\n)*the certificate CN=old expired on/);
+});
+
+it("whoever speaks plainly is told so", async () => {
+  const socket = connect(port, "127.0.0.1", () => socket.write("GET / HTTP/1.1\r\n\r\n"));
+  const [answer] = (await once(socket, "data")) as [Buffer];
+  expect(String(answer)).toMatch(/^HTTP\/1\.1 400 .*write https:\/\//s);
+  socket.destroy();
+});
+
+it("a changed certificate is shown from then on, and half of one is not", async () => {
+  const serial = async (): Promise<string | undefined> => {
+    const own = { ca: file("ca.pem"), cert: file("alice.pem"), key: file("alice.key") };
+    const socket = await secure({ host: "localhost", port }, readCredentials(own)).ready;
+    const shown = socket.getPeerX509Certificate()?.serialNumber;
+    socket.destroy();
+    return shown;
+  };
+  const stop = certificates.watch(processClock);
+  const before = await serial();
+  const whole = readFileSync(file("n1.pem"), "utf8");
+  writeFileSync(file("n1.pem"), whole.slice(0, 300));
+  await expect.poll(() => lines.join(""), { timeout: 9_000 }).toMatch(/cannot be used.*only a part of a certificate/);
+  expect(await serial()).toBe(before);
+  await writeCertificates({ folder, nodes, clients: [], days: 9 });
+  await expect.poll(serial, { timeout: 9_000 }).not.toBe(before);
+  stop();
+});

@@ -1,0 +1,133 @@
+import type { X509Certificate } from "node:crypto";
+import type { Socket } from "node:net";
+import { type SecureContextOptions, type Server, type TLSSocket, type TlsOptions, createSecureContext } from "node:tls";
+import { isolated } from "../isolate.ts";
+import type { Logger } from "../../base/log.ts";
+import { type Judgement, judgeClient, judgePeer, showingOf } from "./callers.ts";
+import type { Certificates } from "./certificates.ts";
+import { whyFailed } from "./failures.ts";
+import { byFirstByte, refusePlain } from "./first-byte.ts";
+import { peerServerName } from "./names.ts";
+import { Refusals } from "./rejection-log.ts";
+
+/** How long a handshake may take. */
+const handshakeMs = 10_000;
+
+/** What a server listens with, and what came of each handshake. */
+export interface Door {
+  readonly options: TlsOptions;
+  /** Lets nobody pass to the server's own listeners who is not welcome. To be called once, before anybody comes. */
+  guard(server: Server): void;
+}
+
+export interface DoorOptions {
+  readonly certificates: Certificates;
+  readonly log: Logger;
+  /** What is spoken behind it, the best first. */
+  readonly protocols: readonly string[];
+  /** Whether other nodes come here, too. */
+  readonly takesPeers: boolean;
+}
+
+/** Lets in who shows what is asked for, and names in the log what others have shown. */
+export function doorOf({ certificates, log, protocols, takesPeers }: DoorOptions): Door {
+  const { settings } = certificates;
+  const mustShow = settings.clients.certAuth;
+  const { clients: first, peers: firstPeers } = certificates.now;
+  const asksPeers = takesPeers && firstPeers.authorities !== undefined;
+  const refusals = new Refusals(log);
+  /** Taken down in the handshake, since a refused connection is closed before anybody is told. */
+  const shown = new WeakMap<TLSSocket, { readonly certificate: X509Certificate | undefined; readonly from: string }>();
+  const peerContext = () => createSecureContext(certificates.now.peers.server);
+  let peers = takesPeers ? peerContext() : undefined;
+
+  const options: TlsOptions = {
+    ...first.server,
+    handshakeTimeout: handshakeMs,
+    requestCert: asksPeers || first.authorities !== undefined,
+    // OpenSSL itself refuses who shows none. Whatever else is refused is so below, or by Node.js where it looks first.
+    rejectUnauthorized: mustShow && (asksPeers || !takesPeers),
+    SNICallback: (name, answer) => answer(null, name === peerServerName ? peers : undefined),
+    ALPNCallback(this: TLSSocket, { protocols: offered }) {
+      const from = `${this.remoteAddress}:${this.remotePort}`;
+      const note = isolated(log, () => void shown.set(this, { certificate: this.getPeerX509Certificate(), from }));
+      this.prependOnceListener("secure", () => note(this));
+      return protocols.find((protocol) => offered.includes(protocol));
+    },
+  };
+
+  const judge = (socket: TLSSocket): Judgement => {
+    const { clients, peers: others } = certificates.now;
+    const showing = showingOf(socket);
+    return isPeer(socket)
+      ? judgePeer(showing, others, settings.peers.allowedNames)
+      : judgeClient(showing, clients, mustShow);
+  };
+
+  return {
+    options,
+    guard(server) {
+      trustIntermediates(server, first.server);
+      const plain = (socket: Socket): void => {
+        refusals.tell(socket.remoteAddress, "it sent plaintext to a TLS port; use https:// instead of http://");
+        refusePlain(socket);
+      };
+      before<Socket>(server, "connection", log, (socket, goOn) => byFirstByte(socket, log, { secure: goOn, plain }));
+      before<TLSSocket>(server, "secureConnection", log, (socket, goOn) => {
+        const judgement = judge(socket);
+        if (judgement.kind === "welcome") return goOn(socket);
+        refusals.tell(socket.remoteAddress, judgement.why);
+        socket.destroy();
+      });
+      // That of an HTTP server would answer who has not finished the handshake.
+      server.removeAllListeners("tlsClientError");
+      const report = (error: NodeJS.ErrnoException, socket: TLSSocket): void => {
+        const { certificate, from } = shown.get(socket) ?? {};
+        const { authorizationError } = socket as { readonly authorizationError?: Error | string | null };
+        const failed = { code: error.code, problem: authorizationError?.toString(), certificate };
+        const { clients, peers: others } = certificates.now;
+        const why = whyFailed(failed, isPeer(socket) ? others : clients);
+        if (why !== undefined) refusals.tell(from ?? socket.remoteAddress, why);
+      };
+      server.on("tlsClientError", (error, socket) => isolated(log, () => report(error, socket))(socket));
+      certificates.onRenewal(() => {
+        server.setSecureContext(certificates.now.clients.server);
+        trustIntermediates(server, certificates.now.clients.server);
+        if (takesPeers) peers = peerContext();
+      });
+    },
+  };
+}
+
+/**
+ * `tls.Server` does not pass `allowPartialTrustChain` on to its default context, and has no public way to reach it. If a
+ * release of Node.js renames the field, intermediate CAs are rejected again, and the test of them fails.
+ */
+function trustIntermediates(server: Server, { allowPartialTrustChain }: SecureContextOptions): void {
+  if (allowPartialTrustChain !== true) return;
+  const shared = Reflect.get(server, "_sharedCreds") as
+    | { context?: { setAllowPartialTrustChain?(): void } }
+    | undefined;
+  shared?.context?.setAllowPartialTrustChain?.();
+}
+
+/** Whether the other end called this one as a node does. */
+export function isPeer(socket: TLSSocket): boolean {
+  return socket.servername === peerServerName;
+}
+
+/** Runs `look` ahead of the server's own listeners, which hear of the connection only if it calls `goOn`. */
+function before<Each extends Socket>(
+  server: Server,
+  event: string,
+  log: Logger,
+  look: (each: Each, goOn: (each: Each) => void) => void,
+): void {
+  const listeners = server.listeners(event);
+  const goOn = (each: Each): void => listeners.forEach((listener) => listener.call(server, each));
+  server.removeAllListeners(event);
+  server.on(
+    event,
+    isolated(log, (each: Each) => look(each, goOn)),
+  );
+}

@@ -1,0 +1,25 @@
+import { type Encryption, secure } from "@quorate/client/tls";
+import type { Encrypt } from "@quorate/transport-grpc";
+import type { Node } from "../../services/base/node.ts";
+import type { Certificates } from "./certificates.ts";
+import { peerServerName } from "./names.ts";
+import { hasCertificate } from "./settings.ts";
+
+/** Speaks as a node, with the certificate that there is for it now. */
+export function encryptWith(certificates: Certificates): Encrypt {
+  return (socket, { host, port }) =>
+    secure({ host, port, socket, serverName: peerServerName }, certificates.now.peers.credentials).ready;
+}
+
+/** The same for a client in the process of a node. */
+export function encryptionOf(certificates: Certificates, { access }: Pick<Node, "access">): Encryption {
+  return {
+    // Users may be enabled at any time.
+    get token() {
+      return access.pass;
+    },
+    isGiven: hasCertificate(certificates.settings),
+    serverName: peerServerName,
+    current: () => certificates.now.peers.credentials,
+  };
+}

@@ -1,0 +1,17 @@
+import type { Socket } from "node:net";
+import { type TLSSocket, createServer } from "node:tls";
+import type { Logger } from "../../base/log.ts";
+import type { Certificates } from "./certificates.ts";
+import { doorOf, isPeer } from "./client-verification.ts";
+
+/** Takes connections for HTTP/2, and hands on those whose other end is who it has to be. */
+export function entryOf(
+  certificates: Certificates,
+  log: Logger,
+  handOn: (socket: TLSSocket, isNode: boolean) => void,
+): (socket: Socket) => void {
+  const door = doorOf({ certificates, log, protocols: ["h2"], takesPeers: true });
+  const server = createServer(door.options, (socket) => handOn(socket, isPeer(socket)));
+  door.guard(server);
+  return (socket) => void server.emit("connection", socket);
+}

@@ -1,0 +1,86 @@
+import { mkdir, readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { X509Certificate } from "node:crypto";
+import { writeSmallFile } from "../../base/small-file.ts";
+import { type Authority, type Issued, issue, makeAuthority, readAuthority } from "./certificate-authority.ts";
+
+/** By these a node is reached from its own machine. */
+const ownHosts = ["localhost", "127.0.0.1", "::1"];
+const authorityDays = 3_650;
+
+/** Certificates to make in a folder, which has an authority already, or gets one. */
+export interface Order {
+  readonly folder: string;
+  readonly nodes: readonly { readonly name: string; readonly hosts: readonly string[] }[];
+  readonly clients: readonly string[];
+  readonly days: number;
+}
+
+/** What was written where. */
+export interface Delivery {
+  readonly authority: string;
+  readonly certificates: readonly {
+    readonly name: string;
+    readonly cert: string;
+    readonly key: string;
+    readonly until: string;
+  }[];
+}
+
+/** Makes the certificates and writes them, in place of those that were there. */
+export async function writeCertificates({ folder, nodes, clients, days }: Order): Promise<Delivery> {
+  await mkdir(folder, { recursive: true });
+  const authority = await authorityIn(folder);
+  const wanted = [
+    ...nodes.map(({ name, hosts }) => ({ name, hosts: [...new Set([...hosts, ...ownHosts])], days })),
+    ...clients.map((name) => ({ name, hosts: [], days })),
+  ];
+  const certificates = [];
+  for (const one of wanted) {
+    const issued = await issue(authority, one);
+    const files = await write(folder, one.name, issued);
+    certificates.push({
+      name: one.name,
+      ...files,
+      until: new Date(new X509Certificate(issued.cert).validTo).toISOString(),
+    });
+  }
+  return { authority: join(folder, "ca.pem"), certificates };
+}
+
+async function authorityIn(folder: string): Promise<Authority> {
+  const [cert, key] = await Promise.all(
+    ["ca.pem", "ca.key"].map((file) =>
+      readFile(join(folder, file), "utf8").catch((error: NodeJS.ErrnoException) => {
+        if (error.code === "ENOENT") return undefined;
+        throw error;
+      }),
+    ),
+  );
+  if (cert !== undefined && key !== undefined) return await readAuthority({ cert, key });
+  if (cert !== undefined || key !== undefined) {
+    const missing = join(folder, cert === undefined ? "ca.pem" : "ca.key");
+    throw new Error(
+      `${missing} is missing beside the other half of the authority; bring it back, or name another --out`,
+    );
+  }
+  const authority = await makeAuthority("quorate authority", authorityDays);
+  await write(folder, "ca", authority);
+  return authority;
+}
+
+/** Whoever reads the files meanwhile finds whole ones. */
+async function write(
+  folder: string,
+  name: string,
+  issued: Issued,
+): Promise<{ readonly cert: string; readonly key: string }> {
+  const files = { cert: join(folder, `${name}.pem`), key: join(folder, `${name}.key`) };
+  for (const [file, text, mode] of [
+    [files.key, issued.key, 0o600],
+    [files.cert, issued.cert, 0o644],
+  ] as const) {
+    await writeSmallFile(file, text, { mode });
+  }
+  return files;
+}

@@ -1,0 +1,61 @@
+import { expect, it, onTestFinished } from "vitest";
+import { readCredentials, secure } from "@quorate/client/tls";
+import { Client, Metadata, status } from "@grpc/grpc-js";
+import { exchangeMethod } from "@quorate/protos/contract";
+import { type Encrypt, PeerCredentials, placeOf, targetOf } from "@quorate/transport-grpc";
+import { addAdministrator, testNodes } from "../../embedded/cluster.test-support.ts";
+import { neighbourAt } from "../../start/joining/peer-client.ts";
+import { peerServerName } from "./names.ts";
+import { type TestCertificate, testPki } from "./pki.test-support.ts";
+
+/** Connects as a node does. */
+function asNode({ certFile, keyFile }: TestCertificate, ca: TestCertificate): Encrypt {
+  const credentials = readCredentials({ ca: ca.certFile, cert: certFile, key: keyFile });
+  return (socket, { host, port }) => secure({ host, port, socket, serverName: peerServerName }, credentials).ready;
+}
+
+/** How a peer stream without a greeting ends: FAILED_PRECONDITION if the caller got as far as being asked for one. */
+function exchange(url: string, encrypt: Encrypt): Promise<status> {
+  const client = new Client(targetOf(url), new PeerCredentials(placeOf(url), encrypt));
+  onTestFinished(() => client.close());
+  const { path, requestSerialize, responseDeserialize } = exchangeMethod;
+  const stream = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, new Metadata());
+  stream.on("error", () => undefined).resume();
+  return new Promise((resolve) => stream.on("status", ({ code }) => resolve(code)));
+}
+
+it("does not take the certificate of a restricted or deleted user for a node's", async () => {
+  const { issue } = testPki();
+  const { start } = testNodes();
+  const ca = await issue("ca", { subject: "CN=ca", isCa: true });
+  const tlsOf = async (name: string) => {
+    const { certFile, keyFile } = await issue(name, { subject: `CN=${name}.example`, issuer: ca });
+    return { certFile, keyFile, trustedCaFile: ca.certFile };
+  };
+  const n1 = await start("n1", { tls: await tlsOf("n1") });
+  await addAdministrator(n1);
+  for (const addUser of ["eve", "gone"]) await n1.auth.change({ addUser });
+  await n1.auth.change({ deleteUser: "gone" });
+  await n1.auth.change({ enabled: true });
+
+  const reasons = { "CN=eve": "PERMISSION_DENIED", "CN=gone": "UNAUTHENTICATED", "CN=n9, CN=eve": "UNAUTHENTICATED" };
+  for (const [subject, reason] of Object.entries(reasons)) {
+    const encrypt = asNode(await issue("user", { subject, issuer: ca }), ca);
+    const neighbour = neighbourAt(n1.url, new AbortController().signal, encrypt);
+    onTestFinished(() => neighbour.close());
+    await expect(
+      neighbour.admit("n9", "https://127.0.0.1:1", () => undefined),
+      subject,
+    ).rejects.toMatchObject({ reason });
+    expect(await exchange(n1.url, encrypt), subject).toBe(status.UNAUTHENTICATED);
+  }
+  const node = asNode(await issue("n9", { subject: "CN=n9", issuer: ca }), ca);
+  expect(await exchange(n1.url, node)).toBe(status.FAILED_PRECONDITION);
+
+  // A user with the name of a member's certificate does not cut that member off.
+  const tls = await tlsOf("n2");
+  const n2 = await start("n2", { tls, join: [n1.url] });
+  for (const addUser of ["n1.example", "n2.example"]) await n1.auth.change({ addUser });
+  await n2.close();
+  await (await (await start("n2", { tls })).lock("job")).release();
+});

@@ -1,0 +1,71 @@
+import type { Change } from "@quorate/replica";
+import { ExitCode } from "../base/exit-code.ts";
+import { loadMs } from "./load.ts";
+import { StartRefusal } from "../base/start-refusal.ts";
+import { type Run, remoteChange } from "../services/machines/evaluation.ts";
+import { type Ran } from "../services/machines/transition-result.ts";
+import { type CheckedText, type MachineFacts, type Step, migration, stepOf } from "../services/machines/job.ts";
+import { type Conviction, type Ruling, Runner, type RunnerOptions, type Start, type Subject } from "./runner.ts";
+
+/** A machine that a node runs. */
+export interface HostedMachine extends MachineFacts {
+  /** Checks the name and the input of a transition, before anything is sent or stored. */
+  check(id: string, transition: string, input: unknown): Promise<CheckedText | Conviction>;
+  /** The transition as a change of the instance's register; the input is as the check answered it. */
+  change(id: string, step: Step): Change<Ran>;
+  /** Whether other nodes may be asked to make that change. */
+  mayTravel(id: string, step: Step): boolean;
+  /** The same for one that another node checked. Undefined where it had better be left to that node. */
+  forwardedChange(id: string, step: Step): Change<Ran> | undefined;
+  /** The state that an earlier version wrote, as one of this version. */
+  migrated(id: string, start: Start): Promise<Ruling | undefined>;
+}
+
+/** The machines a node runs, by name. */
+export type Machines = ReadonlyMap<string, HostedMachine>;
+
+/** Machines whose code runs in processes of its own. Throws a {@link StartRefusal} that names the file. */
+export async function openMachines(options: Omit<RunnerOptions, "timeoutMs">): Promise<Machines> {
+  if (options.files.length === 0) return new Map();
+  try {
+    const runner = await Runner.open({ ...options, timeoutMs: loadMs });
+    return new Map(runner.machines.map((facts) => [facts.name, hosted(facts, runner)]));
+  } catch (cause) {
+    throw new StartRefusal(ExitCode.error, "INVALID_MACHINES", (cause as Error).message, { cause });
+  }
+}
+
+function hosted(facts: MachineFacts, runner: Runner): HostedMachine {
+  const { name: machine, transitions, version, fingerprint } = facts;
+  const subjectOf = (id: string, isForwarded: boolean): Subject => ({
+    machine,
+    id,
+    isForwarded,
+    bornAt: performance.now(),
+  });
+  const change = (id: string, step: Step, isForwarded: boolean): Change<Ran> => {
+    const subject = subjectOf(id, isForwarded);
+    const run: Run = (start, steps) => runner.run(subject, start, steps);
+    return remoteChange({ run, isForwarded, version, fingerprint }, step);
+  };
+  return {
+    ...facts,
+    migrated: async (id, start) => (await runner.run(subjectOf(id, false), start, [migration]))[0],
+    async check(id, transition, input) {
+      if (!Object.hasOwn(transitions, transition)) {
+        return { kind: "unknown-transition", known: Object.keys(transitions) };
+      }
+      // What takes no input and gets none needs no code to check it.
+      if (transitions[transition] === false && (input === undefined || input === null)) {
+        return { kind: "ok", input: undefined };
+      }
+      const text = input === undefined ? undefined : JSON.stringify(input);
+      return await runner.check(subjectOf(id, false), stepOf(transition, text));
+    },
+    change: (id, step) => change(id, step, false),
+    mayTravel: (id, step) => runner.mayTravel(subjectOf(id, false), step),
+    forwardedChange(id, step) {
+      return runner.isSuspect(subjectOf(id, true), step) ? undefined : change(id, step, true);
+    },
+  };
+}

@@ -1,0 +1,211 @@
+import { execFile } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, describe, expect, it } from "vitest";
+
+// A folder far from any node_modules, where only the node's own copy of the package can be meant.
+const folder = mkdtempSync(join(tmpdir(), "quorate-machines-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const counter = (name: string) =>
+  `defineMachine({ name: "${name}", initial: 0, transitions: { add: { apply: (state: number) => ({ state: state + 1 }) } } })`;
+
+function file(name: string, content: string): string {
+  const path = join(folder, name);
+  mkdirSync(join(path, ".."), { recursive: true });
+  writeFileSync(path, content);
+  return path;
+}
+
+interface Loaded {
+  readonly names?: string[];
+  readonly error?: string;
+  readonly fingerprints?: string[];
+}
+
+const load = async (...files: string[]): Promise<Loaded | undefined> => (await loadEach([files]))[0];
+
+/** Loads in a process of its own: the test runner resolves modules in its own way. */
+async function loadEach(deployments: readonly (readonly string[])[]): Promise<readonly Loaded[]> {
+  const loader = new URL("./load.ts", import.meta.url).href;
+  const fingerprint = new URL("./fingerprint.ts", import.meta.url).href;
+  const script = `
+    import { loadMachines } from ${JSON.stringify(loader)};
+    import { fingerprintOf } from ${JSON.stringify(fingerprint)};
+    const answers = [];
+    for (const files of ${JSON.stringify(deployments)}) {
+      try {
+        const machines = await loadMachines(files, files.some((file) => file.includes("endless")) ? 300 : undefined);
+        const fingerprints = [...machines.values()].map(fingerprintOf);
+        answers.push({ names: [...machines.keys()], fingerprints });
+      } catch (error) {
+        answers.push({ error: error.message });
+      }
+    }
+    console.log(JSON.stringify(answers));`;
+  const options = ["--conditions=@quorate/source", "--input-type=module", "--eval", script];
+  const { stdout } = await promisify(execFile)(process.execPath, options, { timeout: 20_000 });
+  return JSON.parse(stdout) as Loaded[];
+}
+
+describe("the machines of a node", () => {
+  it("come from TypeScript and JavaScript files anywhere, every exported one", async () => {
+    const typescript = file(
+      "deep/two.ts",
+      `import { defineMachine } from "@quorate/machine";
+       export default ${counter("first")};
+       export const second = ${counter("second")};
+       export const unrelated: number = 5;`,
+    );
+    const javascript = file(
+      "one.mjs",
+      `import { defineMachine } from "@quorate/machine"; export const third = ${counter("third").replace(": number", "")};`,
+    );
+    await expect(load(typescript, javascript)).resolves.toMatchObject({ names: ["first", "second", "third"] });
+  });
+
+  it("are TypeScript modules even in a folder that npm called CommonJS", async () => {
+    file("npm/package.json", '{ "type": "commonjs" }');
+    file("npm/name.ts", 'export const called: string = "modern";');
+    const machine = file(
+      "npm/machine.ts",
+      `import { defineMachine } from "@quorate/machine"; import { called } from "./name.ts";
+       export default ${counter("x").replace('"x"', "called")};`,
+    );
+    await expect(load(machine)).resolves.toMatchObject({ names: ["modern"] });
+    const javascript = file("npm/machine.js", "export const one = 1;");
+    expect((await load(javascript))?.error).toContain('"type": "module"');
+  });
+
+  it("may be ordinary TypeScript", async () => {
+    file("app/tsconfig.json", '{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } /* comment */ }');
+    file("app/src/bare.ts", "export enum Bare { Name = 'a' } export interface Shape { readonly name: string }");
+    file("app/src/as-js.ts", "export namespace Names { export const b = 'b' }");
+    file("app/src/as-mjs.mts", "export class Named { constructor(readonly name: string) {} }");
+    file("app/src/folder/index.ts", 'export * from "../order.model";');
+    file("app/src/order.model.ts", "export const enum Model { Name = 'd' }");
+    file("app/src/aliased.ts", "export default <string>'e';");
+    file("app/src/data.json", '{ "name": "f" }');
+    file("app/src/plain.js", "export const plain = 'g';");
+    file("app/src/types.d.ts", "export type Name = string;");
+    const machine = file(
+      "app/src/machine.ts",
+      `import { defineMachine, AnyMachine } from "@quorate/machine";
+       import { Bare, Shape } from "./bare";
+       import { Names } from "./as-js.js";
+       import { Named } from "./as-mjs.mjs";
+       import { Model } from "./folder";
+       import aliased from "@/aliased";
+       import data from "./data.json";
+       import { plain } from "./plain";
+       import { Name } from "./types";
+       const shape: Shape = new Named("c");
+       const name: Name = [Bare.Name, Names.b, shape.name, Model.Name, aliased, data.name, plain].join("");
+       export const machine: AnyMachine = ${counter("x").replace('"x"', "name")};`,
+    );
+    await expect(load(machine)).resolves.toMatchObject({ names: ["abcdefg"] });
+  });
+
+  it("have a fingerprint that covers imports without an extension, also behind a symbolic link", async () => {
+    const deploy = (limit: number) => {
+      file(`linked-${limit}/limit.ts`, `export enum Limit { Max = ${limit} }`);
+      const machine = file(
+        `linked-${limit}/machine.ts`,
+        `import { defineMachine } from "@quorate/machine"; export * from "./limit"; export default ${counter("m")};`,
+      );
+      const link = join(folder, `link-${limit}.ts`);
+      symlinkSync(machine, link);
+      return [link];
+    };
+    const [one, two] = await loadEach([deploy(1), deploy(2)]);
+    expect([one?.names, two?.names]).toEqual([["m"], ["m"]]);
+    expect(one?.fingerprints).not.toEqual(two?.fingerprints);
+  });
+
+  it("report errors with the line of the TypeScript source", async () => {
+    const machine = file(
+      "lines.ts",
+      `interface Unused {\n}\n\nenum A { B, C, D }\nexport const fail = () => {\n  throw new Error(new Error().stack);\n};\nfail();`,
+    );
+    expect((await load(machine))?.error).toContain("lines.ts:6:");
+  });
+
+  it("that never finish loading are given up by name", async () => {
+    const endless = file("endless.ts", "await new Promise(() => {}); export default 1;");
+    const { error } = (await load(endless)) ?? {};
+    expect(error).toContain(`--machines ${endless}: cannot be loaded: it is not done after 300ms`);
+  });
+
+  it("an export under two names is one machine", async () => {
+    const twice = file(
+      "twice.ts",
+      `import { defineMachine } from "@quorate/machine"; export const a = ${counter("once")}; export default a;`,
+    );
+    await expect(load(twice, twice)).resolves.toMatchObject({ names: ["once"] });
+  });
+
+  it("have the same fingerprint wherever the same files lie, and another one when any of them changes", async () => {
+    const deploy = (folder: string, limit: string, unrelated = "") => {
+      file(`${folder}/lib/limits.ts`, `export const limit: number = ${limit};`);
+      file(`${folder}/lib/index.ts`, 'export * from "./limits.ts";');
+      const machine = file(
+        `${folder}/machine.ts`,
+        `import { defineMachine } from "@quorate/machine"; import { limit } from "./lib/index.ts";
+         export default defineMachine({ name: "m", initial: 0, transitions: {
+           add: { apply: (state: number) => ({ state: Math.min(limit, state + 1) }) } } });`,
+      );
+      const other = file(
+        `${folder}/other.ts`,
+        `import "./lib/index.ts"; ${unrelated}
+        import { defineMachine } from "@quorate/machine"; export default ${counter("other")};`,
+      );
+      return [other, machine];
+    };
+    const loaded = await loadEach([
+      deploy("a", "10"),
+      deploy("b", "10"),
+      deploy("c", "20"),
+      deploy("d", "10", "// changed"),
+    ]);
+    const [a, b, c, d] = loaded.map(({ fingerprints = [] }) => fingerprints);
+    expect(a).toEqual([expect.stringMatching(/^[\w-]{22}$/), expect.stringMatching(/^[\w-]{22}$/)]);
+    expect(b).toEqual(a);
+    expect(c?.[0]).not.toBe(a?.[0]);
+    expect(c?.[1]).not.toBe(a?.[1]);
+    // The other file is none of its business.
+    expect(d?.[0]).not.toBe(a?.[0]);
+    expect(d?.[1]).toBe(a?.[1]);
+  });
+
+  it.each([
+    [
+      "of one name in two files",
+      `import { defineMachine } from "@quorate/machine"; export default ${counter("same")};`,
+      '"same" was already loaded',
+    ],
+    ["missing from the file", "export const answer = 42;", "exports no machine (it exports answer)"],
+    ["in a file that does not parse", "\nexport default {;", "refused.ts:2"],
+    ["in a file that imports a missing one", 'import "./absent";', "Cannot find module"],
+    ["in a file that throws", 'throw new Error("no luck");', "cannot be loaded: no luck"],
+    [
+      "that are no machines",
+      'import { defineMachine } from "@quorate/machine"; export default defineMachine({ name: "" });',
+      "cannot be loaded",
+    ],
+  ])("%s are refused, naming the file", async (_, content, message) => {
+    const first = file(
+      "same-1.ts",
+      `import { defineMachine } from "@quorate/machine"; export default ${counter("same")};`,
+    );
+    const second = file("refused.ts", content);
+    const { error } = (await load(first, second)) ?? {};
+    expect(error).toContain(`--machines ${second}: `);
+    expect(error).toContain(message);
+  });
+
+  it("a file that is not there is refused by name", async () => {
+    await expect(load("/nowhere/m.ts")).resolves.toEqual({ error: "--machines /nowhere/m.ts: there is no such file" });
+  });
+});

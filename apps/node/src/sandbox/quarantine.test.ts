@@ -1,0 +1,24 @@
+import { describe, expect, it } from "vitest";
+import type { Step } from "../services/machines/job.ts";
+import { Suspects, type Try } from "./quarantine.ts";
+
+function tryOf(input: string, state: string): Try {
+  const step: Step = ["match", input];
+  return { machine: "m", step, on: { state } };
+}
+
+describe("a transition that was stopped with nothing beside it", () => {
+  it("is not tried again with any input, if it never ended", () => {
+    const suspects = new Suspects();
+    suspects.bar(tryOf("1", "a"));
+    expect(suspects.isBarred(tryOf("2", "b"))).toBe(true);
+  });
+
+  it("is refused to nobody else, if others end: only the same input on the same state is", () => {
+    const suspects = new Suspects();
+    suspects.clear("m", "match", "good");
+    suspects.bar(tryOf("1", "a"));
+    const tries = [tryOf("1", "a"), tryOf("2", "a"), tryOf("1", "b")];
+    expect(tries.map((each) => suspects.isBarred(each))).toEqual([true, false, false]);
+  });
+});

@@ -1,0 +1,110 @@
+import { execFile } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { type Logger, pino } from "pino";
+import { beforeAll, describe, expect, it } from "vitest";
+import { Complaints } from "../services/machines/failure-log.ts";
+import { Runner, type Subject } from "./runner.ts";
+
+const execFileAsync = promisify(execFile);
+const patienceMs = 60_000;
+const untidy = fileURLToPath(new URL("./untidy.test-support.ts", import.meta.url));
+
+describe("a process that runs machines", () => {
+  let runner: Runner;
+  const log: Logger = pino({ level: "silent" });
+  const runIn = (id: string, ...transitions: readonly string[]) => {
+    const steps = transitions.map((name) => [name] as const);
+    return runner.run(subjectOf(id), { state: undefined, version: 1 }, steps);
+  };
+  const run = (...transitions: readonly string[]) => runIn("a", ...transitions);
+
+  beforeAll(async () => {
+    const complaints = new Complaints(log);
+    runner = await Runner.open({ files: [untidy], timeoutMs: patienceMs, operationMs: patienceMs, log, complaints });
+  }, patienceMs);
+
+  it("says what is wrong with a result, whatever that leaves behind", async () => {
+    const message = "an instance of Promise at state is not JSON";
+    await expect(run("promiseInside")).resolves.toEqual([{ kind: "rejected", message, isMistake: true }]);
+  });
+
+  it("survives what fails after its transition", async () => {
+    await expect(run("throwsLater", "add")).resolves.toEqual([
+      { kind: "applied", state: "1", output: '"done"' },
+      { kind: "applied", state: "2", output: "2" },
+    ]);
+    await expect(run("add")).resolves.toEqual([{ kind: "applied", state: "1", output: "1" }]);
+  });
+
+  it(
+    "finds what never ends among others, which go on, and tries no more of its kind for a while",
+    async () => {
+      const instances = ["a", "b", "c", "d", "e", "f"];
+      // In one message, and those that end come first.
+      const good = instances.map((id) => runIn(`${id}-good`, "add"));
+      const endless = instances.map((id) => runIn(id, "loop"));
+      expect(await Promise.all(good)).toEqual(instances.map(() => [{ kind: "applied", state: "1", output: "1" }]));
+      const results = (await Promise.all(endless)).flat();
+      const messages = results.map((result) => String(result.kind === "rejected" && result.message));
+      // The others were not even tried, and an alarm for one of them is not over.
+      expect(results.filter((result) => "isUntried" in result && result.isUntried)).toHaveLength(instances.length - 1);
+      const isNew = (message: string) => message === "it did not end within 500ms and was stopped";
+      expect(messages.filter(isNew)).toHaveLength(1);
+      const known = "it had to be stopped a moment ago, and is not tried again yet";
+      expect(messages.filter((message) => !isNew(message))).toEqual(instances.slice(1).map(() => known));
+    },
+    patienceMs,
+  );
+
+  it("checks inputs together, and each by itself where one of them never ends", async () => {
+    const check = (input: unknown) => runner.check(subjectOf("a"), ["take", JSON.stringify(input)]);
+    const [even, odd, text] = await Promise.all([check(4), check(5), check("6")]);
+    expect([even, text]).toEqual([
+      { kind: "ok", input: "4" },
+      { kind: "ok", input: "6" },
+    ]);
+    expect(odd).toMatchObject({ kind: "invalid-input" });
+    await runner.run(subjectOf("a"), { state: undefined, version: 1 }, [["take", "4"]]);
+    const [before, endless, behind] = await Promise.all([check(2), check(0), check(8)]);
+    expect([before, behind]).toEqual([
+      { kind: "ok", input: "2" },
+      { kind: "ok", input: "8" },
+    ]);
+    expect(endless).toMatchObject({ message: "it did not end within 500ms and was stopped" });
+    const many = await Promise.all(Array.from({ length: 1_000 }, (_, index) => check(2 * index + 2)));
+    expect(many.map((each) => each.kind === "ok" && each.input)).toEqual(many.map((_, index) => `${2 * index + 2}`));
+  });
+
+  it("asks other nodes only for what has ended here", async () => {
+    const mayTravel = (transition: string) => runner.mayTravel(subjectOf("a"), [transition]);
+    expect(mayTravel("once")).toBe(false);
+    await run("once");
+    expect(mayTravel("once")).toBe(true);
+  });
+
+  it("keeps a text to itself that would keep the node busy", async () => {
+    const message = `it made a text of ${17 * 1024 ** 2 + 2} characters; at most ${16 * 1024 ** 2} are allowed`;
+    await expect(run("hugeOutput")).resolves.toEqual([{ kind: "rejected", message, isMistake: true }]);
+  });
+
+  it("that cannot be started for want of descriptors costs its node nothing but the transition", async () => {
+    const script = `
+      import { closeSync, openSync } from "node:fs";
+      import { Helper } from ${JSON.stringify(new URL("./machine-process.ts", import.meta.url).href)};
+      const taken = [];
+      try {
+        for (;;) taken.push(openSync("/dev/null"));
+      } catch {}
+      const helper = new Helper({ files: [], timeoutMs: 1000, sources: {}, log: console });
+      for (const each of taken) closeSync(each);
+      helper.loaded.catch(({ message }) => console.log(message));`;
+    const node = [process.execPath, ...process.execArgv, "--input-type=module", "--eval", script];
+    const { stdout } = await execFileAsync("/bin/sh", ["-c", 'ulimit -n 64; exec "$0" "$@"', ...node]);
+    expect(stdout).toMatch(/^no process can be started for them: .*EMFILE/);
+  });
+});
+
+function subjectOf(id: string): Subject {
+  return { machine: "untidy", id, isForwarded: false, bornAt: performance.now() };
+}

@@ -1,0 +1,234 @@
+import type { Rejection, TransitionRun } from "@quorate/machine";
+import type { Logger } from "../base/log.ts";
+import { formatDurationMs } from "../services/base/units.ts";
+import { Checks } from "./input-checks.ts";
+import type { Complaints } from "../services/machines/failure-log.ts";
+import { Helper, type Loaded, memoryBytesMax } from "./machine-process.ts";
+import type { Checked, CheckedText, Done, Job, MachineFacts, Step } from "../services/machines/job.ts";
+import { Lane, type Stopped } from "./job-queue.ts";
+import { Suspects, type Try } from "./quarantine.ts";
+import { Waste } from "./restart-budget.ts";
+import type { Failure } from "./watchdog.ts";
+
+/** Which instance's transitions are run, and whether another node asked for them. */
+export interface Subject {
+  readonly machine: string;
+  readonly id: string;
+  readonly isForwarded: boolean;
+  /** When it was asked for. */
+  readonly bornAt: number;
+}
+
+/** What transitions begin with: a JSON text, undefined for the initial state, and the version of the machine that wrote it. */
+export interface Start {
+  readonly state: string | undefined;
+  readonly version: number;
+}
+
+/** What came of a transition. `isFinal`: it was stopped, and is not tried on another state either. */
+export type Ruling = TransitionRun | Conviction;
+
+/**
+ * `isLate`: its turn did not come in time, and nothing is wrong with it as far as is known. `isUntried`: whatever may be wrong,
+ * this time it was not seen whether it ends.
+ */
+export type Conviction = Rejection & { readonly isFinal: true; readonly isLate: boolean; readonly isUntried: boolean };
+
+/** What a transition may take. */
+const limits = { processorMs: 500, waitingMs: 1_000 };
+/** What it may take where others wait for the same process; after that they go on in another one. */
+const sharedLimits = { processorMs: 100, waitingMs: 200, silentMs: Number.POSITIVE_INFINITY };
+
+/** Longer than a replica lets others wait for a change that is not ready. */
+const declinedMs = 50;
+
+export interface RunnerOptions {
+  readonly files: readonly string[];
+  /** How long the files may take to load. */
+  readonly timeoutMs: number;
+  /** How long an operation may take. */
+  readonly operationMs: number;
+  readonly log: Logger;
+  readonly complaints: Complaints;
+}
+
+/**
+ * Runs the code of a node's machines in other processes, under limits (R30). All of it shares one process. What does not
+ * end there in a moment, or ends that process, is run again apart, one transition at a time: so the guilty one is found,
+ * and nobody else waits for it. There are never more jobs than operations of the node.
+ */
+export class Runner {
+  readonly machines: readonly MachineFacts[];
+  readonly #shared: Lane;
+  /** Its process is also the spare one, so that nobody has to wait for a start. */
+  readonly #apart: Lane;
+  readonly #suspects = new Suspects();
+  readonly #complaints: Complaints;
+  /** Nobody is blamed for what stops one of these: each is checked again by itself. */
+  readonly #checks = new Checks(async (machine, steps, bornAt) => {
+    const client = { isOwn: false, bornAt, blame: () => undefined, isSuspect: () => false };
+    const done = await this.#shared.do({ kind: "check", machine, steps }, client);
+    return done.kind === "checked" ? done.results : [];
+  });
+
+  /** Loads the files. Rejects with the reason why they cannot be used. */
+  static async open(options: RunnerOptions): Promise<Runner> {
+    const first = start(options, {});
+    return new Runner(options, first, await first.loaded);
+  }
+
+  private constructor(options: RunnerOptions, first: Helper, { machines, sources }: Loaded) {
+    this.machines = machines;
+    this.#complaints = options.complaints;
+    const { operationMs } = options;
+    const another = (): Helper => start(options, sources);
+    const waste = new Waste();
+    this.#apart = new Lane(
+      {
+        // With its wait it leaves some time: whoever asked shall hear the reason.
+        limits: { ...limits, silentMs: 0.3 * operationMs },
+        jobsMax: 1,
+        messagesMax: 1,
+        patienceMs: 0.5 * operationMs,
+        start: another,
+        restMs: () => waste.restMs,
+        failed: (why) => waste.add(why === "time" ? limits.processorMs : 0),
+      },
+      another(),
+    );
+    this.#shared = new Lane(
+      {
+        limits: sharedLimits,
+        jobsMax: 512,
+        messagesMax: 2,
+        patienceMs: operationMs,
+        start: () => this.#apart.handOver() ?? another(),
+        trade: (helper, sent) => this.#apart.trade(helper, sent),
+        restMs: () => 0,
+        failed: () => undefined,
+      },
+      first,
+    );
+  }
+
+  /** Whether transitions of this kind had to be stopped of late. */
+  isSuspect({ machine, id }: Subject, [transition]: Step): boolean {
+    return this.#suspects.has(machine, transition, id);
+  }
+
+  /** Whether another node may be asked to run it: one that may not end is tried by nobody else. */
+  mayTravel({ machine, id }: Subject, [transition]: Step): boolean {
+    return this.#suspects.trusts(machine, transition, id);
+  }
+
+  /** Checks an input by the schema of its transition. */
+  async check(subject: Subject, step: Step): Promise<CheckedText | Conviction> {
+    const { machine, bornAt } = subject;
+    const result =
+      (this.isSuspect(subject, step) ? undefined : await this.#checks.do(machine, step, bornAt)) ??
+      (await this.#checkByItself(subject, step));
+    return result === 0 ? { kind: "ok", input: step[1] ?? undefined } : result;
+  }
+
+  async #checkByItself(subject: Subject, step: Step): Promise<Checked | Conviction> {
+    const job = { kind: "check", machine: subject.machine, steps: [step] } as const;
+    const done = (await this.#together(subject, job, [step])) ?? (await this.#alone(subject, job, step));
+    const [result] = done.kind === "checked" ? done.results : [];
+    return result ?? this.#convicted(subject, step, done);
+  }
+
+  /** Runs transitions one after the other, the first on `state`. Answers for as many as there was time for. */
+  async run(subject: Subject, start: Start, steps: readonly Step[]): Promise<readonly Ruling[]> {
+    const { machine, id, isForwarded } = subject;
+    const done = await this.#together(subject, { kind: "run", machine, ...start, steps }, steps);
+    if (done?.kind === "ran") return this.#cleared(subject, steps, done.results);
+    if (done?.kind === "stopped" && steps.length === 1) return [this.#convicted(subject, steps[0] as Step, done)];
+    if (!isForwarded) return this.#runApart(subject, start, steps);
+    // It is left to the node that checked it, which says what is wrong, once.
+    for (const [transition] of steps) this.#suspects.add(machine, transition, id);
+    await new Promise((resolve) => setTimeout(resolve, declinedMs));
+    return [];
+  }
+
+  /** Undefined if one of them may be trouble, and has to be run apart. */
+  async #together(subject: Subject, job: Job, steps: readonly Step[]): Promise<Done | Stopped | undefined> {
+    const isSuspect = (): boolean => steps.some((step) => this.isSuspect(subject, step));
+    if (isSuspect()) return undefined;
+    const blame = (isCertain: boolean): void => {
+      for (const [transition] of steps) this.#suspects.add(subject.machine, transition, subject.id);
+      const [step, ...others] = steps;
+      if (isCertain && step !== undefined && others.length === 0) this.#suspects.bar(tryOf(job, step));
+    };
+    const { bornAt, isForwarded } = subject;
+    const done = await this.#shared.do(job, { isOwn: !isForwarded, bornAt, blame, isSuspect });
+    return done.kind === "stopped" && !done.wasApart ? undefined : done;
+  }
+
+  /** Does it with nothing else in the process, unless that is known to be in vain. */
+  async #alone({ bornAt }: Subject, job: Job, step: Step): Promise<Done | Stopped> {
+    const tried = tryOf(job, step);
+    const isSuspect = (): boolean => this.#suspects.isBarred(tried);
+    if (isSuspect()) return { kind: "stopped", why: "barred", wasApart: true };
+    const blame = (isCertain: boolean): void => {
+      if (isCertain) this.#suspects.bar(tried);
+    };
+    return await this.#apart.do(job, { isOwn: true, bornAt, blame, isSuspect });
+  }
+
+  #cleared({ machine, id }: Subject, steps: readonly Step[], results: readonly Ruling[]): readonly Ruling[] {
+    for (const [transition] of steps.slice(0, results.length)) this.#suspects.clear(machine, transition, id);
+    return results;
+  }
+
+  async #runApart(subject: Subject, start: Start, steps: readonly Step[]): Promise<readonly Ruling[]> {
+    const rulings: Ruling[] = [];
+    let at = start;
+    for (const step of steps) {
+      const done = await this.#alone(subject, { kind: "run", machine: subject.machine, ...at, steps: [step] }, step);
+      const [ruling] =
+        done.kind === "ran" ? this.#cleared(subject, [step], done.results) : [this.#convicted(subject, step, done)];
+      if (ruling === undefined) return rulings;
+      rulings.push(ruling);
+      // What follows is asked for again, and nobody before it waits for that.
+      if ("isFinal" in ruling) return rulings;
+      if (ruling.kind !== "applied" || ruling.state === undefined) continue;
+      at = { state: ruling.state, version: this.#versionOf(subject.machine) };
+    }
+    return rulings;
+  }
+
+  #versionOf(machine: string): number {
+    return this.machines.find(({ name }) => name === machine)?.version ?? 1;
+  }
+
+  #convicted(subject: Subject, step: Step, done: Done | Stopped): Conviction {
+    const { machine, id } = subject;
+    const [transition] = step;
+    const why = done.kind === "stopped" ? done.why : undefined;
+    const isLate = why === "late" && !this.isSuspect(subject, step);
+    if (why !== "late" && why !== "barred") this.#suspects.add(machine, transition, id);
+    const message = why === undefined ? "its process answered something else" : whyStopped[why];
+    const isUntried = why === "late" || why === "barred" || why === "start";
+    const rejection = { kind: "rejected", message, isMistake: true, isFinal: true, isLate, isUntried } as const;
+    // Whoever asked may have given up before. What is barred was heard of.
+    if (!isLate && why !== "barred") this.#complaints.hear({ machine, transition, id }, rejection);
+    return rejection;
+  }
+}
+
+function tryOf(job: Job, step: Step): Try {
+  return { machine: job.machine, step, on: job.kind === "run" ? { state: job.state } : "input" };
+}
+
+function start({ files, timeoutMs, log }: RunnerOptions, sources: Loaded["sources"]): Helper {
+  return new Helper({ files, timeoutMs, sources, log });
+}
+
+const whyStopped: Readonly<Record<Failure, string>> = {
+  time: `it did not end within ${formatDurationMs(limits.processorMs)} and was stopped`,
+  memory: `it took more than ${memoryBytesMax / 1024 ** 2} MiB of memory and was stopped`,
+  death: "its process ended, or was killed",
+  start: "no process for it can be started",
+  late: "it takes long, and there was no time to see whether it ends",
+  barred: "it had to be stopped a moment ago, and is not tried again yet",
+};

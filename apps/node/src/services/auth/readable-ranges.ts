@@ -1,0 +1,95 @@
+import type { ListPart } from "@quorate/protos/contract";
+import { type KeyRange, type ListedEntry, type Listing, compareKeys, keyAfter, withPrefix } from "@quorate/replica";
+import { EdgeError } from "../base/error.ts";
+import type { Caller } from "./caller.ts";
+import { type Rights, type Span, isAll } from "./rights.ts";
+
+interface Query extends ListPart {
+  /** With which the registers begin that are listed. */
+  readonly room: string;
+  /** A time of `now`, after which a page ends with what it has. */
+  readonly restAtMs: number;
+  readonly bytesMax: number;
+}
+
+/** A part of the registers, instead of those with the prefix. */
+export interface RangePart extends Partial<ListPart> {
+  readonly range?: KeyRange;
+}
+
+interface Page extends Listing {
+  readonly mark?: string | undefined;
+}
+
+/** Registers that are asked for at a time: fewer cost as much. */
+const leastAsked = 100;
+const mostAsked = 1_000;
+
+/**
+ * A page of what a caller may read of a list. Where that has several parts, all from the first to the last are looked through
+ * together, which takes no longer for thousands than for a few. Only what may be read decides what the page has and where it
+ * ends, so that neither tells of anything else.
+ */
+export async function listReadable(
+  caller: Caller,
+  query: Query,
+  now: () => number,
+  list: (part: RangePart) => Promise<Page>,
+): Promise<Page> {
+  const { room, prefix, reverse, snapshot } = query;
+  const { rights } = caller;
+  const spans = rights?.within("read", room + prefix) ?? [];
+  if (isAll(spans, room + prefix)) return await list({});
+  const [only] = spans;
+  if (only?.isPrefix === true && spans.length === 1) return await list({ prefix: only.on.slice(room.length) });
+  if (snapshot) {
+    throw new EdgeError("PERMISSION_DENIED", "a snapshot is of keys of which its caller may read all, or one part");
+  }
+  if (rights === undefined) return { entries: [], next: undefined };
+  return await listParts(rights, reverse ? spans.toReversed() : spans, query, now, list);
+}
+
+async function listParts(
+  rights: Rights,
+  spans: readonly Span[],
+  { room, after, limit, reverse, restAtMs, bytesMax }: Query,
+  now: () => number,
+  list: (part: RangePart) => Promise<Page>,
+): Promise<Listing> {
+  const entries: ListedEntry[] = [];
+  let [bytes, at, place] = [0, 0, after === "" ? undefined : room + after];
+  for (;;) {
+    while (place !== undefined && at < spans.length && isBehind(spans[at] as Span, place, reverse)) at++;
+    const [first, last] = [spans[at], spans.at(-1)];
+    if (first === undefined || last === undefined) return { entries, next: undefined };
+    const range = reverse ? { from: last.on, end: endOf(first) } : { from: first.on, end: endOf(last) };
+    // One more than the page has room for tells whether it is the last one.
+    const wanted = first.isPrefix ? limit + 1 - entries.length : 0;
+    const asked = Math.max(leastAsked, wanted, Math.min(spans.length - at, mostAsked));
+    const found = await list({ range, after: place?.slice(room.length) ?? "", limit: asked });
+    for (const entry of found.entries) {
+      if (!rights.allows("read", entry.key)) continue;
+      bytes += entry.key.length + entry.current.payload.length;
+      if (entries.length >= limit || (entries.length > 0 && bytes > bytesMax)) return endedAt(entries);
+      entries.push(entry);
+    }
+    if (found.next === undefined) return { entries, next: undefined };
+    if (entries.length > 0 && now() > restAtMs) return endedAt(entries);
+    place = found.next;
+  }
+}
+
+function endedAt(entries: readonly ListedEntry[]): Listing {
+  return { entries, next: entries.at(-1)?.key };
+}
+
+function endOf({ on, isPrefix }: Span): string | undefined {
+  return isPrefix ? withPrefix(on).end : keyAfter(on);
+}
+
+/** Whether a part lies wholly before the place where the list goes on. */
+function isBehind({ on, isPrefix }: Span, place: string, reverse: boolean): boolean {
+  if (isPrefix && place.startsWith(on)) return false;
+  const order = compareKeys(on, place);
+  return reverse ? order >= 0 : order <= 0;
+}

@@ -1,0 +1,140 @@
+import { createHash } from "node:crypto";
+import { txnAnswerOf } from "@quorate/protos/calls";
+import { services, txnResponseOf } from "@quorate/protos/contract";
+import type { Contents, Current, Resolution, Transform } from "@quorate/replica";
+import { EdgeError, type EdgeReason } from "../base/error.ts";
+import type { Refusal } from "../txn/plan.ts";
+import type { Answer, Recorder } from "../txn/txn.ts";
+import { type Lease, encoded, leaseRoom } from "../leases/content.ts";
+
+// Where and how the result of a request is stored under its idempotency key. Pure.
+
+/** A record is a lease that is never renewed, so it expires after this TTL. */
+const recordTtlMs = 10 * 60_000;
+
+const answerBytesMax = 64 * 1024;
+
+/** The first format level at which every member can read a recorded rejection and finds the records of each user. */
+const recordsLevel = 4;
+
+/** Rejections that a client does not retry. Any other error leaves the key unused. */
+const finalReasons: ReadonlySet<EdgeReason> = new Set([
+  "INVALID_ARGUMENT",
+  "LEASE_NOT_FOUND",
+  "REJECTED_BY_TRANSITION",
+  "TRANSITION_FAILED",
+  "UNKNOWN_MACHINE",
+  "UNKNOWN_TRANSITION",
+  "VALUE_TOO_LARGE",
+]);
+
+type Rejection = Pick<EdgeError, "reason" | "message" | "metadata">;
+
+/** The answer is a `TxnResponse` in base64. */
+type Result = { readonly answer: string } | { readonly rejection: Rejection };
+
+type Stored = Lease &
+  Result & {
+    /** A digest of the request. */
+    readonly request: string;
+    /** Absent if authentication was disabled, or if release 0.2.0 wrote the record: it then counts for every user. */
+    readonly user?: string | undefined;
+  };
+
+/** One request with an idempotency key. */
+export interface KeyedRequest {
+  readonly idempotencyKey: string;
+  /** Equal for a retry, and different for any other request. */
+  readonly content: Uint8Array;
+  /** Undefined while authentication is disabled. */
+  readonly user: string | undefined;
+  /** The format level of the cluster. */
+  readonly level: number;
+}
+
+/**
+ * The first user of a key takes the key's shared register, the only one that release 0.2.0 and a node without
+ * authentication read. Other users of the same key each have a register of their own.
+ */
+export function recorderOf({ idempotencyKey, content, user, level }: KeyedRequest): Recorder {
+  const request = digestOf(content);
+  // No lease id that a user can choose starts with "~".
+  const shared = `${leaseRoom}~done.${digestOf(idempotencyKey)}`;
+  const own = user === undefined ? undefined : `${shared}.${digestOf(user)}`;
+
+  function recordIn(contents: Contents): Stored | undefined {
+    if (own === undefined) return storedIn(contents.get(shared));
+    const records = [storedIn(contents.get(own)), storedIn(contents.get(shared))];
+    return records.find((record) => record !== undefined && (record.user ?? user) === user);
+  }
+
+  function recording(contents: Contents, result: Result): ReadonlyMap<string, Uint8Array> {
+    const record: Stored = { ttlMs: recordTtlMs, registers: [], request, ...result, user };
+    const taken = contents.get(shared);
+    if (taken === undefined || own === undefined) return new Map([[shared, encoded(record)]]);
+    const writes = new Map([[own, encoded(record)]]);
+    // A 0.2.0 node would apply a retry again once the shared record has expired, so that record is renewed.
+    if (level < recordsLevel) writes.set(shared, taken.payload);
+    return writes;
+  }
+
+  async function resolve(
+    contents: Contents,
+    transform: Transform<Answer | Refusal>,
+  ): Promise<Resolution<Answer | Refusal>> {
+    const known = recordIn(contents);
+    if (known !== undefined) return { writes: new Map(), output: replay(known, request) };
+    try {
+      const { writes, tags, output } = await transform(contents);
+      if (typeof output === "function") throw output();
+      return { writes: new Map([...writes, ...recording(contents, { answer: serialized(output) })]), tags, output };
+    } catch (error) {
+      if (!(error instanceof EdgeError)) throw error;
+      if (!finalReasons.has(error.reason) || level < recordsLevel) return { writes: new Map(), output: () => error };
+      // Without the record, a delayed copy of this request could be applied after its sender was told `not-applied`.
+      const rejection = { reason: error.reason, message: error.message, metadata: error.metadata };
+      return { writes: recording(contents, { rejection }), output: refusalOf(rejection) };
+    }
+  }
+
+  return {
+    registers: own === undefined ? [shared] : [shared, own],
+    around: (transform) => (contents) => resolve(contents, transform),
+  };
+}
+
+/** Whether an error is the result of its request, as opposed to a failure of one attempt. */
+export function isFinal(error: unknown): error is EdgeError {
+  return error instanceof EdgeError && finalReasons.has(error.reason);
+}
+
+function storedIn(current: Current | undefined): Stored | undefined {
+  return current && (JSON.parse(Buffer.from(current.payload).toString()) as Stored);
+}
+
+function replay(record: Stored, request: string): Answer | Refusal {
+  if (record.request !== request) return keyReused;
+  if ("rejection" in record) return refusalOf(record.rejection);
+  return txnAnswerOf(services.KV.Txn.responseDeserialize(Buffer.from(record.answer, "base64")));
+}
+
+/** `recorded` tells the client that no earlier attempt with this key can still be applied. */
+function refusalOf({ reason, message, metadata }: Rejection): Refusal {
+  return () => new EdgeError(reason, message, { ...metadata, recorded: "true" });
+}
+
+function keyReused(): EdgeError {
+  const detail = "the idempotency key was already used for a different request; use a new key for each request";
+  return new EdgeError("INVALID_ARGUMENT", detail, { field: "idempotency_key" });
+}
+
+function serialized(answer: Answer): string {
+  const bytes = services.KV.Txn.responseSerialize(txnResponseOf(answer));
+  if (bytes.length <= answerBytesMax) return bytes.toString("base64");
+  const detail = `the response to a request with an idempotency key must be at most ${answerBytesMax} bytes, got ${bytes.length}`;
+  throw new EdgeError("VALUE_TOO_LARGE", detail, { limit: String(answerBytesMax), actual: String(bytes.length) });
+}
+
+function digestOf(text: string | Uint8Array): string {
+  return createHash("sha256").update(text).digest("base64url").slice(0, 32);
+}

@@ -1,0 +1,87 @@
+import type { Current } from "@quorate/replica";
+import type { Span } from "../auth/rights.ts";
+
+// The stored forms of leases and locks. Pure. Release 0.2.0 preserves the optional fields and ignores them.
+
+/** The prefix of all registers that expire (R24). */
+export const timeRoom = "time/";
+export const leaseRoom: string = `${timeRoom}lease/`;
+export const lockRoom: string = `${timeRoom}lock/`;
+
+/** A keep-alive rewrites the payload unchanged. Every other write must go through {@link amended}. */
+export interface Lease {
+  readonly ttlMs: number;
+  /** The registers of the keys that were written with it. Some may have been deleted or overwritten since. */
+  readonly registers: readonly string[];
+  /** A random id that distinguishes this lease from earlier and later ones with the same lease id. */
+  readonly grant?: string | undefined;
+  /** Set if no member ran release 0.2.0 when the lease was granted: every place of this lease then names its grant. */
+  readonly strict?: true | undefined;
+  /** The id of the user who was granted the lease; absent if authentication was disabled. */
+  readonly owner?: string | undefined;
+  /** The write permissions under which locks were acquired with this lease. */
+  readonly lockSpans?: readonly Span[] | undefined;
+  /** The write that produced `version` was not a renewal; the last renewal produced `revision`. */
+  readonly renewal?: { readonly revision: string; readonly version: number };
+}
+
+/** An entry in the wait queue of a lock. It counts as long as its lease lives. */
+export interface Place {
+  readonly lease: string;
+  /** Distinguishes callers that share a lease. */
+  readonly by: string;
+  /** The fencing token: higher than that of every earlier place. */
+  readonly fence: number;
+  readonly value: string;
+  /** See {@link Lease.grant}. */
+  readonly grant?: string | undefined;
+  /**
+   * The requests that have claimed this place and not withdrawn, oldest first. A request that succeeds never withdraws. If the
+   * list is absent, an unknown number of callers may rely on the place.
+   */
+  readonly requests?: readonly string[] | undefined;
+}
+
+/** A lock is never deleted, because its numbers only grow. */
+export interface Lock {
+  /** The number that was given last. */
+  readonly fence: number;
+  /** In the order in which they came; the first one has the lock. */
+  readonly places: readonly Place[];
+}
+
+const noLock: Lock = { fence: 0, places: [] };
+
+export function encoded(content: Lease | Lock): Uint8Array {
+  return Buffer.from(JSON.stringify(content));
+}
+
+export function leaseIn({ payload }: Pick<Current, "payload">): Lease {
+  return JSON.parse(Buffer.from(payload).toString()) as Lease;
+}
+
+export function lockIn(current: Pick<Current, "payload"> | undefined): Lock {
+  return current === undefined ? noLock : (JSON.parse(Buffer.from(current.payload).toString()) as Lock);
+}
+
+/** The lease with one more key; the same one if it knows of it. */
+export function withRegister(lease: Lease, register: string): Lease {
+  if (lease.registers.includes(register)) return lease;
+  return { ...lease, registers: [...lease.registers, register] };
+}
+
+/** Identifies the grant or keep-alive from which the TTL counts, by the revision that it produced (R24). */
+export function renewalOf(current: Current, { renewal }: Lease = leaseIn(current)): string {
+  // A keep-alive copies the field but raises the version, also on a node that does not know the field.
+  return renewal?.version === current.version ? renewal.revision : current.revision;
+}
+
+/** The payload that replaces `current` with `lease` without renewing it. */
+export function amended(current: Current, lease: Lease): Uint8Array {
+  return encoded({ ...lease, renewal: { revision: renewalOf(current), version: current.version + 1 } });
+}
+
+/** Whether a place was taken with this lease, and not with an expired one of the same id. */
+export function isOfGrant(place: Pick<Place, "grant">, { grant, strict }: Pick<Lease, "grant" | "strict">): boolean {
+  return place.grant === undefined ? strict !== true : place.grant === grant;
+}

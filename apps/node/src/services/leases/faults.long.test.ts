@@ -1,0 +1,278 @@
+import { defineMachine } from "@quorate/machine";
+import { describe, expect, it } from "vitest";
+import { z } from "zod";
+import { execute, readState } from "../machines/execute.ts";
+import { transact } from "../txn/txn.ts";
+import { grantLease, readLease, renewLease } from "./lease.ts";
+import { acquireLock, acquireOrLeave, releaseLock } from "./lock.ts";
+import { putWithLease } from "./put.ts";
+import { type Clients, runInStorm } from "./faults.test-support.ts";
+
+const firstSeed = Number(process.env["STORM_FROM"] ?? 1);
+const seeds = Array.from({ length: Number(process.env["STORM_SEEDS"] ?? 5) }, (_, index) => firstSeed + index);
+const fewerSeeds = seeds.slice(0, Math.ceil(seeds.length / 3));
+
+/** A file that many update, each while it has the lock. */
+class Protected {
+  readonly #checksFence: boolean;
+  #fence = 0;
+  #value = 0;
+  #updates = 0;
+
+  constructor(checksFence: boolean) {
+    this.#checksFence = checksFence;
+  }
+
+  get lost(): number {
+    return this.#updates - this.#value;
+  }
+
+  read(fence: number): number {
+    this.#fence = Math.max(this.#fence, fence);
+    return this.#value;
+  }
+
+  write(fence: number, value: number): void {
+    if (this.#checksFence && fence < this.#fence) return;
+    this.#value = value;
+    this.#updates++;
+  }
+}
+
+interface Scene {
+  readonly around: Clients;
+  readonly checked: Protected;
+  readonly unchecked: Protected;
+  readonly holders: Set<{ readonly isSure: () => boolean; readonly name: string }>;
+  highest: number;
+  turns: number;
+}
+
+/** Takes the lock again and again as the client does, and freezes at times just before it writes. */
+async function worker(scene: Scene, name: string): Promise<void> {
+  const { around, holders, checked, unchecked } = scene;
+  const { now, sleep, stream, askSome, accuse } = around;
+  const rate = 1 + stream.between(-10, 10) / 1_000;
+  for (let turn = 0; !around.isCalm(); turn++) {
+    const ttlMs = 1_000 * stream.between(1, 3);
+    const party = { lease: `${name}-${turn}`, by: name };
+    let sentAt = now();
+    let wakesAt = 0;
+    let isOver = false;
+    const isSure = () => !isOver && (now() - sentAt) * rate < (7 / 8) * ttlMs;
+    const renewing = async () => {
+      for (;;) {
+        await sleep(ttlMs / 3 / rate);
+        if (now() < wakesAt) await sleep(wakesAt - now());
+        if (!isSure()) return;
+        const at = now();
+        const isRenewed = await askSome((node, until) => renewLease(node, party.lease, until));
+        if (isRenewed !== undefined && isSure()) sentAt = at;
+      }
+    };
+    const granted = await askSome((node, until) => grantLease(node, { id: party.lease, ttlMs }, until));
+    if (granted === undefined) continue;
+    const renewal = renewing().catch(() => {
+      if (isSure()) accuse("no lease ends early", "R24", `${party.lease} has ended, and ${name} counts on it`);
+    });
+    while (isSure()) {
+      if (stream.chance(0.5)) {
+        // An attempt whose connection was reset reaches some node before or after its retry.
+        const reset = { ended: AbortSignal.abort(), isClosed: () => true };
+        void sleep(stream.between(0, 100))
+          .then(() => askSome((node) => acquireOrLeave(node, { name: "file", ...party, value: "" }, 1_000, reset)))
+          .catch(() => undefined);
+      }
+      const standing = await askSome((node) =>
+        acquireLock(node, { name: "file", ...party, value: "" }, node.clock.now() + 1_000),
+      ).catch(() => undefined);
+      if (standing?.ahead !== 0 || !isSure()) continue;
+      const { fence } = standing;
+      for (const other of holders) {
+        if (other.isSure()) accuse("one holder at a time", "R24", `${other.name} has the lock, and ${name} gets it`);
+      }
+      if (fence <= scene.highest) accuse("numbers grow", "R24", `${name} has ${fence} after ${scene.highest}`);
+      scene.highest = Math.max(scene.highest, fence);
+      scene.turns++;
+      const holder = { isSure, name };
+      holders.add(holder);
+      const [one, other] = [checked.read(fence), unchecked.read(fence)];
+      await sleep(stream.between(1, 100));
+      if (isSure()) {
+        if (stream.chance(0.2)) {
+          wakesAt = now() + stream.between(1, 3 * ttlMs);
+          await sleep(wakesAt - now());
+        }
+        checked.write(fence, one + 1);
+        unchecked.write(fence, other + 1);
+      }
+      holders.delete(holder);
+      break;
+    }
+    // Some die with the lock.
+    if (isSure() && stream.chance(0.8)) {
+      await askSome((node) => releaseLock(node, { name: "file", ...party })).catch(() => undefined);
+    }
+    isOver = true;
+    await renewal;
+  }
+}
+
+describe("R24: nodes that crash and freeze, clocks that drift and jump, holders that freeze", () => {
+  let lost = 0;
+
+  it.each(seeds)("one holder at a time, with growing numbers (seed %i)", async (seed) => {
+    let scene: Scene | undefined;
+    const violation = await runInStorm(seed, {}, async (around) => {
+      const files = { checked: new Protected(true), unchecked: new Protected(false) };
+      scene = { around, ...files, holders: new Set(), highest: 0, turns: 0 };
+      const { length } = await Promise.all(["a", "b", "c", "d"].map((name) => worker(scene as Scene, name)));
+      expect(length).toBe(4);
+    });
+    expect(violation).toBeUndefined();
+    expect(scene?.turns).toBeGreaterThan(4);
+    expect(scene?.checked.lost).toBe(0);
+    lost += scene?.unchecked.lost ?? 0;
+  });
+
+  it("loses updates where the protected side does not look at the numbers", () => expect(lost).toBeGreaterThan(0));
+});
+
+describe("R24: a lease that only gets keys, in the same storm", () => {
+  it.each(fewerSeeds)("expires, never early, and its id does not revive its lock (seed %i)", async (seed) => {
+    const [lease, ttlMs] = ["reused", 3_000];
+    const fences: number[] = [];
+    const violation = await runInStorm(seed, {}, async ({ now, sleep, askSome, accuse, isCalm }) => {
+      const ask: Clients["askSome"] = (act) => askSome(act).catch(() => undefined);
+      // The last lease is granted after the storm, when no outage can end it.
+      for (let isLast = false, keys = 0; !isLast; ) {
+        isLast = isCalm();
+        while ((await ask((node, until) => grantLease(node, { id: lease, ttlMs }, until))) === undefined);
+        const sentAt = now();
+        const isRenewed = (await ask((node, until) => renewLease(node, lease, until))) !== undefined;
+        const standing = await ask((node) => acquireLock(node, { name: "file", lease, by: "", value: "" }, 0));
+        if (standing?.ahead === 0) fences.push(standing.fence);
+        while ((await ask(async (node, until) => (await readLease(node, lease, until)) === undefined)) !== true) {
+          const put = { key: `k${keys++}`, value: new Uint8Array(), life: { lease } };
+          await ask((node, until) => putWithLease(node, put, until));
+          await sleep(300);
+        }
+        const livedMs = now() - sentAt;
+        if (isRenewed && livedMs < 0.98 * ttlMs) accuse("no lease ends early", "R24", `it lived ${livedMs} ms`);
+      }
+    });
+    expect(violation).toBeUndefined();
+    expect(fences.length).toBeGreaterThan(2);
+    expect(fences).toEqual([...new Set(fences)].toSorted((a, b) => a - b));
+  });
+});
+
+/** Counts its alarms, and tells when it sets one and when one rings. */
+function bellThat(sets: (name: string) => void, rings: (name: string) => void) {
+  return defineMachine({
+    name: "bell",
+    initial: { sets: 0, rung: [] as string[] },
+    transitions: {
+      set: {
+        apply: ({ sets: before, rung }: { readonly sets: number; readonly rung: string[] }) => {
+          const name = `alarm ${before}`;
+          sets(name);
+          const alarms = { [name]: { afterMs: alarmMs, transition: "ring", input: name } };
+          return { state: { sets: before + 1, rung }, alarms };
+        },
+      },
+      ring: {
+        input: z.string(),
+        apply: ({ sets: before, rung }: { readonly sets: number; readonly rung: string[] }, name) => {
+          rings(name);
+          return { state: { sets: before, rung: [...rung, name] } };
+        },
+      },
+    },
+  });
+}
+const alarmMs = 10_000;
+
+/** What a member knows of the others' clocks is as old as the slowest frame. */
+const knownMs = 3_500;
+
+describe("R24: alarms in the same storm", () => {
+  it.each(seeds)("ring once each, and none by the clock that is wrong (seed %i)", async (seed) => {
+    const setAt = new Map<string, number>();
+    let seen = () => 0;
+    let accuse: Clients["accuse"] = () => {};
+    const bell = bellThat(
+      (name) => setAt.has(name) || setAt.set(name, seen()),
+      (name) => {
+        const afterMs = seen() - (setAt.get(name) ?? 0);
+        if (afterMs < alarmMs - knownMs) accuse("no alarm comes early", "R24", `${name} rings after ${afterMs} ms`);
+      },
+    );
+    const instance = { machine: "bell", id: "a" };
+    let last = { sets: 0, rung: [] as readonly string[] };
+    const violation = await runInStorm(seed, { machines: new Map([[bell.name, bell]]) }, async (around) => {
+      const { now, sleep, stream, askSome } = around;
+      seen = now;
+      ({ accuse } = around);
+      while (!around.isCalm()) {
+        await askSome((node, until) => execute(node, { ...instance, transition: "set", input: undefined }, until));
+        await sleep(stream.between(10, 3_000));
+      }
+      while (last.sets === 0 || last.rung.length < last.sets) {
+        await sleep(500);
+        const read = await askSome((node, until) => readState(node, "bell", "a", until));
+        last = (read?.state as typeof last | undefined) ?? last;
+      }
+      await sleep(20_000);
+      const read = await askSome((node, until) => readState(node, "bell", "a", until));
+      last = (read?.state as typeof last | undefined) ?? last;
+    });
+    expect(violation).toBeUndefined();
+    expect(last.sets).toBeGreaterThan(10);
+    expect(last.rung.toSorted()).toEqual(Array.from({ length: last.sets }, (_, index) => `alarm ${index}`).toSorted());
+  });
+});
+
+/** Every `open` sets an alarm that is due at once, and counts the times that it finds the previous one unfired. */
+const gate = defineMachine({
+  name: "gate",
+  initial: { opened: 0, isOpen: false, overtaken: 0 },
+  transitions: {
+    open: {
+      apply: ({ opened, isOpen, overtaken }) => ({
+        state: { opened: opened + 1, isOpen: true, overtaken: overtaken + Number(isOpen) },
+        alarms: { close: { at: 0, transition: "close" } },
+      }),
+    },
+    close: { apply: (state) => ({ state: { ...state, isOpen: false } }) },
+  },
+});
+
+describe("R24: due alarms in the same storm", () => {
+  it.each(fewerSeeds)("fire before the next transition, also in a transaction (seed %i)", async (seed) => {
+    const open = { machine: "gate", id: "a", transition: "open" };
+    const success = [
+      { kind: "execute", ...open, inputJson: "" },
+      { kind: "put", key: "log", value: new Uint8Array() },
+    ] as const;
+    let last: typeof gate.initial | undefined;
+    const violation = await runInStorm(seed, { machines: new Map([[gate.name, gate]]) }, async (around) => {
+      const { sleep, stream, askSome, isCalm } = around;
+      const repeat = async (act: Parameters<typeof askSome>[0]) => {
+        for (; !isCalm(); await sleep(stream.between(0, 1_000))) await askSome(act);
+      };
+      await Promise.all([
+        repeat((node, until) => execute(node, { ...open, input: undefined }, until)),
+        repeat((node, until) =>
+          transact(node, { kind: "txn", compare: [], success, failure: [], preview: false }, until),
+        ),
+      ]);
+      while (last === undefined) {
+        last = (await askSome((node, until) => readState(node, "gate", "a", until)))?.state as typeof last;
+      }
+    });
+    expect(violation).toBeUndefined();
+    expect(last?.opened).toBeGreaterThan(10);
+    expect(last?.overtaken).toBe(0);
+  });
+});

@@ -1,0 +1,34 @@
+import { type Change, type Current, Unready } from "@quorate/replica";
+import type { Ran } from "./transition-result.ts";
+import { alarmsIn } from "./tag.ts";
+import type { NamedAlarm } from "../alarms/alarm-scheduler.ts";
+
+// Holds a transition back while its instance has an alarm that is due (R24). Pure.
+
+/** The output of a transition that did not run because this alarm must fire first. */
+export interface AlarmDue {
+  readonly kind: "alarm-due";
+  readonly alarm: NamedAlarm;
+}
+
+/** The alarms in a tag, earliest first. */
+export function alarmsInOrder(tag: string | undefined): readonly NamedAlarm[] {
+  return Object.entries(alarmsIn(tag))
+    .map(([name, alarm]) => ({ name, ...alarm }))
+    .toSorted((a, b) => a.at - b.at);
+}
+
+/** The earliest alarm of an instance, if it is due at `dueBy`. */
+export function dueAlarmOf(current: Current | undefined, dueBy: number | undefined): NamedAlarm | undefined {
+  if (current?.tag === undefined || dueBy === undefined) return undefined;
+  const [first] = alarmsInOrder(current.tag);
+  return first !== undefined && first.at <= dueBy ? first : undefined;
+}
+
+/** The transition, unless an alarm is due at `dueBy`. The check is part of the change, so it costs no read. */
+export function unlessAlarmDue(change: Change<Ran>, dueBy: number | undefined): Change<Ran | AlarmDue> {
+  return (current) => {
+    const alarm = current instanceof Unready ? undefined : dueAlarmOf(current, dueBy);
+    return alarm === undefined ? change(current) : { kind: "keep", output: { kind: "alarm-due", alarm } };
+  };
+}

@@ -1,0 +1,31 @@
+import { readFile, rename, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { Logger } from "../base/log.ts";
+import type { LeaseAges } from "../services/leases/ages.ts";
+
+/**
+ * A store, also that of release 0.2.0, is not created beside a file with an unknown form of name. With such a name, a node could not
+ * replace a damaged store.
+ */
+const fileName = "quorate-leases.json";
+
+/** Keeps the ages of leases in a file of the data directory. Call it before the store reports its leases. */
+export async function keepAgesIn(directory: string, ages: LeaseAges, log: Logger): Promise<void> {
+  const path = join(directory, fileName);
+  const draft = `${path}.new`;
+  let isFailing = false;
+  const reporting = async (writing: Promise<void>): Promise<void> => {
+    try {
+      await writing;
+      isFailing = false;
+    } catch (error) {
+      if (!isFailing) log.warn({ err: error }, "cannot save the ages of leases; a restart will extend their TTLs");
+      isFailing = true;
+      throw error;
+    }
+  };
+  ages.resume(await readFile(path, "utf8").catch(() => ""), {
+    append: (lines) => reporting(writeFile(path, lines, { flag: "a", mode: 0o600 })),
+    replace: (lines) => reporting(writeFile(draft, lines, { mode: 0o600 }).then(() => rename(draft, path))),
+  });
+}

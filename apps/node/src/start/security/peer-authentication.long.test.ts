@@ -1,0 +1,84 @@
+import { statSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { type TestNodes, addAdministrator, testNodes } from "../../embedded/cluster.test-support.ts";
+import type { OpenNode } from "../../embedded/open.ts";
+import { peerKeyFileName } from "./peer-key-file.ts";
+import { openPeerStream, savedCredential } from "./peer-stream.test-support.ts";
+
+async function threeNodes(): Promise<TestNodes & Record<"n1" | "n2" | "n3", OpenNode> & { readonly token: string }> {
+  const nodes = testNodes();
+  const n1 = await nodes.start("n1");
+  const n2 = await nodes.start("n2", { join: [n1.url] });
+  const n3 = await nodes.start("n3", { join: [n1.url] });
+  return { ...nodes, n1, n2, n3, token: await addAdministrator(n1) };
+}
+
+async function expectStrangers(outcome: string, ...urls: readonly string[]): Promise<void> {
+  for (const url of urls) await expect.poll(() => openPeerStream(url).outcome, { timeout: 10_000 }).toBe(outcome);
+}
+
+it("requires the peer key while authentication is enabled, of open streams too, and fails no write", async () => {
+  const { n1, n2, n3, directoryOf } = await threeNodes();
+  const urls = [n1.url, n2.url, n3.url];
+  let isLoading = true;
+  const load = [n1, n2, n3].map(async (node) => {
+    let writes = 0;
+    while (isLoading) await node.put(node.name, String(++writes));
+    return writes;
+  });
+  let oldKey: string | undefined;
+  for (const node of [n1, n2]) {
+    const early = urls.map((url) => openPeerStream(url, oldKey));
+    for (const { outcome } of early) expect(await outcome).toBe("greeted");
+    expect(await node.auth.change({ enabled: true })).not.toHaveProperty("warning");
+    for (const { ended } of early) expect(await ended).toBe("UNAUTHENTICATED");
+    for (const url of urls) expect(await openPeerStream(url, oldKey).outcome).toBe("UNAUTHENTICATED");
+    await expect.poll(() => savedCredential(directoryOf("n3"))).toMatch(/^[\w-]{43}/);
+    oldKey = savedCredential(directoryOf("n3"));
+    expect(await openPeerStream(n1.url, oldKey).outcome).toBe("greeted");
+    await n3.auth.change({ enabled: false });
+    await expectStrangers("greeted", ...urls);
+  }
+  isLoading = false;
+  const writes = await Promise.all(load);
+  const stored = await Promise.all([n1, n2, n3].map(({ name }) => n1.get(name)));
+  expect(stored.map((entry) => entry?.version)).toEqual(writes);
+  expect(statSync(join(directoryOf("n1"), peerKeyFileName)).mode & 0o777).toBe(0o600);
+});
+
+it("takes back a member that missed the first key, or a later one, and restarts without a quorum", async () => {
+  const { n1, n2, n3, start, directoryOf } = await threeNodes();
+  await n3.close();
+  await n1.auth.change({ enabled: true });
+  await (await start("n3")).close();
+  expect(savedCredential(directoryOf("n3"))).toBe(savedCredential(directoryOf("n1")));
+
+  for (const enabled of [false, true]) await n1.auth.change({ enabled });
+  await Promise.all([n1.close(), n2.close()]);
+  const alone = start("n3");
+  await expectStrangers("UNAUTHENTICATED", n3.url);
+  await Promise.all([alone, start("n1")]);
+  await (await alone).put("written", "by n1 and n3");
+  await expectStrangers("UNAUTHENTICATED", n1.url, n3.url);
+});
+
+it("hands the key to newcomers, which a member that was away accepts without knowing them", async () => {
+  const { n1, n2, n3, start, token, logOf } = await threeNodes();
+  await n1.auth.change({ enabled: true });
+  await expectStrangers("UNAUTHENTICATED", n3.url);
+  await n3.close();
+  const n4 = await start("n4", { join: [n1.url], token });
+  expect(await openPeerStream(n4.url).outcome).toBe("UNAUTHENTICATED");
+  await n2.close();
+  const back = await start("n3");
+  const successor = start("n5", { standby: true, listen: n2.url });
+  await expectStrangers("greeted", n2.url);
+  const onStandby = openPeerStream(n2.url);
+  expect(await onStandby.outcome).toBe("greeted");
+  await n4.replaceMember("n2", "n5", n2.url);
+  expect(await onStandby.ended, logOf("n5")).toBe("UNAUTHENTICATED");
+  await successor;
+  await n1.close();
+  await back.put("written", "by n3, n4 and n5");
+});

@@ -1,0 +1,96 @@
+import type { Current, ReplicaStatus } from "@quorate/replica";
+import { pino } from "pino";
+import { expect, it } from "vitest";
+import { processClock } from "../../base/clock.ts";
+import { Access } from "../../services/auth/access.ts";
+import {
+  type PeerKeys,
+  type Users,
+  accessRegister,
+  decodeUsers,
+  encodeUsers,
+  nobody,
+} from "../../services/auth/content.ts";
+import { PeerAuthenticator } from "./peer-authenticator.ts";
+import { credentialOf, keysIn, withPeerKeys, withoutPeerKeys } from "../../services/auth/peer-keys.ts";
+
+const enabled: Users = { ...nobody, isEnabled: true };
+const facts = { cluster: "ours", level: 4 };
+
+function authenticatorOf(stage: string, cluster: string | undefined, saved?: PeerKeys) {
+  const log = pino({ level: "silent" });
+  const read = () => Promise.resolve(undefined);
+  const access = new Access({ clock: processClock, log, read, isMember: () => false, askMs: 1 });
+  const status = { cluster, stage: { kind: stage } as ReplicaStatus["stage"], configuration: undefined };
+  const authenticator = new PeerAuthenticator({
+    access,
+    file: { read: () => saved, save: () => undefined },
+    status: () => status,
+    verified: "nothing",
+    ownNames: () => [],
+    onChange: () => undefined,
+  });
+  const callerWith = (credential?: string) => ({ address: "there", credential, commonNames: [] });
+  const accepts = (credential?: string): boolean => authenticator.refusalOf(callerWith(credential)) === undefined;
+  const offer = (credential: string, from: string): void => authenticator.accepted(callerWith(credential), from);
+  return { access, status, authenticator, accepts, offer };
+}
+
+it("creates a key only at level 4, and never reuses one", () => {
+  expect(withPeerKeys(enabled, { ...facts, level: 3 }, "a")).toBe(enabled);
+  const first = withPeerKeys(enabled, facts, "a");
+  expect(withPeerKeys(first, facts, "b")).toBe(first);
+  const second = withPeerKeys(
+    { ...withPeerKeys({ ...first, isEnabled: false }, facts, "b"), isEnabled: true },
+    facts,
+    "c",
+  );
+  expect(second.peerKeys).toEqual({ cluster: "ours", current: "c", previous: ["a"] });
+  const restored = withPeerKeys(second, { ...facts, cluster: "new" }, "d");
+  expect(restored.peerKeys).toEqual({ cluster: "new", current: "d", previous: [] });
+});
+
+it("bounds the history of keys by what a credential may hold", () => {
+  let users = enabled;
+  for (let round = 0; round <= 200; round++) {
+    users = withPeerKeys({ ...users, isEnabled: round % 2 === 0 }, facts, `key${round}`);
+  }
+  const keys = users.peerKeys as PeerKeys;
+  expect(keys.previous).toHaveLength(64);
+  expect(keysIn(credentialOf(keys), "ours")).toEqual(keys);
+});
+
+it("leaves the keys out of a backup", () => {
+  const payload = encodeUsers(withPeerKeys(enabled, facts, "a"));
+  expect(decodeUsers(withoutPeerKeys({ key: accessRegister, payload, version: 1 }).payload)).toEqual(enabled);
+});
+
+it("accepts the current key and no earlier one", () => {
+  const { accepts } = authenticatorOf("member", "ours", { cluster: "ours", current: "b", previous: ["a"] });
+  expect(["b", "b,a", "c,b,a", ",b,a"].map(accepts)).toEqual([true, true, true, true]);
+  expect([undefined, "", ",", "a", "bb", "b;"].map(accepts)).toEqual([false, false, false, false, false, false]);
+});
+
+it("requires a key only once a quorum has confirmed it", () => {
+  const { access, accepts } = authenticatorOf("member", "ours");
+  const current = { payload: encodeUsers(withPeerKeys(enabled, facts, "a")), version: 1 } as Current;
+  access.stored(current);
+  expect(accepts()).toBe(true);
+  access.heardOf(current, processClock.now());
+  expect([accepts(), accepts("a")]).toEqual([false, true]);
+});
+
+it("has a newcomer use the offered key for that cluster only, and a member take none", () => {
+  const { status, authenticator, accepts, offer } = authenticatorOf("blank", undefined);
+  offer("a", "ours");
+  expect([accepts(), authenticator.credential()]).toEqual([true, undefined]);
+  status.cluster = "other";
+  expect([accepts(), authenticator.credential()]).toEqual([true, undefined]);
+  status.cluster = "ours";
+  offer("b,a", "ours");
+  expect([accepts(), authenticator.credential()]).toEqual([false, "a"]);
+
+  const member = authenticatorOf("member", "ours");
+  member.offer("a", "ours");
+  expect(member.accepts()).toBe(true);
+});

@@ -1,0 +1,116 @@
+import { isDeepStrictEqual } from "node:util";
+import { membersOf } from "@quorate/membership";
+import type { ReplicaStatus } from "@quorate/replica";
+import type { PeerAuthentication, PeerCaller } from "@quorate/transport-grpc";
+import type { PeerVerification } from "../../net/tls/settings.ts";
+import type { Access } from "../../services/auth/access.ts";
+import { hashOf } from "../../services/auth/caller.ts";
+import type { PeerKeys } from "../../services/auth/content.ts";
+import { type PeerKeyFile, peerKeyFileName } from "./peer-key-file.ts";
+import { credentialOf, keysIn, keysOf } from "../../services/auth/peer-keys.ts";
+
+export interface PeerAuthenticatorOptions {
+  readonly access: Access;
+  readonly file: Pick<PeerKeyFile, "read" | "save">;
+  /** Undefined until the store is open. */
+  readonly status: () => Pick<ReplicaStatus, "cluster" | "stage" | "configuration"> | undefined;
+  readonly verified: PeerVerification;
+  /** The common names of this node's own peer certificate. */
+  readonly ownNames: () => readonly string[];
+  /** Called when open streams must be checked again. */
+  readonly onChange: (hasNewKeys: boolean) => void;
+}
+
+/**
+ * Decides who may use the peer service (R27): with a peer CA a certificate that is not a restricted user's, and without
+ * one a caller that presents the current peer key.
+ *
+ * A member that lacks the current key is refused by the others, but accepts their streams, because they present the
+ * earlier keys too. It reads the users from a quorum over those streams, and so learns the key.
+ */
+export class PeerAuthenticator implements PeerAuthentication {
+  readonly #options: PeerAuthenticatorOptions;
+  #keys: PeerKeys | undefined;
+
+  constructor(options: PeerAuthenticatorOptions) {
+    this.#options = options;
+    this.#keys = options.file.read();
+    const { access } = options;
+    access.onChange(() => {
+      // A key that was never chosen would lock this node out for good: no other member would present it.
+      const hasNewKeys = access.isConfirmed && this.#adopt(access.roll.users.peerKeys);
+      options.onChange(hasNewKeys);
+    });
+  }
+
+  credential(): string | undefined {
+    const keys = this.#ownKeys;
+    return keys && credentialOf(keys);
+  }
+
+  refusalOf(caller: PeerCaller): string | undefined {
+    const { access, verified } = this.#options;
+    if (verified === "name") return undefined;
+    const refusal = verified === "ca" ? this.#certificateRefusal(caller) : this.#keyRefusal(caller);
+    if (refusal !== undefined) {
+      const act = { user: caller.commonNames[0], from: caller.address, call: "/quorate.v1.Peer/Exchange" };
+      access.audit.refused(act, "UNAUTHENTICATED");
+    }
+    return refusal;
+  }
+
+  /**
+   * A newcomer receives the data before it can read the users, so it takes the keys of the member that admits it. They
+   * count once its store belongs to that cluster.
+   */
+  accepted({ credential }: PeerCaller, cluster: string | undefined): void {
+    const own = this.#options.status();
+    if (own === undefined || own.stage.kind === "member" || this.#ownKeys?.current !== undefined) return;
+    if (cluster === undefined || (own.cluster !== undefined && own.cluster !== cluster)) return;
+    const offered = keysIn(credential, cluster);
+    if (offered !== undefined && this.#adopt(offered)) this.#options.onChange(false);
+  }
+
+  get #ownKeys(): PeerKeys | undefined {
+    const status = this.#options.status();
+    // The replica opens its first streams before it is attached.
+    return status === undefined ? this.#keys : keysOf(this.#keys, status.cluster);
+  }
+
+  #adopt(keys: PeerKeys | undefined): boolean {
+    if (isDeepStrictEqual(keys, this.#keys)) return false;
+    this.#keys = keys;
+    this.#options.file.save(keys);
+    return true;
+  }
+
+  #keyRefusal(caller: PeerCaller): string | undefined {
+    const required = this.#ownKeys?.current;
+    if (required === undefined || presents(caller, required)) return undefined;
+    return (
+      "authentication is enabled, and the stream lacks the current peer key; a member learns it once another member " +
+      `connects to it. If this persists on a member, stop it and delete ${peerKeyFileName} from its data directory`
+    );
+  }
+
+  #certificateRefusal(caller: PeerCaller): string | undefined {
+    const user = this.#options.access.roll.restrictedAmong(caller.commonNames);
+    if (user === undefined || this.#isMember(caller, user)) return undefined;
+    return `the certificate belongs to the user ${JSON.stringify(user)}; if it is a node's, list it in --peer-cert-allowed-cn`;
+  }
+
+  /** Adding a user with the name of a member's certificate must not cost the quorum that could undo it. */
+  #isMember(caller: PeerCaller, name: string): boolean {
+    const key = this.#ownKeys?.current;
+    if (key !== undefined) return presents(caller, key);
+    const { configuration } = this.#options.status() ?? {};
+    const members = configuration === undefined ? [] : membersOf(configuration);
+    return members.some(({ node }) => node === name) || this.#options.ownNames().includes(name);
+  }
+}
+
+/** Compares hashes, so that the time taken says nothing about the key. */
+function presents({ credential }: PeerCaller, key: string): boolean {
+  const { current = "", previous = [] } = keysIn(credential, "") ?? {};
+  return [current, ...previous].map(hashOf).includes(hashOf(key));
+}

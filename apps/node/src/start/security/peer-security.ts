@@ -1,0 +1,88 @@
+import { levelOf } from "@quorate/membership";
+import type { ReplicaStatus } from "@quorate/replica";
+import { commonNamesOf } from "@quorate/client/tls";
+import type { Node } from "../../services/base/node.ts";
+import type { Certificates } from "../../net/tls/certificates.ts";
+import { operator } from "../../services/auth/change.ts";
+import { makeChange } from "../../grpc/auth.ts";
+import { PeerAuthenticator, type PeerAuthenticatorOptions } from "./peer-authenticator.ts";
+import { PeerKeyFile } from "./peer-key-file.ts";
+import { withPeerKeys } from "../../services/auth/peer-keys.ts";
+
+const retryMs = 1_000;
+
+export interface PeerSecurityOptions extends Pick<PeerAuthenticatorOptions, "verified"> {
+  readonly directory: string;
+  readonly certificates: Certificates;
+  readonly status: () => ReplicaStatus | undefined;
+  readonly reauthenticate: () => void;
+}
+
+/** Connects a node's {@link PeerAuthenticator} to its transport, and creates the peer key where it is missing. */
+export class PeerSecurity {
+  readonly authenticator: PeerAuthenticator;
+  readonly #node: Node;
+  readonly #options: PeerSecurityOptions;
+  readonly #file: PeerKeyFile;
+  #isCreating = false;
+  #hasWarned = false;
+
+  constructor(node: Node, options: PeerSecurityOptions) {
+    const { access, clock, log, requestTimeoutMs } = node;
+    const { directory, certificates, status, verified } = options;
+    this.#node = node;
+    this.#options = options;
+    this.#file = new PeerKeyFile(directory, clock, log);
+    this.authenticator = new PeerAuthenticator({
+      access,
+      file: this.#file,
+      status,
+      verified,
+      ownNames: () => {
+        const { own } = certificates.now.peers.credentials;
+        return own === undefined ? [] : commonNamesOf(own.certificate);
+      },
+      onChange: (hasNewKeys) => {
+        this.refresh();
+        // Any read reopens the streams to the other members, which may need them to learn the keys.
+        if (hasNewKeys) access.ask(clock.now() + requestTimeoutMs).catch(() => undefined);
+      },
+    });
+  }
+
+  /** To be called when the store is attached, and whenever it adopts a configuration. */
+  refresh(): void {
+    this.#options.reauthenticate();
+    // The replica reports an adoption before its status shows the new level.
+    queueMicrotask(() => {
+      const warning = this.#node.access.peerWarning();
+      if (warning !== undefined && !this.#hasWarned) this.#node.log.warn(`${warning.found}: ${warning.todo}`);
+      this.#hasWarned = warning !== undefined;
+      void this.#createKey();
+    });
+  }
+
+  close(): Promise<void> {
+    return this.#file.close();
+  }
+
+  /** After an upgrade or a restore, authentication is enabled without a key. */
+  async #createKey(): Promise<void> {
+    const { access, clock, keeper, log, requestTimeoutMs } = this.#node;
+    const { cluster, configuration, stage } = this.#options.status() ?? {};
+    if (this.#isCreating || keeper.isStopped || !access.isConfirmed) return;
+    if (cluster === undefined || configuration === undefined || stage?.kind !== "member") return;
+    const { users } = access.roll;
+    if (withPeerKeys(users, { cluster, level: levelOf(configuration) }, "") === users) return;
+    this.#isCreating = true;
+    try {
+      await makeChange(this.#node, { kind: "peerKeys" }, operator, clock.now() + requestTimeoutMs);
+    } catch (error) {
+      log.debug({ err: error }, "could not create the peer key; retrying");
+    }
+    clock.after(retryMs, () => {
+      this.#isCreating = false;
+      void this.#createKey();
+    });
+  }
+}

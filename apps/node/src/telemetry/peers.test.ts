@@ -1,0 +1,41 @@
+import type { TransportEvent } from "@quorate/transport-grpc";
+import { pino } from "pino";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { FakeReplica, stableOf } from "../services/fake-node.test-support.ts";
+import { PeerWatch } from "./peers.ts";
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+it("a member that is lost, and back, is one line each, however its streams come and go", () => {
+  const replica = new FakeReplica();
+  replica.configuration = stableOf(["n1", "n2"]);
+  const log = pino({ level: "silent" });
+  const said: unknown[] = [];
+  vi.spyOn(log, "info").mockImplementation((...words) => void said.push(words[1]));
+  const watch = new PeerWatch(() => replica.status(), log);
+  const [[address] = [""]] = watch.among(replica.status());
+  const see = (kind: "peer-up" | "peer-down"): void =>
+    watch.observe({ kind, direction: "outgoing", address, reason: "gone" } as unknown as TransportEvent);
+  const flap = (): void => {
+    for (let times = 0; times < 10; times++) {
+      see("peer-down");
+      vi.advanceTimersByTime(100);
+      see("peer-up");
+      vi.advanceTimersByTime(100);
+    }
+  };
+  flap();
+  vi.advanceTimersByTime(5_000);
+  expect(said).toEqual([]);
+  see("peer-down");
+  vi.advanceTimersByTime(5_000);
+  expect(said).toEqual(["n2 does not answer"]);
+  flap();
+  vi.advanceTimersByTime(5_000);
+  expect(said).toEqual(["n2 does not answer", "n2 is back"]);
+  see("peer-down");
+  replica.configuration = stableOf(["n1"]);
+  vi.advanceTimersByTime(5_000);
+  expect(said).toHaveLength(2);
+});

@@ -1,0 +1,75 @@
+import { type Member, membersOf } from "@quorate/membership";
+import type { ReplicaStatus } from "@quorate/replica";
+import type { TransportEvent } from "@quorate/transport-grpc";
+import type { Logger } from "../base/log.ts";
+
+/** How long a stream must be up or down before that is news: a restart or a stream exchanged for another is none. */
+const newsMs = 1_000;
+
+/** Follows the peer streams: a line in the log for what an operator should see, and who is up for the metrics. */
+export class PeerWatch {
+  readonly #status: () => ReplicaStatus | undefined;
+  readonly #log: Logger;
+  /** Addresses that this node's own streams reach. */
+  readonly #up = new Set<string>();
+  /** Addresses of members that the log says are lost. */
+  readonly #lost = new Set<string>();
+  readonly #looks = new Map<string, ReturnType<typeof setTimeout>>();
+
+  constructor(status: () => ReplicaStatus | undefined, log: Logger) {
+    this.#status = status;
+    this.#log = log;
+  }
+
+  observe(event: TransportEvent): void {
+    const { kind, ...facts } = event;
+    switch (kind) {
+      case "peer-up":
+        this.#log.debug(facts, "peer up");
+        break;
+      case "peer-down":
+        this.#log.debug(facts, "peer down");
+        break;
+      case "refused":
+        this.#log.warn(facts, "a peer stream was refused");
+        return;
+      case "malformed":
+        this.#log.warn(facts, "a frame was dropped: it does not decode");
+        return;
+      case "dropped":
+        this.#log.debug(facts, "frames were dropped before they were sent");
+        return;
+    }
+    if (event.direction === "incoming") return;
+    const { address } = event;
+    if (kind === "peer-up") this.#up.add(address);
+    else this.#up.delete(address);
+    const reason = kind === "peer-down" ? event.reason : undefined;
+    clearTimeout(this.#looks.get(address));
+    this.#looks.set(address, setTimeout(() => this.#tell(address, reason), newsMs).unref());
+  }
+
+  /** Whether the stream to each other member is up, by address. */
+  among(status: ReplicaStatus | undefined): readonly (readonly [address: string, up: boolean])[] {
+    return othersIn(status).map(({ address }) => [address, this.#up.has(address)]);
+  }
+
+  #tell(address: string, reason: string | undefined): void {
+    this.#looks.delete(address);
+    const member = othersIn(this.#status()).find((other) => other.address === address);
+    const isLost = member !== undefined && !this.#up.has(address);
+    if (isLost === this.#lost.has(address)) return;
+    if (isLost) {
+      this.#lost.add(address);
+      this.#log.info({ address, reason }, `${member.node} does not answer`);
+    } else {
+      this.#lost.delete(address);
+      if (member !== undefined) this.#log.info({ address }, `${member.node} is back`);
+    }
+  }
+}
+
+function othersIn({ configuration, store: self }: Partial<ReplicaStatus> = {}): readonly Member[] {
+  const members = configuration === undefined ? [] : membersOf(configuration);
+  return members.filter(({ store }) => store !== self);
+}

@@ -1,0 +1,107 @@
+import type { ReplicaStatus, SlowStep } from "@quorate/replica";
+import { type StoreId } from "@quorate/synod";
+import { pino } from "pino";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { FakeReplica, stableOf } from "../services/fake-node.test-support.ts";
+import { SlowLog } from "./slow-log.ts";
+
+beforeEach(() => vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] }));
+afterEach(() => vi.useRealTimers());
+
+const store = (name: string): StoreId => `store-${name}` as StoreId;
+
+function logOf() {
+  const lines: Record<string, unknown>[] = [];
+  const replica = new FakeReplica();
+  replica.configuration = stableOf(["n1", "n2", "n3"]);
+  const log = pino({ base: null }, { write: (line) => void lines.push(JSON.parse(line)) });
+  const status = (): ReplicaStatus => replica.status();
+  const slow = new SlowLog({ slowMs: 300, clock: { now: () => performance.now() }, log, status });
+  /** An operation that spends its time in these steps, one after the other, and nothing more. */
+  const operate = (key: string, waitingMs: number, ...steps: readonly Omit<SlowStep, "key">[]): void => {
+    vi.advanceTimersByTime(waitingMs);
+    for (const step of steps) {
+      vi.advanceTimersByTime(step.tookMs);
+      if (step.tookMs >= slow.delays.stepMs) slow.delays.onStep({ key, ...step });
+    }
+    const tookMs = waitingMs + steps.reduce((sum, step) => sum + step.tookMs, 0);
+    if (tookMs >= slow.delays.operationMs) slow.delays.onOperation({ key, kind: "change", tookMs });
+  };
+  return { slow, lines, operate };
+}
+
+describe("the log of slow operations", () => {
+  it("says where the time went, and whose answer it waited for", () => {
+    const { slow, lines, operate } = logOf();
+    slow.synced(40);
+    operate(
+      "kv/a",
+      50,
+      { step: "prepare", tookMs: 100, last: store("n3"), silent: [] },
+      { step: "accept", tookMs: 400, last: store("n2"), silent: [store("n3")] },
+    );
+    expect(lines).toEqual([
+      expect.objectContaining({
+        level: 40,
+        key: "kv/a",
+        tookMs: 550,
+        waitingMs: 50,
+        prepareMs: 100,
+        acceptMs: 400,
+        last: "n2",
+        silent: ["n3"],
+        msg: 'slow operation: "kv/a" took 550 ms: 400 in accept, 100 in prepare, 50 waiting for its turn; n2 answered last; n3 had not answered by then',
+      }),
+    ]);
+  });
+
+  it("calls the time behind somebody else's round waiting, and names who that waited for", () => {
+    const { slow, lines } = logOf();
+    vi.advanceTimersByTime(1_000);
+    // Begun 600 ms before the operation, which came 400 ms before its end.
+    slow.delays.onStep({ key: "kv/a", step: "accept", tookMs: 1_000, last: store("n3"), silent: [] });
+    slow.delays.onOperation({ key: "kv/a", kind: "change", tookMs: 400 });
+    expect(lines).toEqual([expect.objectContaining({ waitingMs: 400, last: "n3" })]);
+    expect(lines[0]).not.toHaveProperty("acceptMs");
+  });
+
+  it("blames the own disk with the time of its sync", () => {
+    const { slow, lines } = logOf();
+    vi.advanceTimersByTime(500);
+    slow.synced(290);
+    slow.delays.onStep({ key: "kv/a", step: "accept", tookMs: 310, last: store("n1"), silent: [store("n2")] });
+    slow.delays.onOperation({ key: "kv/a", kind: "change", tookMs: 310 });
+    expect(lines).toEqual([
+      expect.objectContaining({ syncMs: 290, msg: expect.stringContaining("a sync of this disk took 290") }),
+    ]);
+  });
+
+  it("writes two lines in a minute however many are slow, and then nothing when all is well", () => {
+    const { lines, operate } = logOf();
+    for (let count = 0; count < 100; count++) {
+      operate(`kv/${count}`, 0, { step: "accept", tookMs: count === 50 ? 900 : 400, last: store("n2"), silent: [] });
+    }
+    expect(lines).toHaveLength(1);
+    vi.advanceTimersByTime(60_000);
+    expect(lines.map(({ msg }) => msg)).toEqual([
+      expect.stringMatching(/^slow operation: "kv\/0" took 400 ms/),
+      expect.stringMatching(
+        /^slow operation: 99 more took over 300 ms in the last minute, the slowest "kv\/50" took 900 ms/,
+      ),
+    ]);
+    vi.advanceTimersByTime(600_000);
+    expect(lines).toHaveLength(2);
+    operate("kv/a", 300);
+    expect(lines).toHaveLength(3);
+  });
+
+  it("says nothing of the node's own probe, nor of what is quick", () => {
+    const { slow, lines, operate } = logOf();
+    operate("probe/ready", 5_000);
+    operate("kv/a", 299);
+    slow.synced(299);
+    expect(lines).toEqual([]);
+    slow.synced(300);
+    expect(lines).toEqual([expect.objectContaining({ syncMs: 300, msg: "slow disk: a sync took 300 ms" })]);
+  });
+});

@@ -1,0 +1,195 @@
+import { membersOf } from "@quorate/membership";
+import type { Clock, Delays, ReplicaStatus, SlowOperation } from "@quorate/replica";
+import type { Logger } from "../base/log.ts";
+import { RecentSteps, isPartOf } from "./steps.ts";
+
+/** After a line about something slow the next ones are only counted for so long. */
+const quietMs = 60_000;
+
+/** Steps are remembered from this share of the time on that is too long for an operation. */
+const stepShare = 10;
+/** For so many keys. */
+const keysMax = 1_000;
+const syncsMax = 16;
+/** Characters of a key in a line. */
+const keyMax = 100;
+
+/** The node's own reads, such as its look for a quorum, are nobody's operations. */
+const ofClients = /^(kv|machine|time)\//;
+const ownName = "this node";
+
+/** A sync of the own disk, and when it ended. */
+interface Sync {
+  readonly tookMs: number;
+  readonly endedAtMs: number;
+}
+
+/** Where the time of one operation went, in milliseconds; what is left out took none worth a word. */
+export interface SlowFacts {
+  readonly key: string;
+  readonly tookMs: number;
+  /** Behind earlier operations on the key, and between the steps. */
+  readonly waitingMs: number;
+  readonly prepareMs?: number;
+  readonly acceptMs?: number;
+  readonly readMs?: number;
+  readonly forwardMs?: number;
+  readonly machineMs?: number;
+  readonly transactionMs?: number;
+  /** Whose answer the longest step ended with. */
+  readonly last?: string;
+  /** Who had not answered by then. */
+  readonly silent?: readonly string[];
+  /** The longest sync of this node's own disk meanwhile. */
+  readonly syncMs?: number;
+}
+
+/**
+ * Tells which operations took long, and where their time went. The first one has a line of its own at once, the others of the
+ * next minute one together: a slow cluster would drown in its log.
+ */
+export class SlowLog {
+  /** For the replica. */
+  readonly delays: Delays;
+  readonly #clock: Pick<Clock, "now">;
+  readonly #log: Logger;
+  readonly #status: () => ReplicaStatus | undefined;
+  readonly #steps: RecentSteps;
+  readonly #syncs: Sync[] = [];
+  readonly #operations: Minute<SlowFacts>;
+  readonly #disk: Minute<{ readonly tookMs: number }>;
+
+  constructor(options: {
+    readonly slowMs: number;
+    readonly clock: Pick<Clock, "now">;
+    readonly log: Logger;
+    readonly status: () => ReplicaStatus | undefined;
+  }) {
+    const { slowMs, clock, log, status } = options;
+    this.#clock = clock;
+    this.#log = log;
+    this.#status = status;
+    this.#steps = new RecentSteps(keysMax, () => clock.now());
+    this.delays = {
+      operationMs: slowMs,
+      onOperation: (operation) => this.#ended(operation),
+      stepMs: slowMs / stepShare,
+      onStep: (step) => this.#steps.add(step),
+    };
+    const more = (count: number): string => `${count} more took over ${slowMs} ms in the last minute, the slowest`;
+    this.#operations = new Minute((facts, count) => {
+      this.#log.warn(facts, `slow operation: ${count === 0 ? "" : `${more(count)} `}${inWords(facts)}`);
+    });
+    this.#disk = new Minute(({ tookMs }, count) => {
+      const ms = Math.round(tookMs);
+      this.#log.warn({ syncMs: ms }, `slow disk: ${count === 0 ? "a sync took" : more(count)} ${ms} ms`);
+    });
+  }
+
+  /** A batch was made durable on the own disk. */
+  synced(tookMs: number): void {
+    if (tookMs < this.delays.stepMs) return;
+    if (this.#syncs.push({ tookMs, endedAtMs: this.#clock.now() }) > syncsMax) this.#syncs.shift();
+    if (tookMs >= this.delays.operationMs) this.#disk.add(tookMs, () => ({ tookMs }));
+  }
+
+  #ended({ key, tookMs }: SlowOperation): void {
+    if (ofClients.test(key)) this.#operations.add(tookMs, () => this.#factsOf(key, tookMs));
+  }
+
+  #factsOf(key: string, tookMs: number): SlowFacts {
+    const now = this.#clock.now();
+    const during = ({ endedAtMs }: Pick<Sync, "endedAtMs">): boolean => endedAtMs > now - tookMs;
+    const steps = this.#steps.of(key).filter(during);
+    const own = steps.filter((step) => isPartOf(step, now - tookMs));
+    const parts: Record<string, number> = {};
+    for (const step of own) parts[`${step.step}Ms`] = (parts[`${step.step}Ms`] ?? 0) + Math.round(step.tookMs);
+    const known = Object.values(parts).reduce((sum, part) => sum + part, 0);
+    const longest = steps.toSorted((a, b) => b.tookMs - a.tookMs)[0];
+    const syncs = this.#syncs.filter(during).map((sync) => Math.round(sync.tookMs));
+    const names = namesIn(this.#status());
+    const silent = longest?.silent?.map(names) ?? [];
+    return {
+      key: key.length > keyMax ? `${key.slice(0, keyMax).toWellFormed()}…` : key,
+      tookMs: Math.round(tookMs),
+      waitingMs: Math.max(0, Math.round(tookMs) - known),
+      ...parts,
+      ...(longest?.last !== undefined && { last: names(longest.last) }),
+      ...(silent.length > 0 && { silent }),
+      ...(syncs.length > 0 && { syncMs: Math.max(...syncs) }),
+    };
+  }
+}
+
+/** The members by their stores, as far as they are known. */
+export function namesIn(status: ReplicaStatus | undefined, own: string = ownName): (store: string) => string {
+  const { configuration, store: self } = status ?? {};
+  const members = configuration === undefined ? [] : membersOf(configuration);
+  return (store) => (store === self ? own : (members.find((member) => member.store === store)?.node ?? store));
+}
+
+/** Tells the first thing at once, and the slowest of those that come within a minute after it, with their number. */
+class Minute<Thing> {
+  readonly #tell: (thing: Thing, more: number) => void;
+  #isQuiet = false;
+  #count = 0;
+  #slowest: Thing | undefined;
+  #slowestMs = 0;
+
+  constructor(tell: (thing: Thing, more: number) => void) {
+    this.#tell = tell;
+  }
+
+  /** Looks at the thing only if it is told: where everything is slow, this must not make it slower. */
+  add(tookMs: number, look: () => Thing): void {
+    if (!this.#isQuiet) {
+      this.#tell(look(), 0);
+      return this.#beQuiet();
+    }
+    this.#count++;
+    if (tookMs <= this.#slowestMs) return;
+    this.#slowestMs = tookMs;
+    this.#slowest = look();
+  }
+
+  #beQuiet(): void {
+    this.#isQuiet = true;
+    // It keeps no program alive.
+    setTimeout(() => this.#look(), quietMs).unref();
+  }
+
+  #look(): void {
+    this.#isQuiet = false;
+    const [slowest, count] = [this.#slowest, this.#count];
+    this.#slowest = undefined;
+    this.#slowestMs = 0;
+    this.#count = 0;
+    if (slowest === undefined) return;
+    this.#tell(slowest, count);
+    this.#beQuiet();
+  }
+}
+
+const parts = [
+  ["waitingMs", "waiting for its turn"],
+  ["prepareMs", "in prepare"],
+  ["acceptMs", "in accept"],
+  ["readMs", "reading"],
+  ["forwardMs", "at another node"],
+  ["machineMs", "in the machine's code"],
+  ["transactionMs", "behind a transaction"],
+] as const satisfies readonly (readonly [keyof SlowFacts, string])[];
+
+function inWords(facts: SlowFacts): string {
+  const spent = parts
+    .map(([part, words]) => ({ ms: facts[part] ?? 0, words }))
+    .filter(({ ms }) => ms > 0)
+    .toSorted((a, b) => b.ms - a.ms)
+    .map(({ ms, words }) => `${ms} ${words}`);
+  const { key, tookMs, last, silent, syncMs } = facts;
+  const isAlone = last === ownName && silent !== undefined;
+  const who = last === undefined || isAlone ? "" : `; ${last} answered last`;
+  const missing = silent === undefined ? "" : `; ${silent.join(", ")} had not answered by then`;
+  const disk = syncMs === undefined ? "" : `; a sync of this disk took ${syncMs}`;
+  return `${JSON.stringify(key)} took ${tookMs} ms: ${spent.join(", ")}${who}${missing}${disk}`;
+}

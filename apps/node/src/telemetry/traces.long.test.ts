@@ -1,0 +1,206 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createTraceState, trace } from "@opentelemetry/api";
+import { InMemorySpanExporter, SamplingDecision, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
+import { connect } from "@quorate/client";
+import { pino } from "pino";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { type NodeProcess, type ReadyLine, startNode } from "../start/process.test-support.ts";
+import { Receiver } from "./receiver.test-support.ts";
+import { openTracing } from "../services/base/tracing.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "quorate-traces-"));
+const receiver = new Receiver();
+const own = new InMemorySpanExporter();
+let node: NodeProcess;
+let ready: ReadyLine;
+
+beforeAll(async () => {
+  const variables = { OTEL_EXPORTER_OTLP_ENDPOINT: await receiver.listen() };
+  const flags = ["--form", "--name", "n1", "--data-dir", join(folder, "n1"), "--warning-unary-request-duration", "1ms"];
+  node = startNode(flags, variables);
+  ready = await node.ready();
+  const sampled = { decision: SamplingDecision.RECORD_AND_SAMPLED, traceState: createTraceState("a=1,b=2") };
+  const sampler = { shouldSample: () => sampled };
+  trace.setGlobalTracerProvider(
+    new TracerProvider({ sampler, spanProcessors: [new SimpleSpanProcessor({ exporter: own })] }),
+  );
+}, 60_000);
+
+afterAll(async () => {
+  trace.disable();
+  node.child.kill("SIGKILL");
+  await node.ended();
+  receiver.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+/** The names on the way from a span up to the first one that came from the node. */
+function pathOf(name: string, traceId: string): readonly string[] {
+  const all = receiver.spans.filter((span) => span.traceId === traceId);
+  const path: string[] = [];
+  for (let at = all.find((span) => span.name === name); at !== undefined; ) {
+    const { parentId } = at;
+    path.push(at.name);
+    at = all.find(({ id }) => id === parentId);
+  }
+  return path;
+}
+
+describe("a real node that is looked into", () => {
+  it("tells what it holds and what is around it, and logs what is slow", { timeout: 60_000 }, async () => {
+    const client = connect({ endpoints: [ready.grpcUrl] });
+    await client.put("greeting", "hello");
+    const { member, register } = await client.inspect(ready.grpcUrl, { key: "greeting" }, { withValue: true });
+    expect([member, register?.kind, register?.value?.toString()]).toEqual(["n1", "value", "hello"]);
+    const { host, room, unreached } = await client.examine(ready.grpcUrl);
+    expect([host?.problem, room, unreached]).toEqual(["", "ample", []]);
+    expect(host?.syncUs).toBeGreaterThan(0);
+    expect(node.stderr()).toMatch(/slow operation: .*kv\/greeting.* in accept/);
+    client.close();
+  });
+
+  it("continues the traces of its clients, over sessions, calls and HTTP", { timeout: 60_000 }, async () => {
+    own.reset();
+    const client = connect({ endpoints: [ready.grpcUrl] });
+    await client.put("a", "1");
+    await client.members();
+    const caller = "0af7651916cd43dd8448eb211c80319c";
+    const headers = { traceparent: `00-${caller}-b7ad6b7169203331-01`, tracestate: "c=3" };
+    expect((await fetch(`${ready.httpUrl}/v1/kv/a`, { headers })).status).toBe(200);
+    client.close();
+    node.child.kill("SIGTERM");
+    expect(await node.ended()).toBe(0);
+    const [put, members] = own.getFinishedSpans().map((span) => ({ name: span.name, ...span.spanContext() }));
+    expect([put?.name, members?.name]).toEqual(["quorate put", "quorate members"]);
+    expect(pathOf("accept at n1", put?.traceId ?? "")).toEqual(["accept at n1", "accept", "put"]);
+    const served = receiver.spans.filter(({ parentId }) => [put?.spanId, members?.spanId].includes(parentId));
+    expect(served.map(({ name }) => name).toSorted()).toEqual(["put", "quorate.v1.Cluster/MemberList"]);
+    const overHttp = receiver.spans.find(({ parentId }) => parentId === "b7ad6b7169203331");
+    expect(overHttp).toMatchObject({ traceId: caller, name: "GET /v1/kv/*", traceState: "c=3" });
+    expect(served.map(({ traceState }) => traceState)).toEqual(["a=1,b=2", "a=1,b=2"]);
+  });
+});
+
+const untraced = { traceparent: undefined, tracestate: undefined };
+const lines: string[] = [];
+const log = pino({ base: null }, { write: (line) => void lines.push(line) });
+
+it("takes a caller's span only from a header in the form of W3C Trace Context", async () => {
+  const [traceId, spanId] = ["0af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"];
+  const isParent: Readonly<Record<string, boolean>> = {
+    [`00-${traceId}-${spanId}-01`]: true,
+    // A later version may say more; the first has nothing else, and the last number is none.
+    [`01-${traceId}-${spanId}-01-more`]: true,
+    [`00-${traceId}-${spanId}-01-more`]: false,
+    [`ff-${traceId}-${spanId}-01`]: false,
+    [`00-${"0".repeat(32)}-${spanId}-01`]: false,
+    [`00-${traceId}-${"0".repeat(16)}-01`]: false,
+    nonsense: false,
+  };
+  const hearing = new Receiver();
+  vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", await hearing.listen());
+  try {
+    const tracing = await openTracing(process.env, "n1", log);
+    for (const header of Object.keys(isParent))
+      await tracing?.serve(header, { ...untraced, traceparent: header }, () => Promise.resolve());
+    await tracing?.close();
+    const heard = hearing.spans.map((span) => [span.name, span.parentId === spanId && span.traceId === traceId]);
+    expect(Object.fromEntries(heard)).toEqual(isParent);
+  } finally {
+    vi.unstubAllEnvs();
+    hearing.close();
+    lines.length = 0;
+  }
+});
+
+describe("the variables of OpenTelemetry", () => {
+  it.each([{}, { OTEL_SDK_DISABLED: "true" }, { OTEL_TRACES_EXPORTER: "none" }])(
+    "ask for nothing: %j",
+    async (variables) => {
+      const endpoint = Object.keys(variables).length === 0 ? {} : { OTEL_EXPORTER_OTLP_ENDPOINT: "http://127.0.0.1:1" };
+      expect(await openTracing({ ...endpoint, ...variables }, "n1", log)).toBeUndefined();
+      expect(lines).toEqual([]);
+    },
+  );
+
+  it("may ask for what there is not, which the log says", async () => {
+    const variables = { OTEL_TRACES_EXPORTER: "otlp", OTEL_EXPORTER_OTLP_PROTOCOL: "grpc" };
+    expect(await openTracing(variables, "n1", log)).toBeUndefined();
+    expect(lines.splice(0)).toEqual([expect.stringContaining("the protocol grpc")]);
+  });
+
+  it.each(["127.0.0.1:4318", "localhost:4318", "collector"])("have to name a URL, unlike %s", async (endpoint) => {
+    expect(await openTracing({ OTEL_EXPORTER_OTLP_ENDPOINT: endpoint }, "n1", log)).toBeUndefined();
+    expect(lines.splice(0)).toEqual([expect.stringContaining(`names \\"${endpoint}\\", which is no URL`)]);
+  });
+
+  const unsampled = { ...untraced, traceparent: "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-00" };
+
+  it.each<[Record<string, string>, string[], string?]>([
+    [{ OTEL_TRACES_SAMPLER: "traceidratio", OTEL_TRACES_SAMPLER_ARG: "" }, ["root", "child"]],
+    [{ OTEL_TRACES_SAMPLER: "traceidratio", OTEL_TRACES_SAMPLER_ARG: " " }, ["root", "child"]],
+    [{ OTEL_TRACES_SAMPLER: "traceidratio", OTEL_TRACES_SAMPLER_ARG: "0" }, []],
+    [{ OTEL_TRACES_SAMPLER: "parentbased_traceidratio", OTEL_TRACES_SAMPLER_ARG: "-1" }, ["root"], "SAMPLER_ARG"],
+    [{ OTEL_TRACES_SAMPLER: "parentbased_traceidratio", OTEL_TRACES_SAMPLER_ARG: "half" }, ["root"], "SAMPLER_ARG"],
+    [{ OTEL_TRACES_SAMPLER: "" }, ["root"]],
+    [{ OTEL_TRACES_SAMPLER: "ALWAYS_OFF" }, []],
+    [{ OTEL_TRACES_SAMPLER: "sometimes" }, ["root"], "OTEL_TRACES_SAMPLER must be"],
+    [{ OTEL_TRACES_EXPORTER: "OTLP", OTEL_EXPORTER_OTLP_PROTOCOL: "HTTP/protobuf" }, ["root"]],
+    [{ OTEL_TRACES_EXPORTER: "console, otlp" }, ["root"], "console"],
+    [{ OTEL_SDK_DISABLED: "1" }, ["root"], "OTEL_SDK_DISABLED must be"],
+    [{ OTEL_PROPAGATORS: "none" }, ["root", "child"]],
+    [{ OTEL_PROPAGATORS: "b3,tracecontext" }, ["root"], "b3"],
+    [{ OTEL_BSP_MAX_QUEUE_SIZE: "0" }, ["root"], "OTEL_BSP_MAX_QUEUE_SIZE must be"],
+  ])("%j export the spans %j", async (variables, names, warning) => {
+    const collector = new Receiver();
+    vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", await collector.listen());
+    try {
+      const tracing = await openTracing({ ...process.env, ...variables }, "n1", log);
+      await tracing?.serve("root", untraced, () => Promise.resolve());
+      await tracing?.serve("child", unsampled, () => Promise.resolve());
+      await tracing?.close();
+      expect(collector.spans.map(({ name }) => name)).toEqual(names);
+      const warnings = warning === undefined ? [] : [expect.stringContaining(warning)];
+      expect(lines).toEqual([...warnings, expect.stringContaining("sending traces")]);
+    } finally {
+      vi.unstubAllEnvs();
+      collector.close();
+      lines.length = 0;
+    }
+  });
+
+  it("set the delay of the batch processor", async () => {
+    const collector = new Receiver();
+    vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", await collector.listen());
+    const tracing = await openTracing({ ...process.env, OTEL_BSP_SCHEDULE_DELAY: "1" }, "n1", log);
+    try {
+      await tracing?.serve("get", untraced, () => Promise.resolve());
+      // The default delay is 5 s.
+      await expect.poll(() => collector.spans.length, { timeout: 4_000 }).toBe(1);
+    } finally {
+      await tracing?.close();
+      vi.unstubAllEnvs();
+      collector.close();
+      lines.length = 0;
+    }
+  });
+
+  it("may name a place where traces do not arrive, which the log says", async () => {
+    const refusing = new Receiver();
+    refusing.status = 400;
+    const variables = { OTEL_EXPORTER_OTLP_ENDPOINT: await refusing.listen() };
+    vi.stubEnv("OTEL_EXPORTER_OTLP_ENDPOINT", variables.OTEL_EXPORTER_OTLP_ENDPOINT);
+    try {
+      const tracing = await openTracing(variables, "n1", log);
+      await tracing?.serve("get", untraced, () => Promise.resolve());
+      await tracing?.close();
+      expect(refusing.spans.map(({ name }) => name)).toEqual(["get"]);
+      expect(lines.splice(0).slice(1)).toEqual([expect.stringContaining("traces do not arrive")]);
+    } finally {
+      vi.unstubAllEnvs();
+      refusing.close();
+    }
+  });
+});

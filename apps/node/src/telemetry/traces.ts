@@ -1,0 +1,148 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import { setTimeout as sleep } from "node:timers/promises";
+import {
+  ROOT_CONTEXT,
+  type Context,
+  type Span,
+  SpanKind,
+  SpanStatusCode,
+  type Tracer,
+  defaultTextMapGetter,
+  trace,
+} from "@opentelemetry/api";
+import { W3CTraceContextPropagator } from "@opentelemetry/core";
+import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-proto";
+import { defaultResource, detectResources, envDetector, resourceFromAttributes } from "@opentelemetry/resources";
+import {
+  AlwaysOffSampler,
+  AlwaysOnSampler,
+  BatchSpanProcessor,
+  ParentBasedSampler,
+  type Sampler,
+  TraceIdRatioBasedSampler,
+  TracerProvider,
+} from "@opentelemetry/sdk-trace";
+import type { Delays, SlowOperation } from "@quorate/replica";
+import type { Logger } from "../base/log.ts";
+import { type EndedStep, RecentSteps, isPartOf } from "./steps.ts";
+import type { TraceSettings } from "./trace-settings.ts";
+import type { TraceHeaders, Tracing } from "../services/base/tracing.ts";
+
+/** How long a stop waits for the last spans to leave. */
+const closeMs = 1_000;
+/** Steps are remembered for so many keys. */
+const keysMax = 10_000;
+
+/** A request that is being served. */
+interface Served {
+  readonly span: Span;
+  readonly context: Context;
+}
+
+/** Says when spans are lost on their way, once, and when they arrive again. The library tells nobody. */
+class Exporter extends OTLPTraceExporter {
+  readonly #log: Logger;
+  #isLosing = false;
+
+  constructor(log: Logger) {
+    super();
+    this.#log = log;
+  }
+
+  override export(...[spans, done]: Parameters<OTLPTraceExporter["export"]>): void {
+    super.export(spans, (result) => {
+      const { error } = result;
+      if (error !== undefined && !this.#isLosing) this.#log.warn(`traces do not arrive: ${error.message}`);
+      if (error === undefined && this.#isLosing) this.#log.info("traces arrive again");
+      this.#isLosing = error !== undefined;
+      done(result);
+    });
+  }
+}
+
+/** The traces of a node, sent by OTLP. Loaded only where they are asked for: the libraries are large. */
+export class Traces implements Tracing {
+  readonly #provider: TracerProvider;
+  readonly #tracer: Tracer;
+  readonly #propagator: W3CTraceContextPropagator | undefined;
+  readonly #serving = new AsyncLocalStorage<Served>();
+  readonly #steps = new RecentSteps(keysMax, () => Date.now());
+
+  constructor(settings: TraceSettings, name: string, log: Logger) {
+    this.#propagator = settings.isPropagating ? new W3CTraceContextPropagator() : undefined;
+    const own = resourceFromAttributes({ "service.name": "quorate", "service.instance.id": name });
+    this.#provider = new TracerProvider({
+      resource: defaultResource()
+        .merge(own)
+        .merge(detectResources({ detectors: [envDetector] })),
+      sampler: samplerOf(settings),
+      spanLimits: settings.spanLimits,
+      spanProcessors: [new BatchSpanProcessor({ ...settings.batching, exporter: new Exporter(log) })],
+    });
+    this.#tracer = this.#provider.getTracer("@quorate/node");
+  }
+
+  delays(nameOf: (store: string) => string): Delays {
+    return {
+      operationMs: 0,
+      stepMs: 0,
+      isDetailed: true,
+      onOperation: (operation) => this.#ended(operation, nameOf),
+      onStep: (step) => this.#steps.add(step),
+    };
+  }
+
+  async serve<Result>(name: string, caller: TraceHeaders, run: () => Promise<Result>): Promise<Result> {
+    const parent = this.#propagator?.extract(ROOT_CONTEXT, caller, defaultTextMapGetter) ?? ROOT_CONTEXT;
+    const span = this.#tracer.startSpan(name, { kind: SpanKind.SERVER }, parent);
+    try {
+      return await this.#serving.run({ span, context: trace.setSpan(parent, span) }, run);
+    } catch (error) {
+      const { reason, message } = error as { readonly reason?: string; readonly message?: string };
+      span.setAttribute("error.type", reason ?? "INTERNAL");
+      span.setStatus({ code: SpanStatusCode.ERROR, message: message ?? String(error) });
+      throw error;
+    } finally {
+      span.end();
+    }
+  }
+
+  async close(): Promise<void> {
+    await Promise.race([this.#provider.shutdown().catch(() => undefined), sleep(closeMs, undefined, { ref: false })]);
+  }
+
+  /** An operation is told in the turn of its request, and after its steps. */
+  #ended({ key, tookMs }: SlowOperation, nameOf: (store: string) => string): void {
+    const served = this.#serving.getStore();
+    if (served === undefined || !served.span.isRecording()) return;
+    served.span.setAttribute("quorate.register", key);
+    const cameAtMs = Date.now() - tookMs;
+    const own = this.#steps.of(key).filter((step) => isPartOf(step, cameAtMs));
+    for (const step of own) this.#tell(step, served.context, nameOf);
+  }
+
+  /** Other members make no spans: what they do is seen from here. */
+  #tell(
+    { step, tookMs, endedAtMs, answers = [] }: EndedStep,
+    parent: Context,
+    nameOf: (store: string) => string,
+  ): void {
+    const startTime = endedAtMs - tookMs;
+    const span = this.#tracer.startSpan(step, { startTime }, parent);
+    const within = trace.setSpan(parent, span);
+    for (const { store, afterMs } of answers) {
+      const options = { startTime, kind: SpanKind.CLIENT, attributes: { "quorate.member": nameOf(store) } };
+      this.#tracer.startSpan(`${step} at ${nameOf(store)}`, options, within).end(startTime + afterMs);
+    }
+    span.end(endedAtMs);
+  }
+}
+
+function samplerOf({ sampler, ratio }: TraceSettings): Sampler {
+  const root = sampler.endsWith("traceidratio")
+    ? new TraceIdRatioBasedSampler(ratio)
+    : sampler.endsWith("always_off")
+      ? new AlwaysOffSampler()
+      : new AlwaysOnSampler();
+  return sampler.startsWith("parentbased_") ? new ParentBasedSampler({ root }) : root;
+}
