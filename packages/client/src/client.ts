@@ -4,6 +4,7 @@ import { type Auth, authOf } from "./users/auth.ts";
 import { Cluster } from "./cluster.ts";
 import type { ChangeOptions, Members, Progress, ReconfigurationStatus } from "./cluster.ts";
 import type { Health } from "./connection/health.ts";
+import { http2Transport } from "./connection/http2-transport.ts";
 import { type Inspectable, type InspectOptions, type Inspected, inspect } from "./inspection/register.ts";
 import { type Examined, examine } from "./inspection/surroundings.ts";
 import { KeyValue } from "./kv.ts";
@@ -182,7 +183,13 @@ export interface Client {
 /** A client; it connects when it is first used. Misuse is a TypeError. */
 export function connect(options: ConnectOptions): Client {
   const { endpoints, timeoutMs, clusterId, encryption } = checkOptions(options);
-  const runner = new Runner(endpoints, clusterId, timeoutMs, encryption, checkDiscovery(options.discovery));
+  const runner = new Runner(
+    endpoints,
+    clusterId,
+    timeoutMs,
+    http2Transport(encryption),
+    checkDiscovery(options.discovery),
+  );
   return clientOf(runner, runner, new NetworkSource(runner));
 }
 

@@ -1,10 +1,17 @@
 import { type Client, clientOf } from "./client.ts";
+import { http2Transport } from "./connection/http2-transport.ts";
+import type { Transport } from "./connection/transport.ts";
 import { type LocalNode, LocalOperator } from "./operations/local.ts";
 import { Runner } from "./operations/runner.ts";
 import type { Encryption } from "./tls/renewal.ts";
 import { LocalSource, type WatchableNode } from "./watching/local.ts";
+import { NetworkSource } from "./watching/network.ts";
 
 export { checkTimeout, checkToken } from "./client.ts";
+export type { Call, CallEvents, Ended } from "./connection/call.ts";
+export { http2Transport } from "./connection/http2-transport.ts";
+export type { TraceHeaders } from "./connection/tracing.ts";
+export type { ConnectAttempt, Connection, Transport } from "./connection/transport.ts";
 export type { LocalNode } from "./operations/local.ts";
 export type { LocalWatch, WatchableNode } from "./watching/local.ts";
 export type { Target, Told } from "./watching/told.ts";
@@ -19,18 +26,36 @@ export interface LocalConnection {
 }
 
 /**
- * A client that has its operations on keys and machines run by a node of this process, and uses a connection to it for
- * the rest. For programs that have such a node, as `@quorate/node` makes it; `encryption` is for `https://` URLs.
+ * Creates a client for a node embedded in this process, as `@quorate/node` does. Operations on keys and machines, and
+ * watches, call the node directly. Other calls use `transport`, without discovery, or else HTTP/2 with `encryption`.
  */
 export function connectLocally(
   node: LocalNode & WatchableNode,
   timeoutMs: number,
   encryption?: Encryption,
+  transport?: Transport,
 ): LocalConnection {
-  const runner = new Runner([node.url], undefined, timeoutMs, encryption);
-  return {
-    client: clientOf(runner, new LocalOperator(runner, node), new LocalSource(node)),
-    drain: () => runner.drain(),
-    close: (failure) => runner.close(failure),
-  };
+  const discovery = transport === undefined;
+  const runner = new Runner([node.url], undefined, timeoutMs, transport ?? http2Transport(encryption), discovery);
+  return connectionOf(runner, clientOf(runner, new LocalOperator(runner, node), new LocalSource(node)));
+}
+
+/** The options of {@link connectWith}. */
+export interface TransportOptions {
+  /** Node URLs in the form `http://host:port`, passed to the transport as they are. */
+  readonly endpoints: readonly string[];
+  /** The default timeout of an operation, in milliseconds. */
+  readonly timeoutMs: number;
+  /** Whether the client also uses the URLs that the members advertise; true by default. */
+  readonly discovery?: boolean;
+}
+
+/** Creates a client that sends every call through `transport` instead of HTTP/2. */
+export function connectWith(transport: Transport, options: TransportOptions): LocalConnection {
+  const runner = new Runner(options.endpoints, undefined, options.timeoutMs, transport, options.discovery);
+  return connectionOf(runner, clientOf(runner, runner, new NetworkSource(runner)));
+}
+
+function connectionOf(runner: Runner, client: Client): LocalConnection {
+  return { client, drain: () => runner.drain(), close: (failure) => runner.close(failure) };
 }

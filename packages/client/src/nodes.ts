@@ -5,7 +5,6 @@ import { QuorateError } from "./error.ts";
 import { judge } from "./failure.ts";
 import { type Health, healthCheck } from "./connection/health.ts";
 import { integer } from "./input/integer.ts";
-import { mistakenUrls } from "./input/mistaken.ts";
 import { requireEndpoint } from "./input/url.ts";
 import { invalid, requireOptions } from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
@@ -119,7 +118,7 @@ export class Nodes {
     return this.runner.stoppable(name, options, async (timeoutMs, stop, interruption) => {
       if (stop.aborted) throw interruption("not-applied");
       const known = this.runner.find(url);
-      const node = known ?? new Endpoint(url, this.runner.encryption);
+      const node = known ?? new Endpoint(url, this.runner.transport);
       try {
         const deadline = now() + timeoutMs;
         const connection = await node.connected(timeoutMs, stop);
@@ -139,7 +138,7 @@ export class Nodes {
 
   private async silent(url: string, unreachable: boolean): Promise<QuorateError> {
     const why = unreachable ? "accepts no connection" : "did not answer in time";
-    const mistake = unreachable ? await mistakenUrls([url], this.runner.encryption) : "";
+    const mistake = unreachable ? await this.runner.transport.diagnose([url]) : "";
     return new QuorateError(`${url} ${why}${mistake}`, {
       reason: unreachable ? "UNREACHABLE" : "DEADLINE",
       outcome: "not-applied",

@@ -3,15 +3,13 @@ import { offAbort, onAbort } from "../abort.ts";
 import type { Kind } from "../failure.ts";
 import { answerReserveMs, avoidForeignMs, avoidMs, reconnectMs, signMs, trustMs } from "../limits.ts";
 import { status } from "../status.ts";
-import type { Encryption } from "../tls/renewal.ts";
 import { now, within } from "../wait.ts";
-import { approach } from "./approach.ts";
 import { type Call, type CallEvents, failure } from "./call.ts";
-import type { Attempt, Connection } from "./connection.ts";
 import type { Answer, Method } from "./method.ts";
 import { type Unanswered, SessionCall } from "./session-call.ts";
 import { Session } from "./session.ts";
 import { traceHeadersOf } from "./tracing.ts";
+import type { ConnectAttempt, Connection, Transport } from "./transport.ts";
 import { type Answered, callUnary } from "./unary-call.ts";
 
 /** One node's address with the connection to it, and what this client thinks of it. */
@@ -23,9 +21,9 @@ export class Endpoint {
   familiar = false;
   /** It is the last choice until then; Infinity until it answers well. */
   avoidUntil: number = Number.NEGATIVE_INFINITY;
-  private readonly encryption: Encryption;
+  private readonly transport: Transport;
   private connection: Connection | undefined;
-  private opening: Attempt | undefined;
+  private opening: ConnectAttempt | undefined;
   /** Ends the search for another connection, while the one there is may be dead. */
   private calm: (() => void) | undefined;
   /** When it may be tried again to connect. */
@@ -36,9 +34,9 @@ export class Endpoint {
   private leaving = false;
   private hasSessions = true;
 
-  constructor(url: string, encryption: Encryption) {
+  constructor(url: string, transport: Transport) {
     this.url = url;
-    this.encryption = encryption;
+    this.transport = transport;
   }
 
   /** It answered well. */
@@ -147,7 +145,7 @@ export class Endpoint {
           onMessage(responseDeserialize(bytes));
         },
         ended: (how) => {
-          if (how.kind === "well") finish({ kind: "answered", response: undefined });
+          if (how.kind === "ok") finish({ kind: "answered", response: undefined });
           else finish(how.kind === "unsent" ? how : { kind: "refused", error: how });
         },
       };
@@ -187,7 +185,7 @@ export class Endpoint {
   }
 
   private open(): void {
-    this.opening = approach(this.url, this.encryption);
+    this.opening = this.transport.connect(this.url);
     void this.opening.ready.then((connection) => {
       this.opening = undefined;
       this.connection = connection;
@@ -202,9 +200,9 @@ export class Endpoint {
    */
   private doubt(connection: Connection): void {
     if (this.calm !== undefined || connection !== this.connection) return;
-    let rival: Attempt | undefined;
+    let rival: ConnectAttempt | undefined;
     const timer = setTimeout(() => {
-      rival = approach(this.url, this.encryption);
+      rival = this.transport.connect(this.url);
       void rival.ready.then((next) => {
         if (this.calm !== calm) return next?.destroy();
         this.calm = undefined;
@@ -218,7 +216,7 @@ export class Endpoint {
       rival?.cancel();
     };
     this.calm = calm;
-    connection.askForLife(calm);
+    connection.ping(calm);
   }
 
   private replace(next: Connection): void {

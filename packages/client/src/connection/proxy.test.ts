@@ -2,10 +2,10 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { connect } from "../client.ts";
 import { clientOf, failureOf, nodes } from "../harness.test-support.ts";
 import { Pool } from "../operations/pool.ts";
-import { Renewal } from "../tls/renewal.ts";
+import { http2Transport } from "./http2-transport.ts";
 
 function poolOf(seeds: readonly string[], discovery = true): Pool {
-  const pool = new Pool(seeds, new Renewal(undefined), discovery);
+  const pool = new Pool(seeds, http2Transport(), discovery);
   onTestFinished(() => pool.close());
   pool.learn(["http://member:1", "https://member:2"], ["http://joining:1"]);
   pool.hint(["http://hinted:1", "https://hinted:2"]);

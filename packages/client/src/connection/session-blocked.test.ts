@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import type { Connection } from "./connection.ts";
+import type { Connection } from "./transport.ts";
 import { sessionIdleMs } from "../limits.ts";
 import { SessionCall, type Unanswered } from "./session-call.ts";
 import { Session } from "./session.ts";

@@ -2,7 +2,7 @@ import { WireWriter, operatePath, readResponses, writeRequest } from "@quorate/p
 import type { ReceivedResponse, SessionAnswer, SessionHeader } from "@quorate/protos/contract";
 import { failure } from "./call.ts";
 import type { Call, Ended } from "./call.ts";
-import type { Connection } from "./connection.ts";
+import type { Connection } from "./transport.ts";
 import {
   answerReserveMs,
   doubtMs,
@@ -38,7 +38,7 @@ export interface SessionEvents {
   /** The session for calls that no longer fit into this one. */
   successor(): Session;
   /** It is over, and all its calls have been told. Called once, after `closed`. */
-  ended(how: "well" | "broken" | "unsupported"): void;
+  ended(how: "ok" | "broken" | "unsupported"): void;
 }
 
 /** The client's end of one `Session.Operate` stream. All calls of a tick travel in one message. */
@@ -217,7 +217,7 @@ export class Session {
     const isUnsupported = how.kind === "error" && how.code === status.UNIMPLEMENTED;
     const calls = [...this.calls.values()];
     this.calls.clear();
-    this.events.ended(isUnsupported ? "unsupported" : how.kind === "well" ? "well" : "broken");
+    this.events.ended(isUnsupported ? "unsupported" : how.kind === "ok" ? "ok" : "broken");
     for (const call of calls) {
       if (isUnsupported) call.failed({ kind: "unsupported" });
       else call.failed(how.kind === "error" && call.sent ? { kind: "refused", error: how } : { kind: "unsent" });

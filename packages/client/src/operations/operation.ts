@@ -3,7 +3,6 @@ import type { Endpoint } from "../connection/endpoint.ts";
 import type { Answer } from "../connection/method.ts";
 import { QuorateError } from "../error.ts";
 import { type Judgement, type Kind, judge } from "../failure.ts";
-import { mistakenUrls } from "../input/mistaken.ts";
 import { parseMembers } from "../input/url.ts";
 import { connectMs, pauseMsMax, pauseMsMin, readAttemptMs, silenceMs, trustMs, writeReserveMs } from "../limits.ts";
 import { status } from "../status.ts";
@@ -100,7 +99,7 @@ export async function perform<Response>(
     }
     // Meanwhile, so that the failure takes no longer for its explanation.
     if (round === 0 && onlyUnreachable)
-      void mistakenUrls(network.pool.urls(), network.pool.encryption).then((found) => (mistakes = found));
+      void network.pool.transport.diagnose(network.pool.urls()).then((found) => (mistakes = found));
     await rest(round, startBy, stop);
   }
 }

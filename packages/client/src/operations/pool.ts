@@ -1,13 +1,12 @@
 import { Endpoint } from "../connection/endpoint.ts";
+import type { Transport } from "../connection/transport.ts";
 import { awayMs, endpointsMax } from "../limits.ts";
 import { isDowngrade } from "../tls/downgrade.ts";
-import type { Encryption } from "../tls/renewal.ts";
 import { now } from "../wait.ts";
 
 /** The endpoints an operation may go to, and which of them comes first. */
 export class Pool {
-  /** What its endpoints at `https://` URLs need. */
-  readonly encryption: Encryption;
+  readonly transport: Transport;
   /** Whether URLs that the cluster advertises are used in addition to the configured ones. */
   readonly discovery: boolean;
   private readonly seeds: readonly string[];
@@ -19,9 +18,9 @@ export class Pool {
   /** When to look whether the endpoint that was given first serves again. */
   private lookAt: number = Number.POSITIVE_INFINITY;
 
-  constructor(seeds: readonly string[], encryption: Encryption, discovery: boolean) {
+  constructor(seeds: readonly string[], transport: Transport, discovery: boolean) {
     this.discovery = discovery;
-    this.encryption = encryption;
+    this.transport = transport;
     this.seeds = [...new Set(seeds)];
     this.settle();
     this.preferred = this.home;
@@ -111,7 +110,7 @@ export class Pool {
     const before = new Map(this.endpoints);
     this.endpoints.clear();
     for (const url of new Set([...this.members, ...this.fallback, ...this.seeds])) {
-      this.endpoints.set(url, before.get(url) ?? new Endpoint(url, this.encryption));
+      this.endpoints.set(url, before.get(url) ?? new Endpoint(url, this.transport));
       before.delete(url);
     }
     for (const endpoint of before.values()) {

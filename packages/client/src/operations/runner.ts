@@ -10,13 +10,13 @@ import { isTraced, traced } from "../connection/tracing.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { Answer, Method } from "../connection/method.ts";
 import { sizeOf } from "../connection/session-call.ts";
+import type { Transport } from "../connection/transport.ts";
 import { type Answered, headerOf } from "../connection/unary-call.ts";
 import { QuorateError } from "../error.ts";
 import { type Judgement, type Kind, judge } from "../failure.ts";
 import { requireSignal, requireTimeout } from "../input/validate.ts";
 import { changeTimeoutMsDefault, operationBytesMax, operationsMax, readAttemptMs } from "../limits.ts";
 import { status } from "../status.ts";
-import { type Encryption, Renewal } from "../tls/renewal.ts";
 import { now } from "../wait.ts";
 import { type Asked, type Attempted, type DirectCallOwner, DirectCall } from "./direct-call.ts";
 import { Directory } from "./directory.ts";
@@ -78,10 +78,10 @@ export class Runner implements DirectCallOwner, Operator {
     endpoints: readonly string[],
     clusterId: string | undefined,
     timeoutMs: number,
-    encryption: Encryption = new Renewal(undefined),
+    transport: Transport,
     discovery = true,
   ) {
-    const pool = new Pool(endpoints, encryption, discovery);
+    const pool = new Pool(endpoints, transport, discovery);
     const directory = new Directory(pool, clusterId, this.closing.signal);
     this.network = { pool, directory };
     this.timeoutMs = timeoutMs;
@@ -112,9 +112,9 @@ export class Runner implements DirectCallOwner, Operator {
     return this.network.pool.urls();
   }
 
-  /** What connections to `https://` URLs need. */
-  get encryption(): Encryption {
-    return this.network.pool.encryption;
+  /** The transport that opens all connections of this client. */
+  get transport(): Transport {
+    return this.network.pool.transport;
   }
 
   /** The pool's endpoint with this URL. */

@@ -1,13 +1,20 @@
-import { type Attempt, Connection } from "./connection.ts";
-import type { Encryption } from "../tls/renewal.ts";
+import { mistakenUrls } from "../input/mistaken.ts";
+import { type Encryption, Renewal } from "../tls/renewal.ts";
 import { anewMs, anewPatienceMs, approachMs } from "../limits.ts";
+import { Http2Connection } from "./http2-connection.ts";
+import type { ConnectAttempt, Connection, Transport } from "./transport.ts";
+
+/** Creates the default transport: gRPC over HTTP/2, with the TLS credentials and the token of `encryption`. */
+export function http2Transport(encryption: Encryption = new Renewal(undefined)): Transport {
+  return { connect: (url) => dial(url, encryption), diagnose: (urls) => mistakenUrls(urls, encryption) };
+}
 
 /**
  * Connects as soon as that can be done. The network repeats the first word of a connection after ever longer pauses: one
  * that was begun during a cut goes on sleeping when the cut is over. So others are begun beside it.
  */
-export function approach(url: string, encryption: Encryption): Attempt {
-  const attempts = new Set<Attempt>();
+function dial(url: string, encryption: Encryption): ConnectAttempt {
+  const attempts = new Set<ConnectAttempt>();
   const timers = new Set<NodeJS.Timeout>();
   let settle: (connection: Connection | undefined) => void = () => undefined;
   const ready = new Promise<Connection | undefined>((resolve) => {
@@ -27,8 +34,8 @@ export function approach(url: string, encryption: Encryption): Attempt {
     }, delayMs).unref();
     timers.add(timer);
   };
-  const begin = (): Attempt => {
-    const attempt = Connection.open(url, encryption);
+  const begin = (): ConnectAttempt => {
+    const attempt = Http2Connection.open(url, encryption);
     attempts.add(attempt);
     void attempt.ready.then((connection) => {
       if (attempts.delete(attempt)) end(connection);
@@ -47,5 +54,5 @@ export function approach(url: string, encryption: Encryption): Attempt {
   begin();
   after(anewMs, beginAnew);
   after(approachMs, () => end(undefined));
-  return { ready, cancel: () => end(undefined), isStrange: () => false };
+  return { ready, cancel: () => end(undefined) };
 }

@@ -5,26 +5,23 @@ import type {
   IncomingHttpHeaders,
   SecureClientSessionOptions,
 } from "node:http2";
-import { Call } from "./call.ts";
-import type { CallEvents, Ended } from "./call.ts";
+import type { Call, CallEvents, Ended } from "./call.ts";
+import { Http2Call } from "./http2-call.ts";
 import { placeOf } from "../input/url.ts";
 import { flowControlWindowBytes, keepaliveMs, keepaliveTimeoutMs } from "../limits.ts";
 import type { Encryption } from "../tls/renewal.ts";
 import { secure } from "../tls/secure.ts";
 import type { TraceHeaders } from "./tracing.ts";
+import type { ConnectAttempt, Connection } from "./transport.ts";
 
 /** A connection that is being had. */
-export interface Attempt {
-  /** Resolves once the node has answered as an HTTP/2 server does; to undefined if nobody there does. */
-  readonly ready: Promise<Connection | undefined>;
-  readonly cancel: () => void;
+interface Http2Attempt extends ConnectAttempt {
   /** Whether it failed because the other end answered, and not as an HTTP/2 server does. */
-  readonly isStrange: () => boolean;
+  readonly isProtocolError: () => boolean;
 }
 
 /** A connection to a node. It keeps the process alive only while a call runs on it. */
-export class Connection {
-  /** Whether a response came through an HTTP proxy. Known before the first write, which always follows a response. */
+export class Http2Connection implements Connection {
   isProxied = false;
   private readonly session: ClientHttp2Session;
   private readonly identity: Pick<Encryption, "token">;
@@ -41,26 +38,26 @@ export class Connection {
    * Connects, at an `https://` URL only to whom the certificate there is for. A client that was told what TLS needs uses it
    * as well where a node has been started anew with it, and its members' list does not say so yet.
    */
-  static open(url: string, encryption: Encryption): Attempt {
-    if (url.startsWith("https:")) return Connection.openSecurely(url, encryption);
-    let attempt = Connection.begin(url, encryption);
+  static open(url: string, encryption: Encryption): Http2Attempt {
+    if (url.startsWith("https:")) return Http2Connection.openSecurely(url, encryption);
+    let attempt = Http2Connection.begin(url, encryption);
     if (!encryption.isGiven) return attempt;
     const ready = attempt.ready.then((connection) => {
-      if (connection !== undefined || !attempt.isStrange()) return connection;
-      attempt = Connection.openSecurely(url.replace("http:", "https:"), encryption);
+      if (connection !== undefined || !attempt.isProtocolError()) return connection;
+      attempt = Http2Connection.openSecurely(url.replace("http:", "https:"), encryption);
       return attempt.ready;
     });
-    return { ready, cancel: () => attempt.cancel(), isStrange: () => false };
+    return { ready, cancel: () => attempt.cancel(), isProtocolError: () => false };
   }
 
-  private static openSecurely(url: string, encryption: Encryption): Attempt {
+  private static openSecurely(url: string, encryption: Encryption): Http2Attempt {
     const securing = secure({ ...placeOf(url), serverName: encryption.serverName }, encryption.current());
-    let attempt: Attempt | undefined;
+    let attempt: Http2Attempt | undefined;
     let isCancelled = false;
     const ready = securing.ready.then(
       (socket) => {
         if (isCancelled) return undefined;
-        attempt = Connection.begin(url, encryption, { createConnection: () => socket });
+        attempt = Http2Connection.begin(url, encryption, { createConnection: () => socket });
         return attempt.ready;
       },
       // Whoever needs to know why asks again (mistaken.ts).
@@ -71,14 +68,14 @@ export class Connection {
       securing.cancel();
       attempt?.cancel();
     };
-    return { ready, cancel, isStrange: () => false };
+    return { ready, cancel, isProtocolError: () => false };
   }
 
   private static begin(
     url: string,
     identity: Pick<Encryption, "token">,
     options: ClientSessionOptions | SecureClientSessionOptions = {},
-  ): Attempt {
+  ): Http2Attempt {
     const session = connect(url, {
       ...options,
       settings: { enablePush: false, initialWindowSize: flowControlWindowBytes },
@@ -87,28 +84,26 @@ export class Connection {
     });
     session.unref();
     // What is wrong with it ends it, and its calls say so.
-    let isStrange = false;
-    session.on("error", ({ code }: NodeJS.ErrnoException) => (isStrange ||= code === "ERR_HTTP2_ERROR"));
-    const ready = new Promise<Connection | undefined>((resolve) => {
+    let isProtocolError = false;
+    session.on("error", ({ code }: NodeJS.ErrnoException) => (isProtocolError ||= code === "ERR_HTTP2_ERROR"));
+    const ready = new Promise<Http2Connection | undefined>((resolve) => {
       session.once("remoteSettings", () => {
         session.setLocalWindowSize(flowControlWindowBytes);
-        resolve(new Connection(session, identity));
+        resolve(new Http2Connection(session, identity));
       });
       session.once("close", () => resolve(undefined));
     });
-    return { ready, cancel: () => session.destroy(), isStrange: () => isStrange };
+    return { ready, cancel: () => session.destroy(), isProtocolError: () => isProtocolError };
   }
 
-  /** Whether it takes calls. */
   get isOpen(): boolean {
     return !this.session.closed && !this.session.destroyed;
   }
 
-  /** Begins a call, which the node may take `timeoutMs` to answer, or as long as it likes. */
   call(path: string, timeoutMs: number | undefined, events: CallEvents, trace?: TraceHeaders): Call {
     this.calls++;
     if (this.calls === 1) this.session.ref();
-    this.timer ??= setTimeout(() => this.ask(), keepaliveMs).unref();
+    this.timer ??= setTimeout(() => this.keepAlive(), keepaliveMs).unref();
     const ended = (how: Ended): void => {
       this.release();
       events.ended(how);
@@ -117,20 +112,17 @@ export class Connection {
     const responded = ({ server, via }: IncomingHttpHeaders): void => {
       this.isProxied ||= server !== undefined || via !== undefined;
     };
-    return new Call(this.session, path, timeoutMs, { ...events, responded, ended }, this.identity.token, trace);
+    return new Http2Call(this.session, path, timeoutMs, { ...events, responded, ended }, this.identity.token, trace);
   }
 
-  /** Calls back once the other end shows that it is there, if it does. */
-  askForLife(onAlive: () => void): void {
+  ping(onAlive: () => void): void {
     if (!this.session.destroyed) this.session.ping((error) => error === null && onAlive());
   }
 
-  /** Ends it at once, with all its calls. */
   destroy(): void {
     this.session.destroy();
   }
 
-  /** Closes it once no call runs on it. */
   retire(): void {
     this.retired = true;
     if (this.calls === 0) this.session.destroy();
@@ -144,13 +136,13 @@ export class Connection {
   }
 
   /** Ends the connection if its other end is gone without a word. */
-  private ask(): void {
+  private keepAlive(): void {
     this.timer = undefined;
     if (this.session.destroyed) return;
     const silence = setTimeout(() => this.session.destroy(), keepaliveTimeoutMs).unref();
     this.session.ping(() => {
       clearTimeout(silence);
-      if (this.calls > 0) this.timer ??= setTimeout(() => this.ask(), keepaliveMs).unref();
+      if (this.calls > 0) this.timer ??= setTimeout(() => this.keepAlive(), keepaliveMs).unref();
     });
   }
 }

@@ -1,0 +1,37 @@
+import type { Call, CallEvents } from "./call.ts";
+import type { TraceHeaders } from "./tracing.ts";
+
+/** Carries all calls of a client to the nodes. The default uses HTTP/2; embedded nodes and the simulator use no sockets. */
+export interface Transport {
+  /** Starts connecting to the node at `url`. */
+  connect(url: string): ConnectAttempt;
+  /**
+   * Explains why some of these URLs are unreachable, as text to append to an error message. Resolves with an empty
+   * string if no cause is known. Never rejects.
+   */
+  diagnose(urls: readonly string[]): Promise<string>;
+}
+
+/** A connection attempt in progress. */
+export interface ConnectAttempt {
+  /** Resolves with the connection, or with undefined if the attempt failed or was cancelled. Never rejects. */
+  readonly ready: Promise<Connection | undefined>;
+  /** Abandons the attempt. */
+  readonly cancel: () => void;
+}
+
+/** A connection to one node, shared by any number of concurrent calls. */
+export interface Connection {
+  /** Whether the connection accepts new calls. */
+  readonly isOpen: boolean;
+  /** Whether a response came through an HTTP proxy. Known before the first write, which always follows a response. */
+  readonly isProxied: boolean;
+  /** Starts a call of the gRPC method at `path`. The node is given `timeoutMs` to respond; undefined means no deadline. */
+  call(path: string, timeoutMs: number | undefined, events: CallEvents, trace?: TraceHeaders): Call;
+  /** Sends a ping and invokes `onAlive` if the node responds. */
+  ping(onAlive: () => void): void;
+  /** Closes the connection immediately, which ends all its calls. */
+  destroy(): void;
+  /** Closes the connection as soon as it has no active calls. */
+  retire(): void;
+}
