@@ -12,25 +12,25 @@ import { traceHeadersOf } from "./tracing.ts";
 import type { ConnectAttempt, Connection, Transport } from "./transport.ts";
 import { type Answered, callUnary } from "./unary-call.ts";
 
-/** One node's address with the connection to it, and what this client thinks of it. */
+/** A node's URL, the connection to it, and the client's view of its health. */
 export class Endpoint {
   readonly url: string;
-  /** When anything was last heard from it, by {@link now}. */
+  /** When the last message from the node arrived, by {@link now}. */
   heardAt: number = Number.NEGATIVE_INFINITY;
-  /** Whether it has shown, on this connection, that it belongs to the cluster. */
+  /** Whether the node has reported the expected cluster id on this connection. */
   familiar = false;
-  /** It is the last choice until then; Infinity until it answers well. */
+  /** Other endpoints are preferred until this time. Infinity means until an operation succeeds here. */
   avoidUntil: number = Number.NEGATIVE_INFINITY;
   private readonly transport: Transport;
   private connection: Connection | undefined;
   private opening: ConnectAttempt | undefined;
-  /** Ends the search for another connection, while the one there is may be dead. */
+  /** Cancels the attempt to replace a connection that is suspected to be dead. */
   private calm: (() => void) | undefined;
-  /** When it may be tried again to connect. */
+  /** The earliest time of the next connection attempt. */
   private connectAt: number = Number.NEGATIVE_INFINITY;
   private retired = false;
   private session: Session | undefined;
-  /** It said that it is about to stop: what it still answers makes it no better choice. */
+  /** The node is draining, so a successful response does not make it preferable again. */
   private leaving = false;
   private hasSessions = true;
 
@@ -39,29 +39,29 @@ export class Endpoint {
     this.transport = transport;
   }
 
-  /** It answered well. */
+  /** Records a successful response. */
   worked(): void {
     this.heardAt = now();
     if (!this.leaving) this.avoidUntil = Number.NEGATIVE_INFINITY;
   }
 
-  /** It did not answer, or could not serve. */
+  /** Records that the node did not respond or could not serve a request. */
   failed(): void {
     this.avoidUntil = Math.max(this.avoidUntil, now() + avoidMs);
   }
 
-  /** It belongs to another cluster. */
+  /** Records that the node belongs to a different cluster. */
   foreign(): void {
     this.familiar = false;
     this.avoidUntil = Math.max(this.avoidUntil, now() + avoidForeignMs);
   }
 
-  /** It says itself that it serves nobody. */
+  /** Records that the node has reported that it no longer serves requests. */
   dropped(): void {
     this.avoidUntil = Number.POSITIVE_INFINITY;
   }
 
-  /** Waits for a connection. `failed` is certain for now: nobody listens there. */
+  /** Waits for a connection. Resolves with `failed` if the node currently accepts no connections. */
   async connected(limitMs: number, signal: AbortSignal): Promise<"ready" | "failed" | "late" | "stopped"> {
     if (this.retired) return "failed";
     if (this.connection?.isOpen === true) return "ready";
@@ -77,13 +77,13 @@ export class Endpoint {
     return waited.value === undefined || this.retired ? "failed" : "ready";
   }
 
-  /** The session to send an operation on without asking anything before; undefined if there is none. */
+  /** Returns the open session if an operation may be sent without a liveness check first. */
   ready(kind: Kind, time: number): Session | undefined {
     if (kind === "write" && !(this.familiar && time - this.heardAt < trustMs)) return undefined;
     return this.session?.isOpen === true ? this.session : undefined;
   }
 
-  /** One operation, given up at the limit and by the signal. There must be a connection. */
+  /** Runs one operation until `limitMs` expires or the signal aborts. Requires an open connection. */
   async operate(
     operation: SessionOperation,
     kind: Kind,
@@ -106,7 +106,7 @@ export class Endpoint {
     return callUnary(this, operation, limitMs, signal);
   }
 
-  /** One call with one answer, cancelled at the limit and by the signal. */
+  /** Makes a unary call, which is cancelled when `limitMs` expires or the signal aborts. */
   async unary<Request, Response>(
     method: Method<Request, Response>,
     request: Request,
@@ -118,10 +118,10 @@ export class Endpoint {
     if (answer.kind !== "answered") return answer;
     const [response] = responses;
     if (response !== undefined) return { kind: "answered", response };
-    return { kind: "refused", error: failure(status.INTERNAL, "the answer is empty") };
+    return { kind: "refused", error: failure(status.INTERNAL, "the node sent an empty response") };
   }
 
-  /** One call with a stream of answers, which is answered itself when the stream ends well. */
+  /** Makes a server-streaming call. Resolves as `answered` when the stream ends with status OK. */
   stream<Request, Response>(
     { path, requestSerialize, responseDeserialize }: Method<Request, Response>,
     request: Request,
@@ -137,7 +137,7 @@ export class Endpoint {
         offAbort(signal, stop);
         resolve(answer);
       };
-      // A little less than the limit, so that the node has the last word.
+      // The node gets a slightly shorter deadline, so that its error, which states the outcome, arrives in time.
       const nodeMs = Math.max(1, Math.floor(limitMs - Math.min(answerReserveMs, limitMs / 4)));
       const events: CallEvents = {
         message: (bytes) => {
@@ -162,20 +162,20 @@ export class Endpoint {
     });
   }
 
-  /** Begins a call of many messages each way, which lasts as long as both ends like. Undefined without a connection. */
+  /** Starts a bidirectional streaming call without a deadline. Returns undefined if there is no connection. */
   begin(path: string, events: CallEvents): Call | undefined {
     const { connection } = this;
     return connection === undefined || this.retired ? undefined : connection.call(path, undefined, events);
   }
 
-  /** Ends the connection, with all that runs on it. */
+  /** Closes the connection immediately and ends all its calls. */
   stop(): void {
     this.calm?.();
     this.session?.stopAll();
     this.connection?.destroy();
   }
 
-  /** Closes the connection once no call uses it. */
+  /** Closes the connection as soon as it has no active calls. */
   retire(): void {
     this.retired = true;
     this.calm?.();
@@ -195,8 +195,9 @@ export class Endpoint {
   }
 
   /**
-   * After a cut the network wakes a connection up seconds late. If this one gives no sign of life before another one to
-   * the same address is there, that takes its place, and what was read on the old one is asked again.
+   * Replaces a connection that may be dead. After a partition, TCP backoff can stall a connection for seconds. If a new
+   * connection is established before this one answers a ping, the new one takes over and pending reads are retried on
+   * it.
    */
   private doubt(connection: Connection): void {
     if (this.calm !== undefined || connection !== this.connection) return;
@@ -229,7 +230,7 @@ export class Endpoint {
     old?.retire();
   }
 
-  /** Behind a new connection may be another process. */
+  /** Resets what is known about the node, because a new connection may reach a different process. */
   private forget(): void {
     this.familiar = false;
     this.leaving = false;
@@ -238,7 +239,7 @@ export class Endpoint {
 
   private opened(connection: Connection): Session {
     if (this.session !== undefined) return this.session;
-    // What a session of an earlier connection tells says nothing of this one.
+    // Events from the session of a previous connection do not apply to the current one.
     const isCurrent = (): boolean => connection === this.connection;
     const session: Session = new Session(connection, {
       heard: () => (this.heardAt = now()),
@@ -266,7 +267,7 @@ export class Endpoint {
   }
 }
 
-/** A call of a session as a promise. */
+/** Wraps a session call in a promise. */
 function waitFor(
   operation: SessionOperation,
   kind: Kind,

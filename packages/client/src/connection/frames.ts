@@ -1,6 +1,6 @@
 const headBytes = 5;
 
-/** One message as it travels in a gRPC stream: a flag that says it is not compressed, its length, and the message. */
+/** Frames a message for a gRPC stream: a compression flag (0), the length, and the message. */
 export function frameOf(message: Uint8Array): Buffer {
   const frame = Buffer.allocUnsafe(headBytes + message.length);
   frame[0] = 0;
@@ -9,14 +9,17 @@ export function frameOf(message: Uint8Array): Buffer {
   return frame;
 }
 
-/** Takes the messages of a gRPC stream out of its pieces. */
+/** Reassembles the messages of a gRPC stream from chunks. */
 export class FrameReader {
   #pieces: Buffer[] = [];
   #bytes = 0;
-  /** Of the message that has begun. */
+  /** The length of the message being read, once its prefix has arrived. */
   #length: number | undefined;
 
-  /** The messages that are whole now. Throws on a compressed one: nobody was told that it would be understood. */
+  /**
+   * Returns the messages that this chunk completes. Throws on a compressed message: the client never offers
+   * compression.
+   */
   push(piece: Buffer): readonly Buffer[] {
     const messages: Buffer[] = [];
     this.#pieces.push(piece);
@@ -25,7 +28,7 @@ export class FrameReader {
       if (this.#length === undefined) {
         if (this.#bytes < headBytes) return messages;
         const head = this.#take(headBytes);
-        if (head[0] !== 0) throw new Error("the answer is compressed");
+        if (head[0] !== 0) throw new Error("compressed responses are not supported");
         this.#length = head.readUInt32BE(1);
       }
       if (this.#bytes < this.#length) return messages;

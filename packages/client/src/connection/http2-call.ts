@@ -13,7 +13,7 @@ interface Http2CallEvents extends CallEvents {
   responded(headers: IncomingHttpHeaders): void;
 }
 
-/** What HTTP says of a call that never reached a gRPC server. Codes and words are those of the gRPC library. */
+/** The gRPC status for an HTTP error from a proxy or other non-gRPC server. Codes and messages match grpc-js. */
 const codeByHttpStatus: ReadonlyMap<number | undefined, number> = new Map([
   [400, status.INTERNAL],
   [401, status.UNAUTHENTICATED],
@@ -25,7 +25,7 @@ const codeByHttpStatus: ReadonlyMap<number | undefined, number> = new Map([
   [504, status.UNAVAILABLE],
 ]);
 
-/** A gRPC call as a stream of HTTP/2. */
+/** A gRPC call on an HTTP/2 stream. */
 export class Http2Call implements Call {
   private readonly connection: ClientHttp2Session;
   private readonly events: Http2CallEvents;
@@ -51,7 +51,7 @@ export class Http2Call implements Call {
 
   write(message: Uint8Array): boolean {
     const { stream } = this;
-    // Its own answer would leave the connection idle between two large messages.
+    // The stream's own high-water mark is so low that the connection would idle between two large messages.
     return stream === undefined || stream.write(frameOf(message)) || stream.writableLength < unsentBytesMax;
   }
 
@@ -71,7 +71,7 @@ export class Http2Call implements Call {
     this.stream?.close(constants.NGHTTP2_CANCEL);
   }
 
-  /** Undefined if the connection was closed meanwhile. */
+  /** Opens the stream. Returns undefined if the connection has been closed. */
   private begin(
     path: string,
     timeoutMs: number | undefined,
@@ -86,7 +86,7 @@ export class Http2Call implements Call {
         "content-type": "application/grpc",
         te: "trailers",
         ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
-        // At most eight digits are allowed.
+        // The gRPC protocol allows at most eight digits.
         ...(timeoutMs === undefined ? {} : { "grpc-timeout": `${Math.min(timeoutMs, 99_999_999)}m` }),
         ...trace,
       });
@@ -96,17 +96,17 @@ export class Http2Call implements Call {
     stream.on("response", (headers) => {
       this.httpStatus = headers[":status"];
       this.events.responded(headers);
-      // A call that ends at once has its trailers there.
+      // A trailers-only response carries its status in the headers.
       if (headers["grpc-status"] !== undefined) this.trailers = headers;
     });
     stream.on("trailers", (trailers) => (this.trailers = trailers));
     stream.on("data", (piece: Buffer) => this.receive(piece));
     stream.on("drain", () => this.events.drained?.());
-    // A server may end a call of which there could be more.
+    // The server may end the call while the request stream is still open.
     stream.on("end", () => {
       if (!stream.writableEnded) this.cancel();
     });
-    // Its end says the same.
+    // The close event reports the same error.
     stream.on("error", () => undefined);
     stream.on("close", () => this.events.ended(this.endOf(stream.rstCode)));
     return stream;
@@ -124,9 +124,9 @@ export class Http2Call implements Call {
 
   private endOf(resetCode: number): Ended {
     const { connection, httpStatus, trailers, fault } = this;
-    if (fault !== undefined) return failure(status.INTERNAL, `the answer cannot be read: ${fault.message}`);
+    if (fault !== undefined) return failure(status.INTERNAL, `the response cannot be read: ${fault.message}`);
     if (trailers !== undefined) return endOfTrailers(trailers);
-    // The server promises that it has not begun. One that has answered already had, whatever a proxy makes of its end.
+    // REFUSED_STREAM guarantees that the request was not processed, unless a proxy sends it after a response.
     if (resetCode === constants.NGHTTP2_REFUSED_STREAM && httpStatus === undefined) return { kind: "unsent" };
     if (httpStatus === 413) {
       return failure(
@@ -143,7 +143,10 @@ export class Http2Call implements Call {
   }
 }
 
-/** What the trailers say: the two plain ones decide, the details, which some proxies drop, add the facts. */
+/**
+ * Decodes the trailers. The reason and outcome come from their own trailers, because some proxies drop the binary
+ * details.
+ */
 function endOfTrailers(trailers: IncomingHttpHeaders): Ended {
   const code = Number(trailers["grpc-status"]);
   if (code === status.OK) return { kind: "ok" };

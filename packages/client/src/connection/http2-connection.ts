@@ -14,13 +14,13 @@ import { secure } from "../tls/secure.ts";
 import type { TraceHeaders } from "./tracing.ts";
 import type { ConnectAttempt, Connection } from "./transport.ts";
 
-/** A connection that is being had. */
+/** A connection attempt that can report why it failed. */
 interface Http2Attempt extends ConnectAttempt {
-  /** Whether it failed because the other end answered, and not as an HTTP/2 server does. */
+  /** Whether the attempt failed because the server responded with something other than HTTP/2. */
   readonly isProtocolError: () => boolean;
 }
 
-/** A connection to a node. It keeps the process alive only while a call runs on it. */
+/** An HTTP/2 connection to a node. It keeps the process alive only while it has active calls. */
 export class Http2Connection implements Connection {
   isProxied = false;
   private readonly session: ClientHttp2Session;
@@ -35,8 +35,8 @@ export class Http2Connection implements Connection {
   }
 
   /**
-   * Connects, at an `https://` URL only to whom the certificate there is for. A client that was told what TLS needs uses it
-   * as well where a node has been started anew with it, and its members' list does not say so yet.
+   * Connects to a URL, and verifies the server certificate for `https://`. A client with TLS options also tries TLS on
+   * an `http://` URL, because a node may have restarted with TLS before the member list shows its new URL.
    */
   static open(url: string, encryption: Encryption): Http2Attempt {
     if (url.startsWith("https:")) return Http2Connection.openSecurely(url, encryption);
@@ -60,7 +60,7 @@ export class Http2Connection implements Connection {
         attempt = Http2Connection.begin(url, encryption, { createConnection: () => socket });
         return attempt.ready;
       },
-      // Whoever needs to know why asks again (mistaken.ts).
+      // Transport.diagnose finds the cause if the caller needs it.
       () => undefined,
     );
     const cancel = (): void => {
@@ -79,11 +79,11 @@ export class Http2Connection implements Connection {
     const session = connect(url, {
       ...options,
       settings: { enablePush: false, initialWindowSize: flowControlWindowBytes },
-      // What is under way is bounded by the operations of the client.
+      // The client's limit on pending operations already bounds the memory.
       maxSessionMemory: Number.MAX_SAFE_INTEGER,
     });
     session.unref();
-    // What is wrong with it ends it, and its calls say so.
+    // An error closes the connection, and each call then reports it.
     let isProtocolError = false;
     session.on("error", ({ code }: NodeJS.ErrnoException) => (isProtocolError ||= code === "ERR_HTTP2_ERROR"));
     const ready = new Promise<Http2Connection | undefined>((resolve) => {
@@ -135,7 +135,7 @@ export class Http2Connection implements Connection {
     if (this.retired) this.session.destroy();
   }
 
-  /** Ends the connection if its other end is gone without a word. */
+  /** Sends a keepalive ping, and closes the connection if no reply arrives in time. */
   private keepAlive(): void {
     this.timer = undefined;
     if (this.session.destroyed) return;

@@ -10,8 +10,8 @@ export function http2Transport(encryption: Encryption = new Renewal(undefined)):
 }
 
 /**
- * Connects as soon as that can be done. The network repeats the first word of a connection after ever longer pauses: one
- * that was begun during a cut goes on sleeping when the cut is over. So others are begun beside it.
+ * Connects as soon as the node is reachable. TCP retransmits a SYN with exponential backoff, so an attempt started
+ * during a partition stays idle after the partition heals. New attempts are therefore started in parallel.
  */
 function dial(url: string, encryption: Encryption): ConnectAttempt {
   const attempts = new Set<ConnectAttempt>();
@@ -50,7 +50,7 @@ function dial(url: string, encryption: Encryption): ConnectAttempt {
       if (attempts.delete(attempt)) attempt.cancel();
     });
   };
-  // The first has all the time there is: the node may be far away.
+  // The first attempt gets the whole timeout, because the latency to the node may be high.
   begin();
   after(anewMs, beginAnew);
   after(approachMs, () => end(undefined));

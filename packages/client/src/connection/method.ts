@@ -6,12 +6,12 @@ export interface Method<Request, Response> {
   readonly responseDeserialize: (bytes: Buffer) => Response;
 }
 
-/** How a call ended. */
+/** The result of a call: the response, or the reason there is none. */
 export type Answer<Response> =
   | { readonly kind: "answered"; readonly response: Response }
   | Exclude<Unanswered, { readonly kind: "unsupported" }>;
 
-/** A node that can be called. */
+/** The target of unary calls. */
 export interface Callee {
   unary<Request, Response>(
     method: Method<Request, Response>,

@@ -11,7 +11,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-/** A read that only notes how it ended. */
+/** A read that only records why it failed. */
 class Read extends SessionCall {
   why: Unanswered | undefined;
 
@@ -26,13 +26,13 @@ class Read extends SessionCall {
   }
 }
 
-/** A call that has room for one message. */
+/** A call whose send buffer is full after one message. */
 class FullCall {
   readonly write = vi.fn<(message: Buffer) => boolean>(() => false);
   readonly end = vi.fn<() => void>();
 }
 
-it("keeps nothing of what is given up while its stream takes nothing, so that it ends when it is not used", () => {
+it("drops expired calls while the stream is blocked, so that the idle session closes", () => {
   const stream = new FullCall();
   const connection = { call: () => stream } as unknown as Connection;
   const closed = vi.fn<() => void>();

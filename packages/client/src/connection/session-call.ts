@@ -1,30 +1,30 @@
 import type { SessionAnswer, SessionFailure, SessionHeader, SessionOperation } from "@quorate/protos/contract";
 import type { Kind } from "../failure.ts";
 
-/** Why a call of a session has no answer. */
+/** The reason a session call has no response. */
 export type Unanswered =
-  /** The request may have left, or the node refused it. */
+  /** The node returned an error, or the stream failed after the request may have been sent. */
   | { readonly kind: "refused"; readonly error: SessionFailure }
-  /** The request certainly never left. */
+  /** The request was definitely not sent. */
   | { readonly kind: "unsent" }
   | { readonly kind: "late" }
-  /** It was given up; `sent` tells whether it may have left. */
+  /** The call was cancelled; `sent` is true if the request may have been sent. */
   | { readonly kind: "stopped"; readonly sent: boolean }
-  /** The node has no sessions. */
+  /** The node does not support sessions. */
   | { readonly kind: "unsupported" };
 
-/** One operation on its way through a session, which keeps its books here. It ends by one of the two methods. */
+/** One pending operation of a session, with the session's bookkeeping. It ends with `answered` or `failed`. */
 export abstract class SessionCall {
   readonly operation: SessionOperation;
   readonly kind: Kind;
-  /** Set if the session that was given the call was full and passed it on. */
+  /** The session that took over the call because the original one was full. */
   movedTo: { stop(call: SessionCall): void } | undefined;
   id = 0;
   beganAt = 0;
   deadline = 0;
-  /** Whether it was handed to the stream. */
+  /** Whether the request was written to the stream. */
   sent = false;
-  /** Whether nobody waits for it any more. */
+  /** Whether the call has expired or was cancelled. */
   over = false;
 
   constructor(operation: SessionOperation, kind: Kind) {
@@ -36,7 +36,7 @@ export abstract class SessionCall {
   abstract failed(why: Unanswered): void;
 }
 
-/** The bytes of an operation that may be many. */
+/** Returns the size in bytes of the potentially large fields of an operation. */
 export function sizeOf(operation: SessionOperation): number {
   switch (operation.kind) {
     case "put":

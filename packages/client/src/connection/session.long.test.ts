@@ -8,7 +8,7 @@ afterEach(() => {
   FakeNode.hasSessions = true;
 });
 
-/** The results of these promises; a rejection counts as its error. */
+/** Resolves with the value or the rejection reason of each promise. */
 function settled(promises: readonly Promise<unknown>[]): Promise<unknown[]> {
   return Promise.all(promises.map((promise) => promise.catch((error: unknown) => error)));
 }
@@ -28,7 +28,7 @@ describe("a session", () => {
     expect(node.sessions.size).toBe(1);
   });
 
-  it("keeps messages small, and sends what is larger alone", async () => {
+  it("limits the message size, and sends a larger operation in its own message", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     await client.put("first", "v");
@@ -39,7 +39,7 @@ describe("a session", () => {
     expect(await client.get("k5")).toMatchObject({ value: new Uint8Array(1_500 * 1024) });
   });
 
-  it("gives every caller its own answer, in whichever order they come", async () => {
+  it("matches responses to callers in any order", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     const waiting: (() => void)[] = [];
@@ -61,7 +61,7 @@ describe("a session", () => {
     }
   });
 
-  it("takes 10 000 operations at a time", async () => {
+  it("accepts 10,000 concurrent operations", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     await client.put("first", "v");
@@ -70,7 +70,7 @@ describe("a session", () => {
     expect(node.values.size).toBe(10_001);
   });
 
-  it("that breaks leaves writes unknown and sends them no second time, and reads go elsewhere", async () => {
+  it("that breaks reports writes as unknown without retrying them, and retries reads elsewhere", async () => {
     const [first, second] = await nodes(2);
     const client = clientOf([first, second]);
     await client.put("k", "v");
@@ -87,7 +87,7 @@ describe("a session", () => {
     expect(second.count("Put")).toBe(0);
   });
 
-  it("of a node that drains answers what was sent, while all that is new goes elsewhere", async () => {
+  it("of a draining node completes sent operations, and new ones go to another node", async () => {
     const [first, second] = await nodes(2);
     const client = clientOf([first, second]);
     await client.put("k", "v");
@@ -109,7 +109,7 @@ describe("a session", () => {
     expect(first.count("Put")).toBe(21);
   });
 
-  it("that the node ends in order has applied nothing of what it left unanswered, which goes elsewhere", async () => {
+  it("that the node ends cleanly retries its unanswered operations elsewhere", async () => {
     const [first, second] = await nodes(2);
     const client = clientOf([first, second]);
     await client.put("k", "v");
@@ -121,7 +121,7 @@ describe("a session", () => {
     expect(second.count("Put")).toBe(10);
   });
 
-  it("is given up when what it answers cannot be read, and another one is opened", async () => {
+  it("is replaced when a response cannot be decoded", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     await client.put("k", "v");
@@ -134,7 +134,7 @@ describe("a session", () => {
     expect(await client.put("k", "w")).toMatchObject({ created: false });
   });
 
-  it("leaves a write unknown whose answer is empty, or that of another operation", async () => {
+  it("reports a write as unknown if its response is empty or of the wrong kind", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     node.on["Put"] = never;
@@ -150,7 +150,7 @@ describe("a session", () => {
     }
   });
 
-  it("is closed when it is not used, and opened again when it is", async () => {
+  it("closes when idle, and reopens on the next operation", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     await client.put("k", "v");
@@ -160,7 +160,7 @@ describe("a session", () => {
     expect(node.sessions.size).toBe(1);
   });
 
-  it("is not closed while an operation waits, however long", async () => {
+  it("stays open while an operation is pending", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     await client.put("k", "v");
@@ -171,14 +171,14 @@ describe("a session", () => {
       return { revision: "late", version: 2, created: false };
     };
     const write = client.put("k", "w");
-    // Longer than an idle session lives.
+    // Longer than the idle timeout of a session.
     await new Promise((resolve) => setTimeout(resolve, 2_300));
     expect(node.sessions.size).toBe(1);
     answer();
     expect(await write).toMatchObject({ revision: "late" });
   });
 
-  it("is not asked for again from a node that has none, until it was restarted", async () => {
+  it("is not requested again from a node without sessions until the node restarts", async () => {
     FakeNode.hasSessions = false;
     const [node] = await nodes(1);
     const client = clientOf([node]);
@@ -191,7 +191,7 @@ describe("a session", () => {
     expect(node.messages.length).toBeGreaterThan(0);
   });
 
-  it("says of what was never handed to a node that reads nothing that it is not applied", async () => {
+  it("reports unsent operations as not applied when the node stops reading", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     await client.put("k", "v");
@@ -200,19 +200,19 @@ describe("a session", () => {
     const outcomes = (await settled(writes)).map((error) => (error as { readonly outcome: unknown }).outcome);
     expect(new Set(outcomes)).toEqual(new Set(["unknown", "not-applied"]));
     for (const session of node.sessions) session.resume();
-    // What was handed to it arrives before this does.
+    // The requests that were sent arrive before this one.
     await client.get("k");
     const applied = outcomes.filter((outcome, index) => outcome === "not-applied" && node.values.has(`k${index}`));
     expect(applied).toEqual([]);
   });
 
-  it("that breaks before a write was handed to it lets the write go elsewhere", async () => {
+  it("that breaks before a write was sent retries the write elsewhere", async () => {
     const [first, second] = await nodes(2);
     const client = clientOf([first, second]);
     await client.put("k", "v");
     for (const session of first.sessions) session.pause();
     const writes = settled(times(60, (index) => client.put(`k${index}`, new Uint8Array(1024 * 1024))));
-    // The stream takes what it has room for in the next turn of the event loop.
+    // The stream fills its send buffer in the next turn of the event loop.
     for (let turn = 0; turn < 2; turn++) await new Promise((resolve) => setImmediate(resolve));
     first.kill();
     const results = await writes;
@@ -222,7 +222,7 @@ describe("a session", () => {
     expect(second.count("Put")).toBeGreaterThan(20);
   });
 
-  it("takes back an operation whose signal fires before it was handed over", async () => {
+  it("does not send an operation whose signal aborts while it is queued", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     await client.put("k", "v");
@@ -234,7 +234,7 @@ describe("a session", () => {
     expect(node.count("Put")).toBe(2);
   });
 
-  it("gives an operation up at once whose signal fires later, and ignores its answer", async () => {
+  it("cancels a sent operation immediately when its signal aborts, and ignores the response", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node]);
     await client.put("k", "v");
@@ -253,13 +253,13 @@ describe("a session", () => {
 });
 
 describe("the operations of a client", () => {
-  it("are refused beyond a number, and taken again when there are fewer", async () => {
+  it("are rejected above the concurrency limit, and accepted again below it", async () => {
     const [node] = await nodes(1);
     const client = clientOf([node], { timeoutMs: 60_000 });
     await client.put("k", "v");
     node.paused = true;
     const stop = new AbortController();
-    // Those that are stopped make room again.
+    // Cancelled operations no longer count towards the limit.
     const some = settled(times(10, () => client.get("k", { signal: stop.signal })));
     const rest = settled(times(operationsMax - 10, () => client.put("k", "v")));
     expect(await failureOf(client.put("k", "v"))).toMatchObject({

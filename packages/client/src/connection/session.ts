@@ -23,32 +23,32 @@ const frameHeaderBytes = 5;
 /** Encodes requests only to measure them. */
 const scratch = new WireWriter();
 
-/** What a session tells of itself. */
+/** The events that a session reports to its endpoint. */
 export interface SessionEvents {
-  /** A message came. */
+  /** A message arrived. */
   heard(): void;
-  /** Nothing was heard since a write was sent, for as long as an endpoint is trusted to be alive. */
+  /** No message has arrived for `silenceMs` since a write was sent. */
   silent(): void;
-  /** Nothing came for a while, though an answer is due: the connection may be dead. */
+  /** No message has arrived for `doubtMs` although a response is pending, so the connection may be dead. */
   doubted(): void;
   /** The node is about to stop. */
   draining(): void;
-  /** It takes no more calls, but may still answer some. */
+  /** The session accepts no more calls, but pending calls may still complete. */
   closed(): void;
   /** The session for calls that no longer fit into this one. */
   successor(): Session;
-  /** It is over, and all its calls have been told. Called once, after `closed`. */
+  /** The stream has ended, and the remaining calls are about to fail. Invoked once, after `closed`. */
   ended(how: "ok" | "broken" | "unsupported"): void;
 }
 
-/** The client's end of one `Session.Operate` stream. All calls of a tick travel in one message. */
+/** The client side of one `Session.Operate` stream. All calls of one event loop turn are sent in one message. */
 export class Session {
   private readonly connection: Connection;
   private readonly events: SessionEvents;
   private readonly stream: Call;
   private readonly writer = new WireWriter();
   private readonly calls = new Map<number, SessionCall>();
-  /** Those of the calls that were not handed to the stream; some of them may have been given up. */
+  /** The calls that have not been written to the stream, including cancelled ones. */
   private queue: SessionCall[] = [];
   private nextId = 1;
   /** An upper bound of the stream's size once the queue is written. */
@@ -76,12 +76,12 @@ export class Session {
     this.wake(this.usedAt + sessionIdleMs);
   }
 
-  /** Whether it takes calls. */
+  /** Whether the session accepts new calls. */
   get isOpen(): boolean {
     return this.state === "open";
   }
 
-  /** Takes a call, to be given up at the limit. Its answer comes later, never within. */
+  /** Queues a call that times out after `limitMs`. The call never completes synchronously. */
   send(call: SessionCall, limitMs: number): void {
     if (this.connection.isProxied && !this.reserve(call)) return this.passOn(call, limitMs);
     this.usedAt = now();
@@ -101,19 +101,19 @@ export class Session {
     });
   }
 
-  /** Gives a call up. */
+  /** Cancels a call. */
   stop(call: SessionCall): void {
     if (call.movedTo !== undefined && call.movedTo !== this) call.movedTo.stop(call);
     else if (this.drop(call)) call.failed({ kind: "stopped", sent: call.sent });
   }
 
-  /** Gives all calls up, and ends at once. */
+  /** Cancels all calls and the stream. */
   stopAll(): void {
     for (const call of this.calls.values()) this.stop(call);
     this.stream.cancel();
   }
 
-  /** Asks by another session, too, what can be asked twice. */
+  /** Sends the pending reads on another session as well. The first response wins. */
   repeatReads(other: Session): void {
     const time = now();
     for (const call of this.calls.values()) {
@@ -125,7 +125,7 @@ export class Session {
     }
   }
 
-  /** Takes no more calls, and ends once those it has are answered. */
+  /** Stops accepting calls, and ends the stream once the pending calls have completed. */
   close(): void {
     if (this.state !== "open") return;
     this.state = "closed";
@@ -163,7 +163,7 @@ export class Session {
       const call = queue[taken++];
       if (call === undefined || call.over) continue;
       const { operation } = call;
-      // What is larger than a message travels alone.
+      // An operation above the message size limit is sent in its own message.
       if (writer.length > 0 && writer.length + sizeOf(operation) > sessionMessageBytesMax) this.write();
       const left = call.deadline - time;
       const nodeMs = Math.max(1, Math.floor(left - Math.min(answerReserveMs, left / 4)));
@@ -183,7 +183,7 @@ export class Session {
   private receive(message: Buffer): void {
     this.heardAt = now();
     this.events.heard();
-    // Whatever cannot be read, the answers in it are lost: the stream ends.
+    // A decoding error ends the stream, because the responses in the message are lost.
     const { header, responses, draining } = readResponses(message);
     for (const response of responses) this.answer(response, header ?? null);
     if (draining) this.leave();
@@ -191,15 +191,16 @@ export class Session {
 
   private answer({ id, result }: ReceivedResponse, header: SessionHeader | null): void {
     const call = this.calls.get(id);
-    // It was given up.
+    // The call has expired or was cancelled.
     if (call === undefined) return;
     this.calls.delete(id);
-    if (result === undefined) call.failed({ kind: "refused", error: failure(status.INTERNAL, "the answer is empty") });
+    if (result === undefined)
+      call.failed({ kind: "refused", error: failure(status.INTERNAL, "the node sent an empty response") });
     else if (result.kind === "error") call.failed({ kind: "refused", error: result });
     else call.answered(result, header);
   }
 
-  /** What was not sent goes elsewhere, what was is still answered. */
+  /** Handles a draining node: queued calls are retried elsewhere, and sent calls still get their responses. */
   private leave(): void {
     this.events.draining();
     const queue = this.queue;
@@ -208,7 +209,7 @@ export class Session {
     this.close();
   }
 
-  /** The stream is over. If it ended well, the node started nothing that it has not answered. */
+  /** Handles the end of the stream. Status OK guarantees that the node started no operation that it did not answer. */
   private end(how: Ended): void {
     if (this.state === "open") this.events.closed();
     this.state = "ended";
@@ -224,7 +225,7 @@ export class Session {
     }
   }
 
-  /** Whether it was still waited for. */
+  /** Removes a call. Returns false if it was no longer pending. */
   private drop(call: SessionCall): boolean {
     call.over = true;
     return this.calls.delete(call.id);
@@ -245,10 +246,10 @@ export class Session {
     this.timer = setTimeout(() => this.sweep(), Math.max(0, Math.ceil(at - now())));
   }
 
-  /** The one timer of all calls: gives up those that are late, notices silence, and closes what is not used. */
+  /** Runs on the timer that all calls share: expires calls, detects a silent node, and closes an idle session. */
   private sweep(): void {
     const time = now();
-    // What was given up while the stream takes nothing must not be kept until it does.
+    // Expired and cancelled calls must not accumulate while the stream is blocked.
     if (this.blocked) this.queue = this.queue.filter(({ over }) => !over);
     let next = Math.max(this.usedAt, this.calls.size > 0 ? time : 0) + sessionIdleMs;
     let isSilent = false;
@@ -270,7 +271,7 @@ export class Session {
   }
 }
 
-/** A read that is asked a second time. How the first ends is not its business, unless it is answered. */
+/** The duplicate of a pending read. Its failure is ignored, because the original call has its own timeout. */
 class RepeatedCall extends SessionCall {
   readonly answered: SessionCall["answered"];
 

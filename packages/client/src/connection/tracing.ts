@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import type * as Api from "@opentelemetry/api";
 
-/** Where every copy of the library, of whatever program, keeps the provider that was registered. */
+/** The global key under which every copy of the OpenTelemetry API stores the registered provider. */
 const registry = Symbol.for("opentelemetry.js.api.1");
 
 /** The W3C Trace Context headers of a span. */
@@ -10,17 +10,17 @@ export interface TraceHeaders {
   readonly tracestate?: string;
 }
 
-/** By the operation of a session, or the request of a call. */
+/** The trace headers of each session operation or request object. */
 let parents: WeakMap<object, TraceHeaders> | undefined;
 let api: typeof Api | undefined;
 
-/** Whether the program traces what it does. It costs a look: the library is only loaded where it does. */
+/** Whether the program has registered a tracer provider. The OpenTelemetry API is loaded only if it has. */
 export function isTraced(): boolean {
   const { [registry]: registered } = globalThis as { [registry]?: { readonly trace?: unknown } };
   return registered?.trace !== undefined;
 }
 
-/** Runs an operation as a span of the program's trace. Whatever is sent for it names that span to the nodes. */
+/** Runs an operation in a client span. Every request for the operation carries that span's trace context. */
 export async function traced<Result>(name: string, sent: object, run: () => Promise<Result>): Promise<Result> {
   api ??= createRequire(import.meta.url)("@opentelemetry/api") as typeof Api;
   const { SpanKind, SpanStatusCode, trace } = api;

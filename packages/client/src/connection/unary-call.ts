@@ -3,20 +3,20 @@ import { safeInteger, services, txnAnswerOf, txnRequestOf } from "@quorate/proto
 import { integer } from "../input/integer.ts";
 import type { Answer, Callee, Method } from "./method.ts";
 
-/** An operation's answer, and who gave it. */
+/** The response to an operation, with the header that identifies the responding node. */
 export interface Answered {
   readonly answer: SessionAnswer;
   readonly header: SessionHeader | null;
 }
 
-/** A received header, its epoch as a number; -1 for one that no epoch reaches. */
+/** Converts a received header. An epoch that is not a safe integer becomes -1. */
 export function headerOf(received: ResponseHeaderReceived | null): SessionHeader | null {
   if (received === null) return null;
   const { clusterId, member, epoch } = received;
   return { clusterId, member, epoch: safeInteger(epoch) ?? -1 };
 }
 
-/** Runs an operation as a call of its own, for nodes that have no sessions. */
+/** Runs an operation as a unary call, for nodes that do not support sessions. */
 export function callUnary(
   endpoint: Callee,
   operation: SessionOperation,
@@ -50,7 +50,7 @@ export function callUnary(
         return { kind: "compareAndSet", revision, version: integer(version) };
       });
     case "execute": {
-      // Only the operations of a transaction have a moment.
+      // The unary request has no timestamp field: only operations in a transaction carry one.
       const { machine, id, transition, inputJson } = operation;
       return ask(Machine.Execute, { machine, id, transition, inputJson }, ({ outputJson, revision, version }) => {
         return { kind: "execute", outputJson, revision, version: integer(version) };
