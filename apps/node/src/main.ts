@@ -13,10 +13,6 @@ if (major < 22 || (major === 22 && minor < 18) || (major === 23 && minor < 8)) {
     await sizeHeap();
     letYoungGrow(false);
   }
-  // Imported only now: an older Node may fail to load the rest, with less clear words.
-  const [verb] = process.argv.slice(2);
-  const isDone =
-    verb === "get" &&
-    (await (await import("./cli/commands/quick-get.ts")).quickGet(process.argv.slice(2), process.env));
-  if (!isDone) await (await import("./cli/main.ts")).main();
+  // Imported after the version check: an older Node.js would fail on these modules with a less helpful error.
+  await (await import("./cli/main.ts")).main();
 }
