@@ -14,6 +14,8 @@ export { keyAfter, withPrefix } from "./content/ranges.ts";
 export { firstPlace } from "./content/search.ts";
 export { Unready } from "./api/unready.ts";
 export { openReplica } from "./open-replica.ts";
+export { defaultReplicaLimits } from "./default-limits.ts";
+export { addMember, removeMember } from "./member-changes.ts";
 export { brandError } from "./api/error-brand.ts";
 export { LostDataError, OperationError, type Outcome, type Reason } from "./api/error.ts";
 export type {

@@ -14,3 +14,6 @@ export {
 export { type Encrypt, PeerCredentials } from "./peer-credentials.ts";
 export { type Place, placeOf, targetOf } from "./target.ts";
 export { type GrpcTransport, type PeerService, createGrpcTransport } from "./transport.ts";
+export { defaultTransportLimits } from "./default-limits.ts";
+export { type PeerTls, type ServeReplicaOptions, type ServedReplica, serveReplica } from "./serve-replica.ts";
+export { deadlineIn, systemClock, systemRandom } from "./system.ts";

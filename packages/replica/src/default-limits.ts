@@ -1,0 +1,35 @@
+import type { ReplicaLimits } from "./api/replica.ts";
+
+const kibibyte = 1024;
+const mebibyte = 1024 * kibibyte;
+
+/**
+ * Limits and timeouts for a replica on a local network, with about 1 GiB of memory and operation deadlines of a few
+ * seconds. Spread it to override single values: `{ ...defaultReplicaLimits, roundMs: 250 }`.
+ */
+export const defaultReplicaLimits: ReplicaLimits = Object.freeze({
+  change: Object.freeze({
+    probeMs: 5_000,
+    reachMs: 10_000,
+    graceMs: 2_000,
+    retryMs: 500,
+    catchUp: "copy",
+    // Leaves the remaining disk and network bandwidth to clients.
+    copyKeysPerSecond: 100_000,
+    copyBytesPerSecond: 64 * mebibyte,
+  }),
+  // Fits a 1 KiB application key behind a prefix.
+  keyBytesMax: 2 * kibibyte,
+  payloadBytesMax: mebibyte,
+  frameBytesMax: 4 * mebibyte,
+  pageBytesMax: mebibyte,
+  pageEntriesMax: 1_000,
+  cachedRegistersBytesMax: 48 * mebibyte,
+  cachedPromisesBytesMax: 32 * mebibyte,
+  pendingOperationsMax: 10_000,
+  roundMs: 1_000,
+  backoffMinMs: 2,
+  backoffMaxMs: 200,
+  settleMs: 2_000,
+  watchMs: 1_000,
+});

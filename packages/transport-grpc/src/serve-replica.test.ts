@@ -1,0 +1,86 @@
+import { type AcceptorStore, type Change, addMember, removeMember } from "@quorate/replica";
+import { createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
+import { afterEach, expect, it } from "vitest";
+import { type ServeReplicaOptions, type ServedReplica, serveReplica } from "./serve-replica.ts";
+import { deadlineIn } from "./system.ts";
+
+const running: ServedReplica[] = [];
+const deadline = (): number => deadlineIn(50_000);
+const blankStore = (): AcceptorStore => createMemoryStore(createMemoryDisk());
+
+afterEach(() => Promise.all(running.splice(0).map((served) => served.close())));
+
+async function start(node: string, options: Partial<ServeReplicaOptions> = {}): Promise<ServedReplica> {
+  const served = await serveReplica({ node, address: "http://127.0.0.1:0", store: blankStore(), ...options });
+  running.push(served);
+  return served;
+}
+
+function write(payload: Uint8Array): Change<undefined> {
+  return () => ({ kind: "write", payload, output: undefined });
+}
+
+function names({ replica }: ServedReplica): readonly string[] {
+  const { configuration } = replica.status();
+  return configuration?.kind === "stable" ? configuration.members.map(({ node }) => node).toSorted() : [];
+}
+
+it("hands a value above the default frame size over to a new member", async () => {
+  const limits = { payloadBytesMax: 5 * 2 ** 20, frameBytesMax: 10 * 2 ** 20 };
+  const [a, b] = [await start("a", { limits }), await start("b", { limits })];
+  await a.replica.form();
+  await a.replica.change("key", write(new Uint8Array(limits.payloadBytesMax)), deadline());
+  await addMember(a.replica, b, deadline());
+  await removeMember(a.replica, "a", deadline());
+  await a.close();
+  expect((await b.replica.read("key", deadline()))?.payload.length).toBe(limits.payloadBytesMax);
+  expect(names(b)).toEqual(["b"]);
+});
+
+it("rejects member changes that cannot apply", async () => {
+  const a = await start("a");
+  const rejected = (reason: string): object => ({ reason, outcome: "not-applied" });
+  await expect(removeMember(a.replica, "a", deadline())).rejects.toMatchObject(rejected("NOT_READY"));
+  await a.replica.form();
+  for (const member of [a, { ...a, node: "b" }, { ...a, address: "http://127.0.0.1:1" }]) {
+    await expect(addMember(a.replica, member, deadline())).rejects.toMatchObject(rejected("MEMBER_EXISTS"));
+  }
+  await expect(removeMember(a.replica, "b", deadline())).rejects.toMatchObject(rejected("MEMBER_NOT_FOUND"));
+  await expect(removeMember(a.replica, "a", deadline())).rejects.toMatchObject(rejected("LAST_MEMBER"));
+});
+
+it("keeps every member whose addition succeeded when additions race", async () => {
+  const [a, b, c] = [await start("a"), await start("b"), await start("c")];
+  await a.replica.form();
+  const results = await Promise.allSettled([b, c].map((member) => addMember(a.replica, member, deadline())));
+  const added = ["b", "c"].filter((_, index) => results[index]?.status === "fulfilled");
+  expect(added).not.toEqual([]);
+  expect(names(a)).toEqual(["a", ...added]);
+});
+
+it("calls onFatal when the store fails", async () => {
+  const store = blankStore();
+  const errors: Error[] = [];
+  const a = await start("a", { store, onFatal: (error) => errors.push(error) });
+  await a.replica.form();
+  store.write = () => Promise.reject(new Error("disk failure"));
+  await expect(a.replica.change("key", write(new Uint8Array(1)), deadline())).rejects.toThrow();
+  expect(errors.map(({ message }) => message)).toEqual([expect.stringContaining("disk failure")]);
+});
+
+it("names the address that is in use", async () => {
+  const { address } = await start("a");
+  await expect(start("b", { address })).rejects.toThrow(address);
+});
+
+it.each<[Partial<ServeReplicaOptions>, string]>([
+  [{ node: "" }, "node"],
+  [{ address: "127.0.0.1:0" }, "127.0.0.1:0"],
+  [{ address: "https://127.0.0.1:0" }, "tls"],
+  [{ tls: { ca: "", cert: "", key: "" } }, "https://"],
+  [{ address: "http://0.0.0.0:0", insecure: true }, "0.0.0.0"],
+  [{ address: "http://192.0.2.1:0" }, "insecure"],
+  [{ limits: { payloadBytesMax: 2 ** 22 } }, "frameBytesMax"],
+])("rejects %j", async (options, fact) => {
+  await expect(start("a", options)).rejects.toThrow(fact);
+});

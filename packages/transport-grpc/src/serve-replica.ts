@@ -1,0 +1,199 @@
+import { once } from "node:events";
+import { isIP } from "node:net";
+import { connect, createSecureContext } from "node:tls";
+import { Server, ServerCredentials } from "@grpc/grpc-js";
+import {
+  type AcceptorStore,
+  type NodeId,
+  type Observer,
+  type ProposerId,
+  type Replica,
+  type ReplicaLimits,
+  type StoreId,
+  defaultReplicaLimits,
+  openReplica,
+} from "@quorate/replica";
+import { defaultTransportLimits } from "./default-limits.ts";
+import { type TransportEvent, peerServerOptions } from "./options.ts";
+import type { Encrypt } from "./peer-credentials.ts";
+import { systemClock, systemRandom } from "./system.ts";
+import { placeOf } from "./target.ts";
+import { createGrpcTransport } from "./transport.ts";
+
+/** PEM-encoded credentials for mutual TLS between replicas. */
+export interface PeerTls {
+  /** The CA certificate. Every holder of a certificate that it signed is trusted as a peer. */
+  readonly ca: string | Buffer;
+  /** This replica's certificate. It must be valid for the host in its address, as a server and as a client. */
+  readonly cert: string | Buffer;
+  /** The private key of `cert`. */
+  readonly key: string | Buffer;
+}
+
+/** The options of {@link serveReplica}. */
+export interface ServeReplicaOptions {
+  /** The member's name, unique in the cluster. */
+  readonly node: string;
+  /**
+   * The URL to listen on, at which peers reach this replica: `http://HOST:PORT`, or `https://HOST:PORT` with `tls`. Port 0
+   * picks a free port. A member must keep its address across restarts.
+   */
+  readonly address: string;
+  /** A store that has not been opened yet. The replica opens and closes it. */
+  readonly store: AcceptorStore;
+  /** Enables mutual TLS. Required for an `https://` address. */
+  readonly tls?: PeerTls | undefined;
+  /** Allows an `http://` address beyond loopback, where any host that can connect can read and change all data. */
+  readonly insecure?: boolean | undefined;
+  /** Overrides for `defaultReplicaLimits`. All members must use the same size limits. */
+  readonly limits?: Partial<ReplicaLimits> | undefined;
+  /** Receives the replica's events, for logs and metrics. */
+  readonly observe?: Observer | undefined;
+  /** Receives connection events, for logs and metrics. */
+  readonly onTransportEvent?: ((event: TransportEvent) => void) | undefined;
+  /**
+   * Called when the replica has stopped permanently, for example after a storage error. By default the error is thrown
+   * as an uncaught exception, which ends the process.
+   */
+  readonly onFatal?: ((error: Error) => void) | undefined;
+}
+
+/** A replica with the gRPC server that its peers connect to. */
+export interface ServedReplica {
+  /** The member's name. */
+  readonly node: NodeId;
+  /** The URL at which peers reach the replica, with the port that was bound. */
+  readonly address: string;
+  /** The replica. Compute its deadlines with `deadlineIn`. */
+  readonly replica: Replica;
+  /** Waits up to 5 s for pending operations, then closes the replica, its store and the server. */
+  close(): Promise<void>;
+}
+
+const drainMs = 5_000;
+
+/**
+ * Opens a replica on `store` and serves its peers over gRPC, with the system clock and the default limits. A replica on
+ * a blank store serves requests once it forms a cluster or is added to one; a member resumes by itself. For anything that
+ * the options do not cover, call `createGrpcTransport` and `openReplica` directly.
+ */
+export async function serveReplica(options: ServeReplicaOptions): Promise<ServedReplica> {
+  checkOptions(options);
+  const { store, tls, observe, onFatal = throwUncaught } = options;
+  const node = options.node as NodeId;
+  const limits = { ...defaultReplicaLimits, ...options.limits };
+  const { frameBytesMax } = limits;
+  if (limits.payloadBytesMax > frameBytesMax / 2) {
+    // The transport drops a message that does not fit in a frame, so every write of such a payload would time out.
+    const got = `got ${limits.payloadBytesMax} and ${frameBytesMax}`;
+    throw new RangeError(`limits.payloadBytesMax must be at most half of limits.frameBytesMax, ${got}`);
+  }
+  const queueBytesMax = Math.max(defaultTransportLimits.queueBytesMax, 2 * frameBytesMax);
+  const transportLimits = { ...defaultTransportLimits, frameBytesMax, queueBytesMax };
+  const ports = { clock: systemClock, random: systemRandom };
+  const encrypt = tls && encryptWith(tls);
+  const process = crypto.randomUUID() as string as ProposerId;
+  let opened: Replica | undefined;
+  const transport = createGrpcTransport({
+    ...ports,
+    identity: () => {
+      const status = opened?.status();
+      return { node, process, cluster: status?.cluster, store: status?.store ?? ("" as StoreId) };
+    },
+    limits: transportLimits,
+    encrypt,
+    onEvent: options.onTransportEvent ?? (() => {}),
+  });
+  const server = new Server(peerServerOptions(transportLimits));
+  const stopServing = async (): Promise<void> => {
+    await transport.close();
+    server.forceShutdown();
+  };
+  try {
+    const { definition, implementation } = transport.service();
+    server.addService(definition, implementation);
+    const address = await listen(server, options);
+    const replica = await openReplica({
+      ...ports,
+      node,
+      address,
+      store,
+      transport,
+      limits,
+      failpoint: async () => {},
+      observe: (event) => {
+        observe?.(event);
+        if (event.kind === "fatal") onFatal(event.error);
+      },
+    });
+    opened = replica;
+    const close = async (): Promise<void> => {
+      try {
+        await replica.drain(systemClock.now() + drainMs);
+        await replica.close();
+      } finally {
+        await stopServing();
+      }
+    };
+    let closing: Promise<void> | undefined;
+    return { node, address, replica, close: () => (closing ??= close()) };
+  } catch (error) {
+    await stopServing();
+    throw error;
+  }
+}
+
+function checkOptions({ node, address, tls, insecure }: ServeReplicaOptions): void {
+  if (typeof node !== "string" || node === "") {
+    throw new TypeError(`node must be a non-empty string, got ${JSON.stringify(node)}`);
+  }
+  const { host, secure } = placeOf(address);
+  if (host === "0.0.0.0" || host === "::") {
+    throw new TypeError(`address must name a host that peers can connect to, got ${address}`);
+  }
+  if (secure !== (tls !== undefined)) {
+    throw new TypeError(`address must be an https:// URL if tls is set, and an http:// URL otherwise, got ${address}`);
+  }
+  const isLoopback = host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
+  if (!secure && !isLoopback && insecure !== true) {
+    throw new TypeError(`address must be a loopback address unless tls or insecure is set, got ${address}`);
+  }
+}
+
+/** Binds the server and returns its URL. */
+function listen(server: Server, { address, tls }: ServeReplicaOptions): Promise<string> {
+  const { protocol, hostname } = new URL(address);
+  const { port } = placeOf(address);
+  const credentials =
+    tls === undefined
+      ? ServerCredentials.createInsecure()
+      : ServerCredentials.createSsl(
+          Buffer.from(tls.ca),
+          [{ cert_chain: Buffer.from(tls.cert), private_key: Buffer.from(tls.key) }],
+          true,
+        );
+  return new Promise((resolve, reject) => {
+    server.bindAsync(`dns:${hostname}:${port}`, credentials, (error, bound) => {
+      if (error === null) resolve(port === 0 ? `${protocol}//${hostname}:${bound}` : address);
+      else reject(new Error(`cannot listen on ${address}: ${error.message}`, { cause: error }));
+    });
+  });
+}
+
+function encryptWith(tls: PeerTls): Encrypt {
+  const secureContext = createSecureContext(tls);
+  return async (socket, { host }) => {
+    // Server name indication does not allow IP addresses; the certificate is verified against `host` either way.
+    const name = isIP(host) === 0 ? { servername: host } : {};
+    const encrypted = connect({ socket, host, ...name, secureContext, ALPNProtocols: ["h2"] });
+    await once(encrypted, "secureConnect");
+    return encrypted;
+  };
+}
+
+/** Throws outside the replica's call stack, where nothing can turn the error into the rejection of one operation. */
+function throwUncaught(error: Error): void {
+  queueMicrotask(() => {
+    throw error;
+  });
+}

@@ -1,0 +1,50 @@
+import { getRandomValues } from "node:crypto";
+import type { Clock, Random } from "@quorate/replica";
+
+// Captured at load time. The host program may replace the globals later, for example with fake timers in its tests,
+// and a timer that a replica started then would never fire.
+const { clearTimeout, setImmediate, setTimeout } = globalThis;
+const now = performance.now.bind(performance);
+
+/** The `Clock` port on the timers of Node.js. `now()` is `performance.now()`: monotonic milliseconds. */
+export const systemClock: Clock = {
+  now,
+  after(delayMs, task) {
+    const dueAtMs = now() + delayMs;
+    const run = (): void => {
+      // Timers count whole milliseconds from the event loop's cached time, so they can fire early.
+      const earlyMs = dueAtMs - now();
+      if (earlyMs > 0) timer = setTimeout(run, Math.ceil(earlyMs));
+      else task();
+    };
+    let timer = setTimeout(run, delayMs);
+    return () => clearTimeout(timer);
+  },
+  wall: () => Date.now(),
+  defer(task) {
+    setImmediate(task);
+  },
+};
+
+/** Converts a timeout in milliseconds to a deadline for the methods of a replica that runs on {@link systemClock}. */
+export function deadlineIn(timeoutMs: number): number {
+  return now() + timeoutMs;
+}
+
+// Filled in batches, because a busy node draws thousands of backoff delays per second.
+const pool = new Uint32Array(256);
+let next = pool.length;
+
+/** The `Random` port on the operating system's secure generator, as store, proposer and cluster ids require. */
+export const systemRandom: Random = {
+  uint32() {
+    if (next === pool.length) {
+      getRandomValues(pool);
+      next = 0;
+    }
+    const number = pool[next] ?? 0;
+    // The number may become part of an id, so no copy is kept.
+    pool[next++] = 0;
+    return number;
+  },
+};
