@@ -1,8 +1,11 @@
 import { status } from "@grpc/grpc-js";
-import { describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
+import { useEventLoopClock } from "./clock.test-support.ts";
 import { Refusal, unusedUrl } from "./fake-node.test-support.ts";
 import { clientOf, failureOf, nodes } from "./harness.test-support.ts";
 import type { Progress } from "./cluster.ts";
+
+beforeEach(useEventLoopClock);
 
 describe("a change of the members", () => {
   it("reports every step and resolves with the last", async () => {

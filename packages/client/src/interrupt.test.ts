@@ -1,9 +1,12 @@
 import { getEventListeners } from "node:events";
 import { status } from "@grpc/grpc-js";
-import { describe, expect, it, vi } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
+import { useEventLoopClock } from "./clock.test-support.ts";
 import { FakeNode, Refusal, never, unusedUrl } from "./fake-node.test-support.ts";
 import { clientOf, failureOf, muteUrl, nodes } from "./harness.test-support.ts";
 import { now } from "./wait.ts";
+
+beforeEach(useEventLoopClock);
 
 describe("a deadline", () => {
   it("travels with every call, early enough for a last word to arrive", async () => {

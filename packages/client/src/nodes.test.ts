@@ -1,10 +1,13 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Server, ServerCredentials, status } from "@grpc/grpc-js";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { useEventLoopClock } from "./clock.test-support.ts";
 import { Refusal, unusedUrl } from "./fake-node.test-support.ts";
 import { addHealth } from "./connection/health.test-support.ts";
 import { clientOf, failureOf, muteUrl, nodes } from "./harness.test-support.ts";
+
+beforeEach(useEventLoopClock);
 
 describe("status", () => {
   it("is that node's own, whether the client uses it or not", async () => {

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, type Server, type Socket, createServer } from "node:net";
 import { afterEach, beforeEach, expect, it } from "vitest";
+import { useEventLoopClock } from "../clock.test-support.ts";
 import { Renewal } from "../tls/renewal.ts";
 import { mistakenUrls } from "./mistaken.ts";
 
@@ -9,6 +10,7 @@ let place: string;
 let came: Socket[];
 
 beforeEach(async () => {
+  useEventLoopClock();
   came = [];
   server = createServer((socket) => came.push(socket.on("error", () => undefined)));
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -22,9 +24,9 @@ afterEach(() => {
 it("looks once for all who would see the same, and again for who shows or believes something else", async () => {
   const [own, other] = [new Renewal({ insecureSkipVerify: true }), new Renewal({})];
   const seen = [mistakenUrls([`https://${place}`], own), mistakenUrls([`https://${place}`], own)];
-  await expect.poll(() => came.length).toBe(1);
+  await expect.poll(() => came.length, { interval: 1 }).toBe(1);
   const seenByOther = mistakenUrls([`https://${place}`], other);
-  await expect.poll(() => came.length).toBe(2);
+  await expect.poll(() => came.length, { interval: 1 }).toBe(2);
   came[0]?.end("HTTP/1.1 400 Bad Request\r\n\r\n");
   came[1]?.end();
   const [first, second] = await Promise.all(seen);
@@ -37,7 +39,7 @@ it("looks once for everybody where no TLS is spoken", async () => {
   const seen = [new Renewal({ insecureSkipVerify: true }), new Renewal({})].map((encryption) =>
     mistakenUrls([`http://${place}`], encryption),
   );
-  await expect.poll(() => came.length).toBe(1);
+  await expect.poll(() => came.length, { interval: 1 }).toBe(1);
   came[0]?.end("HTTP/1.1 200 OK\r\n\r\n");
   const why = expect.stringContaining("speaks HTTP/1.1 and no gRPC");
   expect(await Promise.all(seen)).toEqual([why, why]);

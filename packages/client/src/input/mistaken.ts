@@ -38,10 +38,11 @@ function look(url: string): Promise<string | undefined> {
   const socket = connect(port, host);
   return new Promise((resolve) => {
     const settle = (why?: string): void => {
+      clearTimeout(timer);
       socket.destroy();
       resolve(why);
     };
-    socket.setTimeout(lookMs, settle);
+    const timer = setTimeout(settle, lookMs);
     socket.on("connect", () =>
       socket.write(`HEAD /livez HTTP/1.1\r\nhost: ${new URL(url).host}\r\nconnection: close\r\n\r\n`),
     );

@@ -1,9 +1,12 @@
 import { status } from "@grpc/grpc-js";
-import { afterEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { useEventLoopClock } from "../clock.test-support.ts";
 import { Refusal, never, unusedUrl } from "../fake-node.test-support.ts";
 import type { FakeNode } from "../fake-node.test-support.ts";
 import { clientOf, failureOf, muteUrl, nodes } from "../harness.test-support.ts";
 import { now } from "../wait.ts";
+
+beforeEach(useEventLoopClock);
 
 /** Makes every node list these as the cluster's members. */
 function introduce(members: readonly FakeNode[], to: readonly FakeNode[] = members): void {
@@ -79,6 +82,8 @@ describe("the endpoint an operation goes to", () => {
     const client = clientOf([first, second], { timeoutMs: 2_500 });
     await client.put("before", "v");
     first.paused = true;
+    // The clock counts whole milliseconds, and the write must be sent later than the node's last response.
+    await new Promise((resolve) => setTimeout(resolve, 50));
     const stuck = failureOf(client.put("stuck", "v"));
     // Longer than a node may be silent, and shorter than a sign of life is good for.
     await new Promise((resolve) => setTimeout(resolve, 1_300));

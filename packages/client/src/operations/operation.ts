@@ -44,6 +44,8 @@ type Attempt<Response> =
   | { readonly kind: "refused"; readonly judgement: Judgement }
   | { readonly kind: "unreachable" }
   | { readonly kind: "silent" }
+  /** The operation's deadline ended the connection attempt before the connect timeout did. */
+  | { readonly kind: "cut-off" }
   /** It was sent, and not answered in time. */
   | { readonly kind: "late" };
 
@@ -92,9 +94,8 @@ export async function perform<Response>(
       }
       if (last.kind === "over") throw last.error;
       refusal = mostTelling(refusal, last);
-      // A connection attempt that the timeout cut short says nothing about its endpoint.
-      const isCutOff = last.kind === "silent" && attempts > 1 && now() >= startBy;
-      onlyUnreachable &&= last.kind === "unreachable" || isCutOff;
+      // A connection attempt that the deadline cut short does not contradict the failed attempts before it.
+      onlyUnreachable &&= last.kind === "unreachable" || (last.kind === "cut-off" && attempts > 1);
       if (last.kind === "refused" && last.judgement.pause) await rest(round, startBy, stop);
     }
     // Meanwhile, so that the failure takes no longer for its explanation.
@@ -132,11 +133,14 @@ async function attempt<Response>(
   progress: Progress,
 ): Promise<Attempt<Response>> {
   const { startBy, stop, interruption } = progress;
-  const connection = await endpoint.connected(Math.min(connectMs, startBy - now()), stop);
+  const limitMs = Math.min(connectMs, startBy - now());
+  const connection = await endpoint.connected(limitMs, stop);
   if (connection !== "ready") {
     if (connection === "stopped") return { kind: "over", error: interruption("not-applied") };
     endpoint.failed();
-    return { kind: connection === "failed" ? "unreachable" : "silent" };
+    if (connection === "failed") return { kind: "unreachable" };
+    // The limit decides this, not the clock: a timer can fire slightly before now() reaches the deadline.
+    return { kind: limitMs < connectMs ? "cut-off" : "silent" };
   }
   if (operation.kind === "write" || (operation.isIdempotentWrite === true && !endpoint.familiar)) {
     const doubt = await prove(network, endpoint, progress);

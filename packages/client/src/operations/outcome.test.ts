@@ -1,7 +1,10 @@
 import { status } from "@grpc/grpc-js";
-import { describe, expect, it, vi } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
+import { useEventLoopClock } from "../clock.test-support.ts";
 import { Refusal, never, unusedUrl } from "../fake-node.test-support.ts";
 import { clientOf, failureOf, muteUrl, nodes } from "../harness.test-support.ts";
+
+beforeEach(useEventLoopClock);
 
 /** Refuses the first call of a method and serves the others as usual. */
 function refuseOnce(refusal: Refusal): () => object {

@@ -1,7 +1,10 @@
 import { status } from "@grpc/grpc-js";
-import { describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
+import { useEventLoopClock } from "../clock.test-support.ts";
 import { Refusal, never } from "../fake-node.test-support.ts";
 import { clientOf, failureOf, nodes } from "../harness.test-support.ts";
+
+beforeEach(useEventLoopClock);
 
 const once = { idempotencyKey: "a" };
 

@@ -1,10 +1,13 @@
 import { status } from "@grpc/grpc-js";
-import { describe, expect, it, vi } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
+import { useEventLoopClock } from "../clock.test-support.ts";
 import { Refusal, unusedUrl } from "../fake-node.test-support.ts";
 import { clientOf, failureOf, nodes } from "../harness.test-support.ts";
 import { now } from "../wait.ts";
 import type { KeyEvent, StateEvent } from "./events.ts";
 import type { Watching } from "./watcher.ts";
+
+beforeEach(useEventLoopClock);
 
 function shown(event: KeyEvent | StateEvent<unknown> | undefined): string {
   if (event === undefined || event.type === "synced") return event?.type ?? "over";

@@ -1,0 +1,16 @@
+import { beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { useEventLoopClock } from "../clock.test-support.ts";
+import { Endpoint } from "../connection/endpoint.ts";
+import { unusedUrl } from "../fake-node.test-support.ts";
+import { clientOf, failureOf } from "../harness.test-support.ts";
+
+beforeEach(useEventLoopClock);
+
+// Node.js rounds timers to whole milliseconds, so a timer can fire just before performance.now() reaches the deadline.
+it("reports UNREACHABLE when the timer of the last connection attempt fires early", async () => {
+  const connected = vi.spyOn(Endpoint.prototype, "connected").mockResolvedValueOnce("failed").mockResolvedValue("late");
+  onTestFinished(() => connected.mockRestore());
+  const error = await failureOf(clientOf([await unusedUrl()], { timeoutMs: 200 }).get("k"));
+  expect(connected.mock.calls.length).toBeGreaterThan(1);
+  expect(error).toMatchObject({ reason: "UNREACHABLE", outcome: "not-applied" });
+});
