@@ -1,10 +1,11 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
 import type { ListPart, SessionOperation } from "@quorate/protos/contract";
-import { invalid, requireOptions, requireText } from "./input/validate.ts";
+import { invalid, requireFlags, requireOptions, requireText } from "./input/validate.ts";
 import { decodeJson } from "./input/json.ts";
 import type { Entry } from "./kv.ts";
 import type { AnswerTo, CallOptions, Operator } from "./operations/runner.ts";
 import { QuorateError } from "./error.ts";
+import { status } from "./status.ts";
 
 /** Which entries a list has. Time limits are those of a page, of which a long list has many. */
 export interface ListOptions extends CallOptions {
@@ -21,11 +22,18 @@ export interface ListOptions extends CallOptions {
    * any of them changed meanwhile; after some tries it rejects with RANGE_CHANGED. Without `after` and `limit`.
    */
   readonly snapshot?: boolean | undefined;
+  /**
+   * Returns the remaining TTL of each key in {@link ListedEntry.ttlMs}. Only `list` of keys accepts it. A node of release
+   * 0.2.0 or earlier rejects with UNIMPLEMENTED.
+   */
+  readonly withTtl?: boolean | undefined;
 }
 
 /** A key of a list, with what it held at some moment during the list. */
 export interface ListedEntry extends Entry {
   readonly key: string;
+  /** With `withTtl`: the milliseconds until the key's TTL or lease expires. Absent if the key has neither. */
+  readonly ttlMs?: number;
 }
 
 /** An instance of a machine that holds a state. */
@@ -39,18 +47,35 @@ export interface ListedState<State> {
 /** The most that a node answers at once. */
 const pageMax = 10_000;
 
+const pageOptions = ["prefix", "after", "limit", "reverse", "snapshot"];
+
 /** How often a snapshot of several pages is begun. */
 const triesMax = 5;
 
 /** Lists keys, page by page, as they are asked for. */
 export async function* listEntries(operator: Operator, options: ListOptions = {}): AsyncGenerator<ListedEntry, void> {
-  for await (const entries of pagesOf(options, (page) => keysIn(operator, page, false, options))) {
-    for (const { key, value, revision, version } of entries) {
+  requireOptions(options, ...pageOptions, "withTtl");
+  const { withTtl = false, ...paging } = options;
+  requireFlags({ withTtl });
+  for await (const entries of pagesOf(paging, (page) => keysIn(operator, { ...page, withTtl }, false, options))) {
+    for (const { key, value, revision, version, ttlMs } of entries) {
+      if (withTtl && ttlMs === undefined) throw ttlUnsupported();
       // What arrives is a view on the received frame, which it would keep alive. Each copy has a buffer of its own, which
       // callers may read as numbers or give to a worker.
-      yield { key, value: new Uint8Array(value), revision, version };
+      const entry = { key, value: new Uint8Array(value), revision, version };
+      yield ttlMs === undefined || ttlMs === 0 ? entry : { ...entry, ttlMs };
     }
   }
+}
+
+/** An older node ignores the unknown request field, which would make every key look permanent. */
+function ttlUnsupported(): QuorateError {
+  return new QuorateError("the node cannot list TTLs; withTtl requires a release later than 0.2.0", {
+    reason: "UNIMPLEMENTED",
+    outcome: "not-applied",
+    retryable: false,
+    code: status.UNIMPLEMENTED,
+  });
 }
 
 /** Lists keys alone. */
@@ -60,7 +85,12 @@ export async function* listKeys(operator: Operator, options: ListOptions = {}): 
   }
 }
 
-function keysIn(operator: Operator, page: ListPart, keysOnly: boolean, options: CallOptions): Promise<KeysPage> {
+function keysIn(
+  operator: Operator,
+  page: ListPart & Pick<ListOptions, "withTtl">,
+  keysOnly: boolean,
+  options: CallOptions,
+): Promise<KeysPage> {
   return operator.operate("list", "read", { kind: "list", ...page, keysOnly, keys: [] }, options);
 }
 
@@ -117,7 +147,7 @@ async function* pagesOf<Listed>(
   options: ListOptions,
   ask: (page: ListPart) => Promise<Page<Listed>>,
 ): AsyncGenerator<readonly Listed[], void> {
-  requireOptions(options, "prefix", "after", "limit", "reverse", "snapshot");
+  requireOptions(options, ...pageOptions);
   const { prefix = "", after = "", limit = Number.POSITIVE_INFINITY, reverse = false, snapshot = false } = options;
   for (const [name, flag] of Object.entries({ reverse, snapshot })) {
     if (typeof flag !== "boolean") throw invalid(`${name} is true or false, not ${String(flag)}`);

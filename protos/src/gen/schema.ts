@@ -327,7 +327,8 @@ export const schema: Namespace = {
                 "reverse": { "type": "bool", "id": 5 },
                 "snapshot": { "type": "bool", "id": 6 },
                 "mark": { "type": "string", "id": 7 },
-                "keys": { "rule": "repeated", "type": "string", "id": 8 }
+                "keys": { "rule": "repeated", "type": "string", "id": 8 },
+                "withTtl": { "type": "bool", "id": 9 }
               }
             },
             "ListResponse": {
@@ -339,11 +340,19 @@ export const schema: Namespace = {
               }
             },
             "ListEntry": {
+              "oneofs": {
+                "_ttlMs": { "oneof": [ "ttlMs" ] }
+              },
               "fields": {
                 "key": { "type": "string", "id": 1 },
                 "value": { "type": "bytes", "id": 2 },
                 "revision": { "type": "string", "id": 3 },
-                "version": { "type": "uint64", "id": 4 }
+                "version": { "type": "uint64", "id": 4 },
+                "ttlMs": {
+                  "type": "uint64",
+                  "id": 5,
+                  "options": { "proto3_optional": true }
+                }
               }
             },
             "TxnRequest": {

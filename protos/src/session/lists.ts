@@ -8,6 +8,8 @@ export interface ListedKey {
   readonly value: Uint8Array;
   readonly revision: string;
   readonly version: number;
+  /** Present if the request set `withTtl`: the milliseconds until the key expires, or 0 if it never does. */
+  readonly ttlMs?: number;
 }
 
 /** An instance of a machine, of a list. */
@@ -47,12 +49,13 @@ export function writeListed(writer: WireWriter, page: KeysPage | StatesPage): vo
   if (page.mark !== "") writer.text(4, page.mark);
 }
 
-function writeKey(writer: WireWriter, { key, value, revision, version }: ListedKey): void {
+function writeKey(writer: WireWriter, { key, value, revision, version, ttlMs }: ListedKey): void {
   writer.begin(2, entryBytes + key.length + value.length);
   writer.text(1, key);
   writer.bytes(2, value);
   writer.text(3, revision);
   writer.varint(4, version);
+  if (ttlMs !== undefined) writer.varint(5, ttlMs);
   writer.end();
 }
 
@@ -91,6 +94,7 @@ export function readStates(reader: WireReader): StatesPage {
 
 function readKey(reader: WireReader): ListedKey {
   let value: Uint8Array = noBytes;
+  let ttlMs: number | undefined;
   let [key, revision, version] = ["", "", 0];
   const outer = reader.enter();
   for (let number = reader.next(); number !== 0; number = reader.next()) {
@@ -98,10 +102,11 @@ function readKey(reader: WireReader): ListedKey {
     else if (number === 2) value = reader.bytes();
     else if (number === 3) revision = reader.text();
     else if (number === 4) version = reader.varint();
+    else if (number === 5) ttlMs = reader.varint();
     else reader.skip();
   }
   reader.leave(outer);
-  return { key, value, revision, version };
+  return ttlMs === undefined ? { key, value, revision, version } : { key, value, revision, version, ttlMs };
 }
 
 function readState(reader: WireReader): ListedMachine {

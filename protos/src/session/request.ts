@@ -60,6 +60,8 @@ type PlainOperation =
   | (ListPart & {
       readonly kind: "list";
       readonly keysOnly: boolean;
+      /** Requests the remaining TTL of each key. */
+      readonly withTtl?: boolean | undefined;
       /** These keys alone, at one instant; empty for all that begin with the prefix. */
       readonly keys: readonly string[];
     })
@@ -199,6 +201,7 @@ function writeOperation(writer: WireWriter, operation: SessionOperation): void {
       writer.bool(4, operation.keysOnly);
       writeOrder(writer, operation);
       for (const key of operation.keys) writer.text(8, key);
+      if (operation.withTtl === true) writer.bool(9, true);
       return;
     case "listStates":
       writer.text(1, operation.machine);
@@ -336,7 +339,7 @@ function readDeleteState(reader: WireReader): PlainOperation {
 
 function readList(reader: WireReader): PlainOperation {
   let [prefix, after, limit, keysOnly] = ["", "", 0, false];
-  let [reverse, snapshot, mark] = [false, false, ""];
+  let [reverse, snapshot, mark, withTtl] = [false, false, "", false];
   const keys: string[] = [];
   for (let number = reader.next(); number !== 0; number = reader.next()) {
     if (number === 1) prefix = reader.text();
@@ -347,9 +350,10 @@ function readList(reader: WireReader): PlainOperation {
     else if (number === 6) snapshot = reader.bool();
     else if (number === 7) mark = reader.text();
     else if (number === 8) keys.push(reader.text());
+    else if (number === 9) withTtl = reader.bool();
     else reader.skip();
   }
-  return { kind: "list", prefix, after, limit, reverse, snapshot, mark, keysOnly, keys };
+  return { kind: "list", prefix, after, limit, reverse, snapshot, mark, keysOnly, keys, withTtl };
 }
 
 function readListStates(reader: WireReader): PlainOperation {

@@ -86,7 +86,13 @@ const operation: fc.Arbitrary<SessionOperation> = fc.oneof(
     ),
     value: bytes,
   }),
-  fc.record({ kind: constant("list"), ...listPart, keysOnly: fc.boolean(), keys: fc.array(text) }),
+  fc.record({
+    kind: constant("list"),
+    ...listPart,
+    keysOnly: fc.boolean(),
+    keys: fc.array(text),
+    withTtl: fc.boolean(),
+  }),
   fc.record({ kind: constant("listStates"), machine: text, ...listPart }),
 );
 const traceparent = fc.string({ minLength: 1, unit: "grapheme" });

@@ -2,6 +2,7 @@ import type { ExpectedContent, SessionAnswer, SessionFailure, SessionOperation }
 import { unreachable } from "@quorate/synod";
 import { EdgeError, edgeErrorOf, wireStatus } from "../services/base/error.ts";
 import { type Expected, compareAndSetKey, deleteKey, getKey, putKey } from "../services/kv/kv.ts";
+import { listKeysWithTtl } from "../services/leases/list-with-ttl.ts";
 import { listKeys, listStates, readKeys } from "../services/kv/list.ts";
 import { deleteState, execute, parseInput, readState } from "../services/machines/execute.ts";
 import type { Node } from "../services/base/node.ts";
@@ -91,8 +92,8 @@ async function forget(
 
 async function keys(node: Node, operation: OperationOf<"list">, deadline: number): Promise<SessionAnswer> {
   const { keys } = operation;
-  const page = keys.length > 0 ? readKeys(node, operation, deadline) : listKeys(node, operation, deadline);
-  const { entries, next = "", mark = "" } = await page;
+  const list = operation.withTtl === true ? listKeysWithTtl : keys.length > 0 ? readKeys : listKeys;
+  const { entries, next = "", mark = "" } = await list(node, operation, deadline);
   return { kind: "list", entries, next, mark };
 }
 

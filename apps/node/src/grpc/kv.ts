@@ -22,8 +22,8 @@ export function kvHandlers(node: Node): KVHandlers {
       const { key, value } = request;
       return { kind: "compareAndSet", key, expected: expectedBy(request), value };
     }),
-    List: operation(node, ({ prefix, after, limit, keysOnly, reverse, snapshot, mark, keys }) => {
-      return { kind: "list", prefix, after, limit, keysOnly, reverse, snapshot, mark, keys };
+    List: operation(node, ({ prefix, after, limit, keysOnly, reverse, snapshot, mark, keys, withTtl }) => {
+      return { kind: "list", prefix, after, limit, keysOnly, reverse, snapshot, mark, keys, withTtl };
     }),
     TxnOnce: unary(node, async ({ idempotencyKey, txn }, deadline, own) => {
       if (txn === null)

@@ -65,8 +65,11 @@ export function callUnary(
         return { kind: "deleteState", deleted: integer(deleted) };
       });
     case "list":
-      return ask(KV.List, { ...operation, keys: [...operation.keys] }, ({ entries, next, mark }) => {
-        return { kind: "list", entries: entries.map(numbered), next, mark };
+      return ask(KV.List, { ...operation, withTtl: operation.withTtl === true, keys: [...operation.keys] }, (page) => {
+        const entries = page.entries.map(({ ttlMs, ...entry }) =>
+          ttlMs === undefined ? numbered(entry) : { ...numbered(entry), ttlMs: integer(ttlMs) },
+        );
+        return { kind: "list", entries, next: page.next, mark: page.mark };
       });
     case "listStates":
       return ask(Machine.List, operation, ({ states, next, mark }) => {

@@ -17,7 +17,7 @@ import { machineNamed, presentPayload } from "../machines/execute.ts";
 import { type Node, keyBytesMax } from "../base/node.ts";
 
 /** What the registers of keys begin with. */
-const keyRoom = "kv/";
+export const keyRoom = "kv/";
 
 /** Entries of a page unless told otherwise, and the most that one may have. */
 const usualEntries = 1_000;
@@ -59,7 +59,7 @@ export function listKeys(
   );
 }
 
-function keyEntry({ key, current }: ListedEntry, keysOnly: boolean): ListedKey {
+export function keyEntry({ key, current }: ListedEntry, keysOnly: boolean): ListedKey {
   const { payload, revision, version } = current;
   return { key: key.slice(keyRoom.length), value: keysOnly ? noBytes : payload, revision, version };
 }
@@ -104,7 +104,8 @@ export function listStates(
   );
 }
 
-async function list<Entry>(
+/** Lists the registers under `room` that the caller may read, and converts each page with `shownAs`. */
+export async function list<Entry>(
   node: Node,
   query: PageQuery & { readonly room: string; readonly keysOnly: boolean },
   deadline: number,

@@ -7,6 +7,8 @@ export interface ListEntry {
   'value'?: (Buffer | Uint8Array | string);
   'revision'?: (string);
   'version'?: (number | string | Long);
+  'ttlMs'?: (number | string | Long);
+  '_ttlMs'?: "ttlMs";
 }
 
 export interface ListEntry__Output {
@@ -14,4 +16,6 @@ export interface ListEntry__Output {
   'value': (Buffer);
   'revision': (string);
   'version': (string);
+  'ttlMs'?: (string);
+  '_ttlMs'?: "ttlMs";
 }

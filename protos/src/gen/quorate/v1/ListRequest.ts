@@ -10,6 +10,7 @@ export interface ListRequest {
   'snapshot'?: (boolean);
   'mark'?: (string);
   'keys'?: (string)[];
+  'withTtl'?: (boolean);
 }
 
 export interface ListRequest__Output {
@@ -21,4 +22,5 @@ export interface ListRequest__Output {
   'snapshot': (boolean);
   'mark': (string);
   'keys': (string)[];
+  'withTtl': (boolean);
 }
