@@ -5,6 +5,7 @@ packages:
   - deploy
   - test
   - tools
+  - tools/reference
 pmOnFail: ignore
 nodeVersion: 24.21.0
 extendNodePath: false
@@ -77,6 +78,8 @@ catalog:
   preact: 11.2.0
   prom-client: 15.1.3
   publint: 0.3.25
+  typedoc: 0.28.20
+  typedoc-plugin-markdown: 4.14.1
   typescript: 7.0.2
   reflect-metadata: 0.2.2
   turbo: 2.11.11
@@ -89,3 +92,7 @@ catalog:
   xstate-oldest: npm:xstate@5.19.0
   yaml: 2.9.1
   zod: 4.6.7
+catalogs:
+  # TypeDoc needs the JavaScript compiler API, which TypeScript 7 does not have.
+  typedoc:
+    typescript: 6.0.3

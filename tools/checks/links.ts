@@ -12,7 +12,7 @@ const codeSpan = /`[^`\n]*`/g;
 const linkTarget = /(?:\]\(|^\[[^\]\n]+\]: +)([^\s)]+)/gm;
 const absoluteUrl = /^[a-z][a-z+.-]*:/i;
 
-/** The anchors that GitHub generates for the headings of a Markdown text. */
+/** The explicit anchors of a Markdown text, and those that GitHub generates for its headings. */
 function anchorsOf(text: string): ReadonlySet<string> {
   const anchors = new Set<string>();
   for (const [, heading = ""] of text.replace(fencedBlock, "").matchAll(/^#{1,6} +(.+)$/gm)) {
@@ -26,6 +26,7 @@ function anchorsOf(text: string): ReadonlySet<string> {
     for (let count = 1; anchors.has(anchor); count++) anchor = `${slug}-${count}`;
     anchors.add(anchor);
   }
+  for (const [, id = ""] of text.matchAll(/<a id="([^"]+)">/g)) anchors.add(id);
   return anchors;
 }
 

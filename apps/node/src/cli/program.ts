@@ -49,7 +49,7 @@ export async function runProgram(surroundings: Surroundings, start: Command): Pr
 }
 
 /** The whole command line. `start` brings its own options; every other verb has the common ones. */
-function buildProgram(shell: Shell, { env }: Surroundings, start: Command): Command {
+export function buildProgram(shell: Shell, { env }: Surroundings, start: Command): Command {
   const program = verb("quorate", "a resizable, strongly consistent store and host of state machines", [
     "start --name n1 --data-dir n1 --form",
     "put greeting hello",

@@ -9,13 +9,15 @@ import { type WatchCounts, addWatchMetrics } from "./watch-metrics.ts";
 
 /** A node's metrics in Prometheus format. */
 export interface Metrics {
-  /** Counts what the replica narrates. */
+  /** Counts an event of the replica. */
   readonly observe: (event: ReplicaEvent) => void;
   readonly text: () => Promise<string>;
   readonly contentType: string;
+  /** The node's own metrics, except the request histograms. */
+  readonly registry: Registry;
 }
 
-/** What is read at the time of a scrape. */
+/** The values that are read on each scrape. */
 export interface MetricsSources {
   readonly version: string;
   /** Undefined until the store is open. */
@@ -26,13 +28,13 @@ export interface MetricsSources {
   readonly damaged?: () => number;
   readonly dataDirectory?: string;
   readonly certificates?: Pick<Certificates, "now">;
-  /** Who watches; nobody unless given. */
+  /** Watch counters; zero by default. */
   readonly watchers?: WatchCounts;
   /** How many client requests are not answered yet. */
   readonly inFlight?: () => number;
-  /** How many reads were the node's own, to see whether it is ready. */
+  /** The number of reads that the node made as readiness probes. */
   readonly probes?: () => number;
-  /** False where nobody can scrape them: those of the process are measured all the time, and cost something. */
+  /** False if the node has no HTTP listener. Process metrics are then off, because sampling them costs CPU. */
   readonly isAsked?: boolean;
 }
 
@@ -42,8 +44,8 @@ const durations = [
 const sizes = [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024];
 
 /**
- * The metrics of the process, for all nodes that it has, one after the other or at once: what measures them never ends,
- * and keeps hold of its registry.
+ * Process metrics, shared by all nodes in the process: their collectors cannot be stopped, so one registry per node
+ * would leak.
  */
 let ofProcess: Registry | undefined;
 
@@ -65,7 +67,7 @@ export function createMetrics(sources: MetricsSources): Metrics {
   addCertificateMetrics(registry, sources.certificates);
   new Counter({
     name: "quorate_proposer_probes_total",
-    help: "Reads that the node made to see whether it is ready; they are among its requests",
+    help: "Reads that the node made as readiness probes, one per second; included in quorate_proposer_requests_total",
     registers: [registry],
     collect() {
       this.reset();
@@ -77,20 +79,53 @@ export function createMetrics(sources: MetricsSources): Metrics {
     observe: observer(registry, requests),
     text: async () => `${(await measured?.metrics()) ?? ""}${await registry.metrics()}\n${requests.text()}`,
     contentType: registry.contentType,
+    registry,
   };
 }
 
 function observer(registry: Registry, requests: RequestMetrics): (event: ReplicaEvent) => void {
-  const conflicts = counter(registry, "quorate_proposer_conflicts_total", "Rounds that met a higher ballot", ["phase"]);
-  const forwarded = counter(registry, "quorate_proposer_forwarded_total", "Operations sent to another node", ["end"]);
-  const adoptions = counter(registry, "quorate_reconfig_adoptions_total", "Configurations adopted", []);
-  const absurd = counter(registry, "quorate_absurd_counters_total", "Ballot counters refused as absurd", []);
-  const frameMessages = histogram(registry, "quorate_network_frame_messages", "Messages in a frame sent", [], sizes);
-  const batchOperations = histogram(registry, "quorate_disk_batch_operations", "Answers in a durable batch", [], sizes);
+  const conflicts = counter(
+    registry,
+    "quorate_proposer_conflicts_total",
+    "Paxos rounds that were rejected because of a higher ballot",
+    ["phase"],
+  );
+  const forwarded = counter(
+    registry,
+    "quorate_proposer_forwarded_total",
+    "Operations forwarded to the node that holds the key's promise",
+    ["end"],
+  );
+  const adoptions = counter(
+    registry,
+    "quorate_reconfig_adoptions_total",
+    "Membership configurations that this node adopted",
+    [],
+  );
+  const absurd = counter(
+    registry,
+    "quorate_absurd_counters_total",
+    "Ballot counters from peers that were rejected as implausibly high",
+    [],
+  );
+  const frameMessages = histogram(
+    registry,
+    "quorate_network_frame_messages",
+    "Messages per frame sent to a peer",
+    [],
+    sizes,
+  );
+  const batchOperations = histogram(
+    registry,
+    "quorate_disk_batch_operations",
+    "Acceptor responses per fsync",
+    [],
+    sizes,
+  );
   const batchSeconds = histogram(
     registry,
     "quorate_disk_batch_fsync_duration_seconds",
-    "Time to write a batch and sync it",
+    "Latency of writing a batch, including fsync; investigate above 0.1 s",
     [],
     durations,
   );
@@ -146,40 +181,68 @@ function addGauges(
   { version, status, damaged = () => 0, inFlight = () => 0 }: MetricsSources,
 ): void {
   const registers = [registry];
-  new Gauge({ name: "quorate_build_info", help: "Always 1", labelNames: ["version", "node_version"], registers }).set(
-    { version, node_version: process.versions.node },
-    1,
-  );
+  new Gauge({
+    name: "quorate_build_info",
+    help: "Always 1; the labels give the quorate and Node.js versions",
+    labelNames: ["version", "node_version"],
+    registers,
+  }).set({ version, node_version: process.versions.node }, 1);
   gauge(
     "quorate_cluster_epoch",
-    "Epoch of the configuration adopted; 0 before the first",
+    "Epoch of the current configuration; 0 before the node joins a cluster",
     ({ configuration }) => configuration?.epoch ?? 0,
   );
-  gauge("quorate_cluster_joint", "1 while two sets of members decide together", ({ configuration }) =>
+  gauge("quorate_cluster_joint", "1 during a membership change (joint consensus), otherwise 0", ({ configuration }) =>
     configuration?.kind === "joint" ? 1 : 0,
   );
   gauge(
     "quorate_cluster_members",
-    "Members in force; while joint those of the old set",
+    "Number of members; during a membership change, the old members",
     ({ configuration }) => membershipOf(configuration).members.length,
   );
-  gauge("quorate_cluster_level", "Level of formats that the cluster uses; 0 before the first", ({ configuration }) =>
-    configuration === undefined ? 0 : levelOf(configuration),
+  gauge(
+    "quorate_cluster_level",
+    "Format level of the cluster; 0 before the node joins a cluster",
+    ({ configuration }) => (configuration === undefined ? 0 : levelOf(configuration)),
   );
-  gauge("quorate_store_level", "Level of formats that the store has noted", ({ level }) => level ?? 1);
-  gauge("quorate_proposer_pending", "Operations waiting or in flight", ({ pendingOperations }) => pendingOperations);
-  gauge("quorate_requests_in_flight", "Client requests not answered yet, lock waiters included", () => inFlight());
-  gauge("quorate_backup_snapshots", "Store snapshots held open for backups", ({ cuts }) => cuts?.snapshots ?? 0);
-  gauge("quorate_backup_waiting", "Backups that wait for their snapshots", ({ cuts }) => cuts?.waiting ?? 0);
+  gauge(
+    "quorate_store_level",
+    "Format level of this node's store; if above quorate_cluster_level, rerun `quorate upgrade`",
+    ({ level }) => level ?? 1,
+  );
+  gauge(
+    "quorate_proposer_pending",
+    "Operations queued or in flight; grows when load exceeds disk throughput",
+    ({ pendingOperations }) => pendingOperations,
+  );
+  gauge(
+    "quorate_requests_in_flight",
+    "Client requests in flight, including lock waiters but not watches, backups or membership changes",
+    () => inFlight(),
+  );
+  gauge(
+    "quorate_backup_snapshots",
+    "Store snapshots held open for backups; they keep overwritten values on disk",
+    ({ cuts }) => cuts?.snapshots ?? 0,
+  );
+  gauge("quorate_backup_waiting", "Backups queued for a snapshot", ({ cuts }) => cuts?.waiting ?? 0);
   gauge("quorate_store_keys", "Registers in the store, tombstones included", ({ registers: stored }) => stored);
-  gauge("quorate_store_tombstones", "Deleted keys that wait to be collected", ({ collection }) => collection.waiting);
-  gauge("quorate_store_batch_sequence", "Number of the last durable batch", ({ durableSequence }) => durableSequence);
-  gauge("quorate_disk_full", "1 while this member takes no more data for want of room on its disk", ({ room }) =>
+  gauge(
+    "quorate_store_tombstones",
+    "Tombstones of deleted keys awaiting garbage collection",
+    ({ collection }) => collection.waiting,
+  );
+  gauge(
+    "quorate_store_batch_sequence",
+    "Sequence number of the last batch synced to disk",
+    ({ durableSequence }) => durableSequence,
+  );
+  gauge("quorate_disk_full", "1 while this node rejects writes because its disk is full, otherwise 0", ({ room }) =>
     room === "ample" || room === undefined ? 0 : 1,
   );
   new Gauge({
     name: "quorate_store_damaged",
-    help: "Damaged stores that were replaced and are kept",
+    help: "Corrupt stores that were replaced and remain in the data directory",
     registers,
     collect() {
       this.set(damaged());
@@ -187,7 +250,7 @@ function addGauges(
   });
   new Counter({
     name: "quorate_gc_removed_total",
-    help: "Deleted keys that left the store",
+    help: "Tombstones removed by garbage collection",
     registers,
     collect() {
       this.reset();
@@ -208,21 +271,21 @@ function addGauges(
   }
 }
 
-/** What a node knows of each of the others, and of itself. */
+/** Gauges with one sample per peer or member. */
 function addNodeGauges(registry: Registry, { status, peers }: MetricsSources): void {
-  gauge("quorate_network_peer_up", "1 while the stream to the peer is up", "peer", () =>
+  gauge("quorate_network_peer_up", "1 if the peer is connected, 0 if it is unreachable", "peer", () =>
     [...peers()].map(([peer, up]) => [peer, up ? 1 : 0]),
   );
-  gauge("quorate_gc_blocked", "1 for each member without whose answer nothing is collected", "peer", () =>
+  gauge("quorate_gc_blocked", "1 for each unresponsive member that blocks garbage collection", "peer", () =>
     (status()?.collection.blockedBy ?? []).map((peer) => [peer, 1]),
   );
   gauge(
     "quorate_repair_behind",
-    "1 for each member that may lack what the others hold, 0 for each that has caught up",
+    "1 if the member is lagging and may lack writes, 0 if it has caught up",
     "member",
     () => (status()?.standings ?? []).map(({ node, isBehind }) => [node, isBehind ? 1 : 0]),
   );
-  gauge("quorate_repair_missing", "Registers that each member is known to lack", "member", () =>
+  gauge("quorate_repair_missing", "Registers that the member is known to lack", "member", () =>
     (status()?.standings ?? []).map(({ node, missing }) => [node, missing]),
   );
 

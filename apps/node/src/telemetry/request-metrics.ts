@@ -10,8 +10,8 @@ const prefix = "quorate_proposer";
 const rounds = [0, 1, 2, 3, 4, 6, 8, 12, 16, 32];
 
 /**
- * What is counted for every operation. It is put together when somebody asks for it: the registry looks labels up for each
- * value, which was a twentieth of the cost of a read.
+ * Per-operation metrics. They are plain counters, formatted on each scrape: the registry's label lookup per sample would
+ * cost about 5% of a read.
  */
 export class RequestMetrics {
   readonly #ended = { read: noneEnded(), change: noneEnded() };
@@ -24,7 +24,7 @@ export class RequestMetrics {
     const registers = [registry];
     new Counter({
       name: `${prefix}_requests_total`,
-      help: "Operations by outcome",
+      help: "Completed operations by outcome, including readiness probes",
       labelNames: ["op", "outcome"],
       registers,
       collect() {
@@ -34,7 +34,7 @@ export class RequestMetrics {
     });
     new Counter({
       name: `${prefix}_outcome_unknown_total`,
-      help: "Operations whose outcome is unknown",
+      help: "Operations that ended with an unknown outcome",
       registers,
       collect() {
         this.reset();
@@ -58,8 +58,12 @@ export class RequestMetrics {
         ...kinds.flatMap((op) => of[op].lines(`${prefix}_${name}`, `op="${op}"`)),
         "",
       ].join("\n");
-    const seconds = histogram("request_duration_seconds", "Time to the answer", this.#seconds);
-    return `${seconds}\n${histogram("rounds_per_request", "Rounds an operation took", this.#rounds)}`;
+    const seconds = histogram(
+      "request_duration_seconds",
+      "Latency of operations, including readiness probes",
+      this.#seconds,
+    );
+    return `${seconds}\n${histogram("rounds_per_request", "Paxos rounds per operation; more than 2 indicates that several nodes write the same keys", this.#rounds)}`;
   }
 }
 

@@ -1,0 +1,75 @@
+import { BackupError, type BackupReason } from "../../apps/node/src/backup/format/problem.ts";
+import { ExitCode, exitCodeOf } from "../../apps/node/src/base/exit-code.ts";
+import { explain } from "../../apps/node/src/cli/failure.ts";
+import { type EdgeReason, wireStatus } from "../../apps/node/src/services/base/error.ts";
+import { statusName } from "../../packages/client/src/status.ts";
+import { code, page, table } from "./markdown.ts";
+import { backupReasons, clientReasons, httpReasons, libraryReasons, nodeReasons, storeReasons } from "./reasons.ts";
+
+const exitCodes: Readonly<Record<keyof typeof ExitCode, string>> = {
+  ok: "Success",
+  error: "An error that has no other code",
+  cannotConnect: "Could not connect",
+  invalidInput: "Invalid input, or authentication or authorization failed",
+  preconditionFailed: "A precondition failed, or the key does not exist",
+  notHealthy: "The cluster or node is unhealthy. `endpoint health` reports a lagging member as `CATCHING_UP`",
+  outcomeUnknown: "The outcome of a write is unknown, regardless of the reason",
+  timedOut: "Timed out, and nothing was applied",
+  usage: 'Usage error (reason `USAGE`): an unknown flag, conflicting flags, or an empty value other than `--prefix ""`',
+};
+
+function exitCodeOfWrite(reason: string, status = 0): string {
+  const outcome = reason === "OUTCOME_UNKNOWN" ? "unknown" : "not-applied";
+  return String(exitCodeOf({ reason, outcome, code: status }, "write"));
+}
+
+function plainRow([reason, remedy]: readonly [string, string]): readonly string[] {
+  return [code(reason), remedy];
+}
+
+function nodeRow([reason, remedy]: readonly [string, string]): readonly string[] {
+  const { code: status, http } = wireStatus[reason as EdgeReason];
+  return [code(reason), statusName(status), String(http), exitCodeOfWrite(reason, status), remedy];
+}
+
+function backupRow([reason, remedy]: readonly [string, string]): readonly string[] {
+  const error = new BackupError(reason as BackupReason, "", "");
+  const { exitCode } = explain(error, { verb: "backup", subject: "", effect: "read", endpoints: [], timeoutMs: 0 });
+  return [code(reason), String(exitCode), remedy];
+}
+
+/** The reference of error reasons. Status and exit codes come from the tables that the node and the CLI use. */
+export function errorsPage(): string {
+  const remedy = "Cause or remedy";
+  return page([
+    "# Errors",
+    "## Outcomes",
+    `Every error has a stable \`reason\` and an \`outcome\`: \`not-applied\`, \`applied\` or \`unknown\`. After \`unknown\`, the write may have been applied, or may be applied later.
+Read the key before retrying, or use compare-and-set or an [idempotency key](../guides/idempotency.md).`,
+    "## Reasons",
+    "The outcome is `not-applied` unless the error states otherwise.",
+    table(["Reason", "gRPC status", "HTTP", "Exit code", remedy], Object.entries(nodeReasons).map(nodeRow)),
+    "## REST errors",
+    table(["Reason", remedy], Object.entries(httpReasons).map(plainRow)),
+    "## Store errors",
+    "`quorate start` and `open()` report these reasons.",
+    table(["Reason", remedy], Object.entries(storeReasons).map(plainRow)),
+    "## Client errors",
+    `In TypeScript, errors are instances of \`QuorateError\`; \`instanceof\` works across copies of the package.
+Calls reject unknown options with \`INVALID_ARGUMENT\`, and \`connect\` with a \`TypeError\`; \`undefined\` counts as absent.`,
+    table(
+      ["Reason", "Exit code", remedy],
+      [
+        ...Object.entries(clientReasons).map(([reason, text]) => [code(reason), exitCodeOfWrite(reason), text]),
+        ...Object.entries(libraryReasons).map(([reason, text]) => [code(reason), "", text]),
+      ],
+    ),
+    "## Backup errors",
+    table(["Reason", "Exit code", remedy], Object.entries(backupReasons).map(backupRow)),
+    "## Exit codes",
+    table(
+      ["Exit code", "Meaning"],
+      Object.entries(ExitCode).map(([name, value]) => [String(value), exitCodes[name as keyof typeof ExitCode]]),
+    ),
+  ]);
+}

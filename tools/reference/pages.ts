@@ -1,0 +1,14 @@
+import { cliPage, serverFlagsPage } from "./cli.ts";
+import { errorsPage } from "./errors.ts";
+import { metricsPage } from "./metrics.ts";
+
+/** The generated pages other than the API, by path. */
+export const pages: Readonly<Record<string, () => string | Promise<string>>> = {
+  "docs/reference/cli.md": cliPage,
+  "docs/reference/server-flags.md": serverFlagsPage,
+  "docs/reference/errors.md": errorsPage,
+  "docs/reference/metrics.md": metricsPage,
+};
+
+/** The folder of the generated API pages. */
+export const apiFolder = "docs/reference/api";

@@ -1,0 +1,101 @@
+import type { BackupReason } from "../../apps/node/src/backup/format/problem.ts";
+import type { HttpError } from "../../apps/node/src/http/problem.ts";
+import type { StoreErrorCode } from "../../packages/store-level/src/index.ts";
+import type { EdgeReason } from "../../apps/node/src/services/base/error.ts";
+
+// The cause or remedy of each reason, as Markdown. The types make the compiler report a reason that is missing.
+
+/** Reasons that a node returns on every interface. */
+export const nodeReasons: Readonly<Record<EdgeReason, string>> = {
+  NO_QUORUM: "No majority responds. Retry, and check `endpoint status`",
+  OUTCOME_UNKNOWN: "The write may have been applied. Read before retrying",
+  NOT_READY: "The node is starting. The client tries another",
+  DRAINING: "The node is stopping. The client tries another",
+  OVERLOADED: "Retry later, or with less concurrency",
+  NOSPACE: "A majority of the disks is full. Delete keys or free space",
+  KEY_EXISTS: "The key was expected to be absent",
+  KEY_NOT_FOUND: "The key does not exist",
+  REVISION_MISMATCH: "Another write came first. Read again and use the new revision",
+  RANGE_CHANGED: "Keys changed during a snapshot. Retry, or read fewer",
+  LEASE_NOT_FOUND: "The lease has expired, was revoked or never existed. Grant a new one",
+  LOCKED: "Another client holds the lock. Retry, or wait longer",
+  INVALID_ARGUMENT: "The message names the invalid input",
+  VALUE_TOO_LARGE: "A value, input or state exceeds its [limit](limits.md)",
+  UNAUTHENTICATED: "Send a valid token or client certificate",
+  PERMISSION_DENIED: "`whoami` shows the user's permissions",
+  NO_ADMINISTRATOR: "An administrator with credentials must exist before and after the change",
+  NAME_EXISTS: "The user or role exists already",
+  NAME_NOT_FOUND: "Check `user list`, `role list` or `token list`",
+  REJECTED_BY_TRANSITION: "The machine rejected the input; see `detail` and `refusal`",
+  TRANSITION_FAILED: "The machine has a bug or exceeded its limits; see the node's log",
+  UNKNOWN_MACHINE: "Start every node with the same `--machines`",
+  UNKNOWN_TRANSITION: "The machine on this node has no such transition",
+  MACHINE_OUTDATED: "A newer machine version wrote this state. Update the node's file",
+  NOT_A_MEMBER: "The node has left the cluster. Correct the endpoints",
+  CLUSTER_ID_MISMATCH: "The node belongs to another cluster. Correct the endpoints",
+  STORE_MISMATCH: "The name belongs to another store, as after a wiped disk. Replace the member",
+  MEMBER_EXISTS: "Check `member list`",
+  MEMBER_NOT_FOUND: "Check `member list`",
+  LAST_MEMBER: "The only member cannot be removed",
+  MEMBER_UNREACHABLE: "The members cannot reach the new node at its peer URL",
+  MEMBER_OUTDATED: "[Upgrade](../operations/upgrading.md) the named node or the format level",
+  RECONFIG_IN_PROGRESS: "Another membership change is running. Check `reconfig status`",
+  RECONFIG_ABORTED: "The change was rolled back. Check `reconfig status`, then retry",
+  EPOCH_MISMATCH: "Another change or a backup came first. Check `member list`",
+  UNSAFE_RECONFIG: "Restore the missing member, or pass `--allow-degraded`",
+  CORRUPT: "The node's [store is damaged](../operations/troubleshooting.md#damaged-store)",
+  INTERNAL: "A bug, with the outcome `unknown`. Search the log for the id in the message",
+};
+
+/** Reasons that only the REST API returns. */
+export const httpReasons: Readonly<Record<Exclude<HttpError["reason"], EdgeReason>, string>> = {
+  NOT_FOUND: "No route has this path",
+  METHOD_NOT_ALLOWED: "The route does not accept this method; see the `Allow` header",
+  HOST_NOT_ALLOWED: "The `Host` header is not a name of this node. Add it to `--allowed-hosts`",
+  ORIGIN_NOT_ALLOWED: "A web page from another origin sent the request. Add the origin to `--cors`",
+};
+
+/** Reasons that the TypeScript client and the CLI produce without a response from a node. */
+export const clientReasons: Readonly<Record<string, string>> = {
+  UNREACHABLE: "No endpoint accepted a connection. Check the URLs and the TLS settings",
+  DEADLINE: "The timeout expired. Check the outcome before retrying a write",
+};
+
+/** Reasons that only the TypeScript libraries produce. */
+export const libraryReasons: Readonly<Record<string, string>> = {
+  CANCELLED: "The caller's `AbortSignal` was aborted. Check the outcome before retrying a write",
+  CLIENT_CLOSED: "The client or the embedded node was closed",
+  UNIMPLEMENTED: "The node runs an older release that lacks this call. [Upgrade](../operations/upgrading.md) it",
+  LEASE_LOST: "The lease could not be renewed in time. Stop the work that it protects",
+  LOG_TRIMMED: "The requested log entries were trimmed. Resume at the position in `metadata.begin`",
+  CANNOT_LISTEN: "`open()` could not bind its listen address",
+  INVALID_MACHINES: "`open()` could not load a machine; the message names it",
+};
+
+/** Reasons of the subcommands that read or write backup files. */
+export const backupReasons: Readonly<Record<BackupReason, string>> = {
+  NOT_A_BACKUP: "The file is not a quorate backup",
+  NEWER_FORMAT: "A newer release wrote the backup. Use that release",
+  CUT_SHORT: "The file is truncated. Use another copy",
+  DAMAGED: "The file is corrupt. Use another copy",
+  PASSPHRASE_MISSING: "The backup is encrypted. Pass `--passphrase-file`",
+  PASSPHRASE_WRONG: "The passphrase does not decrypt the backup",
+  BACKUPS_APART: "The files or data directories do not belong together, or an incremental backup lacks its full backup",
+  FILE_EXISTS: "The output file exists. Choose another name, or pass `--overwrite`",
+  INTERRUPTED: "A signal interrupted the command. An existing output file is unchanged",
+  FILE_FAILED: "A file could not be read or written; the message gives the cause",
+  NOSPACE: "The disk of the output file is full",
+};
+
+/** Reasons for which a node cannot open or use its store. */
+export const storeReasons: Readonly<Record<StoreErrorCode, string>> = {
+  LOCKED: "Another process has the data directory open",
+  FOREIGN: "The directory contains files that are not a quorate store",
+  CORRUPT: "The [store is damaged](../operations/troubleshooting.md#damaged-store)",
+  INCOMPLETE: "Files of the store are missing",
+  UNSUPPORTED: "A newer release wrote the store",
+  DISPLACED: "The data directory was moved, deleted or replaced while the node ran",
+  NOSPACE: "The disk is full",
+  FAILED: "An I/O operation failed; the message gives the cause",
+  CLOSED: "The store was used after it was closed",
+};
