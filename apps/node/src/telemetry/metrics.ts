@@ -62,6 +62,7 @@ export function createMetrics(sources: MetricsSources): Metrics {
   const measured = sources.isAsked === false ? undefined : processMetrics();
   addGauges(registry, sources);
   addNodeGauges(registry, sources);
+  addCleanupMetrics(registry, sources);
   addWatchMetrics(registry, sources.watchers);
   addDiskMetrics(registry, sources.dataDirectory);
   addCertificateMetrics(registry, sources.certificates);
@@ -176,10 +177,7 @@ function histogram<Label extends string>(
   return new Histogram({ name, help, labelNames, buckets, registers: [registry] });
 }
 
-function addGauges(
-  registry: Registry,
-  { version, status, damaged = () => 0, inFlight = () => 0 }: MetricsSources,
-): void {
+function addGauges(registry: Registry, { version, status, inFlight = () => 0 }: MetricsSources): void {
   const registers = [registry];
   new Gauge({
     name: "quorate_build_info",
@@ -240,6 +238,22 @@ function addGauges(
   gauge("quorate_disk_full", "1 while this node rejects writes because its disk is full, otherwise 0", ({ room }) =>
     room === "ample" || room === undefined ? 0 : 1,
   );
+
+  function gauge(name: string, help: string, read: (status: ReplicaStatus) => number): void {
+    new Gauge({
+      name,
+      help,
+      registers,
+      collect() {
+        const current = status();
+        if (current !== undefined) this.set(read(current));
+      },
+    });
+  }
+}
+
+function addCleanupMetrics(registry: Registry, { status, damaged = () => 0 }: MetricsSources): void {
+  const registers = [registry];
   new Gauge({
     name: "quorate_store_damaged",
     help: "Corrupt stores that were replaced and remain in the data directory",
@@ -257,18 +271,6 @@ function addGauges(
       this.inc(status()?.collection.collected ?? 0);
     },
   });
-
-  function gauge(name: string, help: string, read: (status: ReplicaStatus) => number): void {
-    new Gauge({
-      name,
-      help,
-      registers,
-      collect() {
-        const current = status();
-        if (current !== undefined) this.set(read(current));
-      },
-    });
-  }
 }
 
 /** Gauges with one sample per peer or member. */
