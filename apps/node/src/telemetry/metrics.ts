@@ -84,7 +84,7 @@ export function createMetrics(sources: MetricsSources): Metrics {
   };
 }
 
-function observer(registry: Registry, requests: RequestMetrics): (event: ReplicaEvent) => void {
+function eventMetrics(registry: Registry) {
   const conflicts = counter(
     registry,
     "quorate_proposer_conflicts_total",
@@ -130,6 +130,12 @@ function observer(registry: Registry, requests: RequestMetrics): (event: Replica
     [],
     durations,
   );
+  return { conflicts, forwarded, adoptions, absurd, frameMessages, batchOperations, batchSeconds };
+}
+
+function observer(registry: Registry, requests: RequestMetrics): (event: ReplicaEvent) => void {
+  const { conflicts, forwarded, adoptions, absurd, frameMessages, batchOperations, batchSeconds } =
+    eventMetrics(registry);
   return (event) => {
     switch (event.kind) {
       case "frame-sent":
@@ -177,6 +183,63 @@ function histogram<Label extends string>(
   return new Histogram({ name, help, labelNames, buckets, registers: [registry] });
 }
 
+type StatusGauge = readonly [name: string, help: string, read: (status: ReplicaStatus) => number];
+
+const statusGauges: readonly StatusGauge[] = [
+  [
+    "quorate_cluster_epoch",
+    "Epoch of the current configuration; 0 before the node joins a cluster",
+    ({ configuration }) => configuration?.epoch ?? 0,
+  ],
+  [
+    "quorate_cluster_joint",
+    "1 during a membership change (joint consensus), otherwise 0",
+    ({ configuration }) => (configuration?.kind === "joint" ? 1 : 0),
+  ],
+  [
+    "quorate_cluster_members",
+    "Number of members; during a membership change, the old members",
+    ({ configuration }) => membershipOf(configuration).members.length,
+  ],
+  [
+    "quorate_cluster_level",
+    "Format level of the cluster; 0 before the node joins a cluster",
+    ({ configuration }) => (configuration === undefined ? 0 : levelOf(configuration)),
+  ],
+  [
+    "quorate_store_level",
+    "Format level of this node's store; if above quorate_cluster_level, rerun `quorate upgrade`",
+    ({ level }) => level ?? 1,
+  ],
+  [
+    "quorate_proposer_pending",
+    "Operations queued or in flight; grows when load exceeds disk throughput",
+    ({ pendingOperations }) => pendingOperations,
+  ],
+  [
+    "quorate_backup_snapshots",
+    "Store snapshots held open for backups; they keep overwritten values on disk",
+    ({ cuts }) => cuts?.snapshots ?? 0,
+  ],
+  ["quorate_backup_waiting", "Backups queued for a snapshot", ({ cuts }) => cuts?.waiting ?? 0],
+  ["quorate_store_keys", "Registers in the store, tombstones included", ({ registers: stored }) => stored],
+  [
+    "quorate_store_tombstones",
+    "Tombstones of deleted keys awaiting garbage collection",
+    ({ collection }) => collection.waiting,
+  ],
+  [
+    "quorate_store_batch_sequence",
+    "Sequence number of the last batch synced to disk",
+    ({ durableSequence }) => durableSequence,
+  ],
+  [
+    "quorate_disk_full",
+    "1 while this node rejects writes because its disk is full, otherwise 0",
+    ({ room }) => (room === "ample" || room === undefined ? 0 : 1),
+  ],
+];
+
 function addGauges(registry: Registry, { version, status, inFlight = () => 0 }: MetricsSources): void {
   const registers = [registry];
   new Gauge({
@@ -185,61 +248,12 @@ function addGauges(registry: Registry, { version, status, inFlight = () => 0 }: 
     labelNames: ["version", "node_version"],
     registers,
   }).set({ version, node_version: process.versions.node }, 1);
-  gauge(
-    "quorate_cluster_epoch",
-    "Epoch of the current configuration; 0 before the node joins a cluster",
-    ({ configuration }) => configuration?.epoch ?? 0,
-  );
-  gauge("quorate_cluster_joint", "1 during a membership change (joint consensus), otherwise 0", ({ configuration }) =>
-    configuration?.kind === "joint" ? 1 : 0,
-  );
-  gauge(
-    "quorate_cluster_members",
-    "Number of members; during a membership change, the old members",
-    ({ configuration }) => membershipOf(configuration).members.length,
-  );
-  gauge(
-    "quorate_cluster_level",
-    "Format level of the cluster; 0 before the node joins a cluster",
-    ({ configuration }) => (configuration === undefined ? 0 : levelOf(configuration)),
-  );
-  gauge(
-    "quorate_store_level",
-    "Format level of this node's store; if above quorate_cluster_level, rerun `quorate upgrade`",
-    ({ level }) => level ?? 1,
-  );
-  gauge(
-    "quorate_proposer_pending",
-    "Operations queued or in flight; grows when load exceeds disk throughput",
-    ({ pendingOperations }) => pendingOperations,
-  );
-  gauge(
+  const requests: StatusGauge = [
     "quorate_requests_in_flight",
     "Client requests in flight, including lock waiters but not watches, backups or membership changes",
     () => inFlight(),
-  );
-  gauge(
-    "quorate_backup_snapshots",
-    "Store snapshots held open for backups; they keep overwritten values on disk",
-    ({ cuts }) => cuts?.snapshots ?? 0,
-  );
-  gauge("quorate_backup_waiting", "Backups queued for a snapshot", ({ cuts }) => cuts?.waiting ?? 0);
-  gauge("quorate_store_keys", "Registers in the store, tombstones included", ({ registers: stored }) => stored);
-  gauge(
-    "quorate_store_tombstones",
-    "Tombstones of deleted keys awaiting garbage collection",
-    ({ collection }) => collection.waiting,
-  );
-  gauge(
-    "quorate_store_batch_sequence",
-    "Sequence number of the last batch synced to disk",
-    ({ durableSequence }) => durableSequence,
-  );
-  gauge("quorate_disk_full", "1 while this node rejects writes because its disk is full, otherwise 0", ({ room }) =>
-    room === "ample" || room === undefined ? 0 : 1,
-  );
-
-  function gauge(name: string, help: string, read: (status: ReplicaStatus) => number): void {
+  ];
+  for (const [name, help, read] of [...statusGauges, requests]) {
     new Gauge({
       name,
       help,
