@@ -43,6 +43,19 @@ export class InvalidInput extends Error {
   }
 }
 
+type ErrorDetails = Pick<Explanation, "exitCode" | "reason" | "outcome" | "next" | "metadata">;
+
+/** A failure for which the command chooses the exit code and the next step. */
+export class CommandError extends Error {
+  override readonly name = "CommandError";
+  readonly details: ErrorDetails;
+
+  constructor(message: string, details: ErrorDetails) {
+    super(message);
+    this.details = details;
+  }
+}
+
 const NEXT_BY_REASON: Readonly<Record<string, string>> = {
   INVALID_ARGUMENT: "correct the value and try again",
   VALUE_TOO_LARGE: "store a smaller value, or raise --max-value-bytes on every node",
@@ -109,6 +122,7 @@ function isBackupError(error: unknown): error is BackupError {
 export function explain(error: unknown, attempt: Attempt): Explanation {
   const through = attempt.endpoints.length === 0 ? [] : [`through ${attempt.endpoints.join(", ")}`];
   const to = [...(attempt.subject === "" ? [] : [attempt.subject]), ...through].join(", ");
+  if (error instanceof CommandError) return { ...error.details, message: error.message, to };
   if (isBackupError(error)) {
     const { reason, message, next } = error;
     const exitCode = EXIT_OF_BACKUPS[reason] ?? ExitCode.invalidInput;

@@ -18,6 +18,8 @@ export interface Given {
   /** What is wrong with a program that was run. */
   readonly leases?: object;
   readonly auth?: object;
+  /** Replaces the fake client, for example with a real one. */
+  readonly connect?: (options: ConnectOptions) => Client;
   /** Aborted by Ctrl-C. */
   readonly interruption?: AbortSignal;
   readonly ends?: (program: readonly string[]) => string | undefined;
@@ -96,7 +98,7 @@ export async function quorate(argv: readonly string[], given: Given = {}): Promi
       pause: async () => undefined,
       connect: (options) => {
         connected.push(options);
-        return client;
+        return given.connect?.(options) ?? client;
       },
     },
     new Command("start").option("--form"),

@@ -35,7 +35,7 @@ function checkValues(command: Command, overridable: ReadonlySet<string>): void {
     let first: string | undefined;
     command.on(`option:${name}`, (value: string) => {
       // Every key starts with the empty prefix.
-      if (value === "" && name !== "prefix") refuse(command, `--${name} must not be empty`);
+      if (value === "" && !name.endsWith("prefix")) refuse(command, `--${name} must not be empty`);
       first ??= value;
       const isList = Array.isArray(command.getOptionValue(option.attributeName()));
       if (value !== first && !isList && !overridable.has(name)) refuse(command, `--${name} must be given only once`);

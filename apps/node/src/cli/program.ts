@@ -21,6 +21,8 @@ import { roleCommand } from "./commands/auth/role.ts";
 import { createShell, type Shell, type Surroundings } from "./shell.ts";
 import { stateCommand } from "./commands/state.ts";
 import { tokenCommand } from "./commands/auth/token.ts";
+import { exportCommand } from "./commands/transfer/export.ts";
+import { importCommand } from "./commands/transfer/import.ts";
 import { txnCommand } from "./commands/txn.ts";
 import { upgradeCommand } from "./commands/upgrade.ts";
 import { userCommand } from "./commands/auth/user.ts";
@@ -76,6 +78,8 @@ export function buildProgram(shell: Shell, { env }: Surroundings, start: Command
     stateCommand(shell),
     endpointCommand(shell),
     explainCommand(shell),
+    exportCommand(shell),
+    importCommand(shell),
     backupCommand(shell),
     rescueCommand(shell),
     doctorCommand(shell),

@@ -11,7 +11,7 @@ export interface CountLine {
   finish(): void;
 }
 
-export function countLine({ stderr, now }: Pick<Shell, "stderr" | "now">, what: string): CountLine {
+export function countLine({ stderr, now }: Pick<Shell, "stderr" | "now">, what: string, unit = "registers"): CountLine {
   const isTerminal = stderr.isTTY === true;
   let saidAt = now();
   let isThere = false;
@@ -20,7 +20,7 @@ export function countLine({ stderr, now }: Pick<Shell, "stderr" | "now">, what: 
       if (now() - saidAt < (isTerminal ? everyMs : plainEveryMs)) return;
       saidAt = now();
       isThere = true;
-      const words = `${what}: ${count}${total === undefined ? "" : ` of about ${Math.max(count, total)}`} registers`;
+      const words = `${what}: ${count}${total === undefined ? "" : ` of about ${Math.max(count, total)}`} ${unit}`;
       stderr.write(isTerminal ? `\r\u001b[K${words}` : `${words}\n`);
     },
     finish() {

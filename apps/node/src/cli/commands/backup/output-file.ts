@@ -47,7 +47,12 @@ export async function checkOutput(shell: Shell, file: string, { since, passphras
   return isStdout ? "-" : file;
 }
 
-/** Runs `write` on the output. A regular file appears atomically, once the backup is complete. */
+/** Whether `file` is "-" or another name for standard output, such as /dev/stdout. */
+export async function isStandardOutput({ stdout }: Shell, file: string): Promise<boolean> {
+  return file === "-" || isSame(await statOf(file), statOfSink(stdout));
+}
+
+/** Runs `write` on the output. A regular file appears atomically, once it is complete. */
 export async function writeTo<Result>(
   shell: Shell,
   file: string,

@@ -1,0 +1,38 @@
+const tasksMax = 256;
+const bytesMax = 8 * 1024 ** 2;
+
+/**
+ * Runs `task` for each item, with a bounded number of tasks and of value bytes in flight. After a failure it starts no more
+ * tasks, waits for the running ones, and rejects with the failure of the earliest item.
+ */
+export async function concurrently<Item extends { readonly value: Uint8Array }>(
+  items: AsyncIterable<Item>,
+  task: (item: Item) => Promise<void>,
+): Promise<void> {
+  let [started, running, bytes] = [0, 0, 0];
+  let failure: { readonly index: number; readonly error: unknown } | undefined;
+  let wake = (): void => {};
+  const untilOneEnds = (): Promise<void> => new Promise((resolve) => (wake = resolve));
+  const run = async (item: Item, index: number): Promise<void> => {
+    running++;
+    bytes += item.value.length;
+    try {
+      await task(item);
+    } catch (error) {
+      if (failure === undefined || index < failure.index) failure = { index, error };
+    }
+    running--;
+    bytes -= item.value.length;
+    wake();
+  };
+  try {
+    for await (const item of items) {
+      while (running >= tasksMax || bytes >= bytesMax) await untilOneEnds();
+      if (failure !== undefined) break;
+      void run(item, started++);
+    }
+  } finally {
+    while (running > 0) await untilOneEnds();
+  }
+  if (failure !== undefined) throw failure.error;
+}

@@ -1,0 +1,104 @@
+import type { Command } from "commander";
+import { ExitCode } from "../../../base/exit-code.ts";
+import { valueInJson } from "../../../base/json-value.ts";
+import { type Session, type VerbKind, checkPrefix, run, verb } from "../../command.ts";
+import { CommandError, isQuorateError } from "../../failure.ts";
+import { writeRows } from "../../output.ts";
+import type { Shell } from "../../shell.ts";
+import { countLine } from "../backup/count-line.ts";
+import { isStandardOutput, writeTo } from "../backup/output-file.ts";
+
+interface ExportFlags {
+  readonly prefix?: string;
+  readonly snapshot?: true;
+  readonly ttl: boolean;
+  readonly overwrite?: true;
+}
+
+/** The timeout applies to each page, and is long enough for the failure of a node. */
+const EXPORT: VerbKind = { effect: "read", timeoutMs: 30_000, findMsMax: 10_000 };
+
+/** Lines are written in batches of about this length. */
+const batchChars = 64 * 1024;
+
+/** `quorate export [FILE]`. */
+export function exportCommand(shell: Shell): Command {
+  const command = verb("export", "export keys, values and remaining TTLs as JSON Lines, for `quorate import`", [
+    "export keys.jsonl",
+    "export --prefix config/ > config.jsonl",
+    "export --prefix account/ --snapshot accounts.jsonl",
+  ]);
+  return command
+    .argument("[file]", 'the file to write; "-" is standard output', "-")
+    .option("--prefix <prefix>", "export only keys with this prefix (default: all keys)")
+    .option("--snapshot", "read one consistent snapshot; holds all keys in memory, and fails if they keep changing")
+    .option("--no-ttl", "omit TTLs, so that an import makes every key permanent")
+    .option("--overwrite", "replace an existing file once the export is complete")
+    .action(async (file: string, flags: ExportFlags) => {
+      checkPrefix(command, shell, flags.prefix);
+      await run(command, shell, EXPORT, `prefix "${flags.prefix ?? ""}"`, async (session) => {
+        const output = (await isStandardOutput(shell, file)) ? "-" : file;
+        const exported = await exportTo(session, output, flags);
+        if (exported === undefined) return;
+        const sink = output === "-" ? shell.stderr : shell.stdout;
+        const { writeOut = "simple" } = session;
+        if (writeOut === "simple") sink.write(`export complete: ${exported} ${exported === 1 ? "key" : "keys"}\n`);
+        else writeRows(sink, writeOut, { columns: ["EXPORTED"], rows: [[String(exported)]] }, { exported });
+      });
+    });
+}
+
+/** Resolves with the number of keys, or with undefined if the reader of a pipe has exited, as `head` does. */
+async function exportTo(session: Session, output: string, flags: ExportFlags): Promise<number | undefined> {
+  const { shell } = session;
+  const line = countLine(shell, "exported", "keys");
+  let count = 0;
+  try {
+    await writeTo(shell, output, flags, async (target) => {
+      let batch = "";
+      for await (const text of linesOf(session, flags)) {
+        batch += text;
+        count++;
+        if (batch.length < batchChars) continue;
+        await target.write(Buffer.from(batch));
+        batch = "";
+        // Progress would garble lines that go to the same terminal.
+        if (output !== "-" || shell.stdout.isTTY !== true) line.show(count, undefined);
+      }
+      await target.write(Buffer.from(batch));
+    });
+    return count;
+  } catch (error) {
+    if (output === "-" && ((error as Error).cause as NodeJS.ErrnoException | undefined)?.code === "EPIPE") {
+      shell.exitCode = ExitCode.error;
+      return undefined;
+    }
+    // Whole lines look like a complete export. This line makes an import reject them.
+    const { incompleteField } = await import("./formats.ts");
+    if (output === "-" && shell.stdout.isTTY !== true) shell.stdout.write(`{"${incompleteField}":true}\n`);
+    throw isQuorateError(error) && error.reason === "UNIMPLEMENTED" && flags.ttl ? ttlUnsupported() : error;
+  } finally {
+    line.finish();
+  }
+}
+
+async function* linesOf({ client, shell, timeoutMs }: Session, flags: ExportFlags): AsyncGenerator<string, void> {
+  const { prefix = "", snapshot, ttl: withTtl } = flags;
+  const { keyPermissions } = await import("./permissions.ts");
+  if (!(await keyPermissions(client)).allowsPrefix("read", prefix)) {
+    shell.stderr.write(`warning: no read permission on all of prefix "${prefix}"; only readable keys are exported\n`);
+  }
+  for await (const { key, value, ttlMs } of client.list({ prefix, snapshot, withTtl, timeoutMs })) {
+    yield `${JSON.stringify({ key, ...valueInJson(value), ttlMs })}\n`;
+  }
+}
+
+function ttlUnsupported(): CommandError {
+  return new CommandError("the node runs an older release that cannot list TTLs", {
+    exitCode: ExitCode.error,
+    reason: "UNIMPLEMENTED",
+    outcome: "not-applied",
+    next: "upgrade the nodes, or pass --no-ttl to export the keys without their TTLs",
+    metadata: {},
+  });
+}

@@ -1,0 +1,122 @@
+import { gzipSync } from "node:zlib";
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { EntryReader, type Format, type SourceEntry } from "./formats.ts";
+import { BadRecord, describePosition, jsonRecords } from "./json-records.ts";
+
+async function read(input: string | Uint8Array, chunkBytes = 64, format?: Format): Promise<readonly SourceEntry[]> {
+  const bytes = Buffer.from(input);
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    for (let at = 0; at < bytes.length; at += chunkBytes) yield bytes.subarray(at, at + chunkBytes);
+  }
+  const [reader, entries] = [new EntryReader(format), [] as SourceEntry[]];
+  for await (const records of jsonRecords(chunks())) entries.push(...records.flatMap((one) => reader.read(one) ?? []));
+  return entries;
+}
+
+const pairs = (entries: readonly SourceEntry[]): string[][] =>
+  entries.map(({ key, value }) => [key.toString(), value.toString()]);
+const base64 = (text: string): string => Buffer.from(text).toString("base64");
+
+const documents: Readonly<Record<Format, (entries: readonly (readonly [string, string])[]) => readonly unknown[]>> = {
+  jsonl: (entries) => entries.map(([key, value]) => ({ key, value })),
+  etcd: (entries) => {
+    const kvs = entries.map(([key, value]) => ({
+      key: base64(key),
+      mod_revision: 2,
+      value: base64(value) || undefined,
+    }));
+    return [{ header: { revision: 5 }, kvs: kvs.length === 0 ? undefined : kvs, count: kvs.length }];
+  },
+  consul: (entries) => [entries.map(([key, value]) => ({ key, flags: 0, value: base64(value) || null }))],
+};
+
+const encodings: readonly ((text: string) => Buffer)[] = [
+  (text) => Buffer.from(text),
+  (text) => Buffer.from(`\ufeff${text}`),
+  (text) => Buffer.from(`\ufeff${text}`, "utf16le"),
+  (text) => Buffer.from(text, "utf16le"),
+  (text) => Buffer.from(`\ufeff${text}`, "utf16le").swap16(),
+];
+
+describe("import formats", () => {
+  it("reads every format in any encoding, layout and chunk size", async () => {
+    const text = fc.oneof(
+      fc.string({ unit: "binary" }),
+      fc.constantFrom('"kvs":[', "\\", '\\"', "}]", ",\n", "\ufeff"),
+    );
+    const file = fc.record({
+      entries: fc.array(fc.tuple(text, text), { maxLength: 5 }),
+      format: fc.constantFrom<Format>("jsonl", "etcd", "consul"),
+      indent: fc.constantFrom("", "\t", "  "),
+      lineEnd: fc.constantFrom("\n", "\r\n", "\n\n"),
+      encode: fc.constantFrom(...encodings),
+      chunkBytes: fc.integer({ min: 2, max: 100 }),
+    });
+    await fc.assert(
+      fc.asyncProperty(file, async ({ entries, format, indent, lineEnd, encode, chunkBytes }) => {
+        const lines = documents[format](entries).map((document) => `${JSON.stringify(document, null, indent)}\n`);
+        expect(pairs(await read(encode(lines.join("").replaceAll("\n", lineEnd)), chunkBytes))).toEqual(entries);
+      }),
+      { numRuns: 100 },
+    );
+  });
+
+  it("keeps all 64 bits of etcd lease IDs and Consul flags", async () => {
+    const etcd = '{"header":{},"kvs":[{"key":"bA==","value":"dg==","lease":5670492279287107337}],"count":1}';
+    expect(await read(etcd)).toMatchObject([{ etcdLease: 5670492279287107337n.toString(16) }]);
+    const consul = '[{"key":"f","flags":18446744073709551615,"value":"eA=="}]';
+    expect(await read(consul)).toMatchObject([{ consulFlags: "18446744073709551615" }]);
+  });
+
+  it("reads concatenated etcd responses, and entries that were extracted from their array", async () => {
+    const page = (key: string): string => `{"header":{},"kvs":[{"key":"${base64(key)}"}]}\n`;
+    expect(pairs(await read(`${page("a")}\ufeff${page("b")}`))).toEqual([
+      ["a", ""],
+      ["b", ""],
+    ]);
+    expect(pairs(await read('{"key":"YQ==","mod_revision":2,"value":"MQ=="}'))).toEqual([["a", "1"]]);
+    expect(pairs(await read('{"key":"a","flags":0,"value":"MQ=="}'))).toEqual([["a", "1"]]);
+  });
+
+  it("reads an array without flags only in an explicit format", async () => {
+    const array = '[{"key":"a","value":"MQ=="}]';
+    await expect(read(array)).rejects.toMatchObject({ next: expect.stringContaining("--format") });
+    expect(pairs(await read(array, 64, "consul"))).toEqual([["a", "1"]]);
+    expect(pairs(await read(array, 64, "jsonl"))).toEqual([["a", "MQ=="]]);
+  });
+
+  const good = '{"key":"a","value":"1"}\n';
+  const kv = '{"key":"YQ=="}';
+  it.each<[string | Buffer, string, string]>([
+    [`${good}\n{"key":"b","value":"2"`, "line 3", "ends inside"],
+    [`${good}{"key":"b","value":"2"\n${good}`, "line 2", "ends inside"],
+    [`${good}{"key":"b,"value":"2"}\n`, "line 2", "closing quote"],
+    [`${good}{"key":"b","value":secret}\n`, "line 2", "invalid JSON"],
+    [`${good}b=2\n`, "line 2", '"b"'],
+    [`${good}{"key":"b","value":2}`, "line 2", "got number"],
+    [`${good}{"key":"b"}`, "line 2", "valueBase64"],
+    [`${good}{"value":"2"}`, "line 2", '"key"'],
+    [`${good}{"key":"b","value":"2","ttl":"5s"}`, "line 2", '"ttl"'],
+    [`${good}{"key":"b","value":"2","ttlMs":0}`, "line 2", "got 0"],
+    [`${good}{"key":"b","valueBase64":"secret!"}`, "line 2", "base64"],
+    [`${good}{"key":"b","value":"\\ud800"}`, "line 2", "surrogate"],
+    [`${good}{"key":"b","key":"c","value":""}`, "line 2", '"key"'],
+    [`${good}{"exportFailed":true}`, "line 2", "incomplete"],
+    [Buffer.from(`${good.repeat(6)}{"key":"caf\xe9","value":""}`, "latin1"), "line 7", "UTF-8"],
+    [gzipSync(good), "line 1", "gzip"],
+    [`{"header":{},"kvs":[${kv},${kv},{"key":"?"}]}`, "line 1, entry 3", "base64"],
+    [`{"header":{},"kvs":[${kv},{"key":"Y`, "line 1, entry 2", "ends inside"],
+    [`{"header":{},"kvs":[${kv}`, "line 1, entry 1", "ends inside"],
+    [`{"header":{},"kvs":[${kv}]`, "line 1", "ends inside"],
+    [`{"header":{},"kvs":[${kv} ${kv}]}`, "line 1, entry 1", "invalid JSON"],
+    [`{"header":{},"kvs":[${kv},,${kv}]}`, "line 1", '","'],
+    [`{"header":{},"kvs":{"key":"YQ=="}}`, "line 1", "array"],
+    ['[\n{"key":"a","flags":0},\n7]', "line 3, entry 2", "got number"],
+  ])("rejects bad input with its position and without its values (%#)", async (input, position, fact) => {
+    const error: unknown = await read(input).catch((thrown: unknown) => thrown);
+    if (!(error instanceof BadRecord)) throw new Error(`not rejected: ${String(error)}`);
+    expect([describePosition(error.position), error.message]).toEqual([position, expect.stringContaining(fact)]);
+    expect(error.message).not.toContain("secret");
+  });
+});

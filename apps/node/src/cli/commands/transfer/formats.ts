@@ -1,0 +1,147 @@
+import { lossyPart } from "../../../services/base/json-text.ts";
+import { BadRecord, type JsonRecord, type Position } from "./json-records.ts";
+
+/** The output of `quorate export`, `etcdctl get -w json` and `consul kv export`. */
+export type Format = "jsonl" | "etcd" | "consul";
+
+/** An entry as its source describes it. The key need not be a valid quorate key. */
+export interface SourceEntry {
+  readonly position: Position;
+  readonly key: Buffer;
+  readonly value: Buffer;
+  readonly ttlMs?: number;
+  /** The ID of the key's etcd lease, in hexadecimal as etcdctl takes it. */
+  readonly etcdLease?: string;
+  /** The key's Consul flags in decimal, unless they are 0. */
+  readonly consulFlags?: string;
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const fieldNames: Readonly<Record<Format, readonly string[]>> = {
+  jsonl: ["key", "value", "valueBase64", "ttlMs"],
+  etcd: ["key", "value", "create_revision", "mod_revision", "version", "lease"],
+  consul: ["key", "value", "flags", "namespace", "partition"],
+};
+
+const ttlMsMax = 24 * 60 * 60 * 1_000;
+
+/** The only field of the line that a failed export appends to its output. */
+export const incompleteField = "exportFailed";
+
+/** Converts JSON records to entries. Unless a format is given, the first record determines it. */
+export class EntryReader {
+  format: Format | undefined;
+  /** Whether the last etcd response says that its range has more keys. */
+  isPartial = false;
+
+  constructor(format: Format | undefined) {
+    this.format = format;
+  }
+
+  /** Returns undefined for the envelope of an etcd response. Throws {@link BadRecord}. */
+  read(record: JsonRecord): SourceEntry | undefined {
+    const { value, position, container } = record;
+    if (typeof value !== "object" || value === null || Array.isArray(value)) {
+      throw new BadRecord(position, `an entry must be a JSON object, got ${typeName(value)}`);
+    }
+    const fields = value as Fields;
+    if (incompleteField in fields) {
+      throw new BadRecord(position, "the export failed here, so the input is incomplete", "run the export again");
+    }
+    const format = (this.format ??= detect(record, fields));
+    const isEnvelope = format === "etcd" && container === "top" && isEtcdResponse(fields);
+    const known = isEnvelope ? ["header", "kvs", "more", "count"] : fieldNames[format];
+    const unknown = Object.keys(fields).find((name) => !known.includes(name));
+    if (unknown !== undefined) {
+      const message = `unknown field ${JSON.stringify(unknown.slice(0, 80))}; the ${format} format has ${known.join(", ")}`;
+      throw new BadRecord(position, message, "remove the field, or choose another --format");
+    }
+    const lossy = lossyPart(record.text);
+    if (lossy !== undefined) throw new BadRecord(position, `the entry ${lossy.slice(0, 200)}`);
+    if (!isEnvelope) return entryReaders[format](fields, record);
+    if (!Array.isArray(fields["kvs"] ?? [])) throw wrongType(position, "kvs", "an array", fields["kvs"]);
+    this.isPartial = fields["more"] === true;
+    return undefined;
+  }
+}
+
+function isEtcdResponse(fields: Fields): boolean {
+  return "header" in fields || "kvs" in fields;
+}
+
+function detect({ container, position }: JsonRecord, fields: Fields): Format {
+  if (container === "kvs" || isEtcdResponse(fields) || "mod_revision" in fields) return "etcd";
+  if ("flags" in fields) return "consul";
+  if (container === "top") return "jsonl";
+  // A guess could store base64 as text, or decode text that happens to be valid base64.
+  const next = "pass --format consul if the values are base64, or --format jsonl if they are text";
+  throw new BadRecord(position, 'cannot detect the format of an array whose entries have no "flags"', next);
+}
+
+const entryReaders: Readonly<Record<Format, (fields: Fields, record: JsonRecord) => SourceEntry>> = {
+  jsonl(fields, { position }) {
+    const { key, value, valueBase64, ttlMs } = fields;
+    if ((value === undefined) === (valueBase64 === undefined)) {
+      throw new BadRecord(position, 'an entry must have exactly one of "value" and "valueBase64"');
+    }
+    const entry = {
+      position,
+      key: utf8(position, "key", key),
+      value: value === undefined ? base64(position, "valueBase64", valueBase64) : utf8(position, "value", value),
+    };
+    if (ttlMs === undefined || ttlMs === null) return entry;
+    if (typeof ttlMs === "number" && Number.isInteger(ttlMs) && ttlMs >= 1 && ttlMs <= ttlMsMax) {
+      return { ...entry, ttlMs };
+    }
+    const got = JSON.stringify(ttlMs).slice(0, 80);
+    throw new BadRecord(position, `"ttlMs" must be an integer from 1 to ${ttlMsMax} (24h), got ${got}`);
+  },
+  etcd(fields, record) {
+    const { position } = record;
+    // etcdctl omits an empty value.
+    const [key, value] = [base64(position, "key", fields["key"]), base64(position, "value", fields["value"] ?? "")];
+    const lease = integer64(record, "lease", fields["lease"]);
+    return lease === 0n ? { position, key, value } : { position, key, value, etcdLease: lease.toString(16) };
+  },
+  consul(fields, record) {
+    const { position } = record;
+    const [key, value] = [utf8(position, "key", fields["key"]), base64(position, "value", fields["value"] ?? "")];
+    const flags = integer64(record, "flags", fields["flags"]);
+    return flags === 0n ? { position, key, value } : { position, key, value, consulFlags: flags.toString() };
+  },
+};
+
+function utf8(position: Position, name: string, text: unknown): Buffer {
+  if (typeof text !== "string") throw wrongType(position, name, "a string", text);
+  if (!text.isWellFormed()) throw new BadRecord(position, `"${name}" contains an unpaired surrogate`);
+  return Buffer.from(text);
+}
+
+function base64(position: Position, name: string, text: unknown): Buffer {
+  if (typeof text !== "string") throw wrongType(position, name, "a base64 string", text);
+  const bytes = Buffer.from(text, "base64");
+  // Node.js skips invalid characters, so only a round trip detects them. The `base64` program wraps its lines.
+  const canonical = bytes.toString("base64");
+  if (canonical === text || canonical === text.replaceAll(/\r?\n/g, "")) return bytes;
+  throw new BadRecord(position, `"${name}" must be standard base64 with padding`);
+}
+
+/** Reads a 64-bit integer from the source text, because `JSON.parse` rounds it. */
+function integer64({ text, position }: JsonRecord, name: string, value: unknown): bigint {
+  if (value === undefined || value === null || value === 0) return 0n;
+  const digits = typeof value === "number" ? new RegExp(`"${name}"\\s*:\\s*([^\\s,}]+)`).exec(text)?.[1] : value;
+  if (typeof digits === "string" && /^-?\d+$/.test(digits)) return BigInt(digits);
+  // Some JSON tools rewrite large integers with an exponent.
+  if (typeof value === "number" && Number.isInteger(value)) return BigInt(value);
+  throw wrongType(position, name, "an integer", value);
+}
+
+function wrongType(position: Position, name: string, expected: string, value: unknown): BadRecord {
+  if (value === undefined) return new BadRecord(position, `the entry has no "${name}"`);
+  return new BadRecord(position, `"${name}" must be ${expected}, got ${typeName(value)}`);
+}
+
+function typeName(value: unknown): string {
+  return value === null ? "null" : Array.isArray(value) ? "array" : typeof value;
+}

@@ -1,0 +1,84 @@
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { durationArgument } from "../../arguments.ts";
+import { type Session, type VerbKind, checkPrefix, run, verb } from "../../command.ts";
+import { writeRows } from "../../output.ts";
+import type { Shell } from "../../shell.ts";
+import type { Counts, ImportResult } from "./importer.ts";
+import type { ImportFlags } from "./validate.ts";
+
+/** The timeout applies to each key, and is long enough for the failure of a node. */
+const IMPORT: VerbKind = { effect: "write", timeoutMs: 30_000, findMsMax: 10_000 };
+
+const labels: Readonly<Record<keyof Counts, string>> = {
+  written: "written",
+  unchanged: "already present with the same value",
+  skippedExisting: "skipped (key exists)",
+  skippedInvalid: "skipped (invalid)",
+  skippedLeased: "skipped (etcd lease)",
+  outsidePrefix: "outside --prefix",
+};
+
+/** `quorate import FILE`. */
+export function importCommand(shell: Shell): Command {
+  const command = verb(
+    "import",
+    "import keys from `quorate export`, `etcdctl get -w json` or `consul kv export`; validates all input before writing",
+    [
+      "import keys.jsonl",
+      "import keys.jsonl --dry-run",
+      "import etcd.json --etcd-leases skip",
+      "import consul.json --prefix app/ --dest-prefix staging/app/",
+      "import - --if-exists overwrite < keys.jsonl",
+    ],
+  );
+  return command
+    .argument("<file>", 'the file to import; "-" reads standard input')
+    .addOption(
+      new Option("--format <format>", "the input format (default: detected)").choices(["jsonl", "etcd", "consul"]),
+    )
+    .option("--prefix <prefix>", "import only keys with this prefix")
+    .option("--dest-prefix <prefix>", 'replace --prefix with this in each key, or prepend it; "" strips --prefix')
+    .addOption(
+      new Option("--if-exists <policy>", "what to do with an existing key; fail accepts an identical value")
+        .choices(["fail", "skip", "overwrite"])
+        .default("fail"),
+    )
+    .option("--dry-run", "validate the input and print the counts without writing")
+    .option(
+      "--etcd-leases <policy>",
+      "what to do with keys that have an etcd lease: skip, permanent, or a TTL such as 60s (default: reject the input)",
+      leasePolicyArgument,
+    )
+    .option("--ignore-consul-flags", "import keys that have nonzero Consul flags, without the flags")
+    .option("--escape-keys", "percent-encode keys that are not valid UTF-8")
+    .option("--skip-invalid", "skip and list entries whose key is invalid or whose value is too large")
+    .action(async (file: string, flags: ImportFlags) => {
+      checkPrefix(command, shell, flags.prefix);
+      const tokenFile: unknown = command.optsWithGlobals()["tokenFile"] ?? shell.env["QUORATE_TOKEN_FILE"];
+      if (file === "-" && tokenFile === "-") {
+        command.error("error: the token and the keys cannot both come from standard input", { code: "quorate.usage" });
+      }
+      await run(command, shell, IMPORT, "", async (session) => {
+        const { importFile } = await import("./importer.ts");
+        writeResult(session, await importFile(session, file, flags));
+      });
+    });
+}
+
+function leasePolicyArgument(text: string): "skip" | "permanent" | number {
+  if (text === "skip" || text === "permanent") return text;
+  const ttlMs = /^\d/.test(text) ? durationArgument(text) : 0;
+  if (ttlMs >= 1_000 && ttlMs <= 24 * 60 * 60 * 1_000) return ttlMs;
+  throw new InvalidArgumentError(`It must be skip, permanent or a TTL between 1s and 24h, got "${text}".`);
+}
+
+function writeResult({ shell, writeOut }: Session, result: ImportResult): void {
+  const names = (Object.keys(labels) as (keyof Counts)[]).filter((name) => name === "written" || result[name] > 0);
+  const labelOf = (name: keyof Counts): string => (name === "written" && result.dryRun ? "to write" : labels[name]);
+  if (writeOut === "json" || writeOut === "table") {
+    const rows = names.map((name) => [labelOf(name), String(result[name])]);
+    return writeRows(shell.stdout, writeOut, { columns: ["RESULT", "KEYS"], rows }, result);
+  }
+  const counts = names.map((name) => `${result[name]} ${labelOf(name)}`).join(", ");
+  shell.stdout.write(`${result.dryRun ? "dry run" : "import complete"}: ${counts}\n`);
+}

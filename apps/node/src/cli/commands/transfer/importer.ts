@@ -1,0 +1,199 @@
+import { ExitCode } from "../../../base/exit-code.ts";
+import type { Session } from "../../command.ts";
+import { CommandError, InvalidInput, isQuorateError } from "../../failure.ts";
+import { countLine } from "../backup/count-line.ts";
+import { concurrently } from "./concurrently.ts";
+import type { Format } from "./formats.ts";
+import { type Input, openInput } from "./input.ts";
+import { BadRecord, describePosition } from "./json-records.ts";
+import { type Excluded, type Write, quoted } from "./mapping.ts";
+import { type ImportFlags, type Plan, RejectedRecord, validate } from "./validate.ts";
+
+const attemptsMax = 8;
+const retryPauseMs = 250;
+
+/** The number of entries with each result. In a dry run, `written` counts those that would be written. */
+export type Counts = Record<"written" | "unchanged" | "skippedExisting" | Excluded["kind"], number>;
+
+export interface ImportResult extends Counts {
+  readonly format: Format | null;
+  readonly dryRun: boolean;
+}
+
+/** Validates all of the input, then writes it. */
+export async function importFile(session: Session, file: string, flags: ImportFlags): Promise<ImportResult> {
+  const input = await openInput(file, session.shell.stdin);
+  try {
+    return await new Importer(session, input, flags).run();
+  } finally {
+    await input.close();
+  }
+}
+
+class Importer {
+  readonly #session: Session;
+  readonly #input: Input;
+  readonly #flags: ImportFlags;
+  readonly #counts: Counts = {
+    written: 0,
+    unchanged: 0,
+    skippedExisting: 0,
+    skippedInvalid: 0,
+    skippedLeased: 0,
+    outsidePrefix: 0,
+  };
+  /** Writes that were sent and may or may not have been applied. */
+  #uncertain = 0;
+  #interruption: AbortSignal | undefined;
+
+  constructor(session: Session, input: Input, flags: ImportFlags) {
+    this.#session = session;
+    this.#input = input;
+    this.#flags = flags;
+  }
+
+  async run(): Promise<ImportResult> {
+    const { client, shell } = this.#session;
+    const { ifExists, dryRun = false } = this.#flags;
+    try {
+      const line = countLine(shell, "validated", "keys");
+      const onProgress = (count: number): void => line.show(count, undefined);
+      const plan = await validate(client, this.#input, this.#flags, onProgress).finally(() => line.finish());
+      for (const warning of plan.warnings) shell.stderr.write(`warning: ${warning}\n`);
+      if (dryRun) await this.#pass("compared", plan, (write) => this.#preview(write));
+      else {
+        if (ifExists === "fail" && (await this.#mayConflict(plan))) await this.#checkConflicts(plan);
+        // Until here nothing has changed, so a signal may simply end the process.
+        this.#interruption = shell.interruption();
+        await this.#pass("imported", plan, (write) => this.#store(write));
+      }
+      return { format: plan.format ?? null, dryRun, ...this.#counts };
+    } catch (error) {
+      throw this.#failure(error);
+    }
+  }
+
+  /** Runs a task for each write, with progress, and counts the results. */
+  async #pass(label: string, plan: Plan, task: (write: Write) => Promise<keyof Counts>): Promise<void> {
+    const { shell } = this.#session;
+    const line = countLine(shell, label, "keys");
+    let done = 0;
+    const writes = plan.writes((excluded) => {
+      this.#counts[excluded.kind]++;
+      if (excluded.kind !== "skippedInvalid") return;
+      line.finish();
+      shell.stderr.write(`warning: skipped ${describePosition(excluded.position)}: ${excluded.problem}\n`);
+    });
+    await concurrently(writes, async (write) => {
+      const result = await task(write);
+      this.#counts[result]++;
+      line.show(++done, plan.total);
+    }).finally(() => line.finish());
+  }
+
+  async #mayConflict({ total, commonPrefix }: Plan): Promise<boolean> {
+    if (total === 0) return false;
+    return (await this.#session.client.listKeys({ prefix: commonPrefix, limit: 1 }).next()).done !== true;
+  }
+
+  async #checkConflicts(plan: Plan): Promise<void> {
+    const line = countLine(this.#session.shell, "compared", "keys");
+    let done = 0;
+    await concurrently(plan.writes(), async (write) => {
+      await this.#preview(write);
+      line.show(++done, plan.total);
+    }).finally(() => line.finish());
+  }
+
+  /** Predicts the result of a write. */
+  async #preview(write: Write): Promise<keyof Counts> {
+    const { client, timeoutMs } = this.#session;
+    const { ifExists } = this.#flags;
+    const existing = ifExists === "overwrite" ? undefined : await client.get(write.key, { timeoutMs });
+    if (existing === undefined) return "written";
+    if (ifExists === "skip") return "skippedExisting";
+    if (write.value.equals(existing.value)) return "unchanged";
+    const message = `key ${quoted(write.key)} already exists with a different value`;
+    throw new RejectedRecord("KEY_EXISTS", write.position, message, "pass --if-exists overwrite or --if-exists skip");
+  }
+
+  /** Writes one key. The client never repeats a write with an unknown outcome, but here a repeat stores the same value. */
+  async #store(write: Write): Promise<keyof Counts> {
+    const { shell, timeoutMs } = this.#session;
+    const deadline = shell.now() + timeoutMs;
+    let isUncertain = false;
+    for (let attempt = 1; ; attempt++) {
+      try {
+        const result = await this.#attempt(write);
+        // The key that a retry finds is taken for the result of the earlier attempt.
+        return isUncertain ? "written" : result;
+      } catch (error) {
+        const isUnknown = isQuorateError(error) && error.outcome === "unknown";
+        isUncertain ||= isUnknown;
+        const isTransient = isUnknown || (isQuorateError(error) && error.retryable);
+        if (!isTransient || attempt === attemptsMax || shell.now() >= deadline || this.#interruption?.aborted) {
+          if (isUncertain) this.#uncertain++;
+          throw error;
+        }
+        await shell.pause(retryPauseMs);
+      }
+    }
+  }
+
+  async #attempt(write: Write): Promise<keyof Counts> {
+    const { client, timeoutMs } = this.#session;
+    const { key, value, ttlMs } = write;
+    const { ifExists } = this.#flags;
+    const options = { timeoutMs, signal: this.#interruption };
+    if (ifExists !== "overwrite" && ttlMs !== undefined) {
+      const result = await this.#preview(write);
+      if (result !== "written") return result;
+    }
+    for (;;) {
+      try {
+        if (ifExists === "overwrite" || ttlMs !== undefined) await client.put(key, value, { ...options, ttlMs });
+        else await client.compareAndSet(key, { absent: true }, value, options);
+        return "written";
+      } catch (error) {
+        if (!isQuorateError(error) || error.reason !== "KEY_EXISTS") throw error;
+      }
+      const result = ifExists === "skip" ? "skippedExisting" : await this.#preview(write);
+      // Otherwise the key was deleted or has expired in between.
+      if (result !== "written") return result;
+    }
+  }
+
+  /** Adds the position in the input, and what has been written, to an error. */
+  #failure(error: unknown): unknown {
+    const { written } = this.#counts;
+    const uncertain = this.#uncertain;
+    const isPartial = this.#flags.dryRun !== true && written + uncertain > 0;
+    const progress = isPartial
+      ? `keys written: ${written}${uncertain > 0 ? `, and possibly ${uncertain} more` : ""}`
+      : "nothing was written";
+    const details = {
+      outcome: isPartial ? "unknown" : "not-applied",
+      metadata: isPartial ? { written: String(written), uncertain: String(uncertain) } : {},
+    };
+    const failed = (reason: string, exitCode: ExitCode, message: string, next: string): CommandError =>
+      new CommandError(`${message}; ${progress}`, {
+        ...details,
+        reason,
+        exitCode: isPartial ? ExitCode.outcomeUnknown : exitCode,
+        next,
+      });
+    const resume = "run the same command again to finish the import";
+    if (error instanceof BadRecord) {
+      const reason = error instanceof RejectedRecord ? error.reason : "INVALID_ARGUMENT";
+      const exitCode = reason === "KEY_EXISTS" ? ExitCode.preconditionFailed : ExitCode.invalidInput;
+      const message = `${this.#input.name}, ${describePosition(error.position)}: ${error.message}`;
+      return failed(reason, exitCode, message, error.next);
+    }
+    if (this.#interruption?.aborted === true) return failed("INTERRUPTED", ExitCode.error, "interrupted", resume);
+    if (error instanceof InvalidInput) {
+      return failed("INVALID_ARGUMENT", ExitCode.invalidInput, error.message, error.next);
+    }
+    if (!isPartial || !isQuorateError(error)) return error;
+    return failed(error.reason, ExitCode.outcomeUnknown, error.message, `fix the cause, then ${resume}`);
+  }
+}

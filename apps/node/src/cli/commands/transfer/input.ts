@@ -1,0 +1,70 @@
+import { randomUUID } from "node:crypto";
+import { type FileHandle, open, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileError } from "../../../backup/files.ts";
+import { InvalidInput } from "../../failure.ts";
+import type { Shell } from "../../shell.ts";
+
+const chunkBytes = 64 * 1024;
+
+/** Input that can be read more than once: an import validates all of it before the first write. */
+export interface Input {
+  /** The file name, or "standard input". */
+  readonly name: string;
+  chunks(): AsyncIterable<Uint8Array>;
+  close(): Promise<void>;
+}
+
+/** Opens a file, or standard input for "-". A pipe is first copied to a temporary file. */
+export async function openInput(file: string, stdin: Shell["stdin"]): Promise<Input> {
+  if (file === "-") return await inputOf("standard input", await spool(stdin));
+  try {
+    const handle = await open(file);
+    const isFile = (await handle.stat()).isFile();
+    return await inputOf(file, isFile ? handle : await spool(handle.createReadStream()));
+  } catch (error) {
+    throw fileError("read", file, error);
+  }
+}
+
+async function inputOf(name: string, handle: FileHandle): Promise<Input> {
+  const opened = await handle.stat();
+  return {
+    name,
+    async *chunks() {
+      for (let position = 0; ; ) {
+        const { buffer, bytesRead } = await handle.read({ buffer: Buffer.allocUnsafe(chunkBytes), position });
+        const { size, mtimeMs } = await handle.stat();
+        if (size !== opened.size || mtimeMs !== opened.mtimeMs) {
+          throw new InvalidInput(
+            `${name} changed during the import`,
+            "wait until it is complete, then import it again",
+          );
+        }
+        if (bytesRead === 0) return;
+        position += bytesRead;
+        yield buffer.subarray(0, bytesRead);
+      }
+    },
+    close: () => handle.close(),
+  };
+}
+
+async function spool(stream: AsyncIterable<string | Uint8Array>): Promise<FileHandle> {
+  const path = join(tmpdir(), `quorate-import-${randomUUID()}`);
+  const fail = (error: Error): never => {
+    const next = "free space there, set TMPDIR to another directory, or import from a file";
+    throw new InvalidInput(`cannot copy the input to ${tmpdir()}: ${error.message}`, next);
+  };
+  const handle = await open(path, "wx+", 0o600).catch(fail);
+  try {
+    // Unlinked at once, so that no copy of the data remains even if the process is killed.
+    await rm(path).catch(fail);
+    for await (const chunk of stream) await handle.appendFile(chunk).catch(fail);
+    return handle;
+  } catch (error) {
+    await handle.close();
+    throw error;
+  }
+}

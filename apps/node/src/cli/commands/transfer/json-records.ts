@@ -1,0 +1,196 @@
+// Splits a JSON stream into its records without holding the whole text: `etcdctl get -w json` prints one line for all keys.
+
+/** The longest record: a 2 MiB value in which every byte needs a six-character escape still fits. */
+const recordCharsMax = 16 * 1024 ** 2;
+
+/** The position of a record in the input. */
+export interface Position {
+  readonly line: number;
+  /** The index in the enclosing array, from 1. Absent for a top-level record. */
+  readonly entry?: number;
+}
+
+/** One JSON value and its source text. */
+export interface JsonRecord {
+  /**
+   * `top` is a top-level object, `array` an element of a top-level array, and `kvs` an element of the `kvs` array of a
+   * top-level object. That object follows its elements as `top`, with `kvs` empty.
+   */
+  readonly container: "top" | "array" | "kvs";
+  readonly value: unknown;
+  readonly text: string;
+  readonly position: Position;
+}
+
+/** Input that cannot be imported, with its position and the next step. */
+export class BadRecord extends Error {
+  override readonly name = "BadRecord";
+  readonly position: Position;
+  readonly next: string;
+
+  constructor(position: Position, message: string, next = "correct the input and run the import again") {
+    super(message);
+    this.position = position;
+    this.next = next;
+  }
+}
+
+export function describePosition({ line, entry }: Position): string {
+  return entry === undefined ? `line ${line}` : `line ${line}, entry ${entry}`;
+}
+
+/** Yields the records of a byte stream, one array per chunk. Throws {@link BadRecord}. */
+export async function* jsonRecords(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<readonly JsonRecord[], void> {
+  const splitter = new Splitter();
+  let decoder: InstanceType<typeof TextDecoder> | undefined;
+  const decode = (bytes: Uint8Array, stream: boolean): string => {
+    decoder ??= new TextDecoder(encodingOf(bytes), { fatal: true });
+    try {
+      return decoder.decode(bytes, { stream });
+    } catch {
+      // The decoder reports no offset. A lenient one marks the place, and also a character split by the chunk boundary.
+      const lenient = new TextDecoder(decoder.encoding).decode(bytes).replace(/^\ufffd{1,3}/, "");
+      const line = splitter.line + lenient.slice(0, Math.max(0, lenient.indexOf("\ufffd"))).split("\n").length - 1;
+      const next = "save the file as UTF-8; binary values must be base64";
+      throw new BadRecord({ line }, `the text is not valid ${decoder.encoding.toUpperCase()}`, next);
+    }
+  };
+  for await (const chunk of chunks) yield splitter.push(decode(chunk, true));
+  decode(new Uint8Array(), false);
+  splitter.end();
+}
+
+/** Windows PowerShell redirects output as UTF-16. JSON starts with ASCII, so a zero byte reveals it even without a BOM. */
+function encodingOf([first, second]: Uint8Array): string {
+  if (first === 0x1f && second === 0x8b) {
+    throw new BadRecord({ line: 1 }, "the input is gzip-compressed", "run `gunzip -c FILE | quorate import -`");
+  }
+  if ((first === 0xff && second === 0xfe) || second === 0) return "utf-16le";
+  if ((first === 0xfe && second === 0xff) || first === 0) return "utf-16be";
+  return "utf-8";
+}
+
+/** The text of a value whose end has not been seen yet. */
+interface Open {
+  text: string;
+  position: Position;
+}
+
+/** Finds the boundaries of records by tracking strings and brackets. `JSON.parse` validates the text between them. */
+class Splitter {
+  line = 1;
+  #depth = 0;
+  #isInString = false;
+  #isEscaped = false;
+  /** The current top-level value, without the elements of its array. */
+  #outer: Open | undefined;
+  /** The array whose elements are being split, and the depth inside its brackets. */
+  #array: { readonly container: "array" | "kvs"; readonly depth: number; count: number } | undefined;
+  #element: Open | undefined;
+  #chunk = "";
+  /** The offset in the chunk up to which the text has been copied. */
+  #copied = 0;
+  #records: JsonRecord[] = [];
+
+  push(chunk: string): readonly JsonRecord[] {
+    [this.#chunk, this.#copied, this.#records] = [chunk, 0, []];
+    for (let at = 0; at < chunk.length; at++) {
+      const character = chunk[at] as string;
+      if (this.#isInString) this.#inString(character);
+      else if (character === "\n") this.line++;
+      // Concatenated files have byte order marks between their records.
+      else if (!" \t\r\ufeff".includes(character)) this.#token(character, at);
+    }
+    this.#copyUpTo(chunk.length);
+    return this.#records;
+  }
+
+  end(): void {
+    const open = this.#element ?? this.#outer;
+    if (open === undefined) return;
+    const next = "check for a missing bracket, or create the file again if it is truncated";
+    throw new BadRecord(open.position, "the input ends inside the JSON value that starts here", next);
+  }
+
+  #inString(character: string): void {
+    if (character === "\n") throw new BadRecord({ line: this.line }, "a string has no closing quote");
+    if (this.#isEscaped) this.#isEscaped = false;
+    else if (character === "\\") this.#isEscaped = true;
+    else if (character === '"') this.#isInString = false;
+  }
+
+  #token(character: string, at: number): void {
+    const array = this.#array;
+    if (this.#outer === undefined) this.#startOuter(character, at);
+    else if (array?.depth === this.#depth) {
+      if (character === "," || character === "]") this.#endElement(character, at);
+      else if (this.#element === undefined) {
+        this.#copied = at;
+        this.#element = { text: "", position: { line: this.line, entry: ++array.count } };
+      }
+      if (character === "}") throw new BadRecord({ line: this.line }, 'expected "," or "]", got "}"');
+    }
+    if (character === '"') this.#isInString = true;
+    else if (character === "{") this.#depth++;
+    else if (character === "[") this.#openArray(at);
+    else if ((character === "}" || character === "]") && --this.#depth === 0) this.#endOuter(at);
+  }
+
+  #startOuter(character: string, at: number): void {
+    const position = { line: this.line };
+    if (character !== "{" && character !== "[") {
+      const next = "the input must come from `quorate export`, `etcdctl get -w json` or `consul kv export`";
+      throw new BadRecord(position, `expected a JSON object or array, got ${JSON.stringify(character)}`, next);
+    }
+    this.#copied = at;
+    this.#outer = { text: "", position };
+  }
+
+  #openArray(at: number): void {
+    const depth = ++this.#depth;
+    if (this.#array !== undefined || depth > 2) return;
+    this.#copyUpTo(at + 1);
+    if (depth === 1) this.#array = { container: "array", depth, count: 0 };
+    else if (/"kvs"\s*:\s*\[$/.test(this.#outer?.text.slice(-200) ?? "")) {
+      this.#array = { container: "kvs", depth, count: 0 };
+    }
+  }
+
+  #endElement(character: "," | "]", at: number): void {
+    this.#copyUpTo(at);
+    const [element, array] = [this.#element, this.#array];
+    if (element !== undefined && array !== undefined) this.#records.push(parsed(array.container, element));
+    // A trailing comma is harmless, but one between two commas suggests a lost entry.
+    else if (character === ",") throw new BadRecord({ line: this.line }, 'expected a value, got ","');
+    this.#element = undefined;
+    if (character === "]") this.#array = undefined;
+  }
+
+  #endOuter(at: number): void {
+    this.#copyUpTo(at + 1);
+    const record = parsed("top", this.#outer as Open);
+    if (!Array.isArray(record.value)) this.#records.push(record);
+    this.#outer = undefined;
+  }
+
+  #copyUpTo(end: number): void {
+    const open = this.#array === undefined ? this.#outer : this.#element;
+    const from = this.#copied;
+    this.#copied = end;
+    if (open === undefined) return;
+    open.text += this.#chunk.slice(from, end);
+    if (open.text.length <= recordCharsMax) return;
+    const message = `the JSON value that starts here is longer than ${recordCharsMax} characters`;
+    throw new BadRecord(open.position, message, "check for a missing bracket, or remove the entry");
+  }
+}
+
+function parsed(container: JsonRecord["container"], { text, position }: Open): JsonRecord {
+  try {
+    return { container, value: JSON.parse(text), text, position };
+  } catch (error) {
+    // V8 quotes the text around the error, which may be a secret, and counts lines from the start of the record.
+    const cause = (error as Error).message.replace(/, (\.\.\.)?".*| in JSON at position .*| at position .*/s, "");
+    throw new BadRecord(position, `invalid JSON: ${cause}`);
+  }
+}

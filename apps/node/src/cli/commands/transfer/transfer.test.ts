@@ -1,0 +1,223 @@
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { type Client, type ListOptions, connect } from "@quorate/client";
+import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { addAdministrator, testNodes } from "../../../embedded/cluster.test-support.ts";
+import { type Given, type Result, failure, quorate } from "../../fake-cluster.test-support.ts";
+
+const hour = 3_600_000;
+const valueBytesMax = 4_096;
+let [url, file] = ["", ""];
+let client: Client;
+
+beforeEach(async () => {
+  const nodes = testNodes();
+  ({ url } = await nodes.start("n1", { valueBytesMax }));
+  file = nodes.directoryOf("keys.jsonl");
+  client = connect({ endpoints: [url] });
+  onTestFinished(() => client.close());
+});
+
+function run(argv: readonly string[], input = "", given: Given = {}): Promise<Result> {
+  return quorate([...argv, "--endpoints", url], { connect, stdin: [Buffer.from(input)], ...given });
+}
+
+const jsonl = (...entries: readonly object[]): string => entries.map((one) => `${JSON.stringify(one)}\n`).join("");
+const numbered = (count: number): string =>
+  jsonl(...Array.from({ length: count }, (_, index) => ({ key: `k${1_000 + index}`, value: "v" })));
+
+async function importJson(input: string, ...flags: readonly string[]): Promise<unknown> {
+  const { code, stdout, stderr } = await run(["import", "-", "-w", "json", ...flags], input);
+  expect(code, stderr).toBe(0);
+  return JSON.parse(stdout);
+}
+
+/** The values as Latin-1, each followed by its TTL in hours if it has one. */
+async function stored(options: ListOptions = {}): Promise<Record<string, string>> {
+  const entries: Record<string, string> = {};
+  for await (const { key, value, ttlMs } of client.list({ withTtl: true, ...options })) {
+    entries[key] = Buffer.from(value).toString("latin1") + (ttlMs === undefined ? "" : ` ${Math.round(ttlMs / hour)}h`);
+  }
+  return entries;
+}
+
+/** Connects a real client, with some methods replaced. */
+function intercepting(replace: (real: Client) => Partial<Client>): Given {
+  return {
+    connect(options) {
+      const real = connect(options);
+      return { ...real, ...replace(real) };
+    },
+  };
+}
+
+describe("quorate export", () => {
+  it.each([[[]], [["--snapshot"]]])("round-trips text, binary values and remaining TTLs with %j", async (flags) => {
+    const lease = await client.leases.grant(2 * hour);
+    await client.put("a/binary", Uint8Array.of(0xff, 0));
+    await client.put("a/empty", "");
+    await client.put("a/leased", "x", { lease });
+    await client.put("a/line\nbreak", "x", { lease });
+    await client.put("a/line\nbreak", "y\n");
+    await client.put("a/timed", "x", { ttlMs: hour });
+    await client.put("other", "x");
+    const exported = await run(["export", file, "--prefix", "a/", ...flags]);
+    expect([exported.code, exported.stdout]).toEqual([0, expect.stringContaining("5 keys")]);
+    expect(readFileSync(file, "utf8")).toContain(
+      '{"key":"a/binary","valueBase64":"/wA="}\n{"key":"a/empty","value":""}\n',
+    );
+    expect((await run(["import", file, "--prefix", "a/", "--dest-prefix", "b/"])).code).toBe(0);
+    expect(await stored({ prefix: "b/" })).toEqual({
+      "b/binary": "\xff\0",
+      "b/empty": "",
+      "b/leased": "x 2h",
+      "b/line\nbreak": "y\n",
+      "b/timed": "x 1h",
+    });
+    const permanent = await run(["export", "--prefix", "a/timed", "--no-ttl"]);
+    expect(permanent.stdout).toBe(jsonl({ key: "a/timed", value: "x" }));
+  });
+
+  it("replaces a file only with --overwrite", async () => {
+    writeFileSync(file, "old");
+    expect([(await run(["export", file])).code, readFileSync(file, "utf8")]).toEqual([4, "old"]);
+    expect([(await run(["export", file, "--overwrite"])).code, readFileSync(file, "utf8")]).toEqual([0, ""]);
+  });
+
+  it("leaves no file after a failure, and marks standard output so that an import rejects it", async () => {
+    async function* list(): AsyncGenerator<object> {
+      yield { key: "a", value: Buffer.alloc(70_000, "x") };
+      throw failure("NO_QUORUM", "not-applied", 14);
+    }
+    const failing = intercepting(() => ({ list: list as unknown as Client["list"] }));
+    expect([(await run(["export", file], "", failing)).code, existsSync(file)]).toEqual([5, false]);
+    const { code, stdout } = await run(["export"], "", failing);
+    const imported = await run(["import", "-"], stdout);
+    expect([code, imported.code, imported.stderr]).toEqual([5, 3, expect.stringMatching(/line 2: .*incomplete/)]);
+  });
+});
+
+describe("quorate import", () => {
+  it.each([
+    ["invalid JSON", "{]\n", "line 601"],
+    ["a duplicate key", jsonl({ key: "k1002", value: "w" }), "line 601.*line 3"],
+    ["a long key", jsonl({ key: "z".repeat(1_025), value: "" }), "line 601.*1025"],
+    ["a value above the node's limit", jsonl({ key: "z", value: "v".repeat(4_097) }), "line 601.*4096.*4097"],
+  ])("writes nothing if the last line has %s", async (_, last, facts) => {
+    const { code, stderr } = await run(["import", "-"], numbered(600) + last);
+    expect([code, stderr]).toEqual([3, expect.stringMatching(new RegExp(`standard input, ${facts}.*not-applied`))]);
+    expect(await stored()).toEqual({});
+  });
+
+  it("applies --if-exists, and predicts its counts with --dry-run", async () => {
+    await client.put("same", "1");
+    await client.put("taken", "old");
+    const input = jsonl(
+      { key: "new", value: "1" },
+      { key: "same", value: "1" },
+      { key: "taken", value: "1", ttlMs: hour },
+    );
+    for (const flags of [[], ["--dry-run"]]) {
+      const { code, stderr } = await run(["import", "-", ...flags], input);
+      expect([code, stderr]).toEqual([4, expect.stringMatching(/line 3.*"taken".*KEY_EXISTS/)]);
+    }
+    const skipped = { written: 1, skippedExisting: 2 };
+    expect(await importJson(input, "--if-exists", "skip", "--dry-run")).toMatchObject({ ...skipped, dryRun: true });
+    expect(await stored()).toEqual({ same: "1", taken: "old" });
+    expect(await importJson(input, "--if-exists", "skip")).toMatchObject(skipped);
+    expect(await stored()).toEqual({ new: "1", same: "1", taken: "old" });
+    expect(await importJson(input, "--if-exists", "overwrite")).toMatchObject({ written: 3 });
+    expect(await stored()).toEqual({ new: "1", same: "1", taken: "1 1h" });
+    expect(await importJson(input)).toMatchObject({ written: 0, unchanged: 3 });
+  });
+
+  it("needs a decision for etcd leases and for keys that are not UTF-8", async () => {
+    const key = (text: string): string => Buffer.from(text, "latin1").toString("base64");
+    const kvs = [
+      { key: key("a/%\xc3\xa9\xff"), value: "MQ==" },
+      { key: key("a/leased"), lease: 255 },
+      { key: key("b") },
+    ];
+    const input = JSON.stringify({ header: {}, kvs, more: true });
+    expect((await run(["import", "-"], input)).stderr).toMatch(/entry 1.*--escape-keys/s);
+    expect((await run(["import", "-", "--escape-keys"], input)).stderr).toMatch(/entry 2.*lease ff.*--etcd-leases/s);
+    const skipping = await run(["import", "-", "--skip-invalid", "--etcd-leases", "skip"], input);
+    expect(skipping.stderr).toMatch(/--limit.*skipped line 1, entry 1/s);
+    expect(await stored()).toEqual({ b: "" });
+    const flags = ["--escape-keys", "--prefix", "a/", "--dest-prefix", ""];
+    expect(await importJson(input, ...flags, "--etcd-leases", "3h")).toMatchObject({
+      format: "etcd",
+      outsidePrefix: 1,
+    });
+    await importJson(input, "--prefix", "a/l", "--etcd-leases", "permanent");
+    expect(await stored()).toEqual({ "%25é%FF": "1", "a/leased": "", b: "", leased: " 3h" });
+  });
+
+  it("needs a decision for Consul flags, and skips large values on request", async () => {
+    const large = Buffer.alloc(valueBytesMax + 1).toString("base64");
+    const input = JSON.stringify([
+      { key: "dir/", flags: 0, value: null },
+      { key: "flagged", flags: 42, value: "MQ==" },
+      { key: "large", flags: 0, value: large },
+    ]);
+    expect((await run(["import", "-"], input)).stderr).toMatch(/entry 2.*42.*--ignore-consul-flags/s);
+    expect(await importJson(input, "--ignore-consul-flags", "--skip-invalid")).toMatchObject({ skippedInvalid: 1 });
+    expect(await stored()).toEqual({ "dir/": "", flagged: "1" });
+  });
+
+  it("reports what an interrupted import wrote, and finishes when it is run again", async () => {
+    const interrupt = new AbortController();
+    const interrupting = intercepting((real) => ({
+      async compareAndSet(...args) {
+        if (args[0] === "k1400") interrupt.abort();
+        return await real.compareAndSet(...args);
+      },
+    }));
+    const given = { ...interrupting, interruption: interrupt.signal };
+    const { code, stderr } = await run(["import", "-", "-w", "json"], numbered(1_000), given);
+    const { reason, metadata } = (JSON.parse(stderr) as { error: { reason: string; metadata: Record<string, string> } })
+      .error;
+    expect([code, reason]).toEqual([6, "INTERRUPTED"]);
+    const count = Object.keys(await stored()).length;
+    expect(count).toBeGreaterThanOrEqual(Number(metadata["written"]));
+    expect(count).toBeLessThanOrEqual(Math.min(999, Number(metadata["written"]) + Number(metadata["uncertain"])));
+    await importJson(numbered(1_000));
+    expect(Object.keys(await stored())).toHaveLength(1_000);
+  });
+
+  it("retries writes whose outcome is unknown, whether or not they were applied", async () => {
+    const attempted = new Set<string>();
+    const lossy = intercepting((real) => ({
+      async compareAndSet(...args) {
+        const [key, expected] = args;
+        if (expected.absent !== true || attempted.has(key)) return await real.compareAndSet(...args);
+        attempted.add(key);
+        if (key === "k1000") await real.compareAndSet(...args);
+        throw failure("OUTCOME_UNKNOWN", "unknown", 14);
+      },
+    }));
+    const { code, stdout } = await run(["import", "-", "-w", "json"], numbered(2), lossy);
+    expect([code, JSON.parse(stdout), attempted.size]).toMatchObject([0, { written: 2 }, 2]);
+    expect(await stored()).toEqual({ k1000: "v", k1001: "v" });
+  });
+
+  it("checks the user's permissions before writing, and warns of a partial export", async () => {
+    const root = await addAdministrator(client);
+    await client.auth.change({ addRole: "app" });
+    for (const right of ["read", "write"]) {
+      await client.auth.change({ grant: { role: "app", permission: { right, on: "kv/k", prefix: true } } });
+    }
+    await client.auth.change({ addUser: "app" });
+    await client.auth.change({ giveRole: { user: "app", role: "app" } });
+    const { token = "" } = await client.auth.change({ addToken: "app" });
+    expect((await run(["auth", "enable", "--token", root])).code).toBe(0);
+    const denied = await run(["import", "-", "--token", token], numbered(2) + jsonl({ key: "z", value: "" }));
+    expect([denied.code, denied.stderr]).toEqual([3, expect.stringMatching(/line 3.*PERMISSION_DENIED/)]);
+    expect(await run(["export", "--token", root])).toMatchObject({ code: 0, stdout: "" });
+    expect((await run(["import", "-", "--token", token], numbered(2))).code).toBe(0);
+    expect(await run(["export", "--token", token])).toMatchObject({
+      stdout: numbered(2),
+      stderr: expect.stringContaining("warning"),
+    });
+    expect((await run(["export", "--token", token, "--prefix", "k"])).stderr).not.toContain("warning");
+  });
+});

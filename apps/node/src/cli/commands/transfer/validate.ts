@@ -1,0 +1,145 @@
+import { hash } from "node:crypto";
+import type { Client } from "@quorate/client";
+import { isQuorateError } from "../../failure.ts";
+import { EntryReader, type Format } from "./formats.ts";
+import type { Input } from "./input.ts";
+import { BadRecord, type Position, describePosition, jsonRecords } from "./json-records.ts";
+import { type Excluded, type MappingFlags, type Write, mapEntry, quoted } from "./mapping.ts";
+import { keyPermissions } from "./permissions.ts";
+
+/** The largest value that a node can be configured to accept. */
+const valueBytesMaxOfAnyNode = 2 * 1024 ** 2;
+
+/** What to do with a key that already exists. */
+export type IfExists = "fail" | "skip" | "overwrite";
+
+export interface ImportFlags extends MappingFlags {
+  readonly format?: Format;
+  readonly ifExists: IfExists;
+  readonly dryRun?: true;
+}
+
+/** Input that has passed validation. */
+export interface Plan {
+  /** Undefined if the input is empty. */
+  readonly format: Format | undefined;
+  /** The number of writes, including any that --skip-invalid will exclude for their size. */
+  readonly total: number;
+  /** The longest prefix of all keys to write. */
+  readonly commonPrefix: string;
+  readonly warnings: readonly string[];
+  /** Reads the input again. */
+  writes(onExcluded?: (excluded: Excluded) => void): AsyncIterable<Write>;
+}
+
+/** Checks the whole input, the caller's permissions and the cluster's value size limit. Writes nothing. */
+export async function validate(
+  client: Client,
+  input: Input,
+  flags: ImportFlags,
+  onProgress: (count: number) => void,
+): Promise<Plan> {
+  const permissions = await keyPermissions(client);
+  const isReading = flags.ifExists === "fail" || flags.dryRun === true;
+  let valueBytesMax = valueBytesMaxOfAnyNode;
+  const reader = new EntryReader(flags.format);
+  const writes: Plan["writes"] = async function* (onExcluded) {
+    for await (const records of jsonRecords(input.chunks())) {
+      for (const record of records) {
+        const entry = reader.read(record);
+        const mapped = entry && mapEntry(entry, flags, valueBytesMax);
+        if (mapped?.kind === "write") yield mapped;
+        else if (mapped !== undefined) onExcluded?.(mapped);
+      }
+    }
+  };
+  const survey = new Survey();
+  for await (const write of writes()) {
+    if (!permissions.allows("write", write.key)) throw denied("write", write, "");
+    if (isReading && !permissions.allows("read", write.key)) {
+      throw denied("read", write, "; only --dry-run and --if-exists fail need to read");
+    }
+    survey.add(write);
+    onProgress(survey.count);
+  }
+  const { count, largest, commonPrefix = "" } = survey;
+  const limit = largest && (await exceededLimit(client, largest));
+  valueBytesMax = limit ?? valueBytesMax;
+  // Sorted keys are distinct. With a lower limit, this pass also finds the first value that exceeds it.
+  if (!survey.isSorted || limit !== undefined) await checkDistinct(writes(), survey.isSorted);
+  const warnings = [
+    count === 0 && `${input.name} has no keys to import`,
+    reader.isPartial && "etcd's output is partial: it was created with --limit, and the range has more keys",
+    reader.format === "etcd" &&
+      largest?.value.length === 0 &&
+      "all values are empty; was etcdctl run with --keys-only?",
+  ].filter((warning) => warning !== false);
+  return { format: reader.format, total: count, commonPrefix, warnings, writes };
+}
+
+/** A {@link BadRecord} that the cluster's state causes. It keeps the reason that a node would report. */
+export class RejectedRecord extends BadRecord {
+  readonly reason: "PERMISSION_DENIED" | "KEY_EXISTS";
+
+  constructor(reason: RejectedRecord["reason"], position: Position, message: string, next: string) {
+    super(position, message, next);
+    this.reason = reason;
+  }
+}
+
+function denied(right: string, { key, position }: Write, hint: string): RejectedRecord {
+  const next = `run \`quorate whoami\` to see your permissions${hint}`;
+  return new RejectedRecord("PERMISSION_DENIED", position, `no ${right} permission on key ${quoted(key)}`, next);
+}
+
+/** Facts about the writes that take constant memory to collect. */
+class Survey {
+  count = 0;
+  /** Whether the keys ascend strictly in byte order, as all three sources print them. */
+  isSorted = true;
+  commonPrefix: string | undefined;
+  largest: Write | undefined;
+  #previous = Buffer.alloc(0);
+
+  add(write: Write): void {
+    const bytes = Buffer.from(write.key);
+    this.count++;
+    this.isSorted &&= Buffer.compare(this.#previous, bytes) < 0;
+    this.#previous = bytes;
+    if (write.value.length > (this.largest?.value.length ?? -1)) this.largest = write;
+    let prefix = this.commonPrefix ?? write.key;
+    while (!write.key.startsWith(prefix) || !prefix.isWellFormed()) prefix = prefix.slice(0, -1);
+    this.commonPrefix = prefix;
+  }
+}
+
+async function checkDistinct(writes: AsyncIterable<Write>, isSorted: boolean): Promise<void> {
+  const seen = new Map<string, Position>();
+  for await (const { key, position } of writes) {
+    if (isSorted) continue;
+    // A digest keeps the memory per key independent of its length.
+    const digest = hash("sha256", key, "binary");
+    const first = seen.get(digest);
+    if (first !== undefined) {
+      const message = `key ${quoted(key)} already appears at ${describePosition(first)}`;
+      throw new BadRecord(position, message, "remove one of the two entries");
+    }
+    seen.set(digest, position);
+  }
+}
+
+/**
+ * Returns the node's value size limit if this write exceeds it. No call reports the limit, so this sends the write with a
+ * revision that no key has: the node checks the size first, and then rejects the condition.
+ */
+async function exceededLimit(client: Client, { key, value }: Write): Promise<number | undefined> {
+  try {
+    await client.compareAndSet(key, { revision: "none" }, value);
+    return undefined;
+  } catch (error) {
+    if (isQuorateError(error) && error.reason === "REVISION_MISMATCH") return undefined;
+    const limit = isQuorateError(error) && error.reason === "VALUE_TOO_LARGE" ? error.metadata["limit"] : undefined;
+    if (limit === undefined) throw error;
+    return Number(limit);
+  }
+}
