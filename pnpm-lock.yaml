@@ -279,6 +279,9 @@ importers:
       '@quorate/replica':
         specifier: workspace:*
         version: link:../../packages/replica
+      '@quorate/services':
+        specifier: workspace:*
+        version: link:../../packages/services
       '@quorate/store-level':
         specifier: workspace:*
         version: link:../../packages/store-level
@@ -449,6 +452,31 @@ importers:
       '@quorate/varint':
         specifier: workspace:*
         version: link:../varint
+
+  packages/services:
+    dependencies:
+      '@quorate/machine':
+        specifier: workspace:*
+        version: link:../machine
+      '@quorate/membership':
+        specifier: workspace:*
+        version: link:../membership
+      '@quorate/protos':
+        specifier: workspace:*
+        version: link:../../protos
+      '@quorate/replica':
+        specifier: workspace:*
+        version: link:../replica
+      '@quorate/synod':
+        specifier: workspace:*
+        version: link:../synod
+    devDependencies:
+      '@quorate/simulator':
+        specifier: workspace:*
+        version: link:../simulator
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
 
   packages/simulator:
     dependencies:

@@ -1,6 +1,6 @@
 import { type Mutant, scripted } from "../mutant.ts";
 
-const accessTest = "apps/node/src/services/auth/access.test.ts";
+const accessTest = "apps/node/src/integration/access.test.ts";
 
 /** Who may do what. */
 export const access: readonly Mutant[] = [
@@ -10,7 +10,7 @@ export const access: readonly Mutant[] = [
     breaks: "whoever was known when a stream was opened stays known on it, whatever becomes of the user and its token",
     rewrites: [
       {
-        file: "apps/node/src/services/auth/caller.ts",
+        file: "packages/services/src/auth/caller.ts",
         from: "if (roll === this.#seen && this.#known?.isNode !== true) return this.#known;",
         to: "if (this.#seen?.users.isEnabled === true) return this.#known;",
       },
@@ -23,7 +23,7 @@ export const access: readonly Mutant[] = [
     breaks: "a node that was cut off goes by the users that it knew, however long ago",
     rewrites: [
       {
-        file: "apps/node/src/services/auth/access.ts",
+        file: "packages/services/src/auth/access.ts",
         from: "    if (this.#isHeard) return undefined;",
         to: "    if (this.#version >= 0) return undefined;",
       },
@@ -36,7 +36,7 @@ export const access: readonly Mutant[] = [
     breaks: "a transaction compares what its caller may not read, and so finds it out",
     rewrites: [
       {
-        file: "apps/node/src/services/auth/required-permissions.ts",
+        file: "packages/services/src/auth/required-permissions.ts",
         from: "wanted: [...compared, ...done]",
         to: "wanted: done",
       },
@@ -49,7 +49,7 @@ export const access: readonly Mutant[] = [
     breaks: "a list looks through all keys, those too that its caller may not read",
     rewrites: [
       {
-        file: "apps/node/src/services/auth/readable-ranges.ts",
+        file: "packages/services/src/auth/readable-ranges.ts",
         from: "  if (isAll(spans, room + prefix)) return await list({});",
         to: "  if (spans.length > 0) return await list({});",
       },
@@ -62,7 +62,7 @@ export const access: readonly Mutant[] = [
     breaks: "whoever waits for a lock gets it, or reads a backup to its end, though the right was taken away meanwhile",
     rewrites: [
       {
-        file: "apps/node/src/api/operation.ts",
+        file: "packages/services/src/api/operation.ts",
         from: "if (caller !== undefined && !access.isOff) access.check",
         to: "if (caller !== undefined && access.isOff) access.check",
       },

@@ -49,7 +49,7 @@ export const archive: readonly Mutant[] = [
     breaks: "the locks of a restored cluster go on with the numbers that the backup has",
     rewrites: [
       {
-        file: "apps/node/src/services/leases/fencing-tokens.ts",
+        file: "packages/services/src/leases/fencing-tokens.ts",
         from: "const least = this.#above(fence);",
         to: "const least = fence;",
       },

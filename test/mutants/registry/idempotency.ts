@@ -1,7 +1,7 @@
 import { type Mutant, scripted } from "../mutant.ts";
 
-const record = "apps/node/src/services/idempotency/record.ts";
-const recordTest = "apps/node/src/services/idempotency/idempotency.test.ts";
+const record = "packages/services/src/idempotency/record.ts";
+const recordTest = "apps/node/src/integration/idempotency.test.ts";
 
 /** Requests with an idempotency key. */
 export const idempotency: readonly Mutant[] = [

@@ -11,12 +11,15 @@ export const machines: readonly Mutant[] = [
     breaks: "a forwarded transition is applied by whatever code the node has for a machine of that name",
     rewrites: [
       {
-        file: "apps/node/src/services/kv/commands.ts",
+        file: "packages/services/src/assembly/commands.ts",
         from: "machine?.fingerprint === fingerprint ?",
         to: "machine !== undefined && fingerprint !== undefined ?",
       },
     ],
-    killer: scripted("apps/node/src/services/kv/commands.test.ts", "where the machine of that name has other code"),
+    killer: scripted(
+      "packages/services/src/assembly/commands.test.ts",
+      "where the machine of that name has other code",
+    ),
   },
   {
     name: "first-one-is-guilty",
@@ -60,12 +63,12 @@ export const machines: readonly Mutant[] = [
     breaks: "what a transition made of one state is written over another",
     rewrites: [
       {
-        file: "apps/node/src/services/machines/evaluation.ts",
+        file: "packages/services/src/transitions/evaluation.ts",
         from: "(this.#made.isFinal || isSame(this.#made, content))",
         to: "(this.#made.isFinal || content !== undefined)",
       },
     ],
-    killer: scripted("apps/node/src/services/machines/evaluation.test.ts", "is made anew on any other"),
+    killer: scripted("packages/services/src/transitions/evaluation.test.ts", "is made anew on any other"),
   },
   {
     name: "held-up-round-goes-on",

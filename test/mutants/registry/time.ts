@@ -1,6 +1,6 @@
 import { type Mutant, scripted } from "../mutant.ts";
 
-const keeperTest = "apps/node/src/services/leases/expiry.test.ts";
+const keeperTest = "packages/services/src/leases/expiry.test.ts";
 const handlersTest = "apps/node/src/grpc/leases.long.test.ts";
 
 /** What ends by time. */
@@ -11,7 +11,7 @@ export const time: readonly Mutant[] = [
     breaks: "a lease that was renewed is ended at the time of its first revision",
     rewrites: [
       {
-        file: "apps/node/src/services/leases/expiry.ts",
+        file: "packages/services/src/leases/expiry.ts",
         from: "else if (this.ages.get(register)?.renewal !== renewalOf(current)) this.#see(register, current);",
         to: "else if (this.ages.get(register) === undefined) this.#see(register, current);",
       },
@@ -24,7 +24,7 @@ export const time: readonly Mutant[] = [
     breaks: "a lease expires without a check of its revision",
     rewrites: [
       {
-        file: "apps/node/src/services/leases/lease.ts",
+        file: "packages/services/src/leases/lease.ts",
         from: "(current) => renewalOf(current) === renewal",
         to: "() => true",
       },
@@ -66,7 +66,7 @@ export const time: readonly Mutant[] = [
     breaks: "fencing tokens restart at 1 when the lock is free",
     rewrites: [
       {
-        file: "apps/node/src/services/leases/queue.ts",
+        file: "packages/services/src/leases/queue.ts",
         from: "{ fence: lock.fence, places }",
         to: "{ fence: places.length === 0 ? 0 : lock.fence, places }",
       },
@@ -79,7 +79,7 @@ export const time: readonly Mutant[] = [
     breaks: "lease expiry deletes a key that was overwritten without the lease",
     rewrites: [
       {
-        file: "apps/node/src/services/leases/lease.ts",
+        file: "packages/services/src/leases/lease.ts",
         from: "if (contents.get(each)?.tag === id) writes.set(each, undefined);",
         to: "if (contents.get(each)?.tag !== undefined || id !== undefined) writes.set(each, undefined);",
       },
@@ -121,12 +121,12 @@ export const time: readonly Mutant[] = [
     breaks: "an alarm is set by the earlier one of two clocks that differ, and comes early by the other",
     rewrites: [
       {
-        file: "apps/node/src/services/base/agreed-time.ts",
+        file: "packages/services/src/base/agreed-time.ts",
         from: "replica().timeAtMost?.();",
         to: "replica().time?.();",
       },
     ],
-    killer: scripted("apps/node/src/services/machines/execute.test.ts", "the later of two clocks that differ"),
+    killer: scripted("packages/services/src/machines/execute.test.ts", "the later of two clocks that differ"),
   },
   {
     name: "ended-half-way",
@@ -134,12 +134,12 @@ export const time: readonly Mutant[] = [
     breaks: "a lease is ended after half of its time",
     rewrites: [
       {
-        file: "apps/node/src/services/leases/expiry.ts",
+        file: "packages/services/src/leases/expiry.ts",
         from: "this.#duties.set(register, atMs + ttlMs - this.#clock.now(), atMs + ttlMs);",
         to: "this.#duties.set(register, atMs + ttlMs / 2 - this.#clock.now(), atMs + ttlMs);",
       },
     ],
-    killer: scripted("apps/node/src/services/leases/faults.long.test.ts", "one holder at a time"),
+    killer: scripted("packages/services/src/leases/faults.long.test.ts", "one holder at a time"),
   },
   {
     name: "alarm-rung-again",
@@ -147,12 +147,12 @@ export const time: readonly Mutant[] = [
     breaks: "an alarm is taken for one that was set later under the same name",
     rewrites: [
       {
-        file: "apps/node/src/services/machines/tag.ts",
+        file: "packages/services/src/transitions/tag.ts",
         from: "return alarm !== undefined && isSameAlarm(alarm, expected) ?",
         to: "return alarm !== undefined && expected !== undefined ?",
       },
     ],
-    killer: scripted("apps/node/src/services/alarms/fire.test.ts", "an alarm rings once"),
+    killer: scripted("packages/services/src/alarms/fire.test.ts", "an alarm rings once"),
   },
   {
     name: "dead-request-releases",
@@ -160,12 +160,12 @@ export const time: readonly Mutant[] = [
     breaks: "a failed request removes a place that its retry has claimed",
     rewrites: [
       {
-        file: "apps/node/src/services/leases/queue.ts",
+        file: "packages/services/src/leases/queue.ts",
         from: "if (left.length === 0) return",
         to: "if (left.length >= 0) return",
       },
     ],
-    killer: scripted("apps/node/src/services/leases/faults.long.test.ts", "one holder at a time"),
+    killer: scripted("packages/services/src/leases/faults.long.test.ts", "one holder at a time"),
   },
   {
     name: "timeout-releases-holder",
@@ -173,12 +173,12 @@ export const time: readonly Mutant[] = [
     breaks: "a request that times out removes its place although that has become the first",
     rewrites: [
       {
-        file: "apps/node/src/services/leases/queue.ts",
+        file: "packages/services/src/leases/queue.ts",
         from: "isFinal && place !== lock.places[0]",
         to: "isFinal",
       },
     ],
-    killer: scripted("apps/node/src/services/leases/waiters.test.ts", "when it timed out just before its turn"),
+    killer: scripted("apps/node/src/integration/lock-waiters.test.ts", "when it timed out just before its turn"),
   },
   {
     name: "half-close-unnoticed",
@@ -191,7 +191,7 @@ export const time: readonly Mutant[] = [
         to: "socket.once",
       },
     ],
-    killer: scripted("apps/node/src/services/leases/waiters.test.ts", "closes its connection leaves the queue"),
+    killer: scripted("apps/node/src/integration/lock-waiters.test.ts", "closes its connection leaves the queue"),
   },
   {
     name: "regrant-revives-lock",
@@ -199,12 +199,12 @@ export const time: readonly Mutant[] = [
     breaks: "a place counts for any lease with its id",
     rewrites: [
       {
-        file: "apps/node/src/services/leases/content.ts",
+        file: "packages/services/src/leases/content.ts",
         from: "place.grant === grant;",
         to: "grant !== undefined;",
       },
     ],
-    killer: scripted("apps/node/src/services/leases/faults.long.test.ts", "does not revive its lock"),
+    killer: scripted("packages/services/src/leases/faults.long.test.ts", "does not revive its lock"),
   },
   {
     name: "attach-renews",
@@ -212,12 +212,12 @@ export const time: readonly Mutant[] = [
     breaks: "attaching a key restarts the TTL of a lease",
     rewrites: [
       {
-        file: "apps/node/src/services/leases/content.ts",
+        file: "packages/services/src/leases/content.ts",
         from: "renewal?.version === current.version ?",
         to: "renewal?.version === -1 ?",
       },
     ],
-    killer: scripted("apps/node/src/services/leases/ages.test.ts", "only a keep-alive renews"),
+    killer: scripted("apps/node/src/integration/lease-ages.test.ts", "only a keep-alive renews"),
   },
   {
     name: "renewal-after-attach-missed",
@@ -225,12 +225,12 @@ export const time: readonly Mutant[] = [
     breaks: "a keep-alive after a key was attached does not count",
     rewrites: [
       {
-        file: "apps/node/src/services/leases/content.ts",
+        file: "packages/services/src/leases/content.ts",
         from: "renewal?.version === current.version ?",
         to: "renewal !== undefined ?",
       },
     ],
-    killer: scripted("apps/node/src/services/leases/ages.test.ts", "only a keep-alive renews"),
+    killer: scripted("apps/node/src/integration/lease-ages.test.ts", "only a keep-alive renews"),
   },
   {
     name: "restart-renews",
@@ -238,12 +238,12 @@ export const time: readonly Mutant[] = [
     breaks: "a restart counts every TTL from zero",
     rewrites: [
       {
-        file: "apps/node/src/services/leases/ages.ts",
+        file: "packages/services/src/leases/ages.ts",
         from: "atMs: nowMs - (lastMs - atMs)",
         to: "atMs: nowMs",
       },
     ],
-    killer: scripted("apps/node/src/services/leases/ages.test.ts", "adds up over restarts"),
+    killer: scripted("apps/node/src/integration/lease-ages.test.ts", "adds up over restarts"),
   },
   {
     name: "age-of-earlier-renewal",
@@ -251,12 +251,12 @@ export const time: readonly Mutant[] = [
     breaks: "a renewal inherits the age of the one before it",
     rewrites: [
       {
-        file: "apps/node/src/services/leases/ages.ts",
+        file: "packages/services/src/leases/ages.ts",
         from: "known?.renewal === renewal ?",
         to: "known !== undefined ?",
       },
     ],
-    killer: scripted("apps/node/src/services/leases/ages.test.ts", "adds up over restarts"),
+    killer: scripted("apps/node/src/integration/lease-ages.test.ts", "adds up over restarts"),
   },
   {
     name: "transition-overtakes-alarm",
@@ -264,12 +264,12 @@ export const time: readonly Mutant[] = [
     breaks: "a transition runs although an alarm of its instance is due",
     rewrites: [
       {
-        file: "apps/node/src/services/machines/execute.ts",
+        file: "packages/services/src/machines/execute.ts",
         from: "const dueBy = dueByOf(register);",
         to: "const dueBy = undefined;",
       },
     ],
-    killer: scripted("apps/node/src/services/leases/faults.long.test.ts", "fire before the next transition"),
+    killer: scripted("packages/services/src/leases/faults.long.test.ts", "fire before the next transition"),
   },
   {
     name: "forwarded-overtakes-alarm",
@@ -277,12 +277,12 @@ export const time: readonly Mutant[] = [
     breaks: "a forwarded transition runs although an alarm is due",
     rewrites: [
       {
-        file: "apps/node/src/services/kv/commands.ts",
+        file: "packages/services/src/assembly/commands.ts",
         from: "unlessAlarmDue(change, dueBy)",
         to: "unlessAlarmDue(change, undefined)",
       },
     ],
-    killer: scripted("apps/node/src/services/alarms/catch-up.test.ts", "a forwarded transition"),
+    killer: scripted("packages/services/src/alarms/catch-up.test.ts", "a forwarded transition"),
   },
   {
     name: "transaction-overtakes-alarm",
@@ -290,12 +290,12 @@ export const time: readonly Mutant[] = [
     breaks: "a transaction runs although an alarm is due",
     rewrites: [
       {
-        file: "apps/node/src/services/alarms/catch-up.ts",
+        file: "packages/services/src/alarms/catch-up.ts",
         from: "if (due.size > 0) throw",
         to: "if (due.size < 0) throw",
       },
     ],
-    killer: scripted("apps/node/src/services/leases/faults.long.test.ts", "fire before the next transition"),
+    killer: scripted("packages/services/src/leases/faults.long.test.ts", "fire before the next transition"),
   },
   {
     name: "unchosen-alarm-fires",
@@ -303,12 +303,12 @@ export const time: readonly Mutant[] = [
     breaks: "an alarm is identified by its operation alone, whichever attempt set it",
     rewrites: [
       {
-        file: "apps/node/src/services/machines/tag.ts",
+        file: "packages/services/src/transitions/tag.ts",
         from: '["set", "at", "transition", "input", "by"]',
         to: '["set"]',
       },
     ],
-    killer: scripted("apps/node/src/services/alarms/fire.test.ts", "an attempt that was not chosen"),
+    killer: scripted("packages/services/src/alarms/fire.test.ts", "an attempt that was not chosen"),
   },
   {
     name: "lease-of-another-user",
@@ -316,12 +316,12 @@ export const time: readonly Mutant[] = [
     breaks: "any user who knows the id of a lease may use it",
     rewrites: [
       {
-        file: "apps/node/src/services/leases/permissions.ts",
+        file: "packages/services/src/leases/permissions.ts",
         from: "if (owner === undefined || !isRestricted(node) ||",
         to: 'if (owner !== "" || !isRestricted(node) ||',
       },
     ],
-    killer: scripted("apps/node/src/services/leases/permissions.test.ts", "only the owner of a lease"),
+    killer: scripted("apps/node/src/integration/lease-permissions.test.ts", "only the owner of a lease"),
   },
   {
     name: "lock-outlives-right",
@@ -329,13 +329,13 @@ export const time: readonly Mutant[] = [
     breaks: "a user renews a lock after losing the right to it",
     rewrites: [
       {
-        file: "apps/node/src/services/leases/lease.ts",
+        file: "packages/services/src/leases/lease.ts",
         from: "  await checkLocks(node, id, lease, deadline);\n",
         to: "",
       },
     ],
     killer: scripted(
-      "apps/node/src/services/leases/permissions.test.ts",
+      "apps/node/src/integration/lease-permissions.test.ts",
       "cannot renew a lease that holds such a lock",
     ),
   },
@@ -345,13 +345,13 @@ export const time: readonly Mutant[] = [
     breaks: "an older version of a machine changes a state that a newer one wrote",
     rewrites: [
       {
-        file: "apps/node/src/services/machines/inline.ts",
+        file: "packages/services/src/transitions/inline.ts",
         from: "if (written > version) return",
         to: "if (written > version + 1_000) return",
       },
     ],
     killer: scripted(
-      "apps/node/src/services/machines/inline.test.ts",
+      "packages/services/src/transitions/inline.test.ts",
       "leaves a state alone that a newer version wrote",
     ),
   },

@@ -3,11 +3,11 @@ import { type FileHandle, appendFile, mkdtemp, open, readFile, readdir, rm, writ
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { accessRegister, encodeUsers } from "../services/auth/content.ts";
+import { accessRegister, encodeUsers } from "@quorate/services/auth/content";
 import { leaveNote, notesIn, removeNotes } from "../start/security/auth-recovery-file.ts";
 import { introduceSelf } from "../start/security/member-token.ts";
 import { keepToken } from "../cli/token.ts";
-import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
+import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
 import { writeSmallFile } from "./small-file.ts";
 import { damageNote, removedNote } from "../start/recovery/note.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from "commander";
-import { parseDurationMs, UnitError } from "../services/base/units.ts";
-import { parsePeerUrl, UrlError } from "../base/url.ts";
+import { parseDurationMs, UnitError } from "@quorate/services/base/units";
+import { parsePeerUrl, UrlError } from "@quorate/services/base/url";
 
 /** How results are written: for people, for programs, as a table. */
 export type WriteOut = "simple" | "json" | "table";

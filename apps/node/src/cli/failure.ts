@@ -2,7 +2,7 @@ import type { MachineRefusal, QuorateError } from "@quorate/client";
 import type { BackupError } from "../backup/format/problem.ts";
 import type { WriteOut } from "./arguments.ts";
 import { ExitCode, exitCodeOf } from "../base/exit-code.ts";
-import { formatDurationMs } from "../services/base/units.ts";
+import { formatDurationMs } from "@quorate/services/base/units";
 import { writeJson } from "./output.ts";
 import type { Sink } from "./shell.ts";
 

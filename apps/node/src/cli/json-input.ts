@@ -1,4 +1,4 @@
-import { lossyPart } from "../services/base/json-text.ts";
+import { lossyPart } from "@quorate/services/base/json-text";
 import { InvalidInput } from "./failure.ts";
 
 /** Finds a number that would come out as another: `inexactNumber` of the package machine, which is loaded when it is used. */

@@ -3,7 +3,7 @@ import { repairFailpoint, transactionFailpoints } from "@quorate/replica";
 import { ExitCode } from "../base/exit-code.ts";
 import { tokenFor } from "./token.ts";
 import { type Logger, createLogger, logSettled } from "../base/log.ts";
-import { openTracing } from "../services/base/tracing.ts";
+import { openTracing } from "@quorate/services/base/tracing";
 import { processClock } from "../base/clock.ts";
 import { isOfOneAnswer } from "../grpc/error-boundary.ts";
 import { daemonHost, stopOnSignals } from "../start/daemon.ts";

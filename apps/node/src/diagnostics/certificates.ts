@@ -3,7 +3,7 @@ import { isIP } from "node:net";
 import type { CertificateFacts } from "@quorate/client";
 import { named } from "@quorate/client/tls";
 import type { Certificates } from "../net/tls/certificates.ts";
-import { parseListenUrl } from "../base/url.ts";
+import { parseListenUrl } from "@quorate/services/base/url";
 
 /** What a node shows to clients and to other nodes, who look for it at the address. */
 export function certificateFacts(

@@ -1,7 +1,7 @@
 import type { Member, NodeStatus } from "@quorate/client";
 import { describe, expect, it } from "vitest";
 import { failure } from "../cli/fake-cluster.test-support.ts";
-import { hostFacts } from "../services/fake-node.test-support.ts";
+import { hostFacts } from "@quorate/services/testing/fake-node.test-support";
 import { type Patient, clusterFindings } from "./cluster-findings.ts";
 import type { Survey } from "./survey.ts";
 

@@ -1,6 +1,6 @@
 import type { Examined, Member, NodeStatus } from "@quorate/client";
 import { majority } from "@quorate/synod";
-import { parseListenUrl, isLoopback } from "../base/url.ts";
+import { parseListenUrl, isLoopback } from "@quorate/services/base/url";
 import { type Finding, Findings, certificateFindings, hostFindings } from "./finding.ts";
 import { mutualTrustFindings, securityFindings } from "./security.ts";
 import type { Survey } from "./survey.ts";

@@ -1,6 +1,6 @@
 import type { Change } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
-import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
+import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
 import { localNode } from "./local-node.ts";
 
 /** As many as run at a time. */

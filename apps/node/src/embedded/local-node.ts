@@ -1,10 +1,10 @@
 import type { LocalNode, WatchableNode } from "@quorate/client/local";
 import type { SessionAnswer, SessionOperation } from "@quorate/protos/contract";
-import { bytesOf, failureOf, operate } from "../api/operate.ts";
-import { smallBytes } from "../services/base/byte-budget.ts";
-import { bounded, deadlineOf } from "../services/base/deadline.ts";
-import { EdgeError } from "../services/base/error.ts";
-import type { Node } from "../services/base/node.ts";
+import { bytesOf, failureOf, operate } from "@quorate/services/api/operate";
+import { smallBytes } from "@quorate/services/base/byte-budget";
+import { bounded, deadlineOf } from "@quorate/services/base/deadline";
+import { EdgeError } from "@quorate/services/base/error";
+import type { Node } from "@quorate/services/assembly/services";
 import { localWatch } from "./local-watch.ts";
 import { Turns } from "./semaphore.ts";
 

@@ -2,7 +2,7 @@ import { connectLocally } from "@quorate/client/local";
 import { defineMachine } from "@quorate/machine";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
-import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
+import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
 import { localNode } from "./local-node.ts";
 
 const counter = defineMachine({

@@ -1,7 +1,7 @@
 import type { LocalWatch, Target, Told as ToldLocally } from "@quorate/client/local";
-import { failureOf } from "../api/operate.ts";
-import type { Node } from "../services/base/node.ts";
-import { type Told, type Watched, beginWatch } from "../services/watch/watch.ts";
+import { failureOf } from "@quorate/services/api/operate";
+import type { Node } from "@quorate/services/assembly/services";
+import { type Told, type Watched, beginWatch } from "@quorate/services/watch/watch";
 
 const nothing = { key: "", value: new Uint8Array(0), revision: "", version: 0 };
 const kinds = { put: "PUT", delete: "DELETE", reset: "RESET", synced: "SYNCED", progress: "PROGRESS" } as const;

@@ -1,4 +1,4 @@
-import type { Patience } from "../services/base/deadline-timer.ts";
+import type { Patience } from "@quorate/services/base/deadline-timer";
 
 /** Lets so many in at a time, in their order. */
 export class Turns {

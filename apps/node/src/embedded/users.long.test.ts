@@ -5,12 +5,12 @@ import { connect } from "@quorate/client";
 import { OperationError } from "@quorate/replica";
 import { expect, it, vi } from "vitest";
 import { beginAccess } from "../start/security/start-auth.ts";
-import { newToken, storedToken } from "../services/auth/caller.ts";
-import { operator } from "../services/auth/change.ts";
-import { accessRegister, decodeUsers } from "../services/auth/content.ts";
+import { newToken, storedToken } from "@quorate/services/auth/caller";
+import { operator } from "@quorate/services/auth/change";
+import { accessRegister, decodeUsers } from "@quorate/services/auth/content";
 import { makeChange } from "../grpc/auth.ts";
 import { leaveNote } from "../start/security/auth-recovery-file.ts";
-import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
+import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
 import { open } from "./open.ts";
 
 it("lets the program around a node do everything, whoever else has to say who he is", async () => {

@@ -19,9 +19,9 @@ import {
   services,
 } from "@quorate/protos/contract";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { EdgeError, type EdgeReason, wireStatus } from "../services/base/error.ts";
-import { FakeReplica, fakeNode, memberNamed, stableOf } from "../services/fake-node.test-support.ts";
-import type { Node } from "../services/base/node.ts";
+import { EdgeError, type EdgeReason, wireStatus } from "@quorate/services/base/error";
+import { FakeReplica, fakeNode, memberNamed, stableOf } from "@quorate/services/testing/fake-node.test-support";
+import type { Node } from "@quorate/services/assembly/services";
 import { clusterHandlers } from "./cluster.ts";
 import { kvHandlers } from "./kv.ts";
 import { maintenanceHandlers } from "./maintenance.ts";

@@ -7,13 +7,13 @@ import {
   type handleUnaryCall,
 } from "@grpc/grpc-js";
 import { type SessionOperation, encodeErrorDetails, errorDetailsKey, isMalformed } from "@quorate/protos/contract";
-import type { TraceHeaders } from "../services/base/tracing.ts";
-import { nodeFor } from "../api/view.ts";
-import { bounded, deadlineOf } from "../services/base/deadline.ts";
-import { EdgeError, edgeErrorOf, wireStatus } from "../services/base/error.ts";
-import type { Node } from "../services/base/node.ts";
+import type { TraceHeaders } from "@quorate/services/base/tracing";
+import { nodeFor } from "@quorate/services/api/view";
+import { bounded, deadlineOf } from "@quorate/services/base/deadline";
+import { EdgeError, edgeErrorOf, wireStatus } from "@quorate/services/base/error";
+import type { Node } from "@quorate/services/assembly/services";
 import { header } from "./header.ts";
-import { operate } from "../api/operate.ts";
+import { operate } from "@quorate/services/api/operate";
 
 /** Answers one request before `deadline`, a time of the node's clock. `own` is the node as the caller may see it. */
 export type Unary<Request, Response> = (request: Request, deadline: number, own: Node) => Promise<Response>;

@@ -1,9 +1,9 @@
 import type { ServerHttp2Stream } from "node:http2";
 import { Duplex } from "node:stream";
 import { type ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
-import { smallBytes } from "../services/base/byte-budget.ts";
-import { deadlineOf } from "../services/base/deadline.ts";
-import type { Node } from "../services/base/node.ts";
+import { smallBytes } from "@quorate/services/base/byte-budget";
+import { deadlineOf } from "@quorate/services/base/deadline";
+import type { Node } from "@quorate/services/assembly/services";
 import { errorResponse } from "./adapter.ts";
 import { warnOfMissingField } from "./private-fields.ts";
 

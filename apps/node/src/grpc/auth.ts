@@ -3,13 +3,13 @@ import type { AuthChangeRequestReceived, AuthHandlers, Permission, PermissionRec
 import { levelOf, transactionsLevel } from "@quorate/membership";
 import { unary } from "./adapter.ts";
 import { header } from "./header.ts";
-import { EdgeError } from "../services/base/error.ts";
-import type { Node } from "../services/base/node.ts";
-import { newToken, storedToken } from "../services/auth/caller.ts";
-import { type Author, type UsersChange, changeUsers, operator } from "../services/auth/change.ts";
-import { accessRegister, adminRole, decodeUsers, encodeUsers } from "../services/auth/content.ts";
-import { withPeerKeys } from "../services/auth/peer-keys.ts";
-import type { Grant, Right } from "../services/auth/rights.ts";
+import { EdgeError } from "@quorate/services/base/error";
+import type { Node } from "@quorate/services/assembly/services";
+import { newToken, storedToken } from "@quorate/services/auth/caller";
+import { type Author, type UsersChange, changeUsers, operator } from "@quorate/services/auth/change";
+import { accessRegister, adminRole, decodeUsers, encodeUsers } from "@quorate/services/auth/content";
+import { withPeerKeys } from "@quorate/services/auth/peer-keys";
+import type { Grant, Right } from "@quorate/services/auth/rights";
 
 /** The handlers of `quorate.v1.Auth`. */
 export function authHandlers(node: Node): AuthHandlers {

@@ -6,7 +6,7 @@ import { pino } from "pino";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { Crowd } from "../net/connection-limiter.ts";
 import { createGrpcServer } from "./server.ts";
-import { FakeReplica, fakeNode, memberNamed } from "../services/fake-node.test-support.ts";
+import { FakeReplica, fakeNode, memberNamed } from "@quorate/services/testing/fake-node.test-support";
 
 let replica: FakeReplica;
 let client: Client;

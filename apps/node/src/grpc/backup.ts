@@ -2,14 +2,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { ServerWritableStream, handleServerStreamingCall } from "@grpc/grpc-js";
 import { type BackupPart, type BackupRequestReceived, isMalformed } from "@quorate/protos/contract";
 import { type CutEntry, Settling } from "@quorate/replica";
-import { everything } from "../services/auth/required-permissions.ts";
-import { allow } from "../api/operation.ts";
-import { withoutPeerKeys } from "../services/auth/peer-keys.ts";
-import { nodeFor } from "../api/view.ts";
+import { everything } from "@quorate/services/auth/required-permissions";
+import { allow } from "@quorate/services/api/operation";
+import { withoutPeerKeys } from "@quorate/services/auth/peer-keys";
+import { nodeFor } from "@quorate/services/api/view";
 import { errorResponse, malformedError } from "./adapter.ts";
 import { header } from "./header.ts";
-import { deadlineOf } from "../services/base/deadline.ts";
-import type { Node } from "../services/base/node.ts";
+import { deadlineOf } from "@quorate/services/base/deadline";
+import type { Node } from "@quorate/services/assembly/services";
 
 type Stream = ServerWritableStream<BackupRequestReceived, BackupPart>;
 

@@ -11,9 +11,9 @@ import {
   abortChange,
   changeMembers,
   runningChange,
-} from "../services/cluster/membership.ts";
-import { EdgeError } from "../services/base/error.ts";
-import { type Node, knownMembership } from "../services/base/node.ts";
+} from "@quorate/services/cluster/membership";
+import { EdgeError } from "@quorate/services/base/error";
+import { type Node, knownMembership } from "@quorate/services/assembly/services";
 import { serverStream, unary } from "./adapter.ts";
 import { header, wireMember, wireMembersOf, wireProgress } from "./header.ts";
 

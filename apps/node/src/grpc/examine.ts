@@ -1,7 +1,7 @@
 import type { HostFacts } from "@quorate/client";
 import type { ExamineResponse } from "@quorate/protos/contract";
 import { wireMember } from "./header.ts";
-import { type Node, knownMembership } from "../services/base/node.ts";
+import { type Node, knownMembership } from "@quorate/services/assembly/services";
 
 /** Tells what this node finds around itself. Needs no quorum. Throws NOT_READY while it belongs to no cluster. */
 export async function examineNode(node: Node): Promise<Omit<ExamineResponse, "header">> {

@@ -10,15 +10,15 @@ import type {
 } from "@grpc/grpc-js";
 import { isMalformed } from "@quorate/protos/contract";
 import { errorResponse } from "./adapter.ts";
-import { EdgeError } from "../services/base/error.ts";
-import type { Node } from "../services/base/node.ts";
+import { EdgeError } from "@quorate/services/base/error";
+import type { Node } from "@quorate/services/assembly/services";
 import type { PeerVerification } from "../net/tls/settings.ts";
-import type { Credentials } from "../services/auth/caller.ts";
+import type { Credentials } from "@quorate/services/auth/caller";
 import { nameOnce } from "../net/tls/certified-name.ts";
-import { type Rule, callRules } from "../api/calls.ts";
-import { anyUser } from "../services/auth/required-permissions.ts";
-import type { Need } from "../services/auth/rights.ts";
-import { letIn } from "../api/view.ts";
+import { type Rule, callRules } from "@quorate/services/api/calls";
+import { anyUser } from "@quorate/services/auth/required-permissions";
+import type { Need } from "@quorate/services/auth/rights";
+import { letIn } from "@quorate/services/api/view";
 
 /** What all kinds of calls of grpc-js have. */
 interface Call {

@@ -1,7 +1,7 @@
 import type { Link, Member, Progress } from "@quorate/membership";
 import type { ChangeProgress, Member as WireMember, ResponseHeader } from "@quorate/protos/contract";
-import { EdgeError } from "../services/base/error.ts";
-import { type Header, type Node, headerOf } from "../services/base/node.ts";
+import { EdgeError } from "@quorate/services/base/error";
+import { type Header, type Node, headerOf } from "@quorate/services/assembly/services";
 
 /** The header of every answer. */
 export function header(node: Node): ResponseHeader {

@@ -6,7 +6,7 @@ import {
   status,
 } from "@grpc/grpc-js";
 import { WireReader, WireWriter, overBytes } from "@quorate/protos/contract";
-import { shown } from "../services/kv/kv.ts";
+import { shown } from "@quorate/services/kv/kv";
 
 /** The numbers of health.proto, which is short enough to be read and written by hand: its library loads two others. */
 const numbers = { SERVING: 1, NOT_SERVING: 2, SERVICE_UNKNOWN: 3 } as const;

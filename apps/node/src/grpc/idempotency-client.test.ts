@@ -3,8 +3,8 @@ import { type Client, connect } from "@quorate/client";
 import { defineMachine } from "@quorate/machine";
 import { clients } from "@quorate/protos/contract";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { edgesOf, tokenOf } from "../api/interfaces.test-support.ts";
-import { stableOf } from "../services/fake-node.test-support.ts";
+import { edgesOf, tokenOf } from "../integration/interfaces.test-support.ts";
+import { stableOf } from "@quorate/services/testing/fake-node.test-support";
 
 const counter = defineMachine({
   name: "counter",

@@ -5,10 +5,10 @@ import {
   txnOf,
   txnResponseOf,
 } from "@quorate/protos/contract";
-import { EdgeError } from "../services/base/error.ts";
-import type { Node } from "../services/base/node.ts";
-import { transactOnce } from "../services/idempotency/idempotency.ts";
-import { transact } from "../services/txn/txn.ts";
+import { EdgeError } from "@quorate/services/base/error";
+import type { Node } from "@quorate/services/assembly/services";
+import { transactOnce } from "@quorate/services/idempotency/idempotency";
+import { transact } from "@quorate/services/txn/txn";
 import { operation, unary } from "./adapter.ts";
 import { header } from "./header.ts";
 

@@ -3,10 +3,10 @@ import { exchangeMethod } from "@quorate/protos/contract";
 import { pino } from "pino";
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { Crowd } from "../net/connection-limiter.ts";
-import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
-import { endLease } from "../services/leases/lease.ts";
-import { acquireLock, holderOf } from "../services/leases/lock.ts";
-import type { Node } from "../services/base/node.ts";
+import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { endLease } from "@quorate/services/leases/lease";
+import { acquireLock, holderOf } from "@quorate/services/leases/lock";
+import type { Node } from "@quorate/services/assembly/services";
 import { createGrpcServer } from "./server.ts";
 
 let client: Client;

@@ -5,15 +5,15 @@ import {
   type LockHandlers,
   safeInteger,
 } from "@quorate/protos/contract";
-import { grantLease, listLeases, renewLease, revokeLease, showLease } from "../services/leases/lease.ts";
-import { type Life, putWithLease } from "../services/leases/put.ts";
-import { acquireLock, holderOf, releaseLock } from "../services/leases/lock.ts";
-import { putWithLeaseOnce } from "../services/idempotency/idempotency.ts";
-import { isRestricted } from "../services/leases/permissions.ts";
-import { keyNeed } from "../services/auth/required-permissions.ts";
-import { allow } from "../api/operation.ts";
-import { EdgeError } from "../services/base/error.ts";
-import type { Node } from "../services/base/node.ts";
+import { grantLease, listLeases, renewLease, revokeLease, showLease } from "@quorate/services/leases/lease";
+import { type Life, putWithLease } from "@quorate/services/leases/put";
+import { acquireLock, holderOf, releaseLock } from "@quorate/services/leases/lock";
+import { putWithLeaseOnce } from "@quorate/services/idempotency/idempotency";
+import { isRestricted } from "@quorate/services/leases/permissions";
+import { keyNeed } from "@quorate/services/auth/required-permissions";
+import { allow } from "@quorate/services/api/operation";
+import { EdgeError } from "@quorate/services/base/error";
+import type { Node } from "@quorate/services/assembly/services";
 import { unary } from "./adapter.ts";
 import { header } from "./header.ts";
 

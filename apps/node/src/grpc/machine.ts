@@ -1,6 +1,6 @@
 import type { MachineHandlers } from "@quorate/protos/contract";
-import type { Node } from "../services/base/node.ts";
-import { pendingAlarms } from "../services/machines/execute.ts";
+import type { Node } from "@quorate/services/assembly/services";
+import { pendingAlarms } from "@quorate/services/machines/execute";
 import { operation, unary } from "./adapter.ts";
 import { header } from "./header.ts";
 

@@ -1,10 +1,10 @@
 import type { MaintenanceHandlers } from "@quorate/protos/contract";
 import { examineNode } from "./examine.ts";
-import { putState } from "../services/machines/put-state.ts";
+import { putState } from "@quorate/services/machines/put-state";
 import { backupHandler } from "./backup.ts";
-import { inspectStored } from "../services/cluster/inspect.ts";
-import type { Node } from "../services/base/node.ts";
-import { statusOf } from "../services/cluster/status.ts";
+import { inspectStored } from "@quorate/services/cluster/inspect";
+import type { Node } from "@quorate/services/assembly/services";
+import { statusOf } from "@quorate/services/cluster/status";
 import { unary } from "./adapter.ts";
 import { header } from "./header.ts";
 

@@ -14,7 +14,7 @@ import { clients, exchangeMethod, operateMethod } from "@quorate/protos/contract
 import { pino } from "pino";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { Crowd } from "../net/connection-limiter.ts";
-import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
+import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
 import { Certificates } from "../net/tls/certificates.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
 import { createGrpcServer } from "./server.ts";

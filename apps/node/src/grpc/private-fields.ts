@@ -1,4 +1,4 @@
-import type { Node } from "../services/base/node.ts";
+import type { Node } from "@quorate/services/assembly/services";
 
 const reported = new Set<string>();
 

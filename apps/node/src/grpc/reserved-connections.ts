@@ -1,7 +1,7 @@
 import { type ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
 import type { Crowd } from "../net/connection-limiter.ts";
-import { EdgeError } from "../services/base/error.ts";
-import type { Node } from "../services/base/node.ts";
+import { EdgeError } from "@quorate/services/base/error";
+import type { Node } from "@quorate/services/assembly/services";
 import { errorResponse } from "./adapter.ts";
 
 /** Answers every call of another method than these with OVERLOADED, on connections beyond the crowd's limit. */

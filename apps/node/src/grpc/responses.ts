@@ -7,8 +7,8 @@ import {
   writeHeader,
   writeResponse,
 } from "@quorate/protos/contract";
-import { smallBytes } from "../services/base/byte-budget.ts";
-import type { Node } from "../services/base/node.ts";
+import { smallBytes } from "@quorate/services/base/byte-budget";
+import type { Node } from "@quorate/services/assembly/services";
 import { knownHeader } from "./header.ts";
 
 /** A message is sent when it has grown to this, and it has one large answer more at most. */

@@ -5,8 +5,8 @@ import { clients, exchangeMethod, services } from "@quorate/protos/contract";
 import { pino } from "pino";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { Crowd } from "../net/connection-limiter.ts";
-import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
-import type { Node } from "../services/base/node.ts";
+import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import type { Node } from "@quorate/services/assembly/services";
 import { type GrpcServer, createGrpcServer } from "./server.ts";
 
 const log = pino({ level: "silent" });

@@ -4,8 +4,8 @@ import type { ServerDuplexStream } from "@grpc/grpc-js";
 import { WireWriter, writeRequest } from "@quorate/protos/contract";
 import { expect, it } from "vitest";
 import { processClock } from "../base/clock.ts";
-import { ByteBudget } from "../services/base/byte-budget.ts";
-import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
+import { ByteBudget } from "@quorate/services/base/byte-budget";
+import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
 import { Session } from "./session.ts";
 
 it("a session whose value waits for memory leaves the next ones with their sender", async () => {

@@ -17,9 +17,9 @@ import {
 } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { EdgeError } from "../services/base/error.ts";
-import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
-import type { Node } from "../services/base/node.ts";
+import { EdgeError } from "@quorate/services/base/error";
+import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import type { Node } from "@quorate/services/assembly/services";
 import { Sessions } from "./sessions.ts";
 
 const cleanups: (() => void)[] = [];

@@ -1,12 +1,12 @@
 import type { ServerDuplexStream } from "@grpc/grpc-js";
 import { type SessionAnswer, type SessionOperation, type SessionResult, readRequests } from "@quorate/protos/contract";
-import { smallBytes } from "../services/base/byte-budget.ts";
-import { graceMs, overdueError, patienceOf } from "../services/base/deadline.ts";
-import { EdgeError } from "../services/base/error.ts";
-import type { Node } from "../services/base/node.ts";
+import { smallBytes } from "@quorate/services/base/byte-budget";
+import { graceMs, overdueError, patienceOf } from "@quorate/services/base/deadline";
+import { EdgeError } from "@quorate/services/base/error";
+import type { Node } from "@quorate/services/assembly/services";
 import { errorResponse, malformedError } from "./adapter.ts";
-import { operateFor } from "../api/operation.ts";
-import { bytesOf, failureOf } from "../api/operate.ts";
+import { operateFor } from "@quorate/services/api/operation";
+import { bytesOf, failureOf } from "@quorate/services/api/operate";
 import { warnOfMissingField } from "./private-fields.ts";
 import { Responses } from "./responses.ts";
 

@@ -1,6 +1,6 @@
 import type { handleBidiStreamingCall } from "@grpc/grpc-js";
-import { nodeFor } from "../api/view.ts";
-import type { Node } from "../services/base/node.ts";
+import { nodeFor } from "@quorate/services/api/view";
+import type { Node } from "@quorate/services/assembly/services";
 import { Session } from "./session.ts";
 
 /** The open sessions of a node. */

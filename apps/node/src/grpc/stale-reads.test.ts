@@ -3,7 +3,7 @@ import { defineMachine, reject } from "@quorate/machine";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { localNode } from "../embedded/local-node.ts";
-import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
+import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
 
 const amount = {
   "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value: value as number }) },

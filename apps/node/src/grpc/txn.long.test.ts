@@ -8,7 +8,7 @@ import { pino } from "pino";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { localNode } from "../embedded/local-node.ts";
 import { Crowd } from "../net/connection-limiter.ts";
-import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
+import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
 import { createGrpcServer } from "./server.ts";
 
 const log = pino({ level: "silent" });

@@ -10,10 +10,10 @@ import {
 } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { FakeReplica, fakeNode } from "../services/fake-node.test-support.ts";
-import { execute } from "../services/machines/execute.ts";
-import { putKey } from "../services/kv/kv.ts";
-import type { Node } from "../services/base/node.ts";
+import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { execute } from "@quorate/services/machines/execute";
+import { putKey } from "@quorate/services/kv/kv";
+import type { Node } from "@quorate/services/assembly/services";
 import { watchHandlers } from "./watch.ts";
 
 const soon = Number.POSITIVE_INFINITY;

@@ -8,15 +8,15 @@ import {
   type WatchTold,
   isMalformed,
 } from "@quorate/protos/contract";
-import { nodeFor } from "../api/view.ts";
-import { watchFor } from "../services/watch/authorized-watch.ts";
-import { smallBytes } from "../services/base/byte-budget.ts";
-import { EdgeError } from "../services/base/error.ts";
-import type { Node } from "../services/base/node.ts";
-import type { Told, Watched } from "../services/watch/watch.ts";
+import { nodeFor } from "@quorate/services/api/view";
+import { watchFor } from "@quorate/services/watch/authorized-watch";
+import { smallBytes } from "@quorate/services/base/byte-budget";
+import { EdgeError } from "@quorate/services/base/error";
+import type { Node } from "@quorate/services/assembly/services";
+import type { Told, Watched } from "@quorate/services/watch/watch";
 import { errorResponse, malformedError } from "./adapter.ts";
 import { knownHeader } from "./header.ts";
-import { failureOf } from "../api/operate.ts";
+import { failureOf } from "@quorate/services/api/operate";
 
 /** A message is sent when it has grown to about this, and it has one large value more at most. */
 const messageBytesMax = 1024 * 1024;

@@ -1,7 +1,7 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { bounded } from "../services/base/deadline.ts";
-import { edgeErrorOf } from "../services/base/error.ts";
-import type { Node } from "../services/base/node.ts";
+import { bounded } from "@quorate/services/base/deadline";
+import { edgeErrorOf } from "@quorate/services/base/error";
+import type { Node } from "@quorate/services/assembly/services";
 import { connectionOf, isSafe } from "./connection.ts";
 import { checkDigest } from "./digest.ts";
 import { HttpError, sendEdgeError, sendHttpError } from "./problem.ts";

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { FastifyRequest } from "fastify";
-import { smallBytes } from "../services/base/byte-budget.ts";
-import type { Node } from "../services/base/node.ts";
+import { smallBytes } from "@quorate/services/base/byte-budget";
+import type { Node } from "@quorate/services/assembly/services";
 import { type Connection, connectionOf } from "./connection.ts";
 import { HttpError } from "./problem.ts";
 

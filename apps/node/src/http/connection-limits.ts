@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
 import type { FastifyInstance } from "fastify";
 import type { Crowd } from "../net/connection-limiter.ts";
-import { EdgeError } from "../services/base/error.ts";
-import type { Node } from "../services/base/node.ts";
+import { EdgeError } from "@quorate/services/base/error";
+import type { Node } from "@quorate/services/assembly/services";
 
 /** Whether a node is well is told as long as there is any place at all. */
 const always: ReadonlySet<string> = new Set(["/livez", "/readyz", "/healthz", "/metrics"]);

@@ -1,5 +1,5 @@
-import { EdgeError } from "../services/base/error.ts";
-import type { Condition } from "../services/kv/kv.ts";
+import { EdgeError } from "@quorate/services/base/error";
+import type { Condition } from "@quorate/services/kv/kv";
 
 /** The conditional headers of a request, as they came. */
 export interface ConditionalHeaders {

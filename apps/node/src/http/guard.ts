@@ -1,12 +1,12 @@
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import type { FastifyInstance, FastifyRequest } from "fastify";
-import { EdgeError } from "../services/base/error.ts";
-import type { Node } from "../services/base/node.ts";
+import { EdgeError } from "@quorate/services/base/error";
+import type { Node } from "@quorate/services/assembly/services";
 import { certifiedName } from "../net/tls/certified-name.ts";
-import type { Credentials } from "../services/auth/caller.ts";
+import type { Credentials } from "@quorate/services/auth/caller";
 import { routeRules } from "./route-permissions.ts";
-import { letIn, nodeFor } from "../api/view.ts";
+import { letIn, nodeFor } from "@quorate/services/api/view";
 
 /** Puts every route behind its rule, before anything of a body is read. */
 export function guardRoutes(server: FastifyInstance, node: Node): void {

@@ -1,5 +1,5 @@
 import type { FastifyReply } from "fastify";
-import { type EdgeError, type EdgeReason, wireStatus } from "../services/base/error.ts";
+import { type EdgeError, type EdgeReason, wireStatus } from "@quorate/services/base/error";
 import { entityTag } from "./etag.ts";
 
 /** The content type of every error (RFC 9457). */

@@ -1,6 +1,6 @@
 import type { FastifyRequest } from "fastify";
-import { EdgeError } from "../services/base/error.ts";
-import { UnitError, parseDurationMs } from "../services/base/units.ts";
+import { EdgeError } from "@quorate/services/base/error";
+import { UnitError, parseDurationMs } from "@quorate/services/base/units";
 
 /** Answers a parameter by its name; undefined for one that is not given, or empty. */
 export type Parameters = (name: string) => string | undefined;

@@ -5,7 +5,7 @@ import type { InjectOptions } from "fastify";
 import { expect } from "vitest";
 import { Crowd } from "../net/connection-limiter.ts";
 import { createMetrics } from "../telemetry/metrics.ts";
-import { FakeReplica, type NodeChanges, fakeNode } from "../services/fake-node.test-support.ts";
+import { FakeReplica, type NodeChanges, fakeNode } from "@quorate/services/testing/fake-node.test-support";
 import { createHttpServer, createRoutes } from "./server.ts";
 import type { VisitorOptions } from "./origin-checks.ts";
 

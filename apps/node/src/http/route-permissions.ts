@@ -10,8 +10,8 @@ import {
   machineNeed,
   nothing,
   rangeNeed,
-} from "../services/auth/required-permissions.ts";
-import type { Need, Right } from "../services/auth/rights.ts";
+} from "@quorate/services/auth/required-permissions";
+import type { Need, Right } from "@quorate/services/auth/rights";
 
 /** What a request needs, by its method and what its address names. */
 export interface RouteRule {

@@ -1,6 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
-import type { NodeUrl } from "../base/url.ts";
+import type { NodeUrl } from "@quorate/services/base/url";
 
 /** Listens at one address of this machine; resolves with the port. */
 export type Bind = (address: string, port: number) => Promise<number>;

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, type Server, type Socket, createServer } from "node:net";
-import type { NodeUrl } from "../base/url.ts";
+import type { NodeUrl } from "@quorate/services/base/url";
 import { listenEverywhere } from "./listen-all.ts";
 
 /**

@@ -14,7 +14,7 @@ import {
   versionOf,
 } from "@quorate/machine";
 import { loadMachines } from "./load.ts";
-import { Sources } from "./fingerprint.ts";
+import { Sources } from "@quorate/services/transitions/fingerprint";
 import {
   type Checked,
   type Done,
@@ -23,7 +23,7 @@ import {
   checkedText,
   factsOf,
   momentOf,
-} from "../services/machines/job.ts";
+} from "@quorate/services/transitions/job";
 import { type Request, type Response, packed } from "./messages.ts";
 
 // The process in which a node runs the code of machines, and nothing else. It may loop, grow or die: the node ends it

@@ -2,9 +2,9 @@ import type { Change } from "@quorate/replica";
 import { ExitCode } from "../base/exit-code.ts";
 import { loadMs } from "./load.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
-import { type Run, remoteChange } from "../services/machines/evaluation.ts";
-import { type Ran } from "../services/machines/transition-result.ts";
-import { type CheckedText, type MachineFacts, type Step, migration, stepOf } from "../services/machines/job.ts";
+import { type Run, remoteChange } from "@quorate/services/transitions/evaluation";
+import { type Ran } from "@quorate/services/transitions/transition-result";
+import { type CheckedText, type MachineFacts, type Step, migration, stepOf } from "@quorate/services/transitions/job";
 import { type Conviction, type Ruling, Runner, type RunnerOptions, type Start, type Subject } from "./runner.ts";
 
 /** A machine that a node runs. */

@@ -1,4 +1,4 @@
-import type { Checked, Step } from "../services/machines/job.ts";
+import type { Checked, Step } from "@quorate/services/transitions/job";
 
 /** Has inputs of one machine checked, in order. Answers for as many as there was time for. */
 export type CheckAll = (machine: string, steps: readonly Step[], bornAt: number) => Promise<readonly Checked[]>;

@@ -1,5 +1,5 @@
 import type { Helper } from "./machine-process.ts";
-import type { Done, Job } from "../services/machines/job.ts";
+import type { Done, Job } from "@quorate/services/transitions/job";
 import { type Failure, type Limits, Watch } from "./watchdog.ts";
 
 const looksPerPatience = 10;

@@ -30,7 +30,7 @@ const load = async (...files: string[]): Promise<Loaded | undefined> => (await l
 /** Loads in a process of its own: the test runner resolves modules in its own way. */
 async function loadEach(deployments: readonly (readonly string[])[]): Promise<readonly Loaded[]> {
   const loader = new URL("./load.ts", import.meta.url).href;
-  const fingerprint = new URL("./fingerprint.ts", import.meta.url).href;
+  const fingerprint = new URL("../../../../packages/services/src/transitions/fingerprint.ts", import.meta.url).href;
   const script = `
     import { loadMachines } from ${JSON.stringify(loader)};
     import { fingerprintOf } from ${JSON.stringify(fingerprint)};

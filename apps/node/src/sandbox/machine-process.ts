@@ -5,8 +5,8 @@ import type { Socket } from "node:net";
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Logger } from "../base/log.ts";
-import type { SourceTexts } from "./fingerprint.ts";
-import type { Done, Job, MachineFacts } from "../services/machines/job.ts";
+import type { SourceTexts } from "@quorate/services/transitions/fingerprint";
+import type { Done, Job, MachineFacts } from "@quorate/services/transitions/job";
 import { type Request, type Response, unpacked } from "./messages.ts";
 
 /** What one process may hold. */

@@ -1,6 +1,6 @@
 import type { AlarmChanges, TransitionRun } from "@quorate/machine";
-import type { SourceTexts } from "./fingerprint.ts";
-import type { Done, Job, MachineFacts } from "../services/machines/job.ts";
+import type { SourceTexts } from "@quorate/services/transitions/fingerprint";
+import type { Done, Job, MachineFacts } from "@quorate/services/transitions/job";
 
 /** To the process that runs machines. */
 export type Request =

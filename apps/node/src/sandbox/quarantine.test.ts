@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Step } from "../services/machines/job.ts";
+import type { Step } from "@quorate/services/transitions/job";
 import { Suspects, type Try } from "./quarantine.ts";
 
 function tryOf(input: string, state: string): Try {

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { Step } from "../services/machines/job.ts";
+import type { Step } from "@quorate/services/transitions/job";
 
 const suspectedMs = 60_000;
 const instancesMax = 3;

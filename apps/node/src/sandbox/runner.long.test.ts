@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { type Logger, pino } from "pino";
 import { beforeAll, describe, expect, it } from "vitest";
-import { Complaints } from "../services/machines/failure-log.ts";
+import { Complaints } from "@quorate/services/transitions/failure-log";
 import { Runner, type Subject } from "./runner.ts";
 
 const execFileAsync = promisify(execFile);

@@ -1,10 +1,10 @@
 import type { Rejection, TransitionRun } from "@quorate/machine";
 import type { Logger } from "../base/log.ts";
-import { formatDurationMs } from "../services/base/units.ts";
+import { formatDurationMs } from "@quorate/services/base/units";
 import { Checks } from "./input-checks.ts";
-import type { Complaints } from "../services/machines/failure-log.ts";
+import type { Complaints } from "@quorate/services/transitions/failure-log";
 import { Helper, type Loaded, memoryBytesMax } from "./machine-process.ts";
-import type { Checked, CheckedText, Done, Job, MachineFacts, Step } from "../services/machines/job.ts";
+import type { Checked, CheckedText, Done, Job, MachineFacts, Step } from "@quorate/services/transitions/job";
 import { Lane, type Stopped } from "./job-queue.ts";
 import { Suspects, type Try } from "./quarantine.ts";
 import { Waste } from "./restart-budget.ts";

@@ -1,6 +1,6 @@
-import { ringAlarm } from "../services/alarms/fire.ts";
-import { endLease, rankOf } from "../services/leases/lease.ts";
-import type { Node } from "../services/base/node.ts";
+import { ringAlarm } from "@quorate/services/alarms/fire";
+import { endLease, rankOf } from "@quorate/services/leases/lease";
+import type { Node } from "@quorate/services/assembly/services";
 
 /** From now on this node ends leases and rings alarms, if it is a member. */
 export function beginWhatIsDue(node: Node): void {

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { pino } from "pino";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { InFlight } from "../services/base/in-flight.ts";
+import { InFlight } from "@quorate/services/base/in-flight";
 import { daemonHost, stopOnSignals } from "./daemon.ts";
 import { Exits, type ExitsOptions } from "./exits.ts";
 

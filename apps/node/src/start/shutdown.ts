@@ -3,10 +3,10 @@ import type { Clock, Replica } from "@quorate/replica";
 import type { HttpServer } from "../http/server.ts";
 import type { Crowd } from "../net/connection-limiter.ts";
 import type { GrpcServer } from "../grpc/server.ts";
-import type { InFlight } from "../services/base/in-flight.ts";
-import type { AlarmClock } from "../services/alarms/alarm-scheduler.ts";
-import type { Keeper } from "../services/leases/expiry.ts";
-import type { Watchers } from "../services/watch/watchers.ts";
+import type { InFlight } from "@quorate/services/base/in-flight";
+import type { AlarmClock } from "@quorate/services/alarms/alarm-scheduler";
+import type { Keeper } from "@quorate/services/leases/expiry";
+import type { Watchers } from "@quorate/services/watch/watchers";
 import type { Host } from "./host.ts";
 
 /** Together with the peer streams' second these stay within the ten seconds a stop may take. */

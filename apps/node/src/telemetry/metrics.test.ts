@@ -3,7 +3,7 @@ import { runInNewContext } from "node:vm";
 import type { NodeId } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import { FakeReplica, stableOf } from "../services/fake-node.test-support.ts";
+import { FakeReplica, stableOf } from "@quorate/services/testing/fake-node.test-support";
 import { createMetrics } from "./metrics.ts";
 
 setFlagsFromString("--expose-gc");

@@ -1,7 +1,7 @@
 import type { TransportEvent } from "@quorate/transport-grpc";
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { FakeReplica, stableOf } from "../services/fake-node.test-support.ts";
+import { FakeReplica, stableOf } from "@quorate/services/testing/fake-node.test-support";
 import { PeerWatch } from "./peers.ts";
 
 beforeEach(() => void vi.useFakeTimers());

@@ -2,7 +2,7 @@ import type { ReplicaStatus, SlowStep } from "@quorate/replica";
 import { type StoreId } from "@quorate/synod";
 import { pino } from "pino";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { FakeReplica, stableOf } from "../services/fake-node.test-support.ts";
+import { FakeReplica, stableOf } from "@quorate/services/testing/fake-node.test-support";
 import { SlowLog } from "./slow-log.ts";
 
 beforeEach(() => vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] }));

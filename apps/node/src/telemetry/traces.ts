@@ -26,7 +26,7 @@ import type { Delays, SlowOperation } from "@quorate/replica";
 import type { Logger } from "../base/log.ts";
 import { type EndedStep, RecentSteps, isPartOf } from "./steps.ts";
 import type { TraceSettings } from "./trace-settings.ts";
-import type { TraceHeaders, Tracing } from "../services/base/tracing.ts";
+import type { TraceHeaders, Tracing } from "@quorate/services/base/tracing";
 
 /** How long a stop waits for the last spans to leave. */
 const closeMs = 1_000;

@@ -1,5 +1,5 @@
 import { Counter, Gauge, type Registry } from "prom-client";
-import type { Watchers } from "../services/watch/watchers.ts";
+import type { Watchers } from "@quorate/services/watch/watchers";
 
 /** Watch counters, read on each scrape. */
 export type WatchCounts = Pick<Watchers, "streams" | "watches" | "events" | "resyncs">;

@@ -1,6 +1,6 @@
 import type { MemberStanding, NodeStatus } from "@quorate/client";
 import type { Command } from "commander";
-import { formatDurationMs } from "../../services/base/units.ts";
+import { formatDurationMs } from "@quorate/services/base/units";
 import { ExitCode } from "../../base/exit-code.ts";
 import { explain, isQuorateError, writeFailure } from "../failure.ts";
 import { writeRows } from "../output.ts";

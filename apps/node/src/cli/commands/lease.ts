@@ -1,6 +1,6 @@
 import { QuorateError } from "@quorate/client";
 import type { Command } from "commander";
-import { formatDurationMs } from "../../services/base/units.ts";
+import { formatDurationMs } from "@quorate/services/base/units";
 import { durationArgument } from "../arguments.ts";
 import { writeJson, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";

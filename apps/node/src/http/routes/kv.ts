@@ -1,10 +1,10 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { type Life, putWithLease } from "../../services/leases/put.ts";
-import { EdgeError } from "../../services/base/error.ts";
-import { type Condition, type Written, deleteKey, getKey, putKey, putKeyIf } from "../../services/kv/kv.ts";
-import type { Node } from "../../services/base/node.ts";
-import { nodeFor } from "../../api/view.ts";
-import { type Precondition, putWithLeaseOnce, stepOnceIf } from "../../services/idempotency/idempotency.ts";
+import { type Life, putWithLease } from "@quorate/services/leases/put";
+import { EdgeError } from "@quorate/services/base/error";
+import { type Condition, type Written, deleteKey, getKey, putKey, putKeyIf } from "@quorate/services/kv/kv";
+import type { Node } from "@quorate/services/assembly/services";
+import { nodeFor } from "@quorate/services/api/view";
+import { type Precondition, putWithLeaseOnce, stepOnceIf } from "@quorate/services/idempotency/idempotency";
 import { bodyOf, idempotencyKeyOf, operate } from "../adapter.ts";
 import { conditionOf, entityTag } from "../etag.ts";
 import { allIn, durationIn, parametersOf } from "../query.ts";

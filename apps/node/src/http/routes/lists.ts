@@ -1,8 +1,8 @@
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import { valueInJson } from "../../base/json-value.ts";
-import { type PageQuery, listKeys, listStates, readKeys } from "../../services/kv/list.ts";
-import type { Node } from "../../services/base/node.ts";
-import { nodeFor } from "../../api/view.ts";
+import { type PageQuery, listKeys, listStates, readKeys } from "@quorate/services/kv/list";
+import type { Node } from "@quorate/services/assembly/services";
+import { nodeFor } from "@quorate/services/api/view";
 import { operate } from "../adapter.ts";
 import { allIn, countIn, isTrueIn, keysOnlyIn, parametersOf } from "../query.ts";
 

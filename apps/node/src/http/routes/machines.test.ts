@@ -1,7 +1,7 @@
 import { defineMachine, reject } from "@quorate/machine";
 import { pino } from "pino";
 import { describe, expect, it } from "vitest";
-import { Complaints } from "../../services/machines/failure-log.ts";
+import { Complaints } from "@quorate/services/transitions/failure-log";
 import { exact, rest } from "../rest.test-support.ts";
 
 /** Answers its input, whatever JSON it is. */

@@ -1,10 +1,10 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import * as v from "valibot";
-import { nodeFor } from "../../api/view.ts";
-import { EdgeError } from "../../services/base/error.ts";
-import { deleteState, execute, parseJson, pendingAlarms, readState } from "../../services/machines/execute.ts";
-import type { Node } from "../../services/base/node.ts";
-import { stepOnce, stepOnceIf } from "../../services/idempotency/idempotency.ts";
+import { nodeFor } from "@quorate/services/api/view";
+import { EdgeError } from "@quorate/services/base/error";
+import { deleteState, execute, parseJson, pendingAlarms, readState } from "@quorate/services/machines/execute";
+import type { Node } from "@quorate/services/assembly/services";
+import { stepOnce, stepOnceIf } from "@quorate/services/idempotency/idempotency";
 import { bodyOf, idempotencyKeyOf, operate } from "../adapter.ts";
 import { entityTag } from "../etag.ts";
 import { deletePreconditionOf } from "./kv.ts";

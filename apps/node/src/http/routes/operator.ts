@@ -1,9 +1,9 @@
 import type { Member } from "@quorate/membership";
 import type { FastifyInstance } from "fastify";
 import type { Metrics } from "../../telemetry/metrics.ts";
-import { EdgeError } from "../../services/base/error.ts";
-import { type Node, headerOf, knownMembership } from "../../services/base/node.ts";
-import { checkReady, checkWhole, readyMsMax, statusOf } from "../../services/cluster/status.ts";
+import { EdgeError } from "@quorate/services/base/error";
+import { type Node, headerOf, knownMembership } from "@quorate/services/assembly/services";
+import { checkReady, checkWhole, readyMsMax, statusOf } from "@quorate/services/cluster/status";
 import { operate } from "../adapter.ts";
 
 /** What the operator's pages need beside the node. */

@@ -1,6 +1,6 @@
 import { expect, it, vi } from "vitest";
-import { accessRegister, decodeUsers, encodeUsers } from "../../services/auth/content.ts";
-import { edgesOf, tokenOf } from "../../api/interfaces.test-support.ts";
+import { accessRegister, decodeUsers, encodeUsers } from "@quorate/services/auth/content";
+import { edgesOf, tokenOf } from "../../integration/interfaces.test-support.ts";
 
 it("lists ten thousand single keys as fast as ten, and tells nothing of those in between", async () => {
   const grants = Array.from({ length: 10_000 }, (_, at) => {

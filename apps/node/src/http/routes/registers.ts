@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyRequest } from "fastify";
-import type { Node } from "../../services/base/node.ts";
-import { type RegistersRequest, listRegisters } from "../../services/cluster/registers.ts";
+import type { Node } from "@quorate/services/assembly/services";
+import { type RegistersRequest, listRegisters } from "@quorate/services/cluster/registers";
 import { operate } from "../adapter.ts";
 import { countIn, parametersOf } from "../query.ts";
 

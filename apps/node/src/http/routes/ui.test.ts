@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { OperationError } from "@quorate/replica";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { EdgeError } from "../../services/base/error.ts";
+import { EdgeError } from "@quorate/services/base/error";
 import { exact, rest } from "../rest.test-support.ts";
 import { createHttpServer } from "../server.ts";
 

@@ -1,11 +1,11 @@
 import { Readable } from "node:stream";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { valueInJson } from "../../base/json-value.ts";
-import { nodeFor } from "../../api/view.ts";
-import { watchFor } from "../../services/watch/authorized-watch.ts";
-import { EdgeError, type EdgeReason } from "../../services/base/error.ts";
-import type { Node } from "../../services/base/node.ts";
-import type { Told, WatchRequest, Watched } from "../../services/watch/watch.ts";
+import { nodeFor } from "@quorate/services/api/view";
+import { watchFor } from "@quorate/services/watch/authorized-watch";
+import { EdgeError, type EdgeReason } from "@quorate/services/base/error";
+import type { Node } from "@quorate/services/assembly/services";
+import type { Told, WatchRequest, Watched } from "@quorate/services/watch/watch";
 import { sendThrown } from "../adapter.ts";
 import { keysOnlyIn, parametersOf } from "../query.ts";
 

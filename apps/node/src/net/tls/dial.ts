@@ -1,6 +1,6 @@
 import { type Encryption, secure } from "@quorate/client/tls";
 import type { Encrypt } from "@quorate/transport-grpc";
-import type { Node } from "../../services/base/node.ts";
+import type { Node } from "@quorate/services/assembly/services";
 import type { Certificates } from "./certificates.ts";
 import { peerServerName } from "./names.ts";
 import { hasCertificate } from "./settings.ts";

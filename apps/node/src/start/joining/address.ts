@@ -1,6 +1,6 @@
 import { memberWith } from "@quorate/membership";
 import type { ReplicaStatus } from "@quorate/replica";
-import { formatUrl, isWildcard } from "../../base/url.ts";
+import { formatUrl, isWildcard } from "@quorate/services/base/url";
 import type { StartOptions } from "../settings/options.ts";
 import { listedUrl } from "../settings/bootstrap-mode.ts";
 

@@ -8,7 +8,7 @@ import type { Logger } from "../../base/log.ts";
 import { tellAbsent } from "./absent.ts";
 import { seekAdmission } from "./admission.ts";
 import { type Self, foreignDirectory, standingIn, storeMismatch } from "./identity.ts";
-import { formatUrl, isWildcard } from "../../base/url.ts";
+import { formatUrl, isWildcard } from "@quorate/services/base/url";
 import { Rarely } from "../../base/log-throttle.ts";
 import { type Neighbour, neighbourAt } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";

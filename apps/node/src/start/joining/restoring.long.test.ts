@@ -9,7 +9,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import type { About } from "../../backup/format/about.ts";
 import type { Entry } from "../../backup/format/block.ts";
 import { BackupWriter } from "../../backup/format/writer.ts";
-import { encoded, lockIn } from "../../services/leases/content.ts";
+import { encoded, lockIn } from "@quorate/services/leases/content";
 import { readOptions } from "../settings/options.ts";
 import { restoreIfAsked } from "./restoring.ts";
 

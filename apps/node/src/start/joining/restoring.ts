@@ -6,7 +6,7 @@ import type { BackupFiles } from "../../backup/files.ts";
 import type { Entry } from "../../backup/format/block.ts";
 import { BackupError } from "../../backup/format/problem.ts";
 import { ExitCode } from "../../base/exit-code.ts";
-import { RestoredFences } from "../../services/leases/fencing-tokens.ts";
+import { RestoredFences } from "@quorate/services/leases/fencing-tokens";
 import type { Logger } from "../../base/log.ts";
 import { systemRandom } from "../../base/random.ts";
 import { memberNote } from "../recovery/note.ts";

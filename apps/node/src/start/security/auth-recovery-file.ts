@@ -2,7 +2,7 @@ import { open, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { syncDirectory } from "@quorate/store-level";
 import { removeSmallFile } from "../../base/small-file.ts";
-import type { UsersChange } from "../../services/auth/change.ts";
+import type { UsersChange } from "@quorate/services/auth/change";
 
 // Whoever has locked himself out has a node's directory left. What one store says of the users is not what the cluster says, so
 // nothing is changed there: notes beside the store have its node make the changes, as any member can, with a majority.

@@ -1,10 +1,10 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { membersOf } from "@quorate/membership";
-import type { Node } from "../../services/base/node.ts";
+import type { Node } from "@quorate/services/assembly/services";
 import { writeSmallFile } from "../../base/small-file.ts";
-import { hashOf, newToken } from "../../services/auth/caller.ts";
-import { operator } from "../../services/auth/change.ts";
+import { hashOf, newToken } from "@quorate/services/auth/caller";
+import { operator } from "@quorate/services/auth/change";
 import { makeChange } from "../../grpc/auth.ts";
 
 // A member asks others for something while it starts: whether it has moved, or that they replace its damaged store. So each has

@@ -2,7 +2,7 @@ import type { Current, ReplicaStatus } from "@quorate/replica";
 import { pino } from "pino";
 import { expect, it } from "vitest";
 import { processClock } from "../../base/clock.ts";
-import { Access } from "../../services/auth/access.ts";
+import { Access } from "@quorate/services/auth/access";
 import {
   type PeerKeys,
   type Users,
@@ -10,9 +10,9 @@ import {
   decodeUsers,
   encodeUsers,
   nobody,
-} from "../../services/auth/content.ts";
+} from "@quorate/services/auth/content";
 import { PeerAuthenticator } from "./peer-authenticator.ts";
-import { credentialOf, keysIn, withPeerKeys, withoutPeerKeys } from "../../services/auth/peer-keys.ts";
+import { credentialOf, keysIn, withPeerKeys, withoutPeerKeys } from "@quorate/services/auth/peer-keys";
 
 const enabled: Users = { ...nobody, isEnabled: true };
 const facts = { cluster: "ours", level: 4 };

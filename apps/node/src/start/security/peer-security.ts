@@ -1,13 +1,13 @@
 import { levelOf } from "@quorate/membership";
 import type { ReplicaStatus } from "@quorate/replica";
 import { commonNamesOf } from "@quorate/client/tls";
-import type { Node } from "../../services/base/node.ts";
+import type { Node } from "@quorate/services/assembly/services";
 import type { Certificates } from "../../net/tls/certificates.ts";
-import { operator } from "../../services/auth/change.ts";
+import { operator } from "@quorate/services/auth/change";
 import { makeChange } from "../../grpc/auth.ts";
 import { PeerAuthenticator, type PeerAuthenticatorOptions } from "./peer-authenticator.ts";
 import { PeerKeyFile } from "./peer-key-file.ts";
-import { withPeerKeys } from "../../services/auth/peer-keys.ts";
+import { withPeerKeys } from "@quorate/services/auth/peer-keys";
 
 const retryMs = 1_000;
 

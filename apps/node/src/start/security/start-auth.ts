@@ -2,15 +2,15 @@ import { levelOf, memberWith } from "@quorate/membership";
 import type { Clock, Replica, ReplicaStatus } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import type { Logger } from "../../base/log.ts";
-import { EdgeError } from "../../services/base/error.ts";
-import type { Node } from "../../services/base/node.ts";
-import { Access } from "../../services/auth/access.ts";
-import { type UsersChange, operator } from "../../services/auth/change.ts";
-import { accessRegister } from "../../services/auth/content.ts";
+import { EdgeError } from "@quorate/services/base/error";
+import type { Node } from "@quorate/services/assembly/services";
+import { Access } from "@quorate/services/auth/access";
+import { type UsersChange, operator } from "@quorate/services/auth/change";
+import { accessRegister } from "@quorate/services/auth/content";
 import { makeChange } from "../../grpc/auth.ts";
 import { notesIn, removeNotes } from "./auth-recovery-file.ts";
 import { introduceSelf } from "./member-token.ts";
-import { peerKeysLevel } from "../../services/auth/peer-keys.ts";
+import { peerKeysLevel } from "@quorate/services/auth/peer-keys";
 
 /** Without a majority it is tried again. */
 const againMs = 1_000;

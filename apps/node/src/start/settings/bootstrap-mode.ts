@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import type { NodeId, Target } from "@quorate/membership";
-import { type NodeUrl, formatUrl, isWildcard } from "../../base/url.ts";
+import { type NodeUrl, formatUrl, isWildcard } from "@quorate/services/base/url";
 import type { Membership } from "../recovery/note.ts";
 import { UsageError } from "./sources.ts";
 

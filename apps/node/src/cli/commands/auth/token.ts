@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { newToken, storedToken } from "../../../services/auth/caller.ts";
+import { newToken, storedToken } from "@quorate/services/auth/caller";
 import { leaveNote } from "../../../start/security/auth-recovery-file.ts";
 import { writeJson, writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";

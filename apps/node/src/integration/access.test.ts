@@ -1,0 +1,398 @@
+import { once } from "node:events";
+import { type IncomingMessage, request } from "node:http";
+import { Client as GrpcClient, Metadata, credentials, status } from "@grpc/grpc-js";
+import { type Client, connect } from "@quorate/client";
+import { defineMachine } from "@quorate/machine";
+import { services } from "@quorate/protos/contract";
+import { OperationError } from "@quorate/replica";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { ringAlarm } from "@quorate/services/alarms/fire";
+import { processClock } from "../base/clock.ts";
+import { alarmsIn } from "@quorate/services/transitions/tag";
+import { lockIn } from "@quorate/services/leases/content";
+import { Caller, hashOf } from "@quorate/services/auth/caller";
+import { changeUsers, operator } from "@quorate/services/auth/change";
+import { accessRegister, decodeUsers, encodeUsers, nobody } from "@quorate/services/auth/content";
+import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
+import type { Grant } from "@quorate/services/auth/rights";
+import { Roll } from "@quorate/services/auth/user-index";
+import { watchFor } from "@quorate/services/watch/authorized-watch";
+
+const reminder = defineMachine({
+  name: "reminder",
+  initial: { rung: 0 },
+  transitions: {
+    set: { apply: (state) => ({ state, alarms: { soon: { at: 1, transition: "ring" } } }) },
+    ring: { apply: ({ rung }) => ({ state: { rung: rung + 1 } }) },
+  },
+});
+
+const on = (right: Grant["right"], place: string, isPrefix = true): Grant => ({ right, on: place, isPrefix });
+const ada = [
+  on("read", "kv/app/"),
+  on("write", "kv/app/"),
+  on("read", "kv/b", false),
+  on("execute", "machine/reminder/"),
+];
+
+async function setUp() {
+  const edges = await edgesOf({ ada, eve: [on("read", "kv/other/")] }, { machines: new Map([["reminder", reminder]]) });
+  const clientOf = (user: string): Client => {
+    const client = connect({ endpoints: [edges.url], timeoutMs: 3_000, token: tokenOf(user) });
+    onTestFinished(() => client.close());
+    return client;
+  };
+  return { ...edges, ada: clientOf("ada"), eve: clientOf("eve"), root: clientOf("root") };
+}
+
+const refused = (reason: string) => expect.objectContaining({ reason, outcome: "not-applied" });
+
+async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
+  const found: Item[] = [];
+  for await (const item of items) found.push(item);
+  return found;
+}
+
+describe("a user", () => {
+  it("is nobody's concern until users are enabled, whatever token it shows", async () => {
+    const { eve, enable } = await setUp();
+    await eve.put("app/1", "x");
+    await enable();
+    await expect(eve.put("app/1", "y")).rejects.toEqual(refused("PERMISSION_DENIED"));
+  });
+
+  it("sees of a list what it may read, and no place in between", async () => {
+    const { ada, eve, root, http, enable } = await setUp();
+    await enable();
+    for (const key of ["a", "app", "app/1", "app/2", "apple", "b", "b/1", "c"]) await root.put(key, key);
+    expect(await all(ada.listKeys())).toEqual(["app/1", "app/2", "b"]);
+    expect(await all(ada.listKeys({ prefix: "app/" }))).toEqual(["app/1", "app/2"]);
+    expect(await all(ada.listKeys({ reverse: true }))).toEqual(["b", "app/2", "app/1"]);
+    expect(await all(eve.listKeys())).toEqual([]);
+    await expect(all(eve.listKeys({ prefix: "app/" }))).rejects.toEqual(refused("PERMISSION_DENIED"));
+    const headers = { authorization: `Bearer ${tokenOf("ada")}` };
+    const pages = [];
+    for (let after: string | null = ""; after !== null; after = pages.at(-1).next) {
+      pages.push((await http.inject({ url: `/v1/kv?limit=1&keys-only=true&after=${after}`, headers })).json());
+    }
+    expect(pages.flatMap(({ entries }) => entries).map(({ key }: { readonly key: string }) => key)).toEqual([
+      "app/1",
+      "app/2",
+      "b",
+    ]);
+    expect(pages.map(({ next }) => next)).toEqual(["app/1", "app/2", null]);
+  });
+
+  it("does all of a transaction or nothing, and hears the same of what is there and what is not", async () => {
+    const { ada, root, enable } = await setUp();
+    await enable();
+    await root.put("secret", "1");
+    const never = { key: "app/1", version: 7 };
+    const write = (key: string) =>
+      ada.txn({ compare: [never], else: [{ put: { key: "app/1", value: "x" } }, { put: { key, value: "x" } }] });
+    await expect(write("secret")).rejects.toEqual(refused("PERMISSION_DENIED"));
+    await expect(write("none")).rejects.toEqual(refused("PERMISSION_DENIED"));
+    const compared = ada.txn({ compare: [{ key: "secret", value: "1" }], else: [] });
+    await expect(compared).rejects.toEqual(refused("PERMISSION_DENIED"));
+    expect(await ada.get("app/1")).toBeUndefined();
+    const messages = await Promise.all(
+      ["secret", "none00"].map((key) => ada.get(key).catch(({ message }: Error) => message.replace(key, "KEY"))),
+    );
+    expect(new Set(messages).size).toBe(1);
+  });
+
+  it("ends a lease only with all keys that go with it", async () => {
+    const { ada, root, replica, enable } = await setUp();
+    // Granted first, so that it has no owner.
+    const { id } = await root.leases.grant(5_000);
+    await enable();
+    await root.put("secret", "1", { lease: id });
+    await ada.put("app/1", "1", { lease: id });
+    expect((await ada.leases.status(id)).keys).toEqual(["app/1"]);
+    await expect(ada.leases.revoke(id)).rejects.toEqual(refused("PERMISSION_DENIED"));
+    // As if it had been granted just after it was looked for.
+    vi.spyOn(replica, "read").mockResolvedValueOnce(undefined);
+    expect(await ada.leases.revoke(id)).toBe(false);
+    expect(await root.leases.revoke(id)).toBe(true);
+    expect(await root.get("secret")).toBeUndefined();
+  });
+});
+
+describe("a change of the users", () => {
+  it("is felt by what is open: a watch follows the rights, and ends with the token", async () => {
+    const { ada, root, change, enable } = await setUp();
+    await root.put("app/1", "x");
+    await root.put("z", "x");
+    const seen: string[] = [];
+    const watching = (async () => {
+      for await (const event of ada.watch({ prefix: "" }))
+        seen.push(event.type === "synced" ? "-" : `${event.type} ${event.key}`);
+    })();
+    await vi.waitFor(() => expect(seen).toEqual(["put app/1", "put z", "-"]));
+    await enable();
+    await vi.waitFor(() => expect(seen.slice(3)).toEqual(["delete z"]));
+    await change({ kind: "grant", role: "ada", grant: on("read", "kv/z") });
+    await vi.waitFor(() => expect(seen.slice(4)).toEqual(["put z"]));
+    await ada.get("app/1");
+    await change({ kind: "revokeToken", token: "ada-1" });
+    await expect(watching).rejects.toEqual(refused("UNAUTHENTICATED"));
+    await expect(ada.get("app/1")).rejects.toEqual(refused("UNAUTHENTICATED"));
+  });
+
+  it("gives a new user of an old name neither its tokens nor its alarms", async () => {
+    const { ada, node, replica, change, enable } = await setUp();
+    await enable();
+    const register = "machine/reminder/1";
+    await ada.machine("reminder", "1").execute("set");
+    const alarms = () => alarmsIn(replica.registers.get(register)?.tag);
+    const [alarm] = Object.values(alarms());
+    expect(alarm).toMatchObject({ by: "id-of-ada" });
+    await change({ kind: "deleteUser", user: "ada", id: "" });
+    await change({ kind: "addUser", user: "ada", id: "another" });
+    await change({ kind: "giveRole", user: "ada", role: "ada" });
+    await expect(ada.get("app/1")).rejects.toEqual(refused("UNAUTHENTICATED"));
+    if (alarm !== undefined) await ringAlarm(node, register, { name: "soon", ...alarm });
+    expect(alarms()).toEqual({});
+    expect(JSON.parse(Buffer.from(replica.registers.get(register)?.payload ?? []).toString())).toEqual({ rung: 0 });
+  });
+
+  it("reaches alarms that somebody has put back from a backup, unless an administrator did", async () => {
+    const { eve, root, replica, change, enable } = await setUp();
+    await enable();
+    await change({ kind: "grant", role: "eve", grant: on("admin", "machine/reminder/") });
+    const alarm = { at: 1, transition: "ring", set: "s", code: "c" };
+    const tag = JSON.stringify({ alarms: { one: alarm, two: { ...alarm, by: "id-of-ada" } } });
+    const entry = { key: "machine/reminder/1", value: Buffer.from("{}"), tag };
+    const setters = () => Object.values(alarmsIn(replica.registers.get(entry.key)?.tag)).map(({ by }) => by);
+    await eve.putState(entry);
+    expect(setters()).toEqual(["id-of-eve", "id-of-eve"]);
+    await root.putState(entry);
+    expect(setters()).toEqual([undefined, "id-of-ada"]);
+  });
+
+  it("takes nothing from a program that a node runs in: its alarms ring", async () => {
+    const { node, url, replica, enable } = await setUp();
+    await enable();
+    node.access.pass = "pass";
+    const program = connect({ endpoints: [url], timeoutMs: 3_000, token: "pass" });
+    onTestFinished(() => program.close());
+    await program.machine("reminder", "1").execute("set");
+    const register = "machine/reminder/1";
+    const [alarm] = Object.values(alarmsIn(replica.registers.get(register)?.tag));
+    if (alarm !== undefined) await ringAlarm(node, register, { name: "soon", ...alarm });
+    expect(JSON.parse(Buffer.from(replica.registers.get(register)?.payload ?? []).toString())).toEqual({ rung: 1 });
+  });
+
+  it("is made by administrators, of whom one always stays, and leaves no token in the register", async () => {
+    const { ada, root, replica, enable } = await setUp();
+    await expect(ada.auth.change({ enabled: true })).rejects.toEqual(refused("NO_ADMINISTRATOR"));
+    await enable();
+    await expect(ada.auth.change({ addUser: "x" })).rejects.toEqual(refused("PERMISSION_DENIED"));
+    for (const last of [
+      { deleteUser: "root" },
+      { revokeToken: "root-1" },
+      { takeRole: { user: "root", role: "root" } },
+    ]) {
+      await expect(root.auth.change(last)).rejects.toEqual(refused("NO_ADMINISTRATOR"));
+    }
+    const { token = "" } = await root.auth.change({ addToken: "eve" });
+    expect(token).toMatch(/^quorate_[\w-]{43}$/);
+    const stored = Buffer.from(replica.registers.get(accessRegister)?.payload ?? []).toString();
+    expect([stored.includes(token), stored.includes(hashOf(token))]).toEqual([false, true]);
+    expect(await root.auth.whoAmI()).toMatchObject({ enabled: true, user: "root" });
+    await root.auth.change({ enabled: false });
+    await ada.put("anything", "x");
+  });
+});
+
+describe("whatever takes long", () => {
+  it("gives nobody a lock who may not have it any more", async () => {
+    const { ada, root, http, replica, change, enable } = await setUp();
+    await enable();
+    await change({ kind: "grant", role: "ada", grant: on("write", "kv/ada/") });
+    const places = () => lockIn(replica.registers.get("time/lock/app/1")).places;
+    const held = await root.lock("app/1");
+    const waiting = Promise.all([
+      ada.lock("app/1", { timeoutMs: 5_000 }).catch((error: unknown) => error),
+      http.inject({
+        method: "POST",
+        url: "/v1/locks/app%2F1/acquire",
+        headers: { authorization: `Bearer ${tokenOf("ada")}`, "content-type": "application/json" },
+        payload: '{"waitMs":5000}',
+      }),
+    ]);
+    await vi.waitFor(() => expect(places()).toHaveLength(3));
+    await change({ kind: "revoke", role: "ada", grant: on("write", "kv/app/") });
+    await held.release();
+    expect(await waiting).toEqual([refused("PERMISSION_DENIED"), expect.objectContaining({ statusCode: 403 })]);
+    await vi.waitFor(() => expect(places()).toEqual([]));
+  });
+
+  it.each([
+    ["lost the right", "before", { kind: "revokeToken", token: "ada-1" }],
+    ["first had to have one", "meanwhile", { kind: "deleteUser", user: "ada", id: "" }],
+  ] as const)("writes nothing whose sender %s while it was sent", async (_, enabled, wanted) => {
+    const { http, replica, change, enable } = await setUp();
+    if (enabled === "before") await enable();
+    const url = `${await http.listen({ host: "127.0.0.1", port: 0 })}/v1/kv/app/1`;
+    const headers = { authorization: `Bearer ${tokenOf("ada")}`, expect: "100-continue", "content-length": 8 };
+    const putting = request(url, { method: "PUT", headers });
+    putting.flushHeaders();
+    await once(putting, "continue");
+    putting.write("half");
+    if (enabled === "meanwhile") await enable();
+    await change(wanted);
+    putting.end("half");
+    const [{ statusCode }] = (await once(putting, "response")) as [IncomingMessage];
+    putting.destroy();
+    expect(statusCode).toBe(401);
+    expect(replica.registers.has("kv/app/1")).toBe(false);
+  });
+
+  it("gives nobody a lock who waits without a token when users are enabled", async () => {
+    const { url, http, replica, root, enable } = await setUp();
+    const places = () => lockIn(replica.registers.get("time/lock/app/1")).places;
+    const held = await root.lock("app/1");
+    const nobody = new GrpcClient(url.slice("http://".length), credentials.createInsecure());
+    onTestFinished(() => nobody.close());
+    const { path, requestSerialize, responseDeserialize } = services.Lock.Acquire;
+    const { id: lease } = await root.leases.grant(5_000);
+    const asked = { name: "app/1", lease, by: "", value: "", waitMs: 5_000 };
+    const waiting = Promise.all([
+      new Promise((resolve) => {
+        nobody.makeUnaryRequest(path, requestSerialize, responseDeserialize, asked, (error) => resolve(error?.code));
+      }),
+      http.inject({
+        method: "POST",
+        url: "/v1/locks/app%2F1/acquire",
+        headers: { "content-type": "application/json" },
+        payload: '{"waitMs":5000}',
+      }),
+    ]);
+    await vi.waitFor(() => expect(places()).toHaveLength(3));
+    await enable();
+    await held.release();
+    expect(await waiting).toEqual([status.UNAUTHENTICATED, expect.objectContaining({ statusCode: 401 })]);
+    await vi.waitFor(() => expect(places()).toEqual([]));
+  });
+
+  it("ends a backup with the right to it", async () => {
+    const { eve, replica, change, enable } = await setUp();
+    await enable();
+    await change({ kind: "giveRole", user: "eve", role: "admin" });
+    const [begun, goOn] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const pages = async function* () {
+      yield [];
+      begun.resolve();
+      await goOn.promise;
+      yield [];
+    };
+    replica.cut = async () => ({ epoch: 2, level: 3, members: [], registers: 1, pages, close: async () => {} });
+    const { entries } = await eve.backup();
+    const next = entries.next().catch((error: unknown) => error);
+    await begun.promise;
+    await change({ kind: "takeRole", user: "eve", role: "admin" });
+    goOn.resolve();
+    expect(await next).toMatchObject({ reason: "PERMISSION_DENIED" });
+  });
+
+  it("ends for a node whose store is no member's any more", async () => {
+    const hash = hashOf("pass");
+    const members = new Set(["store-2"]);
+    const users = { ...nobody, isEnabled: true, nodes: [{ store: "store-2", hash }] };
+    const roll = new Roll(users, (_, store = "") => members.has(store));
+    const caller = new Caller(() => roll, {
+      authorization: "Bearer pass",
+      certified: () => undefined,
+      from: () => "there",
+    });
+    expect(caller.rights?.isAdministrator).toBe(true);
+    members.clear();
+    expect(caller.rights).toBeUndefined();
+  });
+
+  it("tells no watcher what was taken from it while this node heard nothing", async () => {
+    const { ada, root, replica, enable } = await setUp();
+    await enable();
+    const seen: string[] = [];
+    const watching = (async () => {
+      for await (const event of ada.watch({ prefix: "" })) seen.push(event.type === "put" ? event.key : event.type);
+    })();
+    await vi.waitFor(() => expect(seen).toEqual(["synced"]));
+    const before = decodeUsers(replica.registers.get(accessRegister)?.payload);
+    const payload = encodeUsers(changeUsers(before, { kind: "revokeToken", token: "ada-1" }, operator));
+    await replica.change(accessRegister, () => ({ kind: "write", payload, output: undefined }), 0);
+    const now = processClock.now.bind(processClock);
+    const sleep = vi.spyOn(processClock, "now").mockImplementation(() => now() + 10_000);
+    onTestFinished(() => sleep.mockRestore());
+    await replica.change("kv/app/1", () => ({ kind: "write", payload: Buffer.from("x"), output: undefined }), 0);
+    await expect(watching).rejects.toEqual(refused("UNAUTHENTICATED"));
+    expect(seen).toEqual(["synced"]);
+    expect(await root.get("app/1")).toBeDefined();
+  });
+
+  it("has a watcher begin anew that comes back with other rights", async () => {
+    const { node, replica, change, enable } = await setUp();
+    await enable();
+    const credentials = { authorization: `Bearer ${tokenOf("ada")}`, certified: () => undefined, from: () => "there" };
+    const watch = vi.spyOn(replica, "watch");
+    /** Watches from a position on, and resolves with the next one. */
+    const comeBack = async (after: string): Promise<string> => {
+      const own = { ...node, caller: node.access.callerWith(credentials) };
+      const watched = watchFor(own, { machine: undefined, name: undefined, prefix: "", keysOnly: false, after });
+      const told = await watched.next();
+      watched.close();
+      return told?.at(-1)?.position ?? "";
+    };
+    const first = await comeBack("");
+    const second = await comeBack(first);
+    await change({ kind: "grant", role: "ada", grant: on("read", "kv/z") });
+    await comeBack(second);
+    expect(watch.mock.calls.map(([{ after }]) => after)).toEqual([undefined, "p1", "anew"]);
+  });
+});
+
+describe("a lease", () => {
+  it("is not told to whoever sees who has a lock, since it could be ended with it", async () => {
+    const { ada, root, port, enable } = await setUp();
+    await enable();
+    const held = await root.lock("app/1", { value: "root's" });
+    const client = new GrpcClient(`127.0.0.1:${port}`, credentials.createInsecure());
+    onTestFinished(() => client.close());
+    const { path, requestSerialize, responseDeserialize } = services.Lock.Holder;
+    const holderFor = (user: string) =>
+      new Promise((resolve, reject) => {
+        const metadata = new Metadata();
+        metadata.set("authorization", `Bearer ${tokenOf(user)}`);
+        const request = { name: "app/1", waitMs: 0 };
+        client.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, metadata, (error, answer) =>
+          error === null ? resolve(answer) : reject(error),
+        );
+      });
+    expect(await holderFor("ada")).toMatchObject({ value: "root's", lease: "" });
+    expect(await holderFor("root")).toMatchObject({ lease: expect.stringMatching(/./) });
+    await ada.put("app/2", "x");
+    await held.release();
+  });
+});
+
+describe("a node that has not heard of the users for ten seconds", () => {
+  it("allows nothing before a quorum has answered, but shows its own state to whom it knew", async () => {
+    const { http, replica, enable, change } = await setUp();
+    await enable();
+    const ask = async (url: string, user: string): Promise<number> => {
+      return (await http.inject({ url, headers: { authorization: `Bearer ${tokenOf(user)}` } })).statusCode;
+    };
+    const now = processClock.now.bind(processClock);
+    const sleep = vi.spyOn(processClock, "now").mockImplementation(() => now() + 10_000);
+    onTestFinished(() => sleep.mockRestore());
+    replica.failure = new OperationError("NO_QUORUM", "not-applied", "nobody answers");
+    // Nobody knows what became of the one or the other since.
+    expect(await Promise.all([ask("/v1/kv/app/1", "ada"), ask("/v1/kv/app/1", "x")])).toEqual([503, 503]);
+    expect(await Promise.all([ask("/v1/status", "ada"), ask("/v1/status", "x")])).toEqual([200, 401]);
+    replica.failure = undefined;
+    expect(await ask("/v1/kv/app/1", "ada")).toBe(404);
+    await change({ kind: "disable" });
+    expect(await ask("/v1/kv/app/1", "x")).toBe(404);
+  });
+});

@@ -1,0 +1,162 @@
+import { defineMachine, reject } from "@quorate/machine";
+import type { TxnStep } from "@quorate/protos/contract";
+import { describe, expect, it } from "vitest";
+import { exact, rest } from "../http/rest.test-support.ts";
+import { FakeReplica, fakeNode, stableOf } from "@quorate/services/testing/fake-node.test-support";
+import { stepOnce, transactOnce } from "@quorate/services/idempotency/idempotency";
+
+const counter = defineMachine({
+  name: "counter",
+  initial: 0,
+  transitions: {
+    add: { apply: (state: number) => (state >= 2 ? reject("FULL") : { state: state + 1, output: state + 1 }) },
+  },
+});
+const addStep = { kind: "execute", machine: "counter", id: "a", transition: "add", inputJson: "" } as const;
+const soon = () => performance.now() + 5_000;
+
+function setUp() {
+  const replica = new FakeReplica();
+  const node = fakeNode(replica, { machines: new Map([[counter.name, counter]]) });
+  const add = (key: string) => stepOnce(node, key, addStep, soon());
+  return { replica, node, add };
+}
+
+describe("an operation with an idempotency key", () => {
+  it("is done once, and answers what it answered the first time", async () => {
+    const { add, node, replica } = setUp();
+    const first = await add("one");
+    expect(first).toMatchObject({ kind: "execute", outputJson: "1", version: 1 });
+    expect([await add("one"), (await add("two")).outputJson, await add("one")]).toEqual([first, "2", first]);
+    expect(Buffer.from(replica.registers.get("machine/counter/a")?.payload ?? []).toString()).toBe("2");
+    expect(node.keeper.leases).toBe(2);
+  });
+
+  it("that was rejected stays rejected, even once it would succeed", async () => {
+    const { add, replica } = setUp();
+    await add("one");
+    await add("two");
+    const rejection = { reason: "REJECTED_BY_TRANSITION", metadata: { code: "FULL", recorded: "true" } };
+    await expect(add("three")).rejects.toMatchObject(rejection);
+    replica.registers.delete("machine/counter/a");
+    await expect(add("three")).rejects.toMatchObject(rejection);
+    expect((await add("four")).outputJson).toBe("1");
+  });
+
+  it("has one result on nodes that disagree about whether it is valid", async () => {
+    const { add, replica } = setUp();
+    const withoutMachine = (key: string) => stepOnce(fakeNode(replica), key, addStep, soon());
+    const applied = await add("applied first");
+    expect(await withoutMachine("applied first")).toEqual(applied);
+    await expect(withoutMachine("rejected first")).rejects.toMatchObject({ reason: "UNKNOWN_MACHINE" });
+    await expect(add("rejected first")).rejects.toMatchObject({ reason: "UNKNOWN_MACHINE" });
+    expect(replica.registers.get("machine/counter/a")?.version).toBe(1);
+  });
+
+  it("does not record an error that the client retries", async () => {
+    const { add, replica } = setUp();
+    const fromNewerCode = { payload: Buffer.from("0"), revision: "r", version: 1, tag: '{"version":9}' };
+    replica.registers.set("machine/counter/a", fromNewerCode);
+    await expect(add("one")).rejects.toMatchObject({ reason: "MACHINE_OUTDATED" });
+    replica.registers.delete("machine/counter/a");
+    expect((await add("one")).outputJson).toBe("1");
+  });
+
+  it("records no rejection while a member may run release 0.2.0, which cannot read one", async () => {
+    const { add, node, replica } = setUp();
+    replica.configuration = { ...stableOf(["n1"]), level: 3 };
+    await add("one");
+    await add("two");
+    await expect(add("three")).rejects.toHaveProperty("metadata", { code: "FULL" });
+    expect(node.keeper.leases).toBe(2);
+  });
+
+  it("is refused if the key was used for another one, and if it is none", async () => {
+    const { add, node } = setUp();
+    await add("one");
+    const put: TxnStep = { kind: "put", key: "k", value: Buffer.from("v") };
+    await expect(stepOnce(node, "one", put, soon())).rejects.toMatchObject({ reason: "INVALID_ARGUMENT" });
+    await expect(async () => stepOnce(node, "", put, soon())).rejects.toMatchObject({ reason: "INVALID_ARGUMENT" });
+  });
+
+  it("may be a whole transaction, whose answer is not too large to be remembered", async () => {
+    const { node, replica } = setUp();
+    const txn = (...success: TxnStep[]) =>
+      ({ kind: "txn", compare: [], success, failure: [], preview: false }) as const;
+    const both = txn({ kind: "get", key: "k" }, { kind: "put", key: "k", value: Buffer.from("v") });
+    const first = await transactOnce(node, "t", both, soon());
+    expect(first.results).toMatchObject([{ value: undefined }, { created: true }]);
+    expect(await transactOnce(node, "t", both, soon())).toEqual(first);
+    replica.registers.set("kv/large", { payload: Buffer.alloc(100_000), revision: "r", version: 1 });
+    const large = transactOnce(node, "u", txn({ kind: "get", key: "large" }), soon());
+    await expect(large).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE" });
+  });
+});
+
+describe("Idempotency-Key over HTTP", () => {
+  const headers = { "idempotency-key": '"a-1"' };
+
+  it("belongs to a transition and to the writing of a key", async () => {
+    const { ask } = rest();
+    const sign = () => ask("POST", "/v1/machines/icbm/1/execute", { headers, payload: '{"transition":"sign"}' });
+    const first = await sign();
+    expect([first.status, JSON.parse(first.text)]).toEqual([200, { output: 1, revision: null, version: 1 }]);
+    expect((await sign()).text).toBe(first.text);
+    const put = () => ask("PUT", "/v1/kv/k", { headers: { "idempotency-key": "b" }, payload: "v" });
+    expect([(await put()).status, (await put()).status]).toEqual([201, 201]);
+  });
+
+  it("applies a transaction once, and keeps the branch that it took", async () => {
+    const { ask } = rest();
+    const txn = async (key: string, payload: string) =>
+      (await ask("POST", "/v1/txn", { headers: { "idempotency-key": key }, payload })).text;
+    const sign = '{"execute":{"machine":"icbm","id":"1","transition":"sign"}}';
+    const first = await txn("a", `{"then":[${sign}]}`);
+    expect(await txn("a", `{"then":[${sign}]}`)).toBe(first);
+    const guarded = `{"compare":[{"key":"k","value":"go"}],"then":[${sign}]}`;
+    expect(JSON.parse(await txn("b", guarded))).toEqual({ succeeded: false, results: [] });
+    await ask("PUT", "/v1/kv/k", { payload: "go" });
+    expect(JSON.parse(await txn("b", guarded))).toEqual({ succeeded: false, results: [] });
+    expect(JSON.parse((await ask("GET", "/v1/machines/icbm/1")).text).state).toEqual({ signatures: 1 });
+  });
+
+  it.each([
+    ["PUT", "/v1/kv/k", "/v1/kv/k", "v"],
+    ["POST", "/v1/machines/icbm/1/execute", "/v1/machines/icbm/1", '{"transition":"sign"}'],
+  ] as const)("does not delete again what %s %s has written since", async (method, url, target, payload) => {
+    const { ask } = rest();
+    await ask(method, url, { payload });
+    expect((await ask("DELETE", target, { headers })).status).toBe(204);
+    await ask(method, url, { payload });
+    expect((await ask("DELETE", target, { headers })).status).toBe(204);
+    expect((await ask("GET", target)).headers.etag).toBeDefined();
+    const stale = { "idempotency-key": "b", "if-match": '"other"' };
+    expect(await ask("DELETE", target, { headers: stale })).toMatchObject(exact(412, "REVISION_MISMATCH"));
+  });
+
+  it("keeps the result of a precondition, whether it held or failed", async () => {
+    const { ask } = rest();
+    const create = (key: string, condition: object = { "if-none-match": "*" }) =>
+      ask("PUT", "/v1/kv/k", { headers: { "idempotency-key": key, ...condition }, payload: "v" });
+    expect([(await create("a")).status, (await create("a")).status]).toEqual([201, 201]);
+    const { etag } = (await ask("GET", "/v1/kv/k")).headers;
+    expect(await create("b")).toMatchObject({ ...exact(412, "KEY_EXISTS"), headers: { etag } });
+    await ask("DELETE", "/v1/kv/k");
+    expect(await create("b")).toMatchObject(exact(412, "KEY_EXISTS"));
+    expect(await create("b", {})).toMatchObject(exact(400, "INVALID_ARGUMENT"));
+  });
+
+  it.each([
+    ["POST", "/v1/leases"],
+    ["POST", "/v1/leases/a/keep-alive"],
+    ["DELETE", "/v1/leases/a"],
+    ["POST", "/v1/locks/a/acquire"],
+    ["POST", "/v1/locks/a/release"],
+  ] as const)("is rejected by %s %s", async (method, url) => {
+    const { ask, replica } = rest();
+    const answer = await ask(method, url, { headers });
+    expect(answer).toMatchObject(exact(400, "INVALID_ARGUMENT"));
+    expect(answer.problem?.["detail"]).toContain("Idempotency-Key");
+    expect(replica.registers.size).toBe(0);
+  });
+});

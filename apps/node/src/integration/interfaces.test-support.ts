@@ -1,0 +1,58 @@
+import { exchangeMethod } from "@quorate/protos/contract";
+import { pino } from "pino";
+import { onTestFinished } from "vitest";
+import { createRoutes } from "../http/server.ts";
+import { Crowd } from "../net/connection-limiter.ts";
+import { createMetrics } from "../telemetry/metrics.ts";
+import { createGrpcServer } from "../grpc/server.ts";
+import { FakeReplica, type NodeChanges, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import type { Certificates } from "../net/tls/certificates.ts";
+import { hashOf } from "@quorate/services/auth/caller";
+import { type UsersChange, changeUsers, operator } from "@quorate/services/auth/change";
+import { accessRegister, decodeUsers } from "@quorate/services/auth/content";
+import { makeChange } from "../grpc/auth.ts";
+import type { Grant } from "@quorate/services/auth/rights";
+
+/** The token of a user of {@link edgesOf}. */
+export const tokenOf = (user: string): string => `token-of-${user}`;
+
+/** Both servers of one node, around a fake replica, with a user and a role for each list of grants. */
+export async function edgesOf(
+  users: Readonly<Record<string, readonly Grant[]>>,
+  changes: NodeChanges = {},
+  certificates?: Certificates,
+) {
+  const replica = new FakeReplica();
+  const node = fakeNode(replica, changes);
+  const change = (wanted: UsersChange): Promise<void> => makeChange(node, wanted, operator, node.clock.now() + 1_000);
+  const root: Grant = { right: "admin", on: "", isPrefix: true };
+  for (const [user, grants] of Object.entries({ root: [root], ...users })) {
+    await change({ kind: "addUser", user, id: `id-of-${user}` });
+    await change({ kind: "addToken", user, token: { id: `${user}-1`, hash: hashOf(tokenOf(user)), createdMs: 0 } });
+    await change({ kind: "addRole", role: user });
+    for (const grant of grants) await change({ kind: "grant", role: user, grant });
+    await change({ kind: "giveRole", user, role: user });
+  }
+  const before = decodeUsers(replica.registers.get(accessRegister)?.payload);
+  const enabled = changeUsers(before, { kind: "enable" }, { user: "id-of-root", token: hashOf(tokenOf("root")) });
+  const enable = async (): Promise<void> => {
+    const payload = Buffer.from(JSON.stringify(enabled));
+    await replica.change(accessRegister, () => ({ kind: "write", payload, output: undefined }), 0);
+    await node.access.ask(0);
+  };
+  const log = pino({ level: "silent" });
+  const crowd = new Crowd({ clients: 1_000, spare: 2 }, log);
+  const peer = {
+    definition: { Exchange: exchangeMethod },
+    implementation: { Exchange: (call: { end(): void }) => call.end() },
+  };
+  const grpc = createGrpcServer(node, peer, crowd, {}, certificates);
+  const port = await grpc.listen({ host: "127.0.0.1", port: 0 });
+  const metrics = createMetrics({ version: "0.0.0", status: () => replica.status(), peers: () => [] });
+  const http = createRoutes(node, { metrics, draining: () => false, pageFolder: "/there/is/no/page", crowd });
+  onTestFinished(async () => {
+    node.keeper.stop();
+    await Promise.all([grpc.stop(500), http.close()]);
+  });
+  return { replica, node, http, port, url: `http://127.0.0.1:${port}`, change, enable };
+}

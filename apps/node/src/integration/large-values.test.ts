@@ -1,0 +1,129 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { credentials } from "@grpc/grpc-js";
+import { connect } from "@quorate/client";
+import type { Change } from "@quorate/replica";
+import { clients, exchangeMethod } from "@quorate/protos/contract";
+import { afterEach, describe, expect, it } from "vitest";
+import { createHttpServer } from "../http/server.ts";
+import { Crowd } from "../net/connection-limiter.ts";
+import { createMetrics } from "../telemetry/metrics.ts";
+import { processClock } from "../base/clock.ts";
+import { createGrpcServer } from "../grpc/server.ts";
+import { ByteBudget } from "@quorate/services/base/byte-budget";
+import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+
+type Bytes = Uint8Array<ArrayBuffer>;
+const value: Bytes = new Uint8Array(200_000).fill(1);
+const slow = { timeout: 60_000 };
+const count = 8;
+/** Memory for two of them. */
+const bytesMax = 450_000;
+
+/** Takes its time for each operation, and counts those on large values that run side by side. */
+class SlowReplica extends FakeReplica {
+  most = 0;
+  #running = 0;
+
+  override change<Output>(key: string, change: Change<Output>, deadline: number) {
+    return this.#slowly(key, () => super.change(key, change, deadline));
+  }
+
+  override read(key: string, deadline: number) {
+    return this.#slowly(key, () => super.read(key, deadline));
+  }
+
+  async #slowly<Result>(key: string, operation: () => Promise<Result>): Promise<Result> {
+    if (key.endsWith("small")) return await operation();
+    this.most = Math.max(this.most, ++this.#running);
+    await sleep(20);
+    this.#running--;
+    return await operation();
+  }
+}
+
+const cleanups: (() => unknown)[] = [];
+afterEach(async () => {
+  for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
+});
+
+/** One node, and a way to use it by each of its edges. */
+async function serve(requestTimeoutMs = 10_000) {
+  const replica = new SlowReplica();
+  const budget = () => new ByteBudget(processClock, { bytesMax, waitingMax: 1_000 });
+  const changes = { valueBytesMax: value.length, requestTimeoutMs, arriving: budget(), answering: budget() };
+  const node = fakeNode(replica, changes);
+  const crowd = new Crowd({ clients: 100, spare: 10 }, node.log);
+  const peer = { definition: { Exchange: exchangeMethod }, implementation: { Exchange: () => undefined } };
+  const grpc = createGrpcServer(node, peer, crowd, {});
+  const metrics = createMetrics({ version: "0.0.0", status: () => undefined, peers: () => [] });
+  const http = createHttpServer(node, { metrics, draining: () => false, pageFolder: "/there/is/no/page", crowd });
+  const any = { host: "127.0.0.1", port: 0 };
+  const target = `127.0.0.1:${await grpc.listen(any)}`;
+  const url = `http://127.0.0.1:${await http.listenAt(any)}/v1/kv/`;
+  const kv = new clients.KV(target, credentials.createInsecure());
+  const client = connect({ endpoints: [`http://${target}`], timeoutMs: 10_000 });
+  cleanups.push(() => Promise.all([grpc.stop(100), http.stop(100)]));
+  cleanups.push(
+    () => kv.close(),
+    () => client.close(),
+  );
+  const unary = <Answer>(ask: (callback: (error: Error | null, answer?: Answer) => void) => unknown) =>
+    new Promise<Answer | undefined>((resolve, reject) => {
+      ask((error, answer) => (error === null ? resolve(answer) : reject(error)));
+    });
+  const rest = async (key: string, init: RequestInit = {}): Promise<Uint8Array> => {
+    const answer = await fetch(url + key, init);
+    if (!answer.ok) throw new Error(await answer.text());
+    return new Uint8Array(await answer.arrayBuffer());
+  };
+  const chunks = (bytes: Bytes) => new Blob([bytes]).stream();
+  const edges = {
+    "a call": {
+      put: (key: string, bytes: Bytes) => unary((done) => kv.put({ key, value: bytes }, done)),
+      get: async (key: string) =>
+        (await unary<{ readonly value?: Uint8Array }>((done) => kv.get({ key }, done)))?.value,
+    },
+    "a session": {
+      put: (key: string, bytes: Bytes) => client.put(key, bytes),
+      get: async (key: string) => (await client.get(key))?.value,
+    },
+    REST: { put: (key: string, body: Bytes) => rest(key, { method: "PUT", body }), get: (key: string) => rest(key) },
+    "REST in chunks": {
+      put: (key: string, bytes: Bytes) =>
+        rest(key, { method: "PUT", body: chunks(bytes), duplex: "half" } as RequestInit),
+      get: (key: string) => rest(key),
+    },
+  };
+  return { node, replica, edges };
+}
+
+describe.each(["a call", "a session", "REST", "REST in chunks"] as const)("large values by %s", (edge) => {
+  it("wait for memory, and small ones do not", slow, async () => {
+    const { replica, edges } = await serve();
+    const { put, get } = edges[edge];
+    const keys = Array.from({ length: count }, (_, index) => `k${index}`);
+    const puts = Promise.all(keys.map((key) => put(key, value)));
+    await put("small", Uint8Array.of(1));
+    await puts;
+    expect(replica.most).toBeLessThanOrEqual(2);
+    replica.most = 0;
+    const values = await Promise.all(keys.map(get));
+    expect(values.every((each) => each !== undefined && Buffer.compare(value, each) === 0)).toBe(true);
+    expect(replica.most).toBeLessThanOrEqual(2);
+  });
+});
+
+describe.each(["a call", "REST"] as const)("a large value by %s", (edge) => {
+  it("is refused when no memory becomes free in time, and taken when there is some", slow, async () => {
+    const { node, edges } = await serve(200);
+    const { put, get } = edges[edge];
+    void node.arriving.take(bytesMax, 0);
+    await expect(put("k", value)).rejects.toThrow(/large values fill the memory/);
+    node.arriving.give(bytesMax);
+    await put("k", value);
+    void node.answering.take(bytesMax, 0);
+    await expect(get("k")).rejects.toThrow(/large values fill the memory/);
+    node.answering.give(bytesMax);
+    await expect(get("k")).resolves.toHaveLength(value.length);
+  });
+});

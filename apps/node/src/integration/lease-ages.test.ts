@@ -1,0 +1,109 @@
+import { mkdtemp, readFile, readdir, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { refuseLeftovers } from "@quorate/store-level";
+import { pino } from "pino";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { deleteKey } from "@quorate/services/kv/kv";
+import { keepAgesIn } from "../start/lease-age-file.ts";
+import { LeaseAges } from "@quorate/services/leases/ages";
+import { Keeper } from "@quorate/services/leases/expiry";
+import { endLease, grantLease, renewLease, showLease } from "@quorate/services/leases/lease";
+import { MovedClock } from "@quorate/services/base/manual-clock.test-support";
+import { putWithLease } from "@quorate/services/leases/put";
+
+const never = Number.POSITIVE_INFINITY;
+
+/** A process whose clock starts at 0, and whose log is `disk.text`. */
+function start(disk: { text: string; isFull?: boolean }) {
+  const clock = new MovedClock();
+  const ages = new LeaseAges(clock);
+  const write = async (text: string) => {
+    if (disk.isFull === true) throw new Error("ENOSPC");
+    disk.text = text;
+  };
+  ages.resume(disk.text, {
+    append: (lines) => write(disk.text + [...lines].join("")),
+    replace: (lines) => write([...lines].join("")),
+  });
+  return { clock, ageOf: (register: string, renewal = "r1") => clock.now() - ages.see(register, renewal, 20_000).atMs };
+}
+
+it("R24: the age of a lease adds up over restarts, and restarts at a renewal", async () => {
+  const disk = { text: "" };
+  for (let run = 0; run < 5; run++) {
+    const { clock, ageOf } = start(disk);
+    expect([ageOf("a"), ageOf("b", `r${run}`)]).toEqual([run * 3_000, 0]);
+    await clock.move(3_400);
+  }
+});
+
+it("no damage to the log makes a lease older", async () => {
+  const disk = { text: "" };
+  const { clock, ageOf } = start(disk);
+  await clock.move(1_000);
+  ageOf("a");
+  await clock.move(2_000);
+  const { text } = disk;
+  expect(start({ text }).ageOf("a")).toBe(2_000);
+  for (let at = 0; at < text.length; at++) {
+    const [head, tail] = [text.slice(0, at), text.slice(at + 1)];
+    for (const damaged of [head, `${head}9${tail}`, `${head}0${tail}`]) {
+      expect(start({ text: damaged }).ageOf("a")).toBeLessThanOrEqual(2_000);
+    }
+  }
+});
+
+it("the log stays bounded, and is complete again after a failed write", async () => {
+  const disk = { text: "", isFull: false };
+  const { clock, ageOf } = start(disk);
+  for (let round = 0; round < 100; round++) {
+    for (let index = 0; index < 1_200; index++) ageOf(`l${index}`, `r${round}`);
+    disk.isFull = round === 99;
+    await clock.move(500);
+    expect(disk.text.length).toBeLessThan(10_000 * 25);
+  }
+  disk.isFull = false;
+  await clock.move(500);
+  expect(start(disk).ageOf("l1199", "r99")).toBe(1_000);
+});
+
+it("keeps the ages in the data directory, where they do not prevent the replacement of a damaged store", async () => {
+  const directory = await mkdtemp(join(tmpdir(), "ages-"));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const clock = new MovedClock();
+  const [first, second] = [new LeaseAges(clock), new LeaseAges(new MovedClock())];
+  await keepAgesIn(directory, first, pino({ level: "silent" }));
+  first.see("a", "r1", 20_000);
+  await clock.move(500);
+  await vi.waitFor(() => readFile(join(directory, "quorate-leases.json")));
+  await keepAgesIn(directory, second, pino({ level: "silent" }));
+  expect(second.see("a", "r1", 20_000).atMs).toBe(-500);
+  const names = (await readdir(directory)).flatMap((name) => [name, `${name}.new`]);
+  expect(() => refuseLeftovers(directory, names)).not.toThrow();
+});
+
+it("R24: only a keep-alive renews a lease", async () => {
+  const [clock, replica] = [new MovedClock(), new FakeReplica()];
+  const keeper = new Keeper(clock);
+  const node = fakeNode(replica, { clock, keeper });
+  replica.attention = { prefix: "time/", stored: (key, current) => keeper.stored(key, current) };
+  const put = (key: string) => putWithLease(node, { key, value: new Uint8Array(), life: { lease: "l" } }, never);
+  const leftMs = async () => (await showLease(node, "l", never)).remainingMs;
+  await grantLease(node, { id: "l", ttlMs: 20_000 }, never);
+  await clock.move(5_000);
+  await Promise.all(Array.from({ length: 1_000 }, (_, index) => put(`k${index}`)));
+  await grantLease(node, { id: "l", ttlMs: 20_000 }, never);
+  await deleteKey(node, "k0", undefined, never);
+  await put("in place of k0");
+  expect(await leftMs()).toBe(15_000);
+  await renewLease(node, "l", never);
+  const renewal = replica.registers.get("time/lease/l")?.revision;
+  await clock.move(1_000);
+  await deleteKey(node, "k1", undefined, never);
+  await put("in place of k1");
+  expect(await leftMs()).toBe(19_000);
+  expect(await endLease(node, "time/lease/l", renewal, never)).toEqual({ kind: "ended" });
+  expect(replica.registers.size).toBe(0);
+});

@@ -1,0 +1,116 @@
+import { connect } from "@quorate/client";
+import { expect, it, onTestFinished } from "vitest";
+import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
+import type { Grant } from "@quorate/services/auth/rights";
+
+const write = (on: string): Grant => ({ right: "write", on: `kv/${on}`, isPrefix: on.endsWith("/") });
+const denied = { reason: "PERMISSION_DENIED", outcome: "not-applied" };
+
+async function setUp() {
+  const edges = await edgesOf({
+    ada: [write("app/"), write("ada/"), write("one")],
+    eve: [write("app/"), write("eve/")],
+  });
+  const clientOf = (user: string) => {
+    const client = connect({ endpoints: [edges.url], token: tokenOf(user) });
+    onTestFinished(() => client.close());
+    return client;
+  };
+  const rest = (user: string, method: "POST" | "PUT" | "DELETE", url: string, body: object = {}) => {
+    const headers = { authorization: `Bearer ${tokenOf(user)}` };
+    return edges.http.inject({
+      method,
+      url,
+      headers,
+      ...(method === "DELETE" ? {} : { payload: JSON.stringify(body) }),
+    });
+  };
+  return { ...edges, rest, ada: clientOf("ada"), eve: clientOf("eve"), root: clientOf("root") };
+}
+
+it("R27: only the owner of a lease and administrators may use it", async () => {
+  const { ada, eve, root, rest, enable, replica } = await setUp();
+  await enable();
+  await ada.lock("app/grpc");
+  await rest("ada", "POST", "/v1/locks/app%2Frest/acquire");
+  await rest("ada", "POST", "/v1/leases", { ttlMs: 60_000 });
+  const leases: string[] = [];
+  for await (const id of root.leases.list()) leases.push(id);
+  expect(leases).toHaveLength(3);
+  for (const lease of leases) {
+    const before = new Map(replica.registers);
+    await expect(eve.leases.revoke(lease)).rejects.toMatchObject(denied);
+    await expect(eve.leases.keepAlive(lease)).rejects.toMatchObject(denied);
+    await expect(eve.put("eve/key", "", { lease })).rejects.toMatchObject(denied);
+    const answers = await Promise.all([
+      rest("eve", "DELETE", `/v1/leases/${lease}`),
+      rest("eve", "POST", `/v1/leases/${lease}/keep-alive`),
+      rest("eve", "PUT", `/v1/kv/eve/key?lease=${lease}`),
+      rest("eve", "POST", "/v1/locks/app%2Frest/acquire", { lease }),
+      rest("eve", "POST", "/v1/locks/app%2Frest/release", { lease }),
+      // The owner could not revoke the lease with this key.
+      rest("root", "PUT", `/v1/kv/eve/key?lease=${lease}`),
+    ]);
+    expect(answers.map(({ statusCode }) => statusCode)).toEqual([403, 403, 403, 403, 403, 403]);
+    expect(replica.registers).toEqual(before);
+    await root.put("ada/key", "", { lease });
+    await Promise.all([ada.leases.keepAlive(lease), root.leases.keepAlive(lease)]);
+  }
+  expect([await ada.leases.revoke(leases[0] ?? ""), await root.leases.revoke(leases[1] ?? "")]).toEqual([true, true]);
+});
+
+it("a denied put does not affect the puts that are batched with it", async () => {
+  const { ada, eve, enable } = await setUp();
+  await enable();
+  const { id: lease } = await ada.leases.grant(60_000);
+  const puts = [ada, eve, ada, eve].map((client, index) => client.put(`app/${index}`, "", { lease }));
+  const results = await Promise.allSettled(puts);
+  expect(results.map(({ status }) => status)).toEqual(["fulfilled", "rejected", "fulfilled", "rejected"]);
+});
+
+it("a lease that was granted without authentication has no owner", async () => {
+  const { ada, eve, enable } = await setUp();
+  const { id: lease } = await ada.leases.grant(60_000);
+  await enable();
+  await ada.put("ada/key", "", { lease });
+  expect(await eve.leases.keepAlive(lease)).toBe(60_000);
+  await expect(eve.leases.revoke(lease)).rejects.toMatchObject(denied);
+  expect(await ada.leases.revoke(lease)).toBe(true);
+});
+
+it.each([
+  ["app/", "app%2Fjob"],
+  ["one", "one"],
+])("R27: a user who loses the right to %s cannot renew a lease that holds such a lock", async (right, name) => {
+  const { ada, rest, enable, change } = await setUp();
+  await enable();
+  const { lease } = (await rest("ada", "POST", `/v1/locks/${name}/acquire`)).json<{ lease: string }>();
+  const { id: other } = await ada.leases.grant(60_000);
+  await change({ kind: "revoke", role: "ada", grant: write(right) });
+  await expect(ada.leases.keepAlive(lease)).rejects.toMatchObject(denied);
+  expect((await rest("ada", "POST", `/v1/leases/${lease}/keep-alive`)).statusCode).toBe(403);
+  expect((await rest("ada", "POST", "/v1/locks/ada%2Fjob/acquire", { lease })).statusCode).toBe(403);
+  expect(await ada.leases.keepAlive(other)).toBe(60_000);
+  await rest("root", "POST", `/v1/locks/${name}/release`, { lease });
+  expect(await ada.leases.keepAlive(lease)).toBe(10_000);
+});
+
+it("a lease without an owner cannot keep a lock for a user who has lost the right to it", async () => {
+  const { ada, rest, enable, change } = await setUp();
+  const { id: lease } = await ada.leases.grant(60_000);
+  await enable();
+  expect((await rest("ada", "POST", "/v1/locks/one/acquire", { lease })).statusCode).toBe(200);
+  await change({ kind: "revoke", role: "ada", grant: write("one") });
+  await expect(ada.leases.keepAlive(lease)).rejects.toMatchObject(denied);
+});
+
+it("a user who loses the right to a key cannot renew its lease while the key is attached", async () => {
+  const { ada, root, enable, change } = await setUp();
+  await enable();
+  const { id: lease } = await ada.leases.grant(60_000);
+  await ada.put("app/key", "", { lease });
+  await change({ kind: "revoke", role: "ada", grant: write("app/") });
+  await expect(ada.leases.keepAlive(lease)).rejects.toMatchObject(denied);
+  await root.put("app/key", "detached");
+  expect([await ada.leases.keepAlive(lease), await ada.leases.revoke(lease)]).toEqual([60_000, true]);
+});

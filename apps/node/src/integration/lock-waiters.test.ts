@@ -1,0 +1,218 @@
+import { type ClientRequest, request } from "node:http";
+import { Client, credentials } from "@grpc/grpc-js";
+import { services } from "@quorate/protos/contract";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { edgesOf } from "./interfaces.test-support.ts";
+import { encoded, lockIn } from "@quorate/services/leases/content";
+import { grantLease, listLeases, renewLease, revokeLease } from "@quorate/services/leases/lease";
+import { acquireLock, acquireOrLeave, holderOf, releaseLock } from "@quorate/services/leases/lock";
+import { lockChange } from "@quorate/services/leases/queue";
+
+const name = "job";
+const register = `time/lock/${name}`;
+const never = Number.POSITIVE_INFINITY;
+
+async function setUp() {
+  const { node, replica, http, port } = await edgesOf({});
+  const url = await http.listen({ host: "127.0.0.1", port: 0 });
+  const grpc = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
+  onTestFinished(() => grpc.close());
+  const places = () => lockIn(replica.registers.get(register)).places;
+  const party = (lease: string) => ({ name, lease, by: "", value: "" });
+  for (const id of ["first", "a", "b"]) await grantLease(node, { id, ttlMs: 60_000 }, never);
+  await acquireLock(node, party("first"), 0);
+  return {
+    node,
+    replica,
+    places,
+    party,
+    queue: () => places().map(({ lease }) => lease),
+    release: (lease: string) => releaseLock(node, party(lease)),
+    overRest: (body: object) => {
+      const sent = request(`${url}/v1/locks/${name}/acquire`, { method: "POST", agent: false });
+      const status = new Promise((resolve) => {
+        sent.on("response", (response) => resolve(response.resume().statusCode)).on("error", () => resolve("aborted"));
+      });
+      onTestFinished(() => void sent.destroy());
+      return { sent: sent.end(JSON.stringify(body)), status };
+    },
+    overGrpc: (lease: string) => {
+      const { path, requestSerialize, responseDeserialize } = services.Lock.Acquire;
+      const asked = { ...party(lease), waitMs: 30_000 };
+      const { promise: acquired, resolve } = Promise.withResolvers<boolean | undefined>();
+      const call = grpc.makeUnaryRequest(path, requestSerialize, responseDeserialize, asked, (_, answer) =>
+        resolve(answer?.acquired),
+      );
+      return { call, acquired };
+    },
+    /** A request whose connection the test controls. */
+    attempt: (lease: string, waitMs: number) => {
+      const [ended, state] = [new AbortController(), { isClosed: false }];
+      const connection = { ended: ended.signal, isClosed: () => state.isClosed };
+      const result = acquireOrLeave(node, party(lease), waitMs, connection).catch(({ reason }) => reason as string);
+      return { result, ended, state };
+    },
+  };
+}
+
+describe("a REST waiter", () => {
+  it.each([
+    ["closes its connection", (sent: ClientRequest) => sent.destroy()],
+    ["resets its connection", (sent: ClientRequest) => sent.socket?.resetAndDestroy()],
+  ])("that %s leaves the queue at once", async (_, abort) => {
+    const { node, queue, overRest } = await setUp();
+    const waiters = [{ ttlMs: 60_000 }, { ttlMs: 60_000 }, { lease: "a" }, { lease: "b" }].map((body) =>
+      overRest({ ...body, waitMs: 600_000 }),
+    );
+    await vi.waitFor(() => expect(queue()).toHaveLength(5));
+    for (const { sent } of waiters) abort(sent);
+    await node.inFlight.idle();
+    expect(queue()).toEqual(["first"]);
+    expect((await listLeases(node, { after: "", limit: 0 }, never)).ids).toEqual(["a", "b", "first"]);
+  });
+
+  it("that is rejected at once does not renew its lease", async () => {
+    const { replica, overRest, queue } = await setUp();
+    expect(await overRest({ lease: "a" }).status).toBe(409);
+    expect(await overRest({ lease: "a", ttlMs: 5_000 }).status).toBe(400);
+    expect([replica.registers.get("time/lease/a")?.version, queue()]).toEqual([1, ["first"]]);
+  });
+});
+
+describe("R24: a failed request never releases a lock that another request acquired", () => {
+  it("when the retry has the same lease", async () => {
+    const { attempt, places, queue, release } = await setUp();
+    const dead = attempt("a", 60_000);
+    await vi.waitFor(() => expect(queue()).toHaveLength(2));
+    const [next, retry] = [attempt("b", 60_000), attempt("a", 60_000)];
+    await vi.waitFor(() => expect(places().map(({ requests }) => requests?.length)).toEqual([1, 2, 1]));
+    dead.state.isClosed = true;
+    await release("first");
+    expect([await dead.result, await retry.result, queue()]).toEqual(["LOCKED", 2, ["a", "b"]]);
+    await release("a");
+    expect(await next.result).toBe(3);
+  });
+
+  it("when it arrives after its retry, however many retries there were", async () => {
+    const { attempt, queue, release } = await setUp();
+    await release("first");
+    expect(await attempt("a", 0).result).toBe(2);
+    for (let retries = 0; retries < 20; retries++) {
+      const late = attempt("a", 0);
+      late.state.isClosed = true;
+      expect([await late.result, queue()]).toEqual(["LOCKED", ["a"]]);
+      expect(await attempt("a", 0).result).toBe(2);
+    }
+  });
+
+  it("when it timed out just before its turn", async () => {
+    const { attempt, places, release, replica, queue } = await setUp();
+    const retry = attempt("a", 60_000);
+    await vi.waitFor(() => expect(queue()).toHaveLength(2));
+    const entry = { lease: "a", by: "", value: "", least: 0, grant: places()[1]?.grant, keepsPlace: false };
+    await replica.change(register, lockChange(["enter", { ...entry, request: "slow" }]), never);
+    await release("first");
+    expect(await retry.result).toBe(2);
+    await replica.change(register, lockChange(["withdraw", { ...entry, request: "slow", isFinal: true }]), never);
+    expect(queue()).toEqual(["a"]);
+  });
+
+  it("when a request between the two has timed out", async () => {
+    const { attempt, places, release, replica, queue } = await setUp();
+    const waiter = attempt("a", 60_000);
+    await vi.waitFor(() => expect(queue()).toHaveLength(2));
+    const entry = { lease: "a", by: "", value: "", least: 0, grant: places()[1]?.grant, keepsPlace: false };
+    for (const request of ["short", "reset"]) {
+      await replica.change(register, lockChange(["enter", { ...entry, request }]), never);
+    }
+    await replica.change(register, lockChange(["withdraw", { ...entry, request: "short", isFinal: true }]), never);
+    await release("first");
+    expect(await waiter.result).toBe(2);
+    await replica.change(register, lockChange(["withdraw", { ...entry, request: "reset", isFinal: false }]), never);
+    expect(queue()).toEqual(["a"]);
+  });
+});
+
+it("a place is removed when all its requests abort, or when the latest one times out", async () => {
+  const { attempt, queue, places, node, party } = await setUp();
+  const both = [attempt("a", 60_000), attempt("a", 60_000)];
+  await vi.waitFor(() => expect(places()[1]?.requests).toHaveLength(2));
+  for (const [index, { ended, result }] of both.toReversed().entries()) {
+    ended.abort();
+    expect([await result, queue().length]).toEqual(["LOCKED", 2 - index]);
+  }
+  // Like a request whose node crashed, this one never withdraws.
+  await acquireLock(node, party("a"), 0);
+  expect([await attempt("a", 5).result, queue()]).toEqual(["LOCKED", ["first"]]);
+});
+
+describe("a cancelled gRPC call", () => {
+  it("leaves the queue at once", async () => {
+    const { node, overGrpc, queue } = await setUp();
+    const { call } = overGrpc("a");
+    await vi.waitFor(() => expect(queue()).toHaveLength(2));
+    call.cancel();
+    await node.inFlight.idle();
+    expect(queue()).toEqual(["first"]);
+  });
+
+  it("leaves the place to its retry", async () => {
+    const { node, overGrpc, queue, places, release } = await setUp();
+    const first = overGrpc("a");
+    await vi.waitFor(() => expect(queue()).toHaveLength(2));
+    const retry = overGrpc("a");
+    await vi.waitFor(() => expect(places()[1]?.requests).toBeUndefined());
+    first.call.cancel();
+    await release("first");
+    expect(await retry.acquired).toBe(true);
+    await node.inFlight.idle();
+    expect(queue()).toEqual(["a"]);
+  });
+
+  it("keeps its place while a member may run release 0.2.0", async () => {
+    const { node, replica, overGrpc, queue } = await setUp();
+    replica.configuration &&= { ...replica.configuration, level: 3 };
+    const { call } = overGrpc("a");
+    await vi.waitFor(() => expect(queue()).toHaveLength(2));
+    call.cancel();
+    await node.inFlight.idle();
+    expect(queue()).toEqual(["first", "a"]);
+  });
+});
+
+describe("R24: an expired holder stays expired", () => {
+  it.each([3, 4])("when its lease id is granted again (level %i)", async (level) => {
+    const { node, replica, party } = await setUp();
+    replica.configuration &&= { ...replica.configuration, level };
+    const regrant = async () => {
+      await revokeLease(node, "first", never);
+      await grantLease(node, { id: "first", ttlMs: 60_000 }, never);
+    };
+    await regrant();
+    expect(await acquireLock(node, party("first"), 0)).toEqual({ fence: 2, ahead: 0 });
+    await regrant();
+    expect(await holderOf(node, { name, otherThan: undefined }, 0)).toMatchObject({ fence: 0 });
+  });
+
+  it("if release 0.2.0 stored the lock, which is held until then", async () => {
+    const { node, replica, party } = await setUp();
+    const store = (key: string, payload: Uint8Array) =>
+      replica.change(key, () => ({ kind: "write", payload, output: undefined }), never);
+    await store("time/lease/old", encoded({ ttlMs: 60_000, registers: [] }));
+    await store(register, encoded({ fence: 7, places: [{ lease: "old", by: "", fence: 7, value: "" }] }));
+    await renewLease(node, "old", never);
+    expect(await acquireLock(node, party("old"), 0)).toEqual({ fence: 7, ahead: 0 });
+    await revokeLease(node, "old", never);
+    await grantLease(node, { id: "old", ttlMs: 60_000 }, never);
+    expect(await acquireLock(node, party("old"), 0)).toEqual({ fence: 8, ahead: 0 });
+  });
+
+  it("but a node of release 0.2.0 can take a lock with a newer lease", async () => {
+    const { node, replica, release } = await setUp();
+    replica.configuration &&= { ...replica.configuration, level: 3 };
+    await grantLease(node, { id: "mixed", ttlMs: 60_000 }, never);
+    await release("first");
+    await replica.change(register, lockChange(["join", "mixed", "", ""]), never);
+    expect(await holderOf(node, { name, otherThan: undefined }, 0)).toMatchObject({ lease: "mixed" });
+  });
+});

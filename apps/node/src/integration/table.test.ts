@@ -1,0 +1,179 @@
+import { Client, Metadata, Server, type ServiceDefinition, credentials, status } from "@grpc/grpc-js";
+import { services } from "@quorate/protos/contract";
+import { defineMachine } from "@quorate/machine";
+import type { FastifyInstance } from "fastify";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { grantLease } from "@quorate/services/leases/lease";
+import { callRules } from "@quorate/services/api/calls";
+import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
+import type { Grant } from "@quorate/services/auth/rights";
+import { routeRules } from "../http/route-permissions.ts";
+
+const counter = defineMachine({
+  name: "counter",
+  initial: { value: 0 },
+  transitions: { add: { apply: ({ value }) => ({ state: { value: value + 1 }, output: value + 1 }) } },
+});
+
+const on = (right: Grant["right"]): Grant[] =>
+  ["kv/a/", "machine/counter/"].map((place) => ({ right, on: place, isPrefix: true }));
+
+/** Whoever has no token, and a user for each kind of rights, all of them on `a/` and the machine counter. */
+const roles: Readonly<Record<string, readonly Grant[]>> = {
+  guest: [],
+  reader: on("read"),
+  writer: on("write"),
+  caller: on("execute"),
+  keeper: on("admin"),
+};
+const callers = ["nobody", ...Object.keys(roles), "root"];
+
+/** What stands in a request wherever it has such a field. */
+const sample: Readonly<Record<string, unknown>> = {
+  key: "a/1",
+  name: "a/1",
+  machine: "counter",
+  id: "1",
+  prefix: "a/",
+  transition: "add",
+  lease: "l",
+  ttlMs: "5000",
+  by: "me",
+};
+
+/** Where a request says nothing without more. */
+const samples: Readonly<Record<string, object>> = {
+  "/quorate.v1.Auth/Change": { addRole: "newcomers" },
+  "/quorate.v1.KV/Txn": { success: [{ put: { key: "a/1" } }] },
+  "/quorate.v1.Lease/PutOnce": { idempotencyKey: "l", put: { key: "a/1", ttlMs: 60_000 } },
+  "/quorate.v1.KV/TxnOnce": { idempotencyKey: "k", txn: { success: [{ put: { key: "a/1" } }] } },
+};
+const queries: Readonly<Record<string, string>> = {
+  "/v1/kv": "?prefix=a/",
+  "/v1/registers": "?prefix=kv/a/",
+  // Whoever may watch something would watch for ever.
+  "/v1/watch": "?key=",
+};
+const bodies: Readonly<Record<string, string>> = { "/v1/txn": '{"then":[{"put":{"key":"a/1","value":""}}]}' };
+
+type Verdict = "yes" | "401" | "403";
+
+/** Every method that the server was given, whichever service it belongs to. */
+const definitions = new Map<string, ServiceDefinition[string]>();
+
+it("says of every call of every edge who may make it", async () => {
+  const addService = vi.spyOn(Server.prototype, "addService");
+  const { node, http, port, enable } = await edgesOf(roles, { machines: new Map([["counter", counter]]) });
+  for (const [definition] of addService.mock.calls) {
+    for (const method of Object.values(definition)) definitions.set(method.path, method);
+  }
+  addService.mockRestore();
+  // All callers name this lease, so it must have no owner.
+  await grantLease(node, { id: "1", ttlMs: 600_000 }, Number.POSITIVE_INFINITY);
+  await enable();
+  await http.ready();
+  const routes = [...routeRules.keys()].flatMap((url) => methodsOf(http, url).map((method) => `${method} ${url}`));
+
+  const rows: string[] = [];
+  const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
+  onTestFinished(() => client.close());
+  for (const path of [...definitions.keys()].toSorted()) {
+    // Nodes among themselves.
+    if (path === services.Peer.Exchange.path) continue;
+    expect(callRules.has(path), `${path} has a rule in access/calls.ts`).toBe(true);
+    const verdicts = await Promise.all(callers.map((caller) => call(client, path, caller)));
+    rows.push(row(path.slice(1), verdicts));
+  }
+  for (const route of routes) {
+    const verdicts = await Promise.all(callers.map((caller) => request(http, route, caller)));
+    rows.push(row(route, verdicts));
+  }
+  const head = row("", callers);
+  await expect(`${[head, ...rows].join("\n")}\n`).toMatchFileSnapshot("./table.txt");
+});
+
+it("knows every route of the HTTP server", async () => {
+  const { http } = await edgesOf({});
+  await http.ready();
+  const printed = http.printRoutes({ commonPrefix: false, includeHooks: false });
+  // Each line of the tree has a part of an address; their leaves are the routes.
+  const found = routesIn(printed);
+  expect(found.filter((url) => !routeRules.has(url))).toEqual([]);
+  expect(found.length).toBeGreaterThan(15);
+});
+
+function row(name: string, cells: readonly string[]): string {
+  return [name.padEnd(66), ...cells.map((cell) => cell.padEnd(7))].join("").trimEnd();
+}
+
+function methodsOf(http: FastifyInstance, url: string): readonly string[] {
+  return (["GET", "PUT", "POST", "DELETE"] as const).filter((method) => http.hasRoute({ method, url }));
+}
+
+function routesIn(tree: string): readonly string[] {
+  const path: string[] = [];
+  const found: string[] = [];
+  for (const line of tree.split("\n")) {
+    const match = /^([│ ]*)[├└]── (\S*)( \(([A-Z, ]+)\))?$/.exec(line);
+    if (match === null) continue;
+    const [, indent = "", part = "", , methods] = match;
+    const depth = indent.length / 4;
+    path.splice(depth, path.length, part === "*" ? "/*" : part);
+    if (methods !== undefined && methods !== "OPTIONS") found.push(path.join(""));
+  }
+  return found;
+}
+
+/** By a real call. Whatever a node says but that one may not is a yes. */
+async function call(client: Client, path: string, caller: string): Promise<Verdict> {
+  const method = definitions.get(path) as ServiceDefinition[string];
+  const metadata = new Metadata();
+  if (caller !== "nobody") metadata.set("authorization", `Bearer ${tokenOf(caller)}`);
+  const stream = client.makeBidiStreamRequest(
+    path,
+    (bytes: Buffer) => bytes,
+    (bytes) => bytes,
+    metadata,
+    {
+      deadline: Date.now() + 5_000,
+    },
+  );
+  stream.on("error", () => undefined);
+  const said = new Promise<number>((resolve) => {
+    stream.on("status", ({ code }) => resolve(code)).on("data", () => resolve(status.OK));
+  });
+  if (!method.requestStream) stream.write(sampleOf(method, samples[path]));
+  stream.end();
+  const code = await said;
+  stream.cancel();
+  return verdictOf(code, status.UNAUTHENTICATED, status.PERMISSION_DENIED);
+}
+
+function sampleOf({ requestDeserialize, requestSerialize }: ServiceDefinition[string], given?: object): Buffer {
+  if (given !== undefined) return requestSerialize(given);
+  const empty: unknown = requestDeserialize(Buffer.alloc(0));
+  if (Buffer.isBuffer(empty)) return empty;
+  const known = Object.keys(empty as object).filter((field) => field in sample);
+  return requestSerialize({
+    ...(empty as object),
+    ...Object.fromEntries(known.map((field) => [field, sample[field]])),
+  });
+}
+
+async function request(http: FastifyInstance, route: string, caller: string): Promise<Verdict> {
+  const [method = "", pattern = ""] = route.split(" ");
+  const url = pattern.replace(":machine", "counter").replace(":id", "1").replace(":name", "a%2F1").replace("*", "a/1");
+  const headers = caller === "nobody" ? {} : { authorization: `Bearer ${tokenOf(caller)}` };
+  const answer = await http.inject({
+    method: method as "GET",
+    url: url + (queries[url] ?? ""),
+    headers,
+    ...(bodies[url] && { payload: bodies[url] }),
+  });
+  return verdictOf(answer.statusCode, 401, 403);
+}
+
+function verdictOf(code: number, unknown: number, denied: number): Verdict {
+  if (code === unknown) return "401";
+  return code === denied ? "403" : "yes";
+}

@@ -1,0 +1,123 @@
+import { defineMachine, reject } from "@quorate/machine";
+import type { TxnStep } from "@quorate/protos/contract";
+import { OperationError, type Replica } from "@quorate/replica";
+import { describe, expect, it, vi } from "vitest";
+import { stepOnce } from "../idempotency/idempotency.ts";
+import type { HostedMachine } from "../../../../apps/node/src/sandbox/hosted-machines.ts";
+import { commandsOf } from "../assembly/commands.ts";
+import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
+import { execute, readState } from "../machines/execute.ts";
+import type { Node } from "../assembly/services.ts";
+import { transact } from "../txn/txn.ts";
+
+const order = defineMachine({
+  name: "order",
+  initial: [] as string[],
+  transitions: {
+    place: {
+      apply: (state) => ({
+        state,
+        alarms: { late: { at: 4_000, transition: "expire" }, early: { at: 2_000, transition: "remind" } },
+      }),
+    },
+    remind: {
+      apply: (state) => ({ state: [...state, "remind"], alarms: { again: { at: 3_000, transition: "warn" } } }),
+    },
+    warn: { apply: (state) => ({ state: [...state, "warn"] }) },
+    expire: { apply: (state) => ({ state: [...state, "expire"] }) },
+    pay: { apply: (state) => (state.includes("expire") ? reject("EXPIRED") : { state: [...state, "pay"] }) },
+    spin: { apply: (state) => ({ state, alarms: { spin: { at: 0, transition: "spin" } } }) },
+  },
+});
+const expired = { reason: "REJECTED_BY_TRANSITION", metadata: { code: "EXPIRED" } };
+const soon = () => performance.now() + 5_000;
+const payment = (id: string) => ({ kind: "execute", machine: "order", id, transition: "pay", inputJson: "" }) as const;
+const txnOf = (success: readonly TxnStep[], preview = false) =>
+  ({ kind: "txn", compare: [], success, failure: [], preview }) as const;
+const run = (node: Node, transition: string, id = "a") =>
+  execute(node, { machine: "order", id, transition, input: undefined }, soon());
+
+/** A node whose timers never fire, with two orders that were placed at time 0. */
+async function setUp(nowMs: number) {
+  let time = 0;
+  const replica = Object.assign(new FakeReplica(), { time: () => time });
+  const node = fakeNode(replica, { machines: new Map([[order.name, order]]) });
+  for (const id of ["a", "b"]) await run(node, "place", id);
+  time = nowMs;
+  return { node, replica, state: async (id = "a") => (await readState(node, "order", id, soon())).state };
+}
+
+/** Applies every command as the node to which it is forwarded would. */
+function forwarding(node: Node, replica: FakeReplica): Node {
+  const change: Replica["change"] = async (key, local, deadline, command) => {
+    const remote = command && commandsOf(node.machines)(command.encode());
+    if (command === undefined || remote === undefined) return await replica.change(key, local, deadline);
+    const applied = await replica.change(key, remote, deadline);
+    return { ...applied, output: command.decode(applied.output) };
+  };
+  return {
+    ...node,
+    replica: () => Object.assign(Object.create(replica) as Replica, { change, read: replica.read.bind(replica) }),
+  };
+}
+
+describe.each<[string, (node: Node, replica: FakeReplica) => Promise<unknown>]>([
+  ["a transition", (node) => run(node, "pay")],
+  ["a forwarded transition", (node, replica) => run(forwarding(node, replica), "pay")],
+  ["a transaction", (node) => transact(node, txnOf([payment("a"), payment("b")]), soon())],
+  ["a preview", (node) => transact(node, txnOf([payment("a")], true), soon())],
+  ["a transition with an idempotency key", (node) => stepOnce(node, "key", payment("a"), soon())],
+])("R24: %s", (_, pay) => {
+  it("runs after all due alarms, including those that they set", async () => {
+    const { node, replica, state } = await setUp(8_000);
+    await expect(pay(node, replica)).rejects.toMatchObject(expired);
+    expect(await state()).toEqual(["remind", "warn", "expire"]);
+  });
+
+  it("fires no alarm early", async () => {
+    const { node, replica, state } = await setUp(1_999);
+    await pay(node, replica);
+    expect(await state()).not.toContain("remind");
+  });
+});
+
+it("concurrent transitions fire each alarm once", async () => {
+  const { node, state } = await setUp(3_500);
+  await Promise.all([1, 2, 3].map(() => run(node, "pay")));
+  expect(await state()).toEqual(["remind", "warn", "pay", "pay", "pay"]);
+});
+
+it("a transaction does not write on the strength of a state whose alarm is due", async () => {
+  const { node } = await setUp(8_000);
+  const { revision = "" } = await readState(node, "order", "a", soon());
+  const target = { kind: "revision", revision } as const;
+  const compare = [{ key: "", machine: "order", id: "a", result: "EQUAL", target }] as const;
+  const txn = { ...txnOf([{ kind: "put", key: "shipped", value: new Uint8Array() }]), compare };
+  expect(await transact(node, txn, soon())).toMatchObject({ succeeded: false });
+});
+
+it("an alarm that is always due does not block its instance", async () => {
+  const { node, state } = await setUp(0);
+  await run(node, "spin");
+  await run(node, "pay");
+  expect(await state()).toEqual(["pay"]);
+});
+
+it("an alarm that only other code can run does not block its instance", async () => {
+  const { node, state } = await setUp(8_000);
+  const machine = node.machines.get("order") as HostedMachine;
+  const check: HostedMachine["check"] = async (id, transition, input) =>
+    transition === "pay" ? await machine.check(id, transition, input) : { kind: "unknown-transition", known: [] };
+  await run({ ...node, machines: new Map([["order", { ...machine, fingerprint: "other", check }]]) }, "pay");
+  expect(await state()).toEqual(["pay"]);
+});
+
+it("a transition is not applied if the outcome of its due alarm is unknown", async () => {
+  const { node, replica, state } = await setUp(8_000);
+  const change = replica.change.bind(replica);
+  vi.spyOn(replica, "change")
+    .mockImplementationOnce(change)
+    .mockRejectedValueOnce(new OperationError("OUTCOME_UNKNOWN", "unknown", "no answer"));
+  await expect(run(node, "pay")).rejects.toMatchObject({ reason: "OVERLOADED", outcome: "not-applied" });
+  expect(await state()).toEqual([]);
+});

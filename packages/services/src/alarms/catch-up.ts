@@ -1,0 +1,84 @@
+import { type Contents, OperationError, type Replica } from "@quorate/replica";
+import { EdgeError } from "../base/error.ts";
+import { agreedTime } from "../base/agreed-time.ts";
+import type { Node } from "../assembly/services.ts";
+import type { NamedAlarm } from "./alarm-scheduler.ts";
+import { dueAlarmOf } from "../transitions/due-alarm.ts";
+import { elsewhereMs, machinePrefix, ringAlarm } from "./fire.ts";
+
+/** An alarm may set another one that is already due, without end. After this many passes the transition runs anyway. */
+const passesMax = 32;
+
+/** The time up to which the alarms of an instance must have fired; undefined if the operation does not wait for them. */
+export type DueBy = (register: string) => number | undefined;
+
+/** Ends an attempt that changed nothing because these alarms, by register, must fire first. */
+export class AlarmsDue extends Error {
+  readonly alarms: ReadonlyMap<string, NamedAlarm>;
+
+  constructor(alarms: ReadonlyMap<string, NamedAlarm>) {
+    super("alarms are due");
+    this.alarms = alarms;
+  }
+}
+
+/** Throws {@link AlarmsDue} if any instance among the contents of a transaction has a due alarm. */
+export function checkAlarms(contents: Contents, dueBy: DueBy): void {
+  const due = new Map<string, NamedAlarm>();
+  for (const [register, current] of contents) {
+    const alarm = register.startsWith(machinePrefix) ? dueAlarmOf(current, dueBy(register)) : undefined;
+    if (alarm !== undefined) due.set(register, alarm);
+  }
+  if (due.size > 0) throw new AlarmsDue(due);
+}
+
+/**
+ * Runs an operation after the alarms that are due when it begins (R24). The timers alone do not ensure this: they lag after a
+ * restart, under load and while a member is down. `attempt` is repeated as long as it throws {@link AlarmsDue}.
+ */
+export async function afterDueAlarms<Result>(
+  node: Node,
+  deadline: number,
+  attempt: (dueBy: DueBy) => Promise<Result>,
+): Promise<Result> {
+  let now: number | undefined;
+  /** Instances with an alarm that only other code can run. It may stay for an hour, and must not block them that long. */
+  const skipped = new Set<string>();
+  for (let pass = 0; ; pass++) {
+    try {
+      return await attempt((register) =>
+        pass >= passesMax || skipped.has(register) ? undefined : (now ??= agreedTime(node)),
+      );
+    } catch (error) {
+      if (!(error instanceof AlarmsDue)) throw error;
+      const firing = [...error.alarms].map(async ([register, alarm]) => {
+        const againMs = await fire(node, register, alarm);
+        if (againMs === elsewhereMs) skipped.add(register);
+        else if (againMs !== undefined) throw tooLate();
+      });
+      await node.patience.within(deadline, Promise.all(firing), tooLate);
+    }
+  }
+}
+
+/** The alarms that operations are firing, by replica and register. Concurrent operations share them. */
+const firings = new WeakMap<Replica, Map<string, Promise<number | undefined>>>();
+
+function fire(node: Node, register: string, alarm: NamedAlarm): Promise<number | undefined> {
+  const all = firings.get(node.replica()) ?? new Map<string, Promise<number | undefined>>();
+  firings.set(node.replica(), all);
+  const firing =
+    all.get(register) ??
+    ringAlarm(node, register, alarm)
+      .catch((error: unknown) => {
+        // Only the outcome of the alarm is unknown: the caller's operation has not run.
+        throw error instanceof OperationError && error.outcome === "unknown" ? tooLate() : error;
+      })
+      .finally(() => all.delete(register));
+  all.set(register, firing);
+  return firing;
+}
+
+function tooLate(): EdgeError {
+  return new EdgeError("OVERLOADED", "a due alarm of the instance must fire first, and did not finish in time");
+}

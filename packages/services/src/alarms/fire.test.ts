@@ -1,0 +1,175 @@
+import { type AnyMachine, defineMachine, reject } from "@quorate/machine";
+import { describe, expect, it } from "vitest";
+import type { HostedMachine } from "../../../../apps/node/src/sandbox/hosted-machines.ts";
+import { alarmsIn } from "../transitions/tag.ts";
+import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
+import { execute, pendingAlarms } from "../machines/execute.ts";
+import type { Node } from "../assembly/services.ts";
+import type { NamedAlarm } from "./alarm-scheduler.ts";
+import { ringAlarm } from "./fire.ts";
+
+const bell = defineMachine({
+  name: "bell",
+  initial: 0,
+  transitions: {
+    set: { apply: (rings: number) => ({ state: rings, alarms: { wake: { afterMs: 5_000, transition: "ring" } } }) },
+    again: { apply: (rings: number) => ({ state: rings, alarms: { seven: { afterMs: 0, transition: "seven" } } }) },
+    seven: { apply: () => ({ state: 7 }) },
+    ring: { apply: (rings: number) => (rings >= 2 ? reject("TIRED") : { state: rings + 1 }) },
+  },
+});
+const register = "machine/bell/a/b";
+const soon = () => performance.now() + 5_000;
+
+function setUp(machine: AnyMachine = bell) {
+  const replica = new FakeReplica();
+  const node = fakeNode(replica, { machines: new Map([[machine.name, machine]]) });
+  const run = (transition: string) =>
+    execute(node, { machine: "bell", id: "a/b", transition, input: undefined }, soon());
+  const state = () => Number(Buffer.from(replica.registers.get(register)?.payload ?? []).toString());
+  const alarm = (): NamedAlarm => {
+    const [[name, one] = []] = Object.entries(alarmsIn(replica.registers.get(register)?.tag));
+    if (name === undefined || one === undefined) throw new Error("no alarm is set");
+    return { name, ...one };
+  };
+  return { replica, node, run, state, alarm };
+}
+
+it("R24: an alarm rings once, however many nodes ring it", async () => {
+  const { node, run, state, alarm } = setUp();
+  await run("set");
+  const first = alarm();
+  expect(await pendingAlarms(node, "bell", "a/b", soon())).toMatchObject([{ name: "wake", transition: "ring" }]);
+  await Promise.all([1, 2, 3].map(() => ringAlarm(node, register, first)));
+  expect(state()).toBe(1);
+  // One that is set anew under the same name is another one.
+  await run("set");
+  await ringAlarm(node, register, first);
+  expect(state()).toBe(1);
+  await ringAlarm(node, register, alarm());
+  expect(state()).toBe(2);
+  expect(await pendingAlarms(node, "bell", "a/b", soon())).toEqual([]);
+});
+
+it("R24: an alarm of an attempt that was not chosen neither fires nor clears the chosen one", async () => {
+  const { node, run, state, alarm } = setUp();
+  await run("set");
+  const chosen = alarm();
+  for (const other of [{ at: 1 }, { transition: "seven" }]) await ringAlarm(node, register, { ...chosen, ...other });
+  expect([state(), alarm()]).toEqual([0, chosen]);
+});
+
+it("an alarm is over when its machine says no, and stays through other changes", async () => {
+  const { node, run, state, alarm } = setUp();
+  await run("ring");
+  await run("set");
+  await run("ring");
+  await ringAlarm(node, register, alarm());
+  expect(state()).toBe(2);
+  expect(alarm).toThrow("no alarm");
+});
+
+it("all that is due of an instance rings at once, in the order of its time, and what that sets has its own turn", async () => {
+  const chime = defineMachine({
+    name: "bell",
+    initial: [] as string[],
+    transitions: {
+      set: {
+        apply: (state) => ({
+          state,
+          alarms: {
+            second: { at: 2, transition: "second" },
+            first: { at: 1, transition: "first" },
+            later: { afterMs: 60_000, transition: "first" },
+          },
+        }),
+      },
+      first: { apply: (state) => ({ state: [...state, "first"] }) },
+      second: {
+        apply: (state) => ({ state: [...state, "second"], alarms: { again: { at: 0, transition: "second" } } }),
+      },
+    },
+  });
+  const { replica, node, run, alarm } = setUp(chime);
+  await run("set");
+  const [first] = await pendingAlarms(node, "bell", "a/b", soon());
+  await ringAlarm(node, register, first ?? alarm());
+  expect(JSON.parse(Buffer.from(replica.registers.get(register)?.payload ?? []).toString())).toEqual([
+    "first",
+    "second",
+  ]);
+  expect((await pendingAlarms(node, "bell", "a/b", soon())).map(({ name }) => name)).toEqual(["again", "later"]);
+});
+
+describe("an alarm that cannot ring here", () => {
+  const hour = 60 * 60_000;
+  /** The node as it is with other code for its machine, or with none. */
+  const withCode = (node: Node, change?: (machine: HostedMachine) => Partial<HostedMachine>): Node => {
+    const machine = node.machines.get("bell") as HostedMachine;
+    return { ...node, machines: new Map(change && [["bell", { ...machine, ...change(machine) }]]) };
+  };
+  const unknown = async () => ({ kind: "unknown-transition", known: [] }) as const;
+  const stopped = (isUntried: boolean) =>
+    ({ kind: "rejected", message: "stopped", isMistake: true, isFinal: true, isLate: false, isUntried }) as const;
+
+  it("is left to the nodes that have the code which set it, and dropped when there can be none", async () => {
+    const { replica, node, run, state, alarm } = setUp();
+    await run("set");
+    const other = withCode(node, () => ({ fingerprint: "older", check: unknown }));
+    expect([await ringAlarm(withCode(node), register, alarm()), await ringAlarm(other, register, alarm())]).toEqual([
+      10_000, 10_000,
+    ]);
+    expect(await ringAlarm(node, register, alarm())).toBeUndefined();
+    expect(state()).toBe(1);
+    await run("set");
+    Object.assign(replica, { time: () => Date.now() + 2 * hour });
+    expect(await ringAlarm(other, register, alarm())).toBeUndefined();
+    expect(state()).toBe(1);
+    expect(alarm).toThrow("no alarm");
+  });
+
+  it("holds up no other one of its instance", async () => {
+    const { node, run, state, alarm } = setUp();
+    await run("set");
+    await run("again");
+    const other = withCode(node, (machine) => ({
+      fingerprint: "older",
+      check: async (id, transition, input) =>
+        transition === "ring" ? await unknown() : await machine.check(id, transition, input),
+    }));
+    expect(await ringAlarm(other, register, alarm())).toBe(10_000);
+    expect(state()).toBe(7);
+    expect(await pendingAlarms(node, "bell", "a/b", soon())).toMatchObject([{ name: "wake" }]);
+  });
+
+  it("is dropped at once by the very code that set it", async () => {
+    const { node, run, alarm } = setUp();
+    await run("set");
+    expect(
+      await ringAlarm(
+        withCode(node, () => ({ check: unknown })),
+        register,
+        alarm(),
+      ),
+    ).toBeUndefined();
+    expect(alarm).toThrow("no alarm");
+  });
+
+  it.each(["check", "change"] as const)(
+    "stays if its %s was not tried, and is over if that does not end",
+    async (what) => {
+      const { node, run, alarm } = setUp();
+      const stopping = (isUntried: boolean) =>
+        withCode(node, () =>
+          what === "check"
+            ? { check: async () => stopped(isUntried) }
+            : { change: () => () => ({ kind: "keep", output: stopped(isUntried) }) },
+        );
+      await run("set");
+      expect(await ringAlarm(stopping(true), register, alarm())).toBe(3_000);
+      expect(alarm()).toMatchObject({ name: "wake" });
+      expect(await ringAlarm(stopping(false), register, alarm())).toBeUndefined();
+      expect(alarm).toThrow("no alarm");
+    },
+  );
+});

@@ -1,0 +1,95 @@
+import { type AnyMachine, compareAndSetChange, defineMachine, deleteChange, putChange, reject } from "@quorate/machine";
+import type { Change, Command, Current } from "@quorate/replica";
+import { describe, expect, it } from "vitest";
+import { travellingMachines } from "../transitions/inline.test-support.ts";
+import type { HostedMachine } from "../../../../apps/node/src/sandbox/hosted-machines.ts";
+import { commandsOf, compareAndSetCommand, deleteCommand, putCommand, transitionCommand } from "./commands.ts";
+
+const counter = defineMachine({
+  name: "counter",
+  initial: 0,
+  transitions: {
+    add: { apply: (state) => ({ state: state + 1, output: { now: state + 1 } }) },
+    fail: {
+      apply: () => {
+        reject("NO", { at: 7 });
+      },
+    },
+  },
+});
+const machines = travellingMachines([counter]);
+const run = commandsOf(machines);
+
+/** The only machine of a node that runs it. */
+function hosted(machine: AnyMachine): HostedMachine {
+  const [found] = travellingMachines([machine]).values();
+  if (found === undefined) throw new Error("there is one");
+  return found;
+}
+const value = Uint8Array.of(1, 2, 3);
+const current: Current = { payload: new TextEncoder().encode("7"), revision: "3.4.größe.0", version: 7 };
+
+/** What another node makes of a command, with its output as the first node reads it. */
+function made(command: Command<unknown>, on: Current | undefined) {
+  // As it arrives.
+  const change = run(new Uint8Array(command.encode()));
+  if (change === undefined) throw new Error("the command is not known");
+  const decision = change(on);
+  return { ...decision, output: command.decode(decision.output) };
+}
+
+const cases: readonly (readonly [string, Change<unknown>, Command<unknown>])[] = [
+  ["a put", putChange(value), putCommand(value)],
+  ["a put of nothing", putChange(new Uint8Array(0)), putCommand(new Uint8Array(0))],
+  ["a delete", deleteChange(), deleteCommand(undefined)],
+  ["a delete of a revision", deleteChange(current.revision), deleteCommand(current.revision)],
+  ["a delete of another revision", deleteChange("r"), deleteCommand("r")],
+  ["a creation", compareAndSetChange({ kind: "absent" }, value), compareAndSetCommand({ kind: "absent" }, value)],
+  ...["3.4.größe.0", "r", "\ufeff3.4.größe.0", `3.4.größe.0${"x".repeat(65_536)}`, "x".repeat(65_536)].map(
+    (revision): (typeof cases)[number] => {
+      const expected = { kind: "revision", revision } as const;
+      return [
+        `a compare-and-set of ${revision.slice(0, 20)}, ${revision.length} long`,
+        compareAndSetChange(expected, value),
+        compareAndSetCommand(expected, value),
+      ];
+    },
+  ),
+  ["a transition", hosted(counter).change("c1", ["add"]), transitionCommand(hosted(counter), "c1", ["add"])],
+  [
+    "a transition that says no",
+    hosted(counter).change("c1", ["fail", '{"a":1}']),
+    transitionCommand(hosted(counter), "c1", ["fail", '{"a":1}']),
+  ],
+];
+
+describe("a command at another node", () => {
+  it.each(cases)("makes the same change and answers the same: %s", (_, change, command) => {
+    for (const on of [undefined, current]) expect(made(command, on)).toEqual(change(on));
+  });
+
+  it("is not known where its machine is not", () => {
+    expect(run(transitionCommand({ ...hosted(counter), name: "other" }, "c1", ["add"]).encode())).toBeUndefined();
+  });
+
+  it("is not known where the machine of that name has other code", () => {
+    const apply = (state: number) => ({ state: state + 2, output: { now: state + 2 } });
+    const changed = defineMachine({
+      name: "counter",
+      initial: 0,
+      transitions: { ...counter.transitions, add: { apply } },
+    });
+    expect(run(transitionCommand(hosted(changed), "c1", ["add"]).encode())).toBeUndefined();
+  });
+
+  it("is not known of release 0.1.0, which names a machine and not its code", () => {
+    const sent = Buffer.concat([Uint8Array.of(4), Buffer.from(JSON.stringify(["counter", "add"]))]);
+    expect(run(sent)).toBeUndefined();
+  });
+
+  it("is not known of a later version", () => {
+    expect(run(Uint8Array.of(99))).toBeUndefined();
+    expect(run(Uint8Array.of())).toBeUndefined();
+    expect(() => run(Uint8Array.of(7, 0xff))).toThrow();
+  });
+});

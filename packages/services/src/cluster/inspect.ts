@@ -1,0 +1,91 @@
+import type { Member, StoredRegister as WireRegister } from "@quorate/protos/contract";
+import type { ReplicaStatus, StoredRegister } from "@quorate/replica";
+import { formatBallot, isZeroBallot } from "@quorate/synod";
+import type { Caller } from "../auth/caller.ts";
+import { alarmsIn } from "../transitions/tag.ts";
+import { wireMember } from "../../../../apps/node/src/grpc/header.ts";
+import { EdgeError } from "../base/error.ts";
+import { checkText, registerOfKey } from "../kv/kv.ts";
+import { type Node, keyBytesMax, knownMembership } from "../assembly/services.ts";
+
+/** A key, or else an instance of a machine, which need not be one that this node runs. */
+export interface Subject {
+  readonly key: string;
+  readonly machine: string;
+  readonly id: string;
+}
+
+/** What this node's own store holds of a register, and whom this node knows to vote about it. */
+export interface Inspected {
+  readonly storeId: string;
+  readonly stage: ReplicaStatus["stage"]["kind"];
+  readonly process: string;
+  readonly members: Member[];
+  readonly joining: Member[];
+  readonly joint: boolean;
+  /** Null where the store holds nothing. */
+  readonly register: WireRegister | null;
+}
+
+/** Looks a register up in this node's own store. Needs no quorum. Throws NOT_READY while it belongs to no cluster. */
+export async function inspectStored(node: Node, subject: Subject, withValue: boolean): Promise<Inspected> {
+  const name = registerNamed(subject);
+  const replica = node.replica();
+  const { registers } = await replica.inspect({ prefix: name, after: undefined, entriesMax: 1 });
+  const { store, process = "", stage } = replica.status();
+  const { members, joining, joint } = knownMembership(node);
+  const [first] = registers;
+  return {
+    storeId: store,
+    stage: stage.kind,
+    process,
+    members: members.map(wireMember),
+    joining: joining.map(wireMember),
+    joint,
+    // Where there is no such register, the first one is another that begins so.
+    register: first?.key === name ? registerShown(seenBy(node.caller, first), subject.machine !== "", withValue) : null,
+  };
+}
+
+/** Whoever may read one register learns by it neither which others there are, nor a lease that it could end. */
+function seenBy(caller: Caller | undefined, register: StoredRegister): StoredRegister {
+  if (caller === undefined || caller.rights?.isAdministrator === true) return register;
+  const { hold, note, tag, ...others } = register;
+  const mayRead = (other: string): boolean => caller.rights?.allows("read", other) === true;
+  // That of a machine has its alarms, and one that a key has of its own cannot be ended.
+  const isOpen = register.key.startsWith("machine/") || tag?.startsWith("~") === true;
+  return {
+    ...others,
+    ...(tag !== undefined && isOpen && { tag }),
+    ...(hold !== undefined && mayRead(hold.home) && { hold }),
+    ...(note?.keys.every(mayRead) === true && { note }),
+  };
+}
+
+function registerNamed({ key, machine, id }: Subject): string {
+  if (machine === "" && id === "") return registerOfKey(key);
+  if (key !== "") throw new EdgeError("INVALID_ARGUMENT", "name a key or a machine, not both", { field: "key" });
+  checkText("machine", machine, keyBytesMax);
+  checkText("id", id, keyBytesMax);
+  return `machine/${machine}/${id}`;
+}
+
+function registerShown(register: StoredRegister, isMachine: boolean, withValue: boolean): WireRegister {
+  const { promised, accepted, bytes, content, payload, tag, hold, note } = register;
+  const alarms = isMachine ? Object.entries(alarmsIn(tag)) : [];
+  return {
+    kind: content.kind,
+    promised: formatBallot(promised),
+    accepted: isZeroBallot(accepted) ? "" : formatBallot(accepted),
+    bytes,
+    ...(content.kind === "value" && { revision: content.revision, version: content.version }),
+    ...(content.kind === "deleted" && { collection: content.collection }),
+    ...(withValue && payload && { value: Buffer.from(payload) }),
+    ...(!isMachine && tag !== undefined && { lease: tag }),
+    ...(hold && { heldBy: hold.transaction, home: hold.home }),
+    ...(note && { decided: note.transaction, unfinished: [...note.keys] }),
+    alarms: alarms.map(([name, { at, transition, input = "" }]) => {
+      return { name, atMs: at, transition, inputJson: withValue ? input : "" };
+    }),
+  };
+}

@@ -1,0 +1,194 @@
+import { compareAndSetChange, deleteChange, putChange } from "@quorate/machine";
+import { type Applied, type Change, type Command, type Current, copyBriefly } from "@quorate/replica";
+import { cutText } from "@quorate/protos/contract";
+import { unreachable } from "@quorate/synod";
+import { smallBytes } from "../base/byte-budget.ts";
+import { compareAndSetCommand, deleteCommand, putCommand } from "../assembly/commands.ts";
+import { EdgeError } from "../base/error.ts";
+import { type Node, keyBytesMax } from "../assembly/services.ts";
+
+/** What a successful write says. */
+export interface Written {
+  readonly revision: string;
+  readonly version: number;
+  readonly created: boolean;
+}
+
+/** What compare-and-set expects of a key. */
+export type Expected = { readonly kind: "revision"; readonly revision: string } | { readonly kind: "absent" };
+
+/** A precondition of a write. */
+export interface Condition {
+  /** Whether it holds for the current revision; undefined stands for an absent key. */
+  readonly holds: (revision: string | undefined) => boolean;
+  /** What to say when it does not. */
+  readonly refusal: "REVISION_MISMATCH" | "KEY_EXISTS";
+  /** Why it never will, if that is so. */
+  readonly never?: string | undefined;
+}
+
+/** Reads one key; undefined if it is missing. */
+export function getKey(node: Node, key: string, deadline: number): Promise<Current | undefined> {
+  return readRegister(node, registerOfKey(key), deadline);
+}
+
+/** Reads one register. One that is large, or may be, waits until there is memory for it. */
+export async function readRegister(node: Node, register: string, deadline: number): Promise<Current | undefined> {
+  const replica = node.replica();
+  const bytes = replica.sizeAtHand?.(register) ?? node.valueBytesMax;
+  if (bytes <= smallBytes) return await replica.read(register, deadline);
+  await node.answering.take(bytes, deadline);
+  try {
+    return await replica.read(register, deadline);
+  } finally {
+    // Who sends the answer counts what there is to send.
+    node.answering.give(bytes);
+  }
+}
+
+/** Writes one key, whatever it holds. */
+export async function putKey(node: Node, key: string, value: Uint8Array, deadline: number): Promise<Written> {
+  const checked = checkedValue(node, value);
+  const applied = await changeKey(node, key, putChange(checked), deadline, putCommand(checked));
+  return written(applied, applied.output.created);
+}
+
+/** Writes one key if the condition holds, else fails with its refusal. */
+export async function putKeyIf(
+  node: Node,
+  key: string,
+  condition: Condition,
+  value: Uint8Array,
+  deadline: number,
+): Promise<Written> {
+  const change = provided(condition, putChange(checkedValue(node, value)));
+  const applied = await changeKey(node, key, change, deadline);
+  const { output } = applied;
+  if (output.kind === "refused") throw refused(nameOfKey(key), condition.refusal, output.current, condition.never);
+  return written(applied, output.output.created);
+}
+
+/** Writes one key if it holds what is expected, else fails with REVISION_MISMATCH or KEY_EXISTS. */
+export async function compareAndSetKey(
+  node: Node,
+  key: string,
+  expected: Expected,
+  value: Uint8Array,
+  deadline: number,
+): Promise<Written> {
+  const checked = checkedValue(node, value);
+  const command = compareAndSetCommand(expected, checked);
+  const applied = await changeKey(node, key, compareAndSetChange(expected, checked), deadline, command);
+  const { output } = applied;
+  switch (output.kind) {
+    case "set":
+      return written(applied, output.created);
+    case "revision-mismatch":
+      throw refused(nameOfKey(key), "REVISION_MISMATCH", output.current);
+    case "key-exists":
+      throw refused(nameOfKey(key), "KEY_EXISTS", output.current);
+    default:
+      return unreachable(output);
+  }
+}
+
+/** What a delete expects: a revision, a condition, or nothing. */
+export type Deletable = string | Condition | undefined;
+
+/** Deletes one key if it is as expected, else fails with the refusal. Answers how many keys were there. */
+export function deleteKey(node: Node, key: string, expected: Deletable, deadline: number): Promise<0 | 1> {
+  return deleteRegister(node, { register: registerOfKey(key), name: nameOfKey(key) }, expected, deadline);
+}
+
+/** The same for any register; its name is for people. */
+export async function deleteRegister(
+  node: Node,
+  { register, name }: { readonly register: string; readonly name: string },
+  expected: Deletable,
+  deadline: number,
+): Promise<0 | 1> {
+  if (typeof expected !== "object") {
+    const command = deleteCommand(expected);
+    const { output } = await node.replica().change(register, deleteChange(expected), deadline, command);
+    if (output.kind === "revision-mismatch") throw refused(name, "REVISION_MISMATCH", output.current);
+    return output.count;
+  }
+  const { output } = await node.replica().change(register, provided(expected, deleteChange()), deadline);
+  if (output.kind === "refused") throw refused(name, expected.refusal, output.current, expected.never);
+  return output.output.kind === "deleted" ? output.output.count : 0;
+}
+
+type Provided<Output> =
+  | { readonly kind: "done"; readonly output: Output }
+  | { readonly kind: "refused"; readonly current: string | undefined };
+
+function provided<Output>(condition: Condition, change: Change<Output>): Change<Provided<Output>> {
+  return (current) => {
+    if (!condition.holds(current?.revision))
+      return { kind: "keep", output: { kind: "refused", current: current?.revision } };
+    const decision = change(current);
+    return { ...decision, output: { kind: "done", output: decision.output } };
+  };
+}
+
+function changeKey<Output>(
+  node: Node,
+  key: string,
+  change: Change<Output>,
+  deadline: number,
+  command?: Command<Output>,
+): Promise<Applied<Output>> {
+  return node.replica().change(registerOfKey(key), change, deadline, command);
+}
+
+/** The register of a key. Throws INVALID_ARGUMENT for what is none. */
+export function registerOfKey(key: string): string {
+  checkText("key", key, keyBytesMax);
+  return `kv/${key}`;
+}
+
+/** Throws INVALID_ARGUMENT unless the text is 1 to `bytesMax` bytes of UTF-8. */
+export function checkText(what: string, text: string, bytesMax: number): void {
+  if (text === "") throw new EdgeError("INVALID_ARGUMENT", `the ${what} is empty`, { field: what });
+  if (!text.isWellFormed())
+    throw new EdgeError("INVALID_ARGUMENT", `the ${what} is not valid Unicode`, { field: what });
+  const bytes = Buffer.byteLength(text);
+  if (bytes > bytesMax) {
+    const facts = { field: what, limit: String(bytesMax), actual: String(bytes) };
+    throw new EdgeError("INVALID_ARGUMENT", `the ${what} has ${bytes} bytes; at most ${bytesMax} are allowed`, facts);
+  }
+}
+
+/** A value to be kept. Throws VALUE_TOO_LARGE. */
+export function checkedValue(node: Node, value: Uint8Array): Uint8Array {
+  checkSize("value", value.length, node.valueBytesMax);
+  // Values arrive as views on a received frame, and one of them would keep the whole frame in memory.
+  return copyBriefly(value);
+}
+
+/** Throws VALUE_TOO_LARGE above the limit. */
+export function checkSize(what: string, bytes: number, bytesMax: number): void {
+  if (bytes <= bytesMax) return;
+  const facts = { limit: String(bytesMax), actual: String(bytes) };
+  throw new EdgeError("VALUE_TOO_LARGE", `the ${what} has ${bytes} bytes; at most ${bytesMax} are allowed`, facts);
+}
+
+function written({ revision, version }: Applied<unknown>, created: boolean): Written {
+  if (revision === undefined) throw new Error("a written register has a revision");
+  return { revision, version, created };
+}
+
+function refused(name: string, reason: Condition["refusal"], current: string | undefined, never = ""): EdgeError {
+  const found = current === undefined ? "is missing" : `has revision ${current}`;
+  const facts = current === undefined ? {} : { currentRevision: current };
+  return new EdgeError(reason, `${name} ${found}${never}`, facts);
+}
+
+function nameOfKey(key: string): string {
+  return `key ${shown(key)}`;
+}
+
+/** What a user chose, for a message. */
+export function shown(text: string): string {
+  return JSON.stringify(text.length <= 64 ? text : `${cutText(text, 63)}…`);
+}

@@ -1,0 +1,227 @@
+import { createHash, randomBytes } from "node:crypto";
+import { levelOf, membersOf } from "@quorate/membership";
+import { type Contents, type Current, type Resolution, keyAfter, withPrefix } from "@quorate/replica";
+import { allow } from "../api/operation.ts";
+import { EdgeError } from "../base/error.ts";
+import type { Node } from "../assembly/services.ts";
+import { type Lease, encoded, leaseIn, leaseRoom, renewalOf } from "./content.ts";
+import { checkLocks, checkOwner, isRestricted, ownerFor } from "./permissions.ts";
+
+const ttlMsMin = 1_000;
+const ttlMsMax = 24 * 60 * 60 * 1_000;
+
+/** Ids of a page unless told otherwise, and the most that one may have. */
+const usualIds = 1_000;
+const idsMax = 10_000;
+
+/** Begins so where a key has a lease of its own, which no user may name. */
+export const ownMark = "~";
+
+/** From this format level on, no member runs release 0.2.0, which records neither grants nor requests in a lock. */
+const recordingLevel = 4;
+
+/** Whether every member records grants and requests in the places that it takes. */
+export function doAllMembersRecord(node: Node): boolean {
+  const { configuration } = node.replica().status();
+  return configuration !== undefined && levelOf(configuration) >= recordingLevel;
+}
+
+/** A random id for a grant or a request. It is short because a lock stores up to a thousand places. */
+export function shortId(): string {
+  return randomBytes(9).toString("base64url");
+}
+
+/** Creates a lease. A repeated call with the same id returns the existing lease and does not renew it. */
+export async function grantLease(
+  node: Node,
+  { id, ttlMs }: { readonly id: string; readonly ttlMs: number },
+  deadline: number,
+): Promise<{ readonly id: string; readonly ttlMs: number }> {
+  checkTtl(ttlMs);
+  const granted = id === "" ? crypto.randomUUID() : id;
+  const strict = doAllMembersRecord(node) || undefined;
+  const lease: Lease = { ttlMs, registers: [], grant: shortId(), strict, owner: ownerFor(node) };
+  const { output } = await node.replica().change<Lease>(
+    registerOfLease(granted),
+    (current) => {
+      if (current !== undefined) return { kind: "keep", output: leaseIn(current) };
+      return { kind: "write", payload: encoded(lease), output: lease };
+    },
+    deadline,
+  );
+  checkOwner(node, "lease grant", granted, output);
+  return { id: granted, ttlMs: output.ttlMs };
+}
+
+/** A linearizable read of a lease; undefined if it does not exist. */
+export async function readLease(node: Node, id: string, deadline: number): Promise<Lease | undefined> {
+  const current = await node.replica().read(registerOfLease(id), deadline);
+  return current && leaseIn(current);
+}
+
+/** Restarts the TTL of a lease; resolves with the TTL. With `expected`, a later grant of the same id is not renewed. */
+export async function renewLease(node: Node, id: string, deadline: number, expected?: Lease): Promise<number> {
+  const checked = isRestricted(node) ? await checkRenewal(node, id, deadline) : undefined;
+  const same = expected ?? checked;
+  const { output } = await node.replica().change(
+    registerOfLease(id),
+    (current) => {
+      if (current === undefined) return { kind: "keep", output: undefined };
+      const { grant, ttlMs } = leaseIn(current);
+      if (same !== undefined && same.grant !== grant) return { kind: "keep", output: undefined };
+      return { kind: "write", payload: current.payload, output: ttlMs };
+    },
+    deadline,
+  );
+  if (output === undefined) throw noSuchLease(id);
+  return output;
+}
+
+/** Throws unless the caller owns the lease and still has the right to all its keys and locks. */
+async function checkRenewal(node: Node, id: string, deadline: number): Promise<Lease> {
+  const lease = await readLease(node, id, deadline);
+  if (lease === undefined) throw noSuchLease(id);
+  checkOwner(node, "lease keep-alive", id, lease);
+  // Users with different rights may share a lease that has no owner.
+  if (lease.owner !== undefined) await checkKeys(node, "lease keep-alive", id, lease, deadline);
+  await checkLocks(node, id, lease, deadline);
+  return lease;
+}
+
+/** Throws unless the caller may write every key that is attached to the lease. */
+async function checkKeys(node: Node, call: string, id: string, { registers }: Lease, deadline: number): Promise<void> {
+  const forbidden = registers.filter((each) => node.caller?.rights?.allows("write", each) !== true);
+  const wanted = (await attachedAmong(node, id, forbidden, deadline)).map((on) => ({ right: "write", on }) as const);
+  allow(node, call, { kind: "each", wanted });
+}
+
+/** Values may be large, so only this many keys are read at a time. */
+const readsMax = 64;
+
+/** The registers that were neither deleted nor overwritten since they were written with the lease. */
+export async function attachedAmong(
+  node: Node,
+  id: string,
+  registers: readonly string[],
+  deadline: number,
+): Promise<readonly string[]> {
+  const attached: string[] = [];
+  for (let from = 0; from < registers.length; from += readsMax) {
+    const some = registers.slice(from, from + readsMax);
+    const tags = await Promise.all(some.map(async (each) => (await node.replica().read(each, deadline))?.tag));
+    attached.push(...some.filter((_, index) => tags[index] === id));
+  }
+  return attached;
+}
+
+/** Deletes a lease and its keys; resolves with whether it existed. */
+export async function revokeLease(node: Node, id: string, deadline: number): Promise<boolean> {
+  const register = registerOfLease(id);
+  if (!isRestricted(node)) return (await endIf(node, register, () => true, deadline)).kind === "ended";
+  for (;;) {
+    const checked = await node.replica().read(register, deadline);
+    if (checked === undefined) return false;
+    checkOwner(node, "lease revoke", id, leaseIn(checked));
+    await checkKeys(node, "lease revoke", id, leaseIn(checked), deadline);
+    const ended = await endIf(node, register, ({ revision }) => revision === checked.revision, deadline);
+    if (ended.kind !== "renewed") return ended.kind === "ended";
+  }
+}
+
+type Ending =
+  | { readonly kind: "ended" }
+  | { readonly kind: "gone" }
+  /** The lease has changed and no longer meets the condition. */
+  | { readonly kind: "renewed"; readonly current: Current };
+
+type Ended = Ending | { readonly kind: "more"; readonly registers: readonly string[] };
+
+/** Atomically deletes an expired lease and its keys, unless it was renewed after `renewal`; see {@link renewalOf}. */
+export function endLease(node: Node, register: string, renewal: string | undefined, deadline: number): Promise<Ending> {
+  return endIf(node, register, (current) => renewalOf(current) === renewal, deadline);
+}
+
+type Condition = (current: Current) => boolean;
+
+async function endIf(node: Node, register: string, holds: Condition, deadline: number): Promise<Ending> {
+  for (let known: readonly string[] = []; ; ) {
+    const end = (contents: Contents): Resolution<Ended> => ending(register, holds, contents);
+    const ended: Ended = await node.replica().transact([register, ...known], end, deadline);
+    if (ended.kind !== "more") return ended;
+    known = ended.registers;
+  }
+}
+
+function ending(register: string, holds: Condition, contents: Contents): Resolution<Ended> {
+  const nothing = new Map<string, Uint8Array | undefined>();
+  const current = contents.get(register);
+  if (current === undefined) return { writes: nothing, output: { kind: "gone" } };
+  if (!holds(current)) return { writes: nothing, output: { kind: "renewed", current } };
+  const { registers } = leaseIn(current);
+  if (registers.some((each) => !contents.has(each))) return { writes: nothing, output: { kind: "more", registers } };
+  const writes = new Map<string, Uint8Array | undefined>([[register, undefined]]);
+  const id = register.slice(leaseRoom.length);
+  for (const each of registers) {
+    // A key that was written anew since, without the lease, is not its any more.
+    if (contents.get(each)?.tag === id) writes.set(each, undefined);
+  }
+  return { writes, output: { kind: "ended" } };
+}
+
+/** What a lease is now. */
+export interface LeaseShown {
+  readonly ttlMs: number;
+  readonly remainingMs: number;
+  readonly keys: readonly string[];
+}
+
+export async function showLease(node: Node, id: string, deadline: number): Promise<LeaseShown> {
+  const register = registerOfLease(id);
+  const current = await node.replica().read(register, deadline);
+  if (current === undefined) throw noSuchLease(id);
+  const { ttlMs, registers } = leaseIn(current);
+  const readable = registers.filter((each) => node.caller === undefined || node.caller.rights?.allows("read", each));
+  const remainingMs = Math.round(node.keeper.leftMs(register, renewalOf(current)) ?? ttlMs);
+  const attached = await attachedAmong(node, id, readable, deadline);
+  return { ttlMs, remainingMs, keys: attached.map((each) => each.slice("kv/".length)) };
+}
+
+/** A page of the ids of all leases but those that keys have of their own. */
+export async function listLeases(
+  node: Node,
+  { after, limit }: { readonly after: string; readonly limit: number },
+  deadline: number,
+): Promise<{ readonly ids: readonly string[]; readonly next: string }> {
+  const entriesMax = Math.min(limit === 0 ? usualIds : limit, idsMax);
+  const { from } = withPrefix(leaseRoom);
+  const query = { from: after === "" ? from : keyAfter(leaseRoom + after), end: leaseRoom + ownMark, entriesMax };
+  const { entries, next = "" } = await node
+    .replica()
+    .list({ ...query, bytesMax: 1024 * 1024, keysOnly: true }, deadline);
+  return { ids: entries.map(({ key }) => key.slice(leaseRoom.length)), next: next.slice(leaseRoom.length) };
+}
+
+/** The register of a lease that a user names. */
+export function registerOfLease(id: string): string {
+  if (/^[A-Za-z0-9._-]{1,64}$/.test(id)) return leaseRoom + id;
+  const form = "lease id must be 1 to 64 letters, digits, dots, dashes or underscores";
+  throw new EdgeError("INVALID_ARGUMENT", `${form}, got ${JSON.stringify(id.slice(0, 80))}`, { field: "lease" });
+}
+
+export function noSuchLease(id: string): EdgeError {
+  return new EdgeError("LEASE_NOT_FOUND", `lease ${id} has expired, was revoked or never existed`, { lease: id });
+}
+
+export function checkTtl(ttlMs: number): void {
+  if (Number.isSafeInteger(ttlMs) && ttlMs >= ttlMsMin && ttlMs <= ttlMsMax) return;
+  throw new EdgeError("INVALID_ARGUMENT", `ttl must be between 1s and 24h, got ${ttlMs}ms`, { field: "ttl" });
+}
+
+/** How many members look after a lease before this node; undefined if it is no member. */
+export function rankOf(node: Node, register: string): number | undefined {
+  const { configuration, store, stage } = node.replica().status();
+  if (configuration === undefined || stage.kind !== "member") return undefined;
+  const weight = (name: string): string => createHash("sha256").update(`${register} ${name}`).digest("hex");
+  const own = weight(store);
+  return membersOf(configuration).filter((member) => weight(member.store) < own).length;
+}

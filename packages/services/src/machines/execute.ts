@@ -1,0 +1,216 @@
+import { type Moment, type Rejection, decodeState, inexactNumber } from "@quorate/machine";
+import type { Current } from "@quorate/replica";
+import { cutText } from "@quorate/protos/contract";
+import { unreachable } from "@quorate/synod";
+import type { NamedAlarm } from "../alarms/alarm-scheduler.ts";
+import { AlarmsDue, afterDueAlarms } from "../alarms/catch-up.ts";
+import { alarmsInOrder, unlessAlarmDue } from "../transitions/due-alarm.ts";
+import { type Outdated, outdated } from "../transitions/transition-result.ts";
+import { type Place, failureOf } from "../transitions/failure-log.ts";
+import { type Step, stepOf } from "../transitions/job.ts";
+import type { HostedMachine } from "../../../../apps/node/src/sandbox/hosted-machines.ts";
+import type { Conviction } from "../../../../apps/node/src/sandbox/runner.ts";
+import { versionIn } from "../transitions/tag.ts";
+import { transitionCommand } from "../assembly/commands.ts";
+import { EdgeError } from "../base/error.ts";
+import { lossyPart } from "../base/json-text.ts";
+import { type Deletable, checkSize, checkText, deleteRegister, readRegister, shown } from "../kv/kv.ts";
+import { momentAt } from "../base/agreed-time.ts";
+import { type Node, keyBytesMax } from "../assembly/services.ts";
+
+const nameBytesMax = 512;
+
+/** What a transition answered. `revision` is undefined while the machine still has its initial state. */
+export interface Executed {
+  readonly output: unknown;
+  readonly revision: string | undefined;
+  readonly version: number;
+}
+
+export interface MachineState {
+  readonly state: unknown;
+  readonly revision: string | undefined;
+  readonly version: number;
+}
+
+export interface Execution {
+  readonly machine: string;
+  readonly id: string;
+  readonly transition: string;
+  /** JSON; undefined for a transition without input. */
+  readonly input: unknown;
+  /** What it is to see once more; chosen anew unless given. */
+  readonly moment?: Moment | undefined;
+}
+
+/** A transition whose input is checked, and the register that it changes. */
+export interface Prepared {
+  readonly machine: HostedMachine;
+  readonly register: string;
+  readonly place: Place;
+  readonly step: Step;
+}
+
+/** Runs one transition of one instance, after its due alarms. */
+export async function execute(node: Node, execution: Execution, deadline: number): Promise<Executed> {
+  const { machine, register, place, step } = await prepare(node, execution, deadline);
+  return await afterDueAlarms(node, deadline, async (dueByOf) => {
+    const dueBy = dueByOf(register);
+    const change = unlessAlarmDue(machine.change(place.id, step), dueBy);
+    const command = machine.mayTravel(place.id, step) ? transitionCommand(machine, place.id, step, dueBy) : undefined;
+    const { output, revision, version } = await node.replica().change(register, change, deadline, command);
+    if (output.kind === "alarm-due") throw new AlarmsDue(new Map([[register, output.alarm]]));
+    if (output.kind === "rejected") throw rejected(node, place, output);
+    return { output: JSON.parse(output.output), revision, version };
+  });
+}
+
+/** The alarms of an instance, earliest first. */
+export async function pendingAlarms(
+  node: Node,
+  machine: string,
+  id: string,
+  deadline: number,
+): Promise<readonly NamedAlarm[]> {
+  const register = registerOf(machineNamed(node, machine), id);
+  return alarmsInOrder((await readRegister(node, register, deadline))?.tag);
+}
+
+/** Checks everything about a transition that can be known before its state is. Throws what its caller is to hear. */
+export async function prepare(
+  node: Node,
+  { machine: name, id, transition, input, moment }: Execution,
+  deadline: number,
+): Promise<Prepared> {
+  const machine = machineNamed(node, name);
+  const register = registerOf(machine, id);
+  checkText("transition", transition, nameBytesMax);
+  const place = { machine: name, transition, id };
+  // It may wait for its turn longer than its caller does; nothing was sent by then.
+  const check = await node.patience.within(deadline, machine.check(id, transition, input), tooBusy);
+  switch (check.kind) {
+    case "unknown-transition":
+      throw new EdgeError("UNKNOWN_TRANSITION", `machine ${name} has no transition ${JSON.stringify(transition)}`, {
+        known: check.known.join(","),
+      });
+    case "invalid-input":
+      throw new EdgeError("INVALID_ARGUMENT", `the input of ${name}.${transition}: ${check.message}`, {
+        field: "input",
+      });
+    case "rejected":
+      throw rejected(node, place, check);
+    case "ok":
+      return {
+        machine,
+        register,
+        place,
+        step: stepOf(transition, check.input, moment ?? (await momentAt(node, deadline)), node.caller?.actor),
+      };
+    default:
+      return unreachable(check);
+  }
+}
+
+/** A refusal is the machine's answer; a mistake is nobody's, and its author finds what it takes in the log. */
+export function rejected(node: Node, place: Place, rejection: Rejection | Conviction | Outdated): EdgeError {
+  if ("isOutdated" in rejection) {
+    const detail = `${rejection.message}; start it with the newer file, or use another node`;
+    return new EdgeError("MACHINE_OUTDATED", detail, { machine: place.machine });
+  }
+  if ("isLate" in rejection && rejection.isLate) return tooBusy();
+  // What had to be stopped was heard of where that was done.
+  if (!("isFinal" in rejection)) node.complaints.hear(place, rejection);
+  const { message, code, details, isMistake } = rejection;
+  if (isMistake === true) return new EdgeError("TRANSITION_FAILED", failureOf(place, message));
+  const facts = {
+    ...(code === undefined ? {} : { code }),
+    ...(details === undefined ? {} : { details: JSON.stringify(details) }),
+  };
+  return new EdgeError("REJECTED_BY_TRANSITION", message, facts);
+}
+
+function tooBusy(): EdgeError {
+  return new EdgeError("OVERLOADED", "the machines of this node were too busy to run it in time");
+}
+
+/** Reads the state of one machine; the initial one if nothing was executed yet. */
+export async function readState(node: Node, name: string, id: string, deadline: number): Promise<MachineState> {
+  const machine = machineNamed(node, name);
+  const register = registerOf(machine, id);
+  const current = await readRegister(node, register, deadline);
+  const state = decodeState(machine, await presentPayload(node, machine, id, current));
+  return { state, revision: current?.revision, version: current?.version ?? 0 };
+}
+
+/** What is stored of an instance, made a state of the present version where an earlier one wrote it (R30). */
+export async function presentPayload(
+  node: Node,
+  machine: HostedMachine,
+  id: string,
+  current: Pick<Current, "payload" | "tag"> | undefined,
+): Promise<Uint8Array | undefined> {
+  const version = versionIn(current?.tag);
+  if (current === undefined || version === machine.version) return current?.payload;
+  const place = { machine: machine.name, transition: "migrate", id };
+  if (version > machine.version) throw rejected(node, place, outdated(version, machine.version));
+  const ruling = await machine.migrated(id, { state: Buffer.from(current.payload).toString(), version });
+  if (ruling?.kind === "applied" && ruling.state !== undefined) return Buffer.from(ruling.state);
+  if (ruling?.kind !== "rejected") throw tooBusy();
+  const { reason, message, metadata } = rejected(node, place, ruling);
+  // It may be one of a thousand that were asked for together.
+  throw new EdgeError(reason, `${message} (instance ${JSON.stringify(id)})`, { ...metadata, id });
+}
+
+/** Deletes the state of one machine, if it is as expected, else fails with the refusal. Answers how many were there. */
+export function deleteState(
+  node: Node,
+  name: string,
+  id: string,
+  expected: Deletable,
+  deadline: number,
+): Promise<0 | 1> {
+  const register = registerOf(machineNamed(node, name), id);
+  return deleteRegister(node, { register, name: `${name} ${shown(id)}` }, expected, deadline);
+}
+
+/** Reads an input from its JSON text; an empty one means none. Throws INVALID_ARGUMENT, or VALUE_TOO_LARGE. */
+export function parseInput(node: Node, text: string): unknown {
+  if (text === "") return undefined;
+  checkSize("input", Buffer.byteLength(text), node.valueBytesMax);
+  return parseJson("input", text);
+}
+
+/** Throws INVALID_ARGUMENT if the text is not JSON, or says what its value would not have, or have otherwise (R28). */
+export function parseJson(what: string, text: string): unknown {
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch (error) {
+    throw new EdgeError("INVALID_ARGUMENT", `the ${what} is not JSON: ${(error as SyntaxError).message}`, {
+      field: what,
+    });
+  }
+  const lossy = lossyPart(text);
+  if (lossy !== undefined) {
+    throw new EdgeError("INVALID_ARGUMENT", `the ${what} ${cutText(lossy, 200)}`, { field: what });
+  }
+  const inexact = inexactNumber(text);
+  if (inexact === undefined) return value;
+  const problem = `the ${what} has the number ${cutText(inexact, 100)}, which would come out as ${Number(inexact)}`;
+  throw new EdgeError("INVALID_ARGUMENT", `${problem}; send it as a text, in quotes`, { field: what });
+}
+
+/** Throws UNKNOWN_MACHINE, and says which there are. */
+export function machineNamed(node: Node, name: string): HostedMachine {
+  checkText("machine", name, nameBytesMax);
+  const machine = node.machines.get(name);
+  if (machine !== undefined) return machine;
+  const known = [...node.machines.keys()].join(",");
+  throw new EdgeError("UNKNOWN_MACHINE", `this node was started without a machine ${JSON.stringify(name)}`, { known });
+}
+
+/** The register of an instance. */
+export function registerOf(machine: HostedMachine, id: string): string {
+  checkText("id", id, keyBytesMax);
+  return `machine/${machine.name}/${id}`;
+}

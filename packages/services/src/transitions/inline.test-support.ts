@@ -1,0 +1,14 @@
+import type { AnyMachine } from "@quorate/machine";
+import { inlineChange, inlineMachines } from "./inline.ts";
+import type { Machines } from "../../../../apps/node/src/sandbox/hosted-machines.ts";
+
+/** Machines whose code runs in the test itself, and travels as that of files does. */
+export function travellingMachines(definitions: readonly AnyMachine[]): Machines {
+  const travelling = definitions.map((machine) => {
+    const hosted = inlineMachines([machine]).get(machine.name);
+    if (hosted === undefined) throw new Error("a machine is known by its name");
+    const forwardedChange: typeof hosted.forwardedChange = (_, step) => inlineChange(machine, step);
+    return [machine.name, { ...hosted, mayTravel: () => true, forwardedChange }] as const;
+  });
+  return new Map(travelling);
+}

@@ -1,0 +1,223 @@
+import type { Txn, TxnComparison, TxnStep, TxnStepAnswer } from "@quorate/protos/contract";
+import { type Moment, decodeState } from "@quorate/machine";
+import { type Current, type Decision, Unready } from "@quorate/replica";
+import { unreachable } from "@quorate/synod";
+import { momentOf } from "../transitions/job.ts";
+import type { Ran } from "../transitions/transition-result.ts";
+import { EdgeError } from "../base/error.ts";
+import { checkedValue, registerOfKey } from "../kv/kv.ts";
+import {
+  type Prepared,
+  machineNamed,
+  parseInput,
+  prepare,
+  presentPayload,
+  registerOf,
+  rejected,
+} from "../machines/execute.ts";
+import type { Node } from "../assembly/services.ts";
+
+/** The most comparisons, and operations of each list. */
+const partsMax = 128;
+
+/** A transaction whose every input is checked. */
+export interface Plan {
+  readonly compare: readonly Comparison[];
+  readonly success: readonly Operation[];
+  readonly failure: readonly Operation[];
+}
+
+/** A comparison, and the register that it looks at. */
+export interface Comparison {
+  readonly register: string;
+  readonly holds: (current: Current | undefined) => boolean;
+}
+
+export interface Operation {
+  readonly register: string;
+  readonly mayChange: boolean;
+  readonly make: (current: Current | undefined) => Made | Refusal | Promise<Made | Refusal>;
+}
+
+/** What an operation makes of what its register holds. */
+export interface Made {
+  readonly answer: TxnStepAnswer;
+  /** The new payload, undefined where it is deleted. Without this nothing is changed. */
+  readonly write?: { readonly payload: Uint8Array | undefined; readonly tag?: string | undefined };
+}
+
+/** Why nothing is changed. It is told once it is certain that it was said of what was there at one instant. */
+export type Refusal = () => EdgeError;
+
+/** Checks all that can be known before anything is read. Throws what the caller is to hear. */
+export async function planOf(node: Node, txn: Txn<TxnStep>, deadline: number): Promise<Plan> {
+  const lists = [["compare", txn.compare] as const, ["then", txn.success] as const, ["else", txn.failure] as const];
+  for (const [name, parts] of lists) {
+    if (parts.length <= partsMax) continue;
+    const facts = { limit: String(partsMax), actual: String(parts.length) };
+    const hint = name === "compare" ? "; a function has one for each key and machine that it reads" : "";
+    throw invalid(name, `"${name}" has ${parts.length} parts; at most ${partsMax} are allowed${hint}`, facts);
+  }
+  const compare = txn.compare.map((comparison) => comparisonOf(node, comparison));
+  const checked = (steps: Txn<TxnStep>["success"]): Promise<readonly Operation[]> =>
+    Promise.all(steps.map((step) => operationOf(node, step, deadline, txn.preview)));
+  const [success, failure] = await Promise.all([checked(txn.success), checked(txn.failure)]);
+  return { compare, success, failure };
+}
+
+function comparisonOf(node: Node, { key, machine, id, result, target }: TxnComparison): Comparison {
+  if ((key === "") === (machine === "" && id === "")) {
+    throw invalid("compare", "a comparison names either a key, or a machine and its id");
+  }
+  const register = key === "" ? registerOf(machineNamed(node, machine), id) : registerOfKey(key);
+  if (result === undefined || target === undefined) {
+    throw invalid("compare", "a comparison needs what to compare with, and a relation that this node knows");
+  }
+  const { kind } = target;
+  if (kind === "revision" || kind === "absent") {
+    if (result !== "EQUAL" && result !== "NOT_EQUAL") {
+      throw invalid(
+        "compare",
+        `of ${kind === "absent" ? "absence" : "revisions"} only EQUAL and NOT_EQUAL can be said`,
+      );
+    }
+    const isSo = (current: Current | undefined): boolean =>
+      kind === "absent" ? current === undefined : current?.revision === target.revision;
+    return { register, holds: (current) => isSo(current) === (result === "EQUAL") };
+  }
+  if (kind === "value" && key === "") {
+    throw invalid("compare", "the state of a machine is compared by its revision or version");
+  }
+  const stands = relations[result];
+  if (kind === "version") return { register, holds: (current) => stands((current?.version ?? 0) - target.version) };
+  const value = checkedValue(node, target.value);
+  return {
+    register,
+    holds: (current) => current !== undefined && stands(Buffer.compare(current.payload, value)),
+  };
+}
+
+/** By the difference of what is there and the target. */
+const relations = {
+  EQUAL: (difference: number) => difference === 0,
+  NOT_EQUAL: (difference: number) => difference !== 0,
+  GREATER: (difference: number) => difference > 0,
+  LESS: (difference: number) => difference < 0,
+};
+
+async function operationOf(
+  node: Node,
+  step: TxnStep | undefined,
+  deadline: number,
+  isPreview: boolean,
+): Promise<Operation> {
+  switch (step?.kind) {
+    case undefined:
+      throw invalid("operation", "the transaction has an operation that this node does not know");
+    case "get":
+      return { register: registerOfKey(step.key), mayChange: false, make: (current) => ({ answer: got(current) }) };
+    case "put": {
+      const payload = checkedValue(node, step.value);
+      return {
+        register: registerOfKey(step.key),
+        mayChange: true,
+        make: (current) => ({
+          answer: { kind: "put", revision: "", version: 0, created: current === undefined },
+          write: { payload },
+        }),
+      };
+    }
+    case "delete":
+    case "deleteState": {
+      if (step.ifRevision !== undefined) {
+        throw invalid("ifRevision", "a delete of a transaction has no condition; compare the revision instead");
+      }
+      const { kind } = step;
+      const register =
+        kind === "delete" ? registerOfKey(step.key) : registerOf(machineNamed(node, step.machine), step.id);
+      return {
+        register,
+        mayChange: true,
+        make: (current) => ({
+          answer: { kind, deleted: current === undefined ? 0 : 1 },
+          write: { payload: undefined },
+        }),
+      };
+    }
+    case "readState": {
+      const machine = machineNamed(node, step.machine);
+      return {
+        register: registerOf(machine, step.id),
+        mayChange: false,
+        make: async (current) => {
+          const { revision, version } = placeOf(current);
+          const payload = await presentPayload(node, machine, step.id, current);
+          const stateJson = JSON.stringify(decodeState(machine, payload));
+          return { answer: { kind: "readState", stateJson, revision, version } };
+        },
+      };
+    }
+    case "execute": {
+      const { machine, id, transition, inputJson } = step;
+      const input = parseInput(node, inputJson);
+      const moment = step.moment === undefined ? undefined : momentIn(step.moment);
+      return transitionOf(node, await prepare(node, { machine, id, transition, input, moment }, deadline), isPreview);
+    }
+    default:
+      return unreachable(step);
+  }
+}
+
+/** The text in which a preview tells the moment of a transition, for the transaction that follows it. */
+function textOf({ now, seed }: Moment): string {
+  return `${now}.${seed}`;
+}
+
+function momentIn(text: string): Moment {
+  const [, now, seed] = /^(\d{1,15})\.(\d{1,10})$/.exec(text) ?? [];
+  if (now === undefined) throw invalid("moment", "a moment is what the preview of a transaction answered");
+  return { now: Number(now), seed: Number(seed) };
+}
+
+function transitionOf(node: Node, { machine, register, place, step }: Prepared, isPreview: boolean): Operation {
+  const change = machine.change(place.id, step);
+  const moment = isPreview ? momentOf(step) : undefined;
+  const seen = moment === undefined ? {} : { moment: textOf(moment) };
+  return {
+    register,
+    mayChange: true,
+    make: async (current) => {
+      const decision = await decided(change, current);
+      const { output } = decision;
+      if (output.kind === "rejected") return () => rejected(node, place, output);
+      const answer = { kind: "execute", outputJson: output.output, ...placeOf(current), ...seen } as const;
+      return decision.kind === "write"
+        ? { answer, write: { payload: decision.payload, tag: decision.tag } }
+        : { answer };
+    },
+  };
+}
+
+/** The decision, as soon as there is one. */
+async function decided(
+  change: (current: Current | undefined) => Decision<Ran>,
+  current: Current | undefined,
+): Promise<Decision<Ran>> {
+  for (;;) {
+    const decision = change(current);
+    if (!(decision instanceof Unready)) return decision;
+    await decision.ready;
+  }
+}
+
+function got(current: Current | undefined): TxnStepAnswer {
+  return { kind: "get", value: current?.payload, ...placeOf(current) };
+}
+
+function placeOf(current: Current | undefined): { readonly revision: string; readonly version: number } {
+  return { revision: current?.revision ?? "", version: current?.version ?? 0 };
+}
+
+function invalid(field: string, message: string, facts: Readonly<Record<string, string>> = {}): EdgeError {
+  return new EdgeError("INVALID_ARGUMENT", message, { field, ...facts });
+}

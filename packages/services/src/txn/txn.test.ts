@@ -1,0 +1,202 @@
+import { defineMachine, reject } from "@quorate/machine";
+import { type Txn, type TxnStep, readTxnDocument } from "@quorate/protos/contract";
+import { describe, expect, it, vi } from "vitest";
+import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
+import { getKey, putKey } from "../kv/kv.ts";
+import { transact } from "./txn.ts";
+
+const stock = defineMachine({
+  name: "stock",
+  initial: 3,
+  transitions: {
+    take: {
+      apply: (left: number) => (left === 0 ? reject("SOLD_OUT") : { state: left - 1, output: left - 1 }),
+    },
+    look: { apply: (left: number) => ({ state: left, output: left }) },
+  },
+});
+
+const take = { execute: { machine: "stock", id: "mug", transition: "take" } };
+
+function setUp() {
+  const replica = new FakeReplica();
+  const node = fakeNode(replica, { machines: new Map([[stock.name, stock]]) });
+  const deadline = node.clock.now() + 2_000;
+  const txn = (document: object): Txn<TxnStep> => readTxnDocument(document, (input) => JSON.stringify(input) ?? "");
+  const run = (document: object, preview = false) => transact(node, { ...txn(document), preview }, deadline);
+  const put = (key: string, value: string) => putKey(node, key, Buffer.from(value), deadline);
+  const get = async (key: string) => {
+    const current = await getKey(node, key, deadline);
+    return current && Buffer.from(current.payload).toString();
+  };
+  return { replica, node, run, put, get };
+}
+
+describe("a transaction", () => {
+  it("does the operations of one list in their order, each on what those before it did", async () => {
+    const { run, get } = setUp();
+    const { succeeded, results } = await run({
+      then: [
+        { put: { key: "a", value: "1" } },
+        { get: { key: "a" } },
+        { delete: { key: "a" } },
+        { get: { key: "a" } },
+        { put: { key: "b", value: "2" } },
+        take,
+        take,
+        { get: { machine: "stock", id: "mug" } },
+      ],
+    });
+    expect(succeeded).toBe(true);
+    expect(results).toEqual([
+      { kind: "put", revision: "", version: 1, created: true },
+      { kind: "get", value: new TextEncoder().encode("1"), revision: "", version: 1 },
+      { kind: "delete", deleted: 1 },
+      { kind: "get", value: undefined, revision: "", version: 0 },
+      { kind: "put", revision: "", version: 1, created: true },
+      { kind: "execute", outputJson: "2", revision: "", version: 1 },
+      { kind: "execute", outputJson: "1", revision: "", version: 1 },
+      { kind: "readState", stateJson: "1", revision: "", version: 1 },
+    ]);
+    expect([await get("a"), await get("b")]).toEqual([undefined, "2"]);
+  });
+
+  it.each<[object, boolean]>([
+    [{ key: "k", value: "b" }, true],
+    [{ key: "k", value: "a", result: "GREATER" }, true],
+    [{ key: "k", value: "b", result: "LESS" }, false],
+    [{ key: "k", value: "b", result: "NOT_EQUAL" }, false],
+    [{ key: "k", version: 1 }, true],
+    [{ key: "k", version: 0, result: "GREATER" }, true],
+    [{ key: "k", revision: "r1" }, true],
+    [{ key: "k", revision: "r2", result: "NOT_EQUAL" }, true],
+    [{ key: "k", absent: true }, false],
+    [{ key: "k", absent: true, result: "NOT_EQUAL" }, true],
+    [{ key: "none", absent: true }, true],
+    [{ key: "none", version: 0 }, true],
+    [{ key: "none", value: "" }, false],
+    [{ key: "none", value: "x", result: "NOT_EQUAL" }, false],
+    [{ key: "none", revision: "r1", result: "NOT_EQUAL" }, true],
+    [{ machine: "stock", id: "mug", absent: true }, true],
+  ])("finds of %o that it is %s, and does what is written for that", async (comparison, holds) => {
+    const { run, put, get } = setUp();
+    await put("k", "b");
+    const all = { compare: [{ key: "k", version: 1 }, comparison] };
+    const operations = {
+      then: [{ put: { key: "done", value: "then" } }],
+      else: [{ put: { key: "done", value: "else" } }],
+    };
+    await expect(run({ ...all, ...operations })).resolves.toMatchObject({ succeeded: holds });
+    expect(await get("done")).toBe(holds ? "then" : "else");
+  });
+
+  it("changes nothing when one of its transitions refuses", async () => {
+    const { run, get } = setUp();
+    const refused = run({ then: [{ put: { key: "a", value: "1" } }, take, take, take, take] });
+    await expect(refused).rejects.toMatchObject({
+      reason: "REJECTED_BY_TRANSITION",
+      outcome: "not-applied",
+      metadata: { code: "SOLD_OUT" },
+    });
+    expect(await get("a")).toBeUndefined();
+    await expect(run({ then: [take] })).resolves.toMatchObject({ results: [{ outputJson: "2" }] });
+  });
+
+  it("answers a preview as if it were done, and does nothing", async () => {
+    const { run, replica } = setUp();
+    const document = { then: [take, { put: { key: "a", value: "1" } }, take] };
+    await expect(run(document, true)).resolves.toMatchObject({
+      results: [{ outputJson: "2" }, {}, { outputJson: "1" }],
+    });
+    await expect(run({ then: [take] }, true)).resolves.toMatchObject({ results: [{ outputJson: "2" }] });
+    expect(replica.registers.size).toBe(0);
+  });
+
+  it.each([1, 2, 3, 4, 5, 6, 7, 8, 9])(
+    "reads all at one instant, if they change after read %i",
+    async (changeAfter) => {
+      const { replica, run, put } = setUp();
+      const write = (value: string) => Promise.all([put("a", value), put("b", value)]);
+      await write("old");
+      const reads = replica.read.bind(replica);
+      let count = 0;
+      replica.read = async (key, deadline) => {
+        const found = await reads(key, deadline);
+        if (++count === changeAfter) await write("new");
+        return found;
+      };
+      const { results } = await run({ then: [{ get: { key: "a" } }, { get: { key: "none" } }, { get: { key: "b" } }] });
+      const [a, none, b] = results.map((result) => (result?.kind === "get" ? result.value : undefined));
+      expect(none).toBeUndefined();
+      expect(a).toEqual(b);
+    },
+  );
+
+  it("holds what is read where it may have been there in between", async () => {
+    const { replica, run } = setUp();
+    const transacted = vi.spyOn(replica, "transact");
+    await run({ then: [{ get: { key: "a" } }, { get: { key: "b" } }] });
+    expect(transacted).toHaveBeenCalledTimes(1);
+  });
+
+  it("does nothing, successfully, if it has nothing to do", async () => {
+    await expect(setUp().run({})).resolves.toEqual({ kind: "txn", succeeded: true, results: [] });
+  });
+
+  const put = { put: { key: "a", value: "1" } };
+  it.each<[string, object, string, string]>([
+    [
+      "too many comparisons",
+      { compare: Array.from({ length: 129 }, () => ({ key: "a", absent: true })) },
+      "INVALID_ARGUMENT",
+      "that it reads",
+    ],
+    ["too many operations", { then: Array.from({ length: 129 }, () => put) }, "INVALID_ARGUMENT", "at most 128"],
+    ["a key that is too long", { else: [{ get: { key: "k".repeat(1025) } }] }, "INVALID_ARGUMENT", "1025 bytes"],
+    [
+      "a value that is too large",
+      { else: [{ put: { key: "k", value: "x".repeat(1025) } }] },
+      "VALUE_TOO_LARGE",
+      "1025",
+    ],
+    ["a machine that is not there", { else: [{ get: { machine: "x", id: "1" } }] }, "UNKNOWN_MACHINE", "x"],
+    [
+      "a transition that is not there",
+      { else: [{ execute: { ...take.execute, transition: "x" } }] },
+      "UNKNOWN_TRANSITION",
+      "x",
+    ],
+    [
+      "an order of revisions",
+      { compare: [{ key: "k", revision: "r", result: "LESS" }] },
+      "INVALID_ARGUMENT",
+      "NOT_EQUAL",
+    ],
+    [
+      "the text of a state",
+      { compare: [{ machine: "stock", id: "1", value: "3" }] },
+      "INVALID_ARGUMENT",
+      "revision or version",
+    ],
+  ])("is refused for %s before anything is read, whatever would be done", async (_, part, reason, words) => {
+    const { run, replica } = setUp();
+    const refused = run({ then: [put], ...part });
+    await expect(refused).rejects.toMatchObject({
+      reason,
+      outcome: "not-applied",
+      message: expect.stringContaining(words),
+    });
+    expect(replica.deadlines).toEqual([]);
+  });
+
+  it("refuses to answer more than a message can hold, with nothing changed", async () => {
+    const { run, replica } = setUp();
+    replica.registers.set("kv/large", { payload: Buffer.alloc(1024 * 1024), revision: "r", version: 1 });
+    const reads = Array.from({ length: 4 }, () => ({ get: { key: "large" } }));
+    await expect(run({ then: [put, ...reads] })).rejects.toMatchObject({
+      reason: "VALUE_TOO_LARGE",
+      outcome: "not-applied",
+    });
+    expect([...replica.registers.keys()]).toEqual(["kv/large"]);
+  });
+});

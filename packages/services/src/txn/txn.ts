@@ -1,0 +1,162 @@
+import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/contract";
+import type { Contents, Current, Resolution, Transform } from "@quorate/replica";
+import { type DueBy, afterDueAlarms, checkAlarms } from "../alarms/catch-up.ts";
+import { smallBytes } from "../base/byte-budget.ts";
+import { EdgeError } from "../base/error.ts";
+import { readRegister } from "../kv/kv.ts";
+import type { Node } from "../assembly/services.ts";
+import { type Plan, type Refusal, planOf } from "./plan.ts";
+
+/** The most bytes that the operations may answer: others than our own clients take no message above 4 MiB. */
+const answerBytesMax = 3 * 1024 * 1024;
+
+/** How often registers are read again that have changed meanwhile, before they are held to be read. */
+const readingTriesMax = 3;
+
+export type Answer = TxnAnswer<TxnStepAnswer>;
+
+/** Stores the result of a transaction atomically with its writes, and replays a result that is already stored. */
+export interface Recorder {
+  /** The registers that `around` reads and writes. */
+  readonly registers: readonly string[];
+  readonly around: (transform: Transform<Answer | Refusal>) => Transform<Answer | Refusal>;
+}
+
+/**
+ * Atomically runs one of two lists of operations, chosen by the comparisons (R23). All input is validated before
+ * anything is read, and if one operation is rejected none is applied.
+ */
+export async function transact(node: Node, txn: Txn<TxnStep>, deadline: number): Promise<Answer> {
+  const plan = await planOf(node, txn, deadline);
+  const isReading = txn.preview || ![...plan.success, ...plan.failure].some(({ mayChange }) => mayChange);
+  return answerOf(await run(node, plan, isReading, deadline));
+}
+
+/** Runs a validated transaction through a recorder. */
+export async function transactRecorded(node: Node, plan: Plan, recorder: Recorder, deadline: number): Promise<Answer> {
+  return answerOf(await run(node, plan, false, deadline, recorder));
+}
+
+/** Throws the error of a transaction that was rejected. */
+export function answerOf(outcome: Answer | Refusal): Answer {
+  if (typeof outcome === "function") throw outcome();
+  return outcome;
+}
+
+/** A transaction that may write, and its preview, see every instance after its due alarms (R24). */
+function run(
+  node: Node,
+  plan: Plan,
+  isReading: boolean,
+  deadline: number,
+  recorder?: Recorder,
+): Promise<Answer | Refusal> {
+  const mayChange = [...plan.success, ...plan.failure].some((operation) => operation.mayChange);
+  if (!mayChange) return attempt(node, plan, isReading, deadline, () => undefined, recorder);
+  return afterDueAlarms(node, deadline, (dueBy) => attempt(node, plan, isReading, deadline, dueBy, recorder));
+}
+
+async function attempt(
+  node: Node,
+  plan: Plan,
+  isReading: boolean,
+  deadline: number,
+  dueBy: DueBy,
+  recorder?: Recorder,
+): Promise<Answer | Refusal> {
+  const registers = [...new Set([...plan.compare, ...plan.success, ...plan.failure].map(({ register }) => register))];
+  if (registers.length === 0 && recorder === undefined) return { kind: "txn", succeeded: true, results: [] };
+  const together = isReading ? await readTogether(node, registers, deadline) : undefined;
+  if (together !== undefined) return (await resolve(plan, together, dueBy)).output;
+  const replica = node.replica();
+  const bytes = registers.reduce((sum, register) => sum + (replica.sizeAtHand?.(register) ?? node.valueBytesMax), 0);
+  const isLarge = bytes > smallBytes;
+  if (isLarge) await node.answering.take(bytes, deadline);
+  try {
+    const transform = async (contents: Contents): Promise<Resolution<Answer | Refusal>> => {
+      const resolution = await resolve(plan, contents, dueBy);
+      return isReading ? { writes: new Map(), output: resolution.output } : resolution;
+    };
+    if (recorder === undefined) return await replica.transact(registers, transform, deadline);
+    return await replica.transact([...registers, ...recorder.registers], recorder.around(transform), deadline);
+  } finally {
+    if (isLarge) node.answering.give(bytes);
+  }
+}
+
+/**
+ * What registers hold at one instant, without holding them: whatever has the same revision before it and after it had that all
+ * the time. Undefined if they change too often, or if it does not show: what is absent twice may have been there in between,
+ * so that only one such register can be looked at between the others.
+ */
+async function readTogether(node: Node, registers: readonly string[], deadline: number): Promise<Contents | undefined> {
+  const read = async (some: readonly string[]): Promise<Contents> =>
+    new Map(await Promise.all(some.map(async (one) => [one, await readRegister(node, one, deadline)] as const)));
+  let before = await read(registers);
+  if (registers.length === 1) return before;
+  for (let tries = 0; tries < readingTriesMax; tries++) {
+    const absent = registers.filter((one) => before.get(one) === undefined);
+    if (absent.length > 1) return undefined;
+    const between = await read(absent);
+    const after = new Map([...(await read(registers.filter((one) => !absent.includes(one)))), ...between]);
+    if (registers.every((one) => before.get(one)?.revision === after.get(one)?.revision)) return before;
+    before = after;
+  }
+  return undefined;
+}
+
+/** What the transaction makes of these contents: the last payload of each register that it changes, and its answer. */
+async function resolve(
+  { compare, success, failure }: Plan,
+  contents: Contents,
+  dueBy: DueBy,
+): Promise<Resolution<Answer | Refusal>> {
+  checkAlarms(contents, dueBy);
+  const succeeded = compare.every(({ register, holds }) => holds(contents.get(register)));
+  const writes = new Map<string, Uint8Array | undefined>();
+  const tags = new Map<string, string>();
+  const results: TxnStepAnswer[] = [];
+  let bytes = 0;
+  for (const { register, make } of succeeded ? success : failure) {
+    const before = contents.get(register);
+    const made = await make(writes.has(register) ? written(before, writes.get(register), tags.get(register)) : before);
+    if (typeof made === "function") return { writes: new Map(), output: made };
+    if (made.write !== undefined) {
+      writes.set(register, made.write.payload);
+      tags.delete(register);
+      if (made.write.tag !== undefined) tags.set(register, made.write.tag);
+    }
+    const after = made.write && written(before, made.write.payload, undefined);
+    const answer = after === undefined ? made.answer : { ...made.answer, revision: "", version: after.version };
+    results.push(answer);
+    bytes += answerBytes(answer);
+    if (bytes > answerBytesMax) return { writes: new Map(), output: tooMuch };
+  }
+  for (const [register, payload] of writes) {
+    if (payload === undefined && contents.get(register) === undefined) writes.delete(register);
+  }
+  return { writes, tags, output: { kind: "txn", succeeded, results } };
+}
+
+/** What later operations see of what earlier ones wrote: it has no revision before all of it is stored. */
+function written(
+  before: Current | undefined,
+  payload: Uint8Array | undefined,
+  tag: string | undefined,
+): Current | undefined {
+  return payload && { payload, revision: "", version: (before?.version ?? 0) + 1, tag };
+}
+
+/** The bytes of what may be large in an answer. */
+function answerBytes(answer: TxnStepAnswer): number {
+  if (answer.kind === "get") return answer.value?.length ?? 0;
+  if (answer.kind === "execute") return answer.outputJson.length;
+  return answer.kind === "readState" ? answer.stateJson.length : 0;
+}
+
+function tooMuch(): EdgeError {
+  const limit = String(answerBytesMax);
+  return new EdgeError("VALUE_TOO_LARGE", `the operations would answer more than ${limit} bytes; read less in one`, {
+    limit,
+  });
+}

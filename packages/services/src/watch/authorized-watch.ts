@@ -1,0 +1,125 @@
+import type { Node } from "../assembly/services.ts";
+import { type Told, type WatchRequest, type Watched, beginWatch } from "./watch.ts";
+import { type Caller, hashOf } from "../auth/caller.ts";
+import { keyNeed, machineNeed, rangeNeed } from "../auth/required-permissions.ts";
+import { type Need, allRights } from "../auth/rights.ts";
+
+/** A position of no node: whoever comes with it is told everything anew, and first that this is so. */
+const anew = "anew";
+
+/** Is in no position of a node. */
+const markSign = "~";
+
+/** A watch for whoever calls: it tells what its caller may read now, and ends when that is nothing. */
+export function watchFor(node: Node, request: WatchRequest): Watched {
+  return node.caller === undefined ? beginWatch(node, request) : new BoundWatch(node, node.caller, request);
+}
+
+class BoundWatch implements Watched {
+  readonly #node: Node;
+  readonly #caller: Caller;
+  readonly #request: WatchRequest;
+  readonly #leave: () => void;
+  #inner: Watched | undefined;
+  /** What could be read when the inner one began. */
+  #readable = "";
+  /** Goes with each position, unless all was to be read: who comes back with other rights has missed something. */
+  #mark = "";
+  #after: string;
+  #isAsked = false;
+  #isClosed = false;
+
+  constructor(node: Node, caller: Caller, request: WatchRequest) {
+    this.#node = node;
+    this.#caller = caller;
+    this.#request = request;
+    this.#after = request.after;
+    this.#leave = node.access.onChange(() => this.#look());
+    try {
+      if (node.access.isOff) this.#begin();
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+  }
+
+  async next(): Promise<readonly Told[] | undefined> {
+    const { access } = this.#node;
+    while (!this.#isClosed) {
+      await access.heard();
+      if (!access.isOff) access.check({ caller: this.#caller, call: "watch", need: this.#need() });
+      const inner = this.#inner ?? this.#begin();
+      const events = await inner.next();
+      // That may have taken longer than what this node knows of the users counts.
+      await access.heard();
+      // What it told may be what its caller could read before.
+      if (inner !== this.#inner) continue;
+      if (events === undefined) return undefined;
+      const seen = events.filter((event) => this.#mayTell(event));
+      const mark = this.#mark;
+      if (seen.length > 0)
+        return mark === "" ? seen : seen.map((each) => ({ ...each, position: each.position + mark }));
+    }
+    return undefined;
+  }
+
+  progress(): void {
+    this.#isAsked = true;
+    this.#inner?.progress();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#leave();
+    this.#inner?.close();
+  }
+
+  #begin(): Watched {
+    this.#readable = this.#nowReadable();
+    this.#mark = this.#readable === everythingIn(this.#place) ? "" : markSign + hashOf(this.#readable).slice(0, 12);
+    const [, position = "", mark = ""] = /^(.*?)(~.*)?$/s.exec(this.#after) ?? [];
+    const after = position === "" || mark === this.#mark ? position : anew;
+    const inner = beginWatch(this.#node, { ...this.#request, after });
+    this.#inner = inner;
+    if (this.#isAsked) inner.progress();
+    return inner;
+  }
+
+  /** The users have changed. What may be read since then was never told, and what may not be read is to be forgotten. */
+  #look(): void {
+    if (this.#inner === undefined || this.#nowReadable() === this.#readable) return;
+    const old = this.#inner;
+    this.#inner = undefined;
+    this.#after = anew;
+    old.close();
+  }
+
+  #nowReadable(): string {
+    return JSON.stringify(this.#caller.rights?.within("read", this.#place) ?? []);
+  }
+
+  get #place(): string {
+    return this.#room + (this.#request.name ?? this.#request.prefix);
+  }
+
+  get #room(): string {
+    const { machine } = this.#request;
+    return machine === undefined ? "kv/" : `machine/${machine}/`;
+  }
+
+  #need(): Need {
+    const { machine, name, prefix } = this.#request;
+    if (name === undefined) return rangeNeed(machine, prefix);
+    return machine === undefined ? keyNeed("read", name) : machineNeed("read", machine, name);
+  }
+
+  #mayTell(event: Told): boolean {
+    if (event.kind !== "put" && event.kind !== "delete") return true;
+    return this.#caller.rights?.allows("read", this.#room + event.name) === true;
+  }
+}
+
+/** What can be read of a place by whoever may read all of it. */
+function everythingIn(place: string): string {
+  return JSON.stringify(allRights.within("read", place));
+}

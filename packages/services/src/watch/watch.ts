@@ -1,0 +1,119 @@
+import { decodeState } from "@quorate/machine";
+import { type KeyRange, type WatchEvent, keyAfter, withPrefix } from "@quorate/replica";
+import { unreachable } from "@quorate/synod";
+import type { HostedMachine } from "../../../../apps/node/src/sandbox/hosted-machines.ts";
+import { checkText } from "../kv/kv.ts";
+import { machineNamed, presentPayload } from "../machines/execute.ts";
+import { type Node, keyBytesMax } from "../assembly/services.ts";
+
+/** What somebody wants to be told of. */
+export interface WatchRequest {
+  /** The instances of this machine; undefined for keys. */
+  readonly machine: string | undefined;
+  /** One key, or the id of one instance; undefined for all that begin with the prefix. */
+  readonly name: string | undefined;
+  readonly prefix: string;
+  readonly keysOnly: boolean;
+  /** The position of the last event that was taken before; empty to begin with all there is. */
+  readonly after: string;
+}
+
+/** What a watcher is told. `name` is the key, or the id of the machine's instance. */
+export type Told =
+  | {
+      readonly kind: "put";
+      readonly name: string;
+      /** Of a machine its state, a JSON text; undefined if only keys were asked for. */
+      readonly value: Uint8Array | undefined;
+      readonly revision: string;
+      readonly version: number;
+      readonly position: string;
+    }
+  | { readonly kind: "delete"; readonly name: string; readonly position: string }
+  | { readonly kind: "reset" | "synced" | "progress"; readonly position: string };
+
+/** One watch, as every edge has it (R22). */
+export interface Watched {
+  /** The next events, at least one, in order; undefined once it is closed. Rejects when this node can tell no more. */
+  next(): Promise<readonly Told[] | undefined>;
+  /** Asks for a mark that says: all that was acknowledged before has been told. */
+  progress(): void;
+  close(): void;
+}
+
+/** Begins to watch: the one place that makes keys and states of registers. Throws if it cannot. */
+export function beginWatch(node: Node, request: WatchRequest): Watched {
+  const machine = request.machine === undefined ? undefined : machineNamed(node, request.machine);
+  const room = machine === undefined ? "kv/" : `machine/${machine.name}/`;
+  const range = rangeOf(room, request, machine === undefined ? "key" : "id");
+  const { keysOnly, after } = request;
+  if (after !== "") checkText("after", after, keyBytesMax);
+  const { watchers } = node;
+  watchers.begin();
+  let isOpen = true;
+  const end = (): void => {
+    if (isOpen) watchers.end();
+    isOpen = false;
+  };
+  try {
+    const watch = node.replica().watch({ ...range, keysOnly, after: after === "" ? undefined : after });
+    return {
+      next: async () => {
+        const events = await watch.next();
+        if (events === undefined || machine === undefined || keysOnly) {
+          return events?.map((event) => told(event, room, keysOnly, watchers));
+        }
+        const shown = await Promise.all(events.map((event) => withState(node, machine, room, event)));
+        return shown.map((event) => told(event, room, keysOnly, watchers));
+      },
+      progress: () => watch.progress(),
+      close: () => {
+        end();
+        watch.close();
+      },
+    };
+  } catch (error) {
+    end();
+    throw error;
+  }
+}
+
+function rangeOf(room: string, { name, prefix }: WatchRequest, what: "key" | "id"): KeyRange {
+  if (name !== undefined) {
+    checkText(what, name, keyBytesMax);
+    return { from: room + name, end: keyAfter(room + name) };
+  }
+  if (prefix !== "") checkText("prefix", prefix, keyBytesMax);
+  return withPrefix(room + prefix);
+}
+
+/** The event with the state as any reader of the instance sees it. */
+async function withState(node: Node, machine: HostedMachine, room: string, event: WatchEvent): Promise<WatchEvent> {
+  if (event.kind !== "put") return event;
+  const payload = await presentPayload(node, machine, event.key.slice(room.length), event.current);
+  const state = Buffer.from(JSON.stringify(decodeState(machine, payload)));
+  return { ...event, current: { ...event.current, payload: state } };
+}
+
+function told(event: WatchEvent, room: string, keysOnly: boolean, watchers: Node["watchers"]): Told {
+  switch (event.kind) {
+    case "put": {
+      watchers.events++;
+      const { key, current, position } = event;
+      const { payload, revision, version } = current;
+      const value = keysOnly ? undefined : payload;
+      return { kind: "put", name: key.slice(room.length), value, revision, version, position };
+    }
+    case "delete":
+      watchers.events++;
+      return { kind: "delete", name: event.key.slice(room.length), position: event.position };
+    case "reset":
+      watchers.resyncs++;
+      return event;
+    case "synced":
+    case "progress":
+      return event;
+    default:
+      return unreachable(event);
+  }
+}
