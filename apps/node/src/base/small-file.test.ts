@@ -112,5 +112,5 @@ async function introduced(): Promise<void> {
   introduceSelf(node, directory);
   const known = () => Buffer.from(replica.registers.get(accessRegister)?.payload ?? []).toString();
   await expect.poll(known).toContain('"nodes":[');
-  node.keeper.stop();
+  node.leaseExpiry.stop();
 }

@@ -8,7 +8,7 @@ import { leastMemory } from "../base/memory-budget.ts";
 import { memoryBytes } from "../base/memory-limit.ts";
 
 /** What a node finds around itself. */
-export interface Around {
+export interface HostDiagnostics {
   /** Measures the disk, for up to a second. */
   readonly host: () => Promise<HostFacts>;
   /** Addresses of other members that this node does not reach. */
@@ -18,7 +18,7 @@ export interface Around {
 }
 
 /** The same, for whoever asks while others do: the disk is tried once for all of them. */
-export function onceAtATime(host: Around["host"]): Around["host"] {
+export function onceAtATime(host: HostDiagnostics["host"]): HostDiagnostics["host"] {
   let running: Promise<HostFacts> | undefined;
   return () => {
     running ??= host().finally(() => {

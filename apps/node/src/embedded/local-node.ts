@@ -3,7 +3,7 @@ import type { SessionAnswer, SessionOperation } from "@quorate/protos/contract";
 import { bytesOf, failureOf, operate } from "@quorate/services/api/operate";
 import { smallBytes } from "@quorate/services/base/byte-budget";
 import { bounded, deadlineOf } from "@quorate/services/base/deadline";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import type { Node } from "@quorate/services/assembly/services";
 import { localWatch } from "./local-watch.ts";
 import { Turns } from "./semaphore.ts";
@@ -13,8 +13,8 @@ const operationsMax = 4_096;
 
 /** A node for callers in its own process: what a session does with a request, without the session. */
 export function localNode(node: Node, url: string): LocalNode & WatchableNode {
-  const { clock, inFlight, patience, requestTimeoutMs } = node;
-  const turns = new Turns(patience, operationsMax);
+  const { clock, inFlight, deadlines, requestTimeoutMs } = node;
+  const turns = new Turns(deadlines, operationsMax);
   return {
     url,
     watch: (target, after) => localWatch(node, target, after),
@@ -23,7 +23,7 @@ export function localNode(node: Node, url: string): LocalNode & WatchableNode {
       const turn = turns.take(endBy);
       if (turn !== undefined && !(await turn)) {
         const detail = `${operationsMax} operations were under way, and none of them ended in time`;
-        return failureOf(node, operation.kind, new EdgeError("OVERLOADED", detail));
+        return failureOf(node, operation.kind, new ServiceError("OVERLOADED", detail));
       }
       try {
         const deadline = deadlineOf(clock, requestTimeoutMs, endBy - clock.now());

@@ -1,14 +1,14 @@
-import type { LocalWatch, Target, Told as ToldLocally } from "@quorate/client/local";
+import type { LocalWatch, Target, WatchNotification as ToldLocally } from "@quorate/client/local";
 import { failureOf } from "@quorate/services/api/operate";
 import type { Node } from "@quorate/services/assembly/services";
-import { type Told, type Watched, beginWatch } from "@quorate/services/watch/watch";
+import { type WatchNotification, type Subscription, beginWatch } from "@quorate/services/watch/watch";
 
 const nothing = { key: "", value: new Uint8Array(0), revision: "", version: 0 };
 const kinds = { put: "PUT", delete: "DELETE", reset: "RESET", synced: "SYNCED", progress: "PROGRESS" } as const;
 
 /** A watch for the program that the node is in: what a stream tells, without the stream. */
 export function localWatch(node: Node, target: Target, after: string): LocalWatch {
-  let watched: Watched | undefined;
+  let watched: Subscription | undefined;
   return {
     close: () => watched?.close(),
     progress: () => watched?.progress(),
@@ -31,7 +31,7 @@ function wanted(target: Target): { machine: string | undefined; name: string | u
   return { machine, name, prefix };
 }
 
-function locally(told: Told): ToldLocally {
+function locally(told: WatchNotification): ToldLocally {
   const { kind, position } = told;
   if (told.kind === "delete") return { ...nothing, kind: "DELETE", key: told.name, position };
   if (told.kind !== "put") return { ...nothing, kind: kinds[kind], position };

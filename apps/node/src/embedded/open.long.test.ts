@@ -164,13 +164,13 @@ describe("a node in a program", () => {
   it("waits for its peers no longer than its signal allows", async () => {
     const entries: LogEntry[] = [];
     const reason = new Error("it took too long");
-    const patience = new AbortController();
+    const deadlines = new AbortController();
     const peers = { a: "http://127.0.0.1:1", b: "http://127.0.0.1:2" };
     const log = (entry: LogEntry): void => {
       entries.push(entry);
-      if (entry.message === "waiting for b") patience.abort(reason);
+      if (entry.message === "waiting for b") deadlines.abort(reason);
     };
-    await expect(openIn("a", { peers, log, signal: patience.signal })).rejects.toBe(reason);
+    await expect(openIn("a", { peers, log, signal: deadlines.signal })).rejects.toBe(reason);
     expect(entries).toContainEqual(expect.objectContaining({ level: "info", node: "a", message: "waiting for b" }));
     // Neither its directory nor anything else of it is in use.
     await openIn("a");

@@ -1,13 +1,13 @@
-import type { Patience } from "@quorate/services/base/deadline-timer";
+import type { DeadlineTimer } from "@quorate/services/base/deadline-timer";
 
 /** Lets so many in at a time, in their order. */
 export class Turns {
-  readonly #patience: Patience;
+  readonly #deadlines: DeadlineTimer;
   #free: number;
   readonly #waiting = new Set<() => void>();
 
-  constructor(patience: Patience, atOnce: number) {
-    this.#patience = patience;
+  constructor(deadlines: DeadlineTimer, atOnce: number) {
+    this.#deadlines = deadlines;
     this.#free = atOnce;
   }
 
@@ -25,7 +25,7 @@ export class Turns {
         forget();
         resolve(true);
       };
-      const forget = this.#patience.until(deadline, () => {
+      const forget = this.#deadlines.until(deadline, () => {
         this.#waiting.delete(come);
         resolve(false);
       });

@@ -8,7 +8,7 @@ import { beginAccess } from "../start/security/start-auth.ts";
 import { newToken, storedToken } from "@quorate/services/auth/caller";
 import { operator } from "@quorate/services/auth/change";
 import { accessRegister, decodeUsers } from "@quorate/services/auth/content";
-import { makeChange } from "../grpc/auth.ts";
+import { updateUsers } from "../grpc/auth.ts";
 import { leaveNote } from "../start/security/auth-recovery-file.ts";
 import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
 import { open } from "./open.ts";
@@ -72,7 +72,7 @@ it("does what a note asks for that is left while an earlier one waits for a majo
   const leave = (user: string) => leaveNote(dir, { kind: "addToken", user, token: storedToken(newToken()) });
   try {
     await writeFile(join(dir, "CURRENT"), "");
-    for (const user of ["ada", "eve"]) await makeChange(node, { kind: "addUser", user, id: user }, operator, 0);
+    for (const user of ["ada", "eve"]) await updateUsers(node, { kind: "addUser", user, id: user }, operator, 0);
     await leave("ada");
     replica.failure = new OperationError("NO_QUORUM", "not-applied", "nobody answers");
     const asked = replica.deadlines.length;
@@ -84,7 +84,7 @@ it("does what a note asks for that is left while an earlier one waits for a majo
     const { users } = decodeUsers(replica.registers.get(accessRegister)?.payload);
     expect(users.map(({ tokens }) => tokens.length)).toEqual([1, 1]);
   } finally {
-    node.keeper.stop();
+    node.leaseExpiry.stop();
     await rm(dir, { recursive: true, force: true });
   }
 });

@@ -19,7 +19,7 @@ import {
   services,
 } from "@quorate/protos/contract";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { EdgeError, type EdgeReason, wireStatus } from "@quorate/services/base/error";
+import { ServiceError, type ErrorReason, wireStatus } from "@quorate/services/base/error";
 import { FakeReplica, fakeNode, memberNamed, stableOf } from "@quorate/services/testing/fake-node.test-support";
 import type { Node } from "@quorate/services/assembly/services";
 import { clusterHandlers } from "./cluster.ts";
@@ -90,7 +90,7 @@ function trailersOf({ metadata }: ServiceError): { reason: unknown; outcome: unk
 }
 
 /** Conventions 3.2, row by row: what we answer. */
-const rows: readonly (readonly [EdgeReason, status, number])[] = [
+const rows: readonly (readonly [ErrorReason, status, number])[] = [
   ["NO_QUORUM", status.UNAVAILABLE, 503],
   ["NOT_READY", status.UNAVAILABLE, 503],
   ["DRAINING", status.UNAVAILABLE, 503],
@@ -220,7 +220,7 @@ describe("a failed call", () => {
     });
   });
 
-  it.each<[string, object, EdgeReason]>([
+  it.each<[string, object, ErrorReason]>([
     ["an empty key", { key: "" }, "INVALID_ARGUMENT"],
     ["a key of 1025 bytes", { key: "k".repeat(1_025) }, "INVALID_ARGUMENT"],
     ["a key of 342 three-byte letters", { key: "€".repeat(342) }, "INVALID_ARGUMENT"],
@@ -245,7 +245,7 @@ describe("a failed call", () => {
 
   it("before the store is open is NOT_READY", async () => {
     const replica = () => {
-      throw new EdgeError("NOT_READY", "n1 is starting");
+      throw new ServiceError("NOT_READY", "n1 is starting");
     };
     const { get, list } = await serve(fakeNode(new FakeReplica(), { replica }));
     for (const call of [get({ key: "k" }), list({})]) {

@@ -10,7 +10,7 @@ import { type SessionOperation, encodeErrorDetails, errorDetailsKey, isMalformed
 import type { TraceHeaders } from "@quorate/services/base/tracing";
 import { nodeFor } from "@quorate/services/api/view";
 import { bounded, deadlineOf } from "@quorate/services/base/deadline";
-import { EdgeError, edgeErrorOf, wireStatus } from "@quorate/services/base/error";
+import { ServiceError, serviceErrorOf, wireStatus } from "@quorate/services/base/error";
 import type { Node } from "@quorate/services/assembly/services";
 import { header } from "./header.ts";
 import { operate } from "@quorate/services/api/operate";
@@ -99,7 +99,7 @@ export function serverStream<Request, Response>(
 
 /** An error as grpc-js sends it: code, message, and the trailers that name reason and outcome. */
 export function errorResponse(node: Node, method: string, thrown: unknown): ServerErrorResponse {
-  const error = edgeErrorOf(thrown, (errorId, cause) =>
+  const error = serviceErrorOf(thrown, (errorId, cause) =>
     node.log.error({ err: cause, errorId, method }, "internal error"),
   );
   const { code } = wireStatus[error.reason];
@@ -125,12 +125,12 @@ function requestOf<Request>({
   if (isMalformed(request)) throw malformedError(request.malformed);
   if (metadata.get("idempotency-key").length === 0) return request;
   const detail = "idempotency-key is not supported as metadata; call KV.TxnOnce or Lease.PutOnce";
-  throw new EdgeError("INVALID_ARGUMENT", detail, { field: "idempotency_key" });
+  throw new ServiceError("INVALID_ARGUMENT", detail, { field: "idempotency_key" });
 }
 
 /** What the sender of a message hears that cannot be decoded. */
-export function malformedError({ message }: Error): EdgeError {
-  return new EdgeError("INVALID_ARGUMENT", `the message cannot be decoded: ${message}`);
+export function malformedError({ message }: Error): ServiceError {
+  return new ServiceError("INVALID_ARGUMENT", `the message cannot be decoded: ${message}`);
 }
 
 function callerMs(call: Pick<ServerUnaryCall<unknown, unknown>, "getDeadline">): number {

@@ -3,7 +3,7 @@ import type { AuthChangeRequestReceived, AuthHandlers, Permission, PermissionRec
 import { levelOf, transactionsLevel } from "@quorate/membership";
 import { unary } from "./adapter.ts";
 import { header } from "./header.ts";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import type { Node } from "@quorate/services/assembly/services";
 import { newToken, storedToken } from "@quorate/services/auth/caller";
 import { type Author, type UsersChange, changeUsers, operator } from "@quorate/services/auth/change";
@@ -15,10 +15,10 @@ import type { Grant, Right } from "@quorate/services/auth/rights";
 export function authHandlers(node: Node): AuthHandlers {
   const { access } = node;
   return {
-    Status: unary(node, async () => ({ header: header(node), enabled: access.roll.users.isEnabled })),
+    Status: unary(node, async () => ({ header: header(node), enabled: access.userIndex.users.isEnabled })),
     WhoAmI: unary(node, async (_, __, own) => {
       const { name = "", roles = [], rights } = own.caller?.known ?? {};
-      const { isEnabled } = access.roll.users;
+      const { isEnabled } = access.userIndex.users;
       return {
         header: header(node),
         enabled: isEnabled,
@@ -47,9 +47,9 @@ export function authHandlers(node: Node): AuthHandlers {
       const isTrusted = caller === undefined || caller.known?.isNode === true;
       const author = isTrusted ? operator : { user: caller.known?.id, token: caller.token };
       try {
-        await makeChange(node, change, author, deadline);
+        await updateUsers(node, change, author, deadline);
       } catch (error) {
-        if (error instanceof EdgeError && error.reason === "PERMISSION_DENIED" && caller !== undefined) {
+        if (error instanceof ServiceError && error.reason === "PERMISSION_DENIED" && caller !== undefined) {
           access.audit.refused({ user: caller.known?.name, from: caller.from(), call: change.kind }, error.reason);
         }
         throw error;
@@ -64,7 +64,7 @@ export function authHandlers(node: Node): AuthHandlers {
 }
 
 /** Makes a change of the users, by one compare-and-set. */
-export async function makeChange(
+export async function updateUsers(
   node: Node,
   change: UsersChange,
   author: Author | typeof operator,
@@ -74,11 +74,11 @@ export async function makeChange(
   const { cluster = "", configuration } = replica.status();
   if (change.kind === "enable" && configuration !== undefined && levelOf(configuration) < transactionsLevel) {
     const detail = "a member may run a release that asks nobody who he is; run `quorate upgrade` first";
-    throw new EdgeError("MEMBER_OUTDATED", detail);
+    throw new ServiceError("MEMBER_OUTDATED", detail);
   }
   const facts = { cluster, level: configuration === undefined ? 0 : levelOf(configuration) };
   const freshKey = randomBytes(32).toString("base64url");
-  const { output } = await replica.change<EdgeError | undefined>(
+  const { output } = await replica.change<ServiceError | undefined>(
     accessRegister,
     (current) => {
       try {
@@ -87,7 +87,7 @@ export async function makeChange(
         if (after === before) return { kind: "keep", output: undefined };
         return { kind: "write", payload: encodeUsers(after), output: undefined };
       } catch (error) {
-        if (error instanceof EdgeError) return { kind: "keep", output: error };
+        if (error instanceof ServiceError) return { kind: "keep", output: error };
         throw error;
       }
     },
@@ -114,7 +114,7 @@ function changeIn(request: AuthChangeRequestReceived, token: string): UsersChang
   if (deleteRole !== undefined) return { kind: "deleteRole", role: deleteRole };
   if (grant) return { kind: "grant", role: grant.role, grant: grantIn(grant.permission) };
   if (revoke) return { kind: "revoke", role: revoke.role, grant: grantIn(revoke.permission) };
-  throw new EdgeError("INVALID_ARGUMENT", "the request has no change that this node knows", { field: "change" });
+  throw new ServiceError("INVALID_ARGUMENT", "the request has no change that this node knows", { field: "change" });
 }
 
 function grantIn(permission: PermissionReceived | null): Grant {

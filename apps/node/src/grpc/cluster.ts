@@ -12,7 +12,7 @@ import {
   changeMembers,
   runningChange,
 } from "@quorate/services/cluster/membership";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import { type Node, knownMembership } from "@quorate/services/assembly/services";
 import { serverStream, unary } from "./adapter.ts";
 import { header, wireMember, wireMembersOf, wireProgress } from "./header.ts";
@@ -94,7 +94,7 @@ function optionsOf(received: ChangeOptionsReceived | null): ChangeOptions {
   if (text === undefined) return { expectedEpoch: undefined, dryRun, allowDegraded };
   const expectedEpoch = safeInteger(text);
   if (expectedEpoch === undefined) {
-    throw new EdgeError("INVALID_ARGUMENT", `${text} is not an epoch`, { field: "expected_epoch" });
+    throw new ServiceError("INVALID_ARGUMENT", `${text} is not an epoch`, { field: "expected_epoch" });
   }
   return { expectedEpoch, dryRun, allowDegraded };
 }

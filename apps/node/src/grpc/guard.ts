@@ -10,14 +10,14 @@ import type {
 } from "@grpc/grpc-js";
 import { isMalformed } from "@quorate/protos/contract";
 import { errorResponse } from "./adapter.ts";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import type { Node } from "@quorate/services/assembly/services";
 import type { PeerVerification } from "../net/tls/settings.ts";
 import type { Credentials } from "@quorate/services/auth/caller";
 import { nameOnce } from "../net/tls/certified-name.ts";
 import { type Rule, callRules } from "@quorate/services/api/calls";
 import { anyUser } from "@quorate/services/auth/required-permissions";
-import type { Need } from "@quorate/services/auth/rights";
+import type { RequiredPermission } from "@quorate/services/auth/rights";
 import { letIn } from "@quorate/services/api/view";
 
 /** What all kinds of calls of grpc-js have. */
@@ -113,14 +113,14 @@ function admit(
   const unlessUser = verified === "ca" ? [call.getAuthContext().sslPeerCertificate?.subject?.CN ?? []].flat() : [];
   const caller = access.callerWith({ ...credentialsOf(call), isNode, unlessUser });
   letIn(node, call, caller);
-  const need = rule === undefined ? undefined : needOfCall(rule, call.request);
-  if (need?.kind === "nothing") return undefined;
+  const required = rule === undefined ? undefined : needOfCall(rule, call.request);
+  if (required?.kind === "nothing") return undefined;
   const check = (): void => {
     if (access.isOff) return;
     // A new call without a rule is no open door.
-    if (need === undefined) throw new EdgeError("PERMISSION_DENIED", `nobody may call ${path}: it has no rule`);
-    const on = need.kind === "administrator" ? rule?.about?.(call.request as never) : undefined;
-    access.check({ caller, call: path, need, on });
+    if (required === undefined) throw new ServiceError("PERMISSION_DENIED", `nobody may call ${path}: it has no rule`);
+    const on = required.kind === "administrator" ? rule?.about?.(call.request as never) : undefined;
+    access.check({ caller, call: path, required, on });
   };
   // A node is served without a quorum, but if there is one, it tells whether the certificate is a user's.
   const isLocal = isNode || rule?.isLocal?.(call.request as never) === true;
@@ -133,8 +133,8 @@ function admit(
 }
 
 /** What cannot be read is refused by its handler, to any user. */
-function needOfCall({ need }: Rule, request: unknown): Need {
-  return typeof request === "object" && request !== null && isMalformed(request) ? anyUser : need(request as never);
+function needOfCall({ required }: Rule, request: unknown): RequiredPermission {
+  return typeof request === "object" && request !== null && isMalformed(request) ? anyUser : required(request as never);
 }
 
 function credentialsOf(call: Call): Credentials {

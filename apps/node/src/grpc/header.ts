@@ -1,6 +1,6 @@
 import type { Link, Member, Progress } from "@quorate/membership";
 import type { ChangeProgress, Member as WireMember, ResponseHeader } from "@quorate/protos/contract";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import { type Header, type Node, headerOf } from "@quorate/services/assembly/services";
 
 /** The header of every answer. */
@@ -13,7 +13,7 @@ export function knownHeader(node: Node): Header | undefined {
   try {
     return headerOf(node);
   } catch (error) {
-    if (error instanceof EdgeError) return undefined;
+    if (error instanceof ServiceError) return undefined;
     throw error;
   }
 }

@@ -5,7 +5,7 @@ import {
   txnOf,
   txnResponseOf,
 } from "@quorate/protos/contract";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import type { Node } from "@quorate/services/assembly/services";
 import { transactOnce } from "@quorate/services/idempotency/idempotency";
 import { transact } from "@quorate/services/txn/txn";
@@ -27,7 +27,7 @@ export function kvHandlers(node: Node): KVHandlers {
     }),
     TxnOnce: unary(node, async ({ idempotencyKey, txn }, deadline, own) => {
       if (txn === null)
-        throw new EdgeError("INVALID_ARGUMENT", "there is no transaction to be done once", { field: "txn" });
+        throw new ServiceError("INVALID_ARGUMENT", "there is no transaction to be done once", { field: "txn" });
       const answer = await transactOnce(own, idempotencyKey, txnOf(txn), deadline);
       return { header: header(node), ...txnResponseOf(answer) };
     }),

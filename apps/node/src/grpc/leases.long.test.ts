@@ -28,7 +28,7 @@ beforeEach(async () => {
   onTestFinished(async () => {
     client.close();
     other.close();
-    node.keeper.stop();
+    node.leaseExpiry.stop();
     await server.stop(1_000);
   });
 });
@@ -75,7 +75,7 @@ describe("a lease", () => {
     expect([first.version, second.version]).toEqual([1, 2]);
     expect((await client.get("a"))?.revision).toBe(second.revision);
     expect(await idsOf(client.leases.list())).toEqual([]);
-    expect(node.keeper.leases).toBe(1);
+    expect(node.leaseExpiry.leases).toBe(1);
   });
 
   it("that somebody renewed is not ended by whoever saw it before", async () => {

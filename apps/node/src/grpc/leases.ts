@@ -6,13 +6,13 @@ import {
   safeInteger,
 } from "@quorate/protos/contract";
 import { grantLease, listLeases, renewLease, revokeLease, showLease } from "@quorate/services/leases/lease";
-import { type Life, putWithLease } from "@quorate/services/leases/put";
+import { type Expiry, putWithLease } from "@quorate/services/leases/put";
 import { acquireLock, holderOf, releaseLock } from "@quorate/services/leases/lock";
 import { putWithLeaseOnce } from "@quorate/services/idempotency/idempotency";
 import { isRestricted } from "@quorate/services/leases/permissions";
-import { keyNeed } from "@quorate/services/auth/required-permissions";
+import { keyPermission } from "@quorate/services/auth/required-permissions";
 import { allow } from "@quorate/services/api/operation";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import type { Node } from "@quorate/services/assembly/services";
 import { unary } from "./adapter.ts";
 import { header } from "./header.ts";
@@ -41,7 +41,7 @@ export function leaseHandlers(node: Node): LeaseHandlers {
       return { header: header(node), ...(await putWithLease(own, { key, value, life: lifeIn(request) }, deadline)) };
     }),
     PutOnce: unary(node, async ({ idempotencyKey, put }, deadline, own) => {
-      if (put === null) throw new EdgeError("INVALID_ARGUMENT", "put is required", { field: "put" });
+      if (put === null) throw new ServiceError("INVALID_ARGUMENT", "put is required", { field: "put" });
       const write = { key: put.key, value: put.value, life: lifeIn(put) };
       const { version, created } = await putWithLeaseOnce(own, idempotencyKey, write, deadline);
       return { header: header(node), version, created };
@@ -68,7 +68,7 @@ export function lockHandlers(node: Node): LockHandlers {
     Holder: waiting(node, async ({ name, otherThan, waitMs }, deadline, own, cancelled) => {
       const known = otherThan === undefined ? undefined : integer("other_than", otherThan);
       const holder = await holderOf(node, { name, otherThan: known }, untilOf(waitMs, deadline), cancelled);
-      allow(own, "lock holder", keyNeed("read", name));
+      allow(own, "lock holder", keyPermission("read", name));
       // Any user who knows the id of a lease without an owner can revoke it.
       return { header: header(node), ...holder, lease: isRestricted(own) ? "" : holder.lease };
     }),
@@ -95,14 +95,14 @@ function waiting<Request, Response>(
   };
 }
 
-function lifeIn({ life, lease, ttlMs }: LeasePutRequestReceived): Life {
+function lifeIn({ life, lease, ttlMs }: LeasePutRequestReceived): Expiry {
   if (life === "lease" && lease !== undefined) return { lease };
   if (life === "ttlMs" && ttlMs !== undefined) return { ttlMs: integer("ttl_ms", ttlMs) };
-  throw new EdgeError("INVALID_ARGUMENT", "a lease, or a time to live, is missing", { field: "life" });
+  throw new ServiceError("INVALID_ARGUMENT", "a lease, or a time to live, is missing", { field: "life" });
 }
 
 function integer(field: string, text: string): number {
   const found = safeInteger(text);
-  if (found === undefined) throw new EdgeError("INVALID_ARGUMENT", `${text} is too much for ${field}`, { field });
+  if (found === undefined) throw new ServiceError("INVALID_ARGUMENT", `${text} is too much for ${field}`, { field });
   return found;
 }

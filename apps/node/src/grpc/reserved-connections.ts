@@ -1,6 +1,6 @@
 import { type ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
 import type { Crowd } from "../net/connection-limiter.ts";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import type { Node } from "@quorate/services/assembly/services";
 import { errorResponse } from "./adapter.ts";
 
@@ -10,7 +10,10 @@ export function refuseAllBut(paths: readonly string[], node: Node, crowd: Crowd)
     if (paths.includes(path)) crowd.keep(call.getPeer());
     else {
       call.start = () => {
-        const error = new EdgeError("OVERLOADED", `${node.name} has too many connections; use another node, or fewer`);
+        const error = new ServiceError(
+          "OVERLOADED",
+          `${node.name} has too many connections; use another node, or fewer`,
+        );
         const { details = "", metadata = null } = errorResponse(node, path, error);
         call.sendStatus({ code: status.RESOURCE_EXHAUSTED, details, metadata });
       };

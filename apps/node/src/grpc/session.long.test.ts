@@ -17,7 +17,7 @@ import {
 } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
 import type { Node } from "@quorate/services/assembly/services";
 import { Sessions } from "./sessions.ts";
@@ -380,7 +380,7 @@ describe("a session", () => {
 
   it("answers without a header while the node is starting", async () => {
     const replica = (): never => {
-      throw new EdgeError("NOT_READY", "starting");
+      throw new ServiceError("NOT_READY", "starting");
     };
     const { caller } = await serve(fakeNode(new FakeReplica(), { replica }));
     caller.send(put(1));

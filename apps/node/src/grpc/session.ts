@@ -1,8 +1,8 @@
 import type { ServerDuplexStream } from "@grpc/grpc-js";
 import { type SessionAnswer, type SessionOperation, type SessionResult, readRequests } from "@quorate/protos/contract";
 import { smallBytes } from "@quorate/services/base/byte-budget";
-import { graceMs, overdueError, patienceOf } from "@quorate/services/base/deadline";
-import { EdgeError } from "@quorate/services/base/error";
+import { graceMs, overdueError, timeoutOf } from "@quorate/services/base/deadline";
+import { ServiceError } from "@quorate/services/base/error";
 import type { Node } from "@quorate/services/assembly/services";
 import { errorResponse, malformedError } from "./adapter.ts";
 import { operateFor } from "@quorate/services/api/operation";
@@ -105,7 +105,7 @@ export class Session {
           traceparent,
           tracestate,
           heldBytes: 0,
-          deadline: time + patienceOf(requestTimeoutMs, callerMs),
+          deadline: time + timeoutOf(requestTimeoutMs, callerMs),
         };
       });
       // After a pause one more message may come that was under way.
@@ -227,8 +227,8 @@ export class Session {
   }
 }
 
-function noOperation(): EdgeError {
-  return new EdgeError("INVALID_ARGUMENT", "the request has no operation that this node knows");
+function noOperation(): ServiceError {
+  return new ServiceError("INVALID_ARGUMENT", "the request has no operation that this node knows");
 }
 
 /**

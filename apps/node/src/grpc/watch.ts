@@ -11,9 +11,9 @@ import {
 import { nodeFor } from "@quorate/services/api/view";
 import { watchFor } from "@quorate/services/watch/authorized-watch";
 import { smallBytes } from "@quorate/services/base/byte-budget";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import type { Node } from "@quorate/services/assembly/services";
-import type { Told, Watched } from "@quorate/services/watch/watch";
+import type { WatchNotification, Subscription } from "@quorate/services/watch/watch";
 import { errorResponse, malformedError } from "./adapter.ts";
 import { knownHeader } from "./header.ts";
 import { failureOf } from "@quorate/services/api/operate";
@@ -39,7 +39,7 @@ class WatchStream {
   readonly #node: Node;
   readonly #call: Stream;
   #leave: () => void = () => {};
-  readonly #watches = new Map<number, Watched>();
+  readonly #watches = new Map<number, Subscription>();
   /** Those of whose progress the caller wants to hear. The replica tells all of it now and then, thousands at once. */
   readonly #asked = new Set<number>();
   #told: WatchTold[] = [];
@@ -85,7 +85,7 @@ class WatchStream {
       if (create) this.#create(create);
       else if (cancel !== undefined) this.#cancel(cancel);
       else if (progress !== undefined) this.#ask(progress);
-      else throw new EdgeError("INVALID_ARGUMENT", "the request has nothing in it that this node knows");
+      else throw new ServiceError("INVALID_ARGUMENT", "the request has nothing in it that this node knows");
     } catch (error) {
       this.#flush();
       this.#refuse(error);
@@ -100,10 +100,10 @@ class WatchStream {
 
   #create(request: WatchCreateReceived): void {
     const { id, keysOnly, after, machine, key, prefix } = request;
-    if (this.#watches.has(id)) throw new EdgeError("INVALID_ARGUMENT", `this stream has a watch ${id} already`);
+    if (this.#watches.has(id)) throw new ServiceError("INVALID_ARGUMENT", `this stream has a watch ${id} already`);
     try {
       if (request.target === undefined) {
-        throw new EdgeError("INVALID_ARGUMENT", "give what to watch: a key, a prefix or a machine", {
+        throw new ServiceError("INVALID_ARGUMENT", "give what to watch: a key, a prefix or a machine", {
           field: "target",
         });
       }
@@ -129,7 +129,7 @@ class WatchStream {
   }
 
   /** Never rejects. */
-  async #tellAll(id: number, watched: Watched): Promise<void> {
+  async #tellAll(id: number, watched: Subscription): Promise<void> {
     try {
       for (;;) {
         if (this.#unreadBytes + this.#toldBytes >= unreadBytesMax) await this.#room();
@@ -148,7 +148,7 @@ class WatchStream {
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
-  #tell(id: number, told: Told): void {
+  #tell(id: number, told: WatchNotification): void {
     const event = wireEvent(told);
     const last = this.#told.at(-1);
     if (last?.id === id) last.events?.push(event);
@@ -230,7 +230,7 @@ class WatchStream {
   }
 }
 
-function wireEvent(told: Told): WatchEvent {
+function wireEvent(told: WatchNotification): WatchEvent {
   switch (told.kind) {
     case "put": {
       const { name: key, value, revision, version, position } = told;

@@ -1,6 +1,6 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { bounded } from "@quorate/services/base/deadline";
-import { edgeErrorOf } from "@quorate/services/base/error";
+import { serviceErrorOf } from "@quorate/services/base/error";
 import type { Node } from "@quorate/services/assembly/services";
 import { connectionOf, isSafe } from "./connection.ts";
 import { checkDigest } from "./digest.ts";
@@ -42,7 +42,7 @@ function traced<Result>(
 export function sendThrown(node: Node, reply: FastifyReply, thrown: unknown): FastifyReply {
   if (thrown instanceof HttpError) return sendHttpError(reply, thrown);
   const { method, url } = reply.request;
-  const error = edgeErrorOf(thrown, (errorId, cause) =>
+  const error = serviceErrorOf(thrown, (errorId, cause) =>
     node.log.error({ err: cause, errorId, method, url }, "internal error"),
   );
   return sendEdgeError(reply, error);

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import type { FastifyInstance } from "fastify";
 import type { Crowd } from "../net/connection-limiter.ts";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import type { Node } from "@quorate/services/assembly/services";
 
 /** Whether a node is well is told as long as there is any place at all. */
@@ -24,7 +24,7 @@ export function limitConnections(server: FastifyInstance, node: Node, crowd: Cro
     if (spare.size === 0 || !spare.has(remoteOf(raw.socket))) return;
     reply.header("connection", "close");
     if (always.has(raw.url ?? "")) return;
-    throw new EdgeError("OVERLOADED", `${node.name} has too many connections; use another node, or fewer`);
+    throw new ServiceError("OVERLOADED", `${node.name} has too many connections; use another node, or fewer`);
   });
 }
 

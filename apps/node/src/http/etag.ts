@@ -1,4 +1,4 @@
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import type { Condition } from "@quorate/services/kv/kv";
 
 /** The conditional headers of a request, as they came. */
@@ -56,7 +56,7 @@ function parseTags(header: string, text: string): Tags {
   if (wrong !== undefined || !text.includes('"')) {
     const shown = (wrong ?? text.trim()).replaceAll("\0", '"…"') || "nothing";
     const problem = `${header}: ${shown} is not an entity tag; write it in double quotes, as ETag has it`;
-    throw new EdgeError("INVALID_ARGUMENT", problem, { field: header });
+    throw new ServiceError("INVALID_ARGUMENT", problem, { field: header });
   }
   return [...text.matchAll(tag)].map(([, weak, value = ""]) => ({ weak: weak !== undefined, value }));
 }

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import type { FastifyInstance, FastifyRequest } from "fastify";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import type { Node } from "@quorate/services/assembly/services";
 import { certifiedName } from "../net/tls/certified-name.ts";
 import type { Credentials } from "@quorate/services/auth/caller";
@@ -17,13 +17,13 @@ export function guardRoutes(server: FastifyInstance, node: Node): void {
     if (request.is404 || (access.isOff && rule?.isLong !== true)) return;
     const caller = nodeFor(node, request).caller ?? access.callerWith(credentialsOf(request));
     letIn(node, request, caller);
-    const need = rule?.need(request);
-    if (need?.kind === "nothing") return;
+    const required = rule?.required(request);
+    if (required?.kind === "nothing") return;
     await (rule?.isLocal === true ? access.heardIfAnybodyIs() : access.heard());
     if (access.isOff) return;
     const call = `${request.method} ${request.routeOptions.url}`;
-    if (need === undefined) throw new EdgeError("PERMISSION_DENIED", `nobody may call ${call}: it has no rule`);
-    access.check({ caller, call, need });
+    if (required === undefined) throw new ServiceError("PERMISSION_DENIED", `nobody may call ${call}: it has no rule`);
+    access.check({ caller, call, required });
   };
   server.addHook("onRequest", admit);
   // A body may have taken an hour, in which users were enabled or a right was taken away.

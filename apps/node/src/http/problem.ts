@@ -1,5 +1,5 @@
 import type { FastifyReply } from "fastify";
-import { type EdgeError, type EdgeReason, wireStatus } from "@quorate/services/base/error";
+import { type ServiceError, type ErrorReason, wireStatus } from "@quorate/services/base/error";
 import { entityTag } from "./etag.ts";
 
 /** The content type of every error (RFC 9457). */
@@ -41,7 +41,7 @@ export function malformedPath(): HttpError {
 }
 
 /** Answers with an operation's error; where it tells the key's revision, that is the entity tag. */
-export function sendEdgeError(reply: FastifyReply, error: EdgeError): FastifyReply {
+export function sendEdgeError(reply: FastifyReply, error: ServiceError): FastifyReply {
   const { http, retryAfterSeconds } = wireStatus[error.reason];
   const revision = error.metadata["currentRevision"];
   if (revision !== undefined) reply.header("etag", entityTag(revision));
@@ -51,7 +51,7 @@ export function sendEdgeError(reply: FastifyReply, error: EdgeError): FastifyRep
 }
 
 /** The refusal of a machine is JSON of its own; everything else is small texts. */
-function factsOf({ reason, metadata }: EdgeError): object {
+function factsOf({ reason, metadata }: ServiceError): object {
   const { code, details } = metadata;
   if (reason === "REJECTED_BY_TRANSITION" && code !== undefined) {
     return { refusal: { code, ...(details === undefined ? {} : { details: JSON.parse(details) }) } };
@@ -67,7 +67,7 @@ export function sendHttpError(reply: FastifyReply, error: HttpError): FastifyRep
 function sendProblem(
   reply: FastifyReply,
   status: number,
-  reason: EdgeReason | HttpError["reason"],
+  reason: ErrorReason | HttpError["reason"],
   detail: string,
   outcome: string,
   facts: object = {},

@@ -1,5 +1,5 @@
 import type { FastifyRequest } from "fastify";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import { UnitError, parseDurationMs } from "@quorate/services/base/units";
 
 /** Answers a parameter by its name; undefined for one that is not given, or empty. */
@@ -12,7 +12,7 @@ export function parametersOf({ query, url }: FastifyRequest): Parameters {
     const value = given[name];
     if (value === undefined || value === "") return undefined;
     if (typeof value === "string") return value;
-    throw new EdgeError("INVALID_ARGUMENT", `${name} is given more than once`, { field: name });
+    throw new ServiceError("INVALID_ARGUMENT", `${name} is given more than once`, { field: name });
   };
 }
 
@@ -27,7 +27,7 @@ export function durationIn(name: string, text: string): number {
     return parseDurationMs(text);
   } catch (error) {
     if (!(error instanceof UnitError)) throw error;
-    throw new EdgeError("INVALID_ARGUMENT", error.message, { field: name });
+    throw new ServiceError("INVALID_ARGUMENT", error.message, { field: name });
   }
 }
 
@@ -42,7 +42,7 @@ export function isTrueIn(request: FastifyRequest, name: string): boolean {
   const text = given.join(" and ");
   if (text === "true" || (text === "" && given.length === 1)) return true;
   if (text === "false" || text === "") return false;
-  throw new EdgeError("INVALID_ARGUMENT", `${name} is true or false, not ${JSON.stringify(text)}`, { field: name });
+  throw new ServiceError("INVALID_ARGUMENT", `${name} is true or false, not ${JSON.stringify(text)}`, { field: name });
 }
 
 /** Every value of a parameter that may be given more than once. */
@@ -57,6 +57,6 @@ function checkEscapes(url: string): void {
     decodeURIComponent(url);
   } catch {
     const detail = "the query is not valid percent-encoded UTF-8; write a % itself as %25";
-    throw new EdgeError("INVALID_ARGUMENT", detail);
+    throw new ServiceError("INVALID_ARGUMENT", detail);
   }
 }

@@ -5,24 +5,24 @@ import {
   administrator,
   anyUser,
   anyWriter,
-  keyNeed,
-  listNeed,
-  machineNeed,
+  keyPermission,
+  listPermission,
+  machinePermission,
   nothing,
-  rangeNeed,
+  rangePermission,
 } from "@quorate/services/auth/required-permissions";
-import type { Need, Right } from "@quorate/services/auth/rights";
+import type { RequiredPermission, Right } from "@quorate/services/auth/rights";
 
 /** What a request needs, by its method and what its address names. */
 export interface RouteRule {
-  readonly need: (request: FastifyRequest) => Need;
+  readonly required: (request: FastifyRequest) => RequiredPermission;
   /** See `Rule` of the calls of gRPC. */
   readonly isLocal?: true;
   /** It goes on telling, or waits: who calls matters even if users are enabled only then. */
   readonly isLong?: true;
 }
 
-const anybody: RouteRule = { need: () => nothing };
+const anybody: RouteRule = { required: () => nothing };
 
 /** Every route of the HTTP server. What is not here is refused while users are enabled. */
 export const routeRules: ReadonlyMap<string, RouteRule> = new Map<string, RouteRule>([
@@ -32,26 +32,29 @@ export const routeRules: ReadonlyMap<string, RouteRule> = new Map<string, RouteR
   // The files of the page are those of the package; whatever it shows it asks for.
   ["/ui", anybody],
   ["/ui/*", anybody],
-  ["/metrics", { need: () => anyUser, isLocal: true }],
-  ["/v1/status", { need: () => anyUser, isLocal: true }],
-  ["/v1/members", { need: () => anyUser, isLocal: true }],
-  ["/v1/registers", { need: registersNeed, isLocal: true }],
-  ["/v1/kv", { need: (request) => listNeed(allIn(request, "key"), prefixIn(request)) }],
-  ["/v1/kv/*", { need: (request) => keyNeed(isReading(request) ? "read" : "write", keyOf(request)) }],
+  ["/metrics", { required: () => anyUser, isLocal: true }],
+  ["/v1/status", { required: () => anyUser, isLocal: true }],
+  ["/v1/members", { required: () => anyUser, isLocal: true }],
+  ["/v1/registers", { required: registersNeed, isLocal: true }],
+  ["/v1/kv", { required: (request) => listPermission(allIn(request, "key"), prefixIn(request)) }],
+  ["/v1/kv/*", { required: (request) => keyPermission(isReading(request) ? "read" : "write", keyOf(request)) }],
   // Decided by the watch, again and again.
-  ["/v1/watch", { need: () => anyUser, isLong: true }],
-  ["/v1/machines/:machine", { need: (request) => rangeNeed(nameIn(request, "machine"), prefixIn(request)) }],
-  ["/v1/machines/:machine/:id", { need: (request) => instanceNeed(isReading(request) ? "read" : "write", request) }],
-  ["/v1/machines/:machine/:id/alarms", { need: (request) => instanceNeed("read", request) }],
-  ["/v1/machines/:machine/:id/execute", { need: (request) => instanceNeed("execute", request) }],
+  ["/v1/watch", { required: () => anyUser, isLong: true }],
+  ["/v1/machines/:machine", { required: (request) => rangePermission(nameIn(request, "machine"), prefixIn(request)) }],
+  [
+    "/v1/machines/:machine/:id",
+    { required: (request) => instanceNeed(isReading(request) ? "read" : "write", request) },
+  ],
+  ["/v1/machines/:machine/:id/alarms", { required: (request) => instanceNeed("read", request) }],
+  ["/v1/machines/:machine/:id/execute", { required: (request) => instanceNeed("execute", request) }],
   // Decided by the route, which reads the body.
-  ["/v1/txn", { need: () => anyUser }],
-  ["/v1/leases", { need: (request) => (isReading(request) ? administrator : anyWriter) }],
-  ["/v1/leases/:name", { need: (request) => (isReading(request) ? anyUser : anyWriter) }],
-  ["/v1/leases/:name/keep-alive", { need: () => anyWriter }],
-  ["/v1/locks/:name", { need: (request) => keyNeed("read", nameIn(request, "name")) }],
-  ["/v1/locks/:name/acquire", { need: (request) => keyNeed("write", nameIn(request, "name")), isLong: true }],
-  ["/v1/locks/:name/release", { need: (request) => keyNeed("write", nameIn(request, "name")) }],
+  ["/v1/txn", { required: () => anyUser }],
+  ["/v1/leases", { required: (request) => (isReading(request) ? administrator : anyWriter) }],
+  ["/v1/leases/:name", { required: (request) => (isReading(request) ? anyUser : anyWriter) }],
+  ["/v1/leases/:name/keep-alive", { required: () => anyWriter }],
+  ["/v1/locks/:name", { required: (request) => keyPermission("read", nameIn(request, "name")) }],
+  ["/v1/locks/:name/acquire", { required: (request) => keyPermission("write", nameIn(request, "name")), isLong: true }],
+  ["/v1/locks/:name/release", { required: (request) => keyPermission("write", nameIn(request, "name")) }],
 ]);
 
 function isReading({ method }: FastifyRequest): boolean {
@@ -66,11 +69,11 @@ function prefixIn(request: FastifyRequest): string {
   return parametersOf(request)("prefix") ?? "";
 }
 
-function instanceNeed(right: Right, request: FastifyRequest): Need {
-  return machineNeed(right, nameIn(request, "machine"), nameIn(request, "id"));
+function instanceNeed(right: Right, request: FastifyRequest): RequiredPermission {
+  return machinePermission(right, nameIn(request, "machine"), nameIn(request, "id"));
 }
 
 /** Who looks after some keys may look at their registers. */
-function registersNeed(request: FastifyRequest): Need {
+function registersNeed(request: FastifyRequest): RequiredPermission {
   return { kind: "each", wanted: [{ right: "admin", on: prefixIn(request), isWhole: true }] };
 }

@@ -6,7 +6,7 @@ import { defineMachine } from "@quorate/machine";
 import { services } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { ringAlarm } from "@quorate/services/alarms/fire";
+import { fireAlarm } from "@quorate/services/alarms/fire";
 import { processClock } from "../base/clock.ts";
 import { alarmsIn } from "@quorate/services/transitions/tag";
 import { lockIn } from "@quorate/services/leases/content";
@@ -15,7 +15,7 @@ import { changeUsers, operator } from "@quorate/services/auth/change";
 import { accessRegister, decodeUsers, encodeUsers, nobody } from "@quorate/services/auth/content";
 import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
 import type { Grant } from "@quorate/services/auth/rights";
-import { Roll } from "@quorate/services/auth/user-index";
+import { UserIndex } from "@quorate/services/auth/user-index";
 import { watchFor } from "@quorate/services/watch/authorized-watch";
 
 const reminder = defineMachine({
@@ -151,7 +151,7 @@ describe("a change of the users", () => {
     await change({ kind: "addUser", user: "ada", id: "another" });
     await change({ kind: "giveRole", user: "ada", role: "ada" });
     await expect(ada.get("app/1")).rejects.toEqual(refused("UNAUTHENTICATED"));
-    if (alarm !== undefined) await ringAlarm(node, register, { name: "soon", ...alarm });
+    if (alarm !== undefined) await fireAlarm(node, register, { name: "soon", ...alarm });
     expect(alarms()).toEqual({});
     expect(JSON.parse(Buffer.from(replica.registers.get(register)?.payload ?? []).toString())).toEqual({ rung: 0 });
   });
@@ -179,7 +179,7 @@ describe("a change of the users", () => {
     await program.machine("reminder", "1").execute("set");
     const register = "machine/reminder/1";
     const [alarm] = Object.values(alarmsIn(replica.registers.get(register)?.tag));
-    if (alarm !== undefined) await ringAlarm(node, register, { name: "soon", ...alarm });
+    if (alarm !== undefined) await fireAlarm(node, register, { name: "soon", ...alarm });
     expect(JSON.parse(Buffer.from(replica.registers.get(register)?.payload ?? []).toString())).toEqual({ rung: 1 });
   });
 
@@ -300,8 +300,8 @@ describe("whatever takes long", () => {
     const hash = hashOf("pass");
     const members = new Set(["store-2"]);
     const users = { ...nobody, isEnabled: true, nodes: [{ store: "store-2", hash }] };
-    const roll = new Roll(users, (_, store = "") => members.has(store));
-    const caller = new Caller(() => roll, {
+    const userIndex = new UserIndex(users, (_, store = "") => members.has(store));
+    const caller = new Caller(() => userIndex, {
       authorization: "Bearer pass",
       certified: () => undefined,
       from: () => "there",

@@ -29,7 +29,7 @@ describe("an operation with an idempotency key", () => {
     expect(first).toMatchObject({ kind: "execute", outputJson: "1", version: 1 });
     expect([await add("one"), (await add("two")).outputJson, await add("one")]).toEqual([first, "2", first]);
     expect(Buffer.from(replica.registers.get("machine/counter/a")?.payload ?? []).toString()).toBe("2");
-    expect(node.keeper.leases).toBe(2);
+    expect(node.leaseExpiry.leases).toBe(2);
   });
 
   it("that was rejected stays rejected, even once it would succeed", async () => {
@@ -68,7 +68,7 @@ describe("an operation with an idempotency key", () => {
     await add("one");
     await add("two");
     await expect(add("three")).rejects.toHaveProperty("metadata", { code: "FULL" });
-    expect(node.keeper.leases).toBe(2);
+    expect(node.leaseExpiry.leases).toBe(2);
   });
 
   it("is refused if the key was used for another one, and if it is none", async () => {

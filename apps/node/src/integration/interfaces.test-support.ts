@@ -10,7 +10,7 @@ import type { Certificates } from "../net/tls/certificates.ts";
 import { hashOf } from "@quorate/services/auth/caller";
 import { type UsersChange, changeUsers, operator } from "@quorate/services/auth/change";
 import { accessRegister, decodeUsers } from "@quorate/services/auth/content";
-import { makeChange } from "../grpc/auth.ts";
+import { updateUsers } from "../grpc/auth.ts";
 import type { Grant } from "@quorate/services/auth/rights";
 
 /** The token of a user of {@link edgesOf}. */
@@ -24,7 +24,7 @@ export async function edgesOf(
 ) {
   const replica = new FakeReplica();
   const node = fakeNode(replica, changes);
-  const change = (wanted: UsersChange): Promise<void> => makeChange(node, wanted, operator, node.clock.now() + 1_000);
+  const change = (wanted: UsersChange): Promise<void> => updateUsers(node, wanted, operator, node.clock.now() + 1_000);
   const root: Grant = { right: "admin", on: "", isPrefix: true };
   for (const [user, grants] of Object.entries({ root: [root], ...users })) {
     await change({ kind: "addUser", user, id: `id-of-${user}` });
@@ -51,7 +51,7 @@ export async function edgesOf(
   const metrics = createMetrics({ version: "0.0.0", status: () => replica.status(), peers: () => [] });
   const http = createRoutes(node, { metrics, draining: () => false, pageFolder: "/there/is/no/page", crowd });
   onTestFinished(async () => {
-    node.keeper.stop();
+    node.leaseExpiry.stop();
     await Promise.all([grpc.stop(500), http.close()]);
   });
   return { replica, node, http, port, url: `http://127.0.0.1:${port}`, change, enable };

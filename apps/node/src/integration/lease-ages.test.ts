@@ -8,7 +8,7 @@ import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-
 import { deleteKey } from "@quorate/services/kv/kv";
 import { keepAgesIn } from "../start/lease-age-file.ts";
 import { LeaseAges } from "@quorate/services/leases/ages";
-import { Keeper } from "@quorate/services/leases/expiry";
+import { LeaseExpiry } from "@quorate/services/leases/expiry";
 import { endLease, grantLease, renewLease, showLease } from "@quorate/services/leases/lease";
 import { MovedClock } from "@quorate/services/base/manual-clock.test-support";
 import { putWithLease } from "@quorate/services/leases/put";
@@ -86,9 +86,9 @@ it("keeps the ages in the data directory, where they do not prevent the replacem
 
 it("R24: only a keep-alive renews a lease", async () => {
   const [clock, replica] = [new MovedClock(), new FakeReplica()];
-  const keeper = new Keeper(clock);
-  const node = fakeNode(replica, { clock, keeper });
-  replica.attention = { prefix: "time/", stored: (key, current) => keeper.stored(key, current) };
+  const leaseExpiry = new LeaseExpiry(clock);
+  const node = fakeNode(replica, { clock, leaseExpiry });
+  replica.attention = { prefix: "time/", stored: (key, current) => leaseExpiry.stored(key, current) };
   const put = (key: string) => putWithLease(node, { key, value: new Uint8Array(), life: { lease: "l" } }, never);
   const leftMs = async () => (await showLease(node, "l", never)).remainingMs;
   await grantLease(node, { id: "l", ttlMs: 20_000 }, never);

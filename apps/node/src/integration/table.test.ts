@@ -24,7 +24,7 @@ const roles: Readonly<Record<string, readonly Grant[]>> = {
   reader: on("read"),
   writer: on("write"),
   caller: on("execute"),
-  keeper: on("admin"),
+  leaseExpiry: on("admin"),
 };
 const callers = ["nobody", ...Object.keys(roles), "root"];
 

@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { type Logger, pino } from "pino";
 import { beforeAll, describe, expect, it } from "vitest";
-import { Complaints } from "@quorate/services/transitions/failure-log";
+import { FailureLog } from "@quorate/services/transitions/failure-log";
 import { Runner, type Subject } from "./runner.ts";
 
 const execFileAsync = promisify(execFile);
@@ -20,8 +20,8 @@ describe("a process that runs machines", () => {
   const run = (...transitions: readonly string[]) => runIn("a", ...transitions);
 
   beforeAll(async () => {
-    const complaints = new Complaints(log);
-    runner = await Runner.open({ files: [untidy], timeoutMs: patienceMs, operationMs: patienceMs, log, complaints });
+    const failureLog = new FailureLog(log);
+    runner = await Runner.open({ files: [untidy], timeoutMs: patienceMs, operationMs: patienceMs, log, failureLog });
   }, patienceMs);
 
   it("says what is wrong with a result, whatever that leaves behind", async () => {

@@ -2,7 +2,7 @@ import type { Rejection, TransitionRun } from "@quorate/machine";
 import type { Logger } from "../base/log.ts";
 import { formatDurationMs } from "@quorate/services/base/units";
 import { Checks } from "./input-checks.ts";
-import type { Complaints } from "@quorate/services/transitions/failure-log";
+import type { FailureLog } from "@quorate/services/transitions/failure-log";
 import { Helper, type Loaded, memoryBytesMax } from "./machine-process.ts";
 import type { Checked, CheckedText, Done, Job, MachineFacts, Step } from "@quorate/services/transitions/job";
 import { Lane, type Stopped } from "./job-queue.ts";
@@ -49,7 +49,7 @@ export interface RunnerOptions {
   /** How long an operation may take. */
   readonly operationMs: number;
   readonly log: Logger;
-  readonly complaints: Complaints;
+  readonly failureLog: FailureLog;
 }
 
 /**
@@ -63,7 +63,7 @@ export class Runner {
   /** Its process is also the spare one, so that nobody has to wait for a start. */
   readonly #apart: Lane;
   readonly #suspects = new Suspects();
-  readonly #complaints: Complaints;
+  readonly #failureLog: FailureLog;
   /** Nobody is blamed for what stops one of these: each is checked again by itself. */
   readonly #checks = new Checks(async (machine, steps, bornAt) => {
     const client = { isOwn: false, bornAt, blame: () => undefined, isSuspect: () => false };
@@ -79,7 +79,7 @@ export class Runner {
 
   private constructor(options: RunnerOptions, first: Helper, { machines, sources }: Loaded) {
     this.machines = machines;
-    this.#complaints = options.complaints;
+    this.#failureLog = options.failureLog;
     const { operationMs } = options;
     const another = (): Helper => start(options, sources);
     const waste = new Waste();
@@ -211,7 +211,7 @@ export class Runner {
     const isUntried = why === "late" || why === "barred" || why === "start";
     const rejection = { kind: "rejected", message, isMistake: true, isFinal: true, isLate, isUntried } as const;
     // Whoever asked may have given up before. What is barred was heard of.
-    if (!isLate && why !== "barred") this.#complaints.hear({ machine, transition, id }, rejection);
+    if (!isLate && why !== "barred") this.#failureLog.hear({ machine, transition, id }, rejection);
     return rejection;
   }
 }

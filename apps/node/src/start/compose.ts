@@ -8,11 +8,11 @@ import { type HttpServer, createHttpServer } from "../http/server.ts";
 import type { VisitorOptions } from "../http/origin-checks.ts";
 import { accessOf, beginAccess } from "./security/start-auth.ts";
 import { PeerSecurity } from "./security/peer-security.ts";
-import { AlarmClock } from "@quorate/services/alarms/alarm-scheduler";
+import { AlarmScheduler } from "@quorate/services/alarms/alarm-scheduler";
 import { certificateFacts } from "../diagnostics/certificates.ts";
-import { type Around, examineHost, onceAtATime } from "../diagnostics/host.ts";
+import { type HostDiagnostics, examineHost, onceAtATime } from "../diagnostics/host.ts";
 import { trustFacts } from "../diagnostics/security.ts";
-import { Keeper } from "@quorate/services/leases/expiry";
+import { LeaseExpiry } from "@quorate/services/leases/expiry";
 import { Crowd } from "../net/connection-limiter.ts";
 import { type Metrics, createMetrics } from "../telemetry/metrics.ts";
 import { PeerWatch } from "../telemetry/peers.ts";
@@ -20,9 +20,9 @@ import { SlowLog } from "../telemetry/slow-log.ts";
 import { systemRandom } from "../base/random.ts";
 import { type GrpcServer, createGrpcServer } from "../grpc/server.ts";
 import { ByteBudget } from "@quorate/services/base/byte-budget";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import { InFlight } from "@quorate/services/base/in-flight";
-import { Patience } from "@quorate/services/base/deadline-timer";
+import { DeadlineTimer } from "@quorate/services/base/deadline-timer";
 import type { Node } from "@quorate/services/assembly/services";
 import { Watchers } from "@quorate/services/watch/watchers";
 import { packageVersion } from "../cli/commands/version.ts";
@@ -32,7 +32,7 @@ import { peerVerification } from "../net/tls/settings.ts";
 import { parseListenUrl } from "@quorate/services/base/url";
 import { beginWhatIsDue } from "./due.ts";
 import { Exits } from "./exits.ts";
-import { HealthWatch } from "@quorate/services/cluster/health";
+import { HealthMonitor } from "@quorate/services/cluster/health";
 import type { Host } from "./host.ts";
 import { damagedIn } from "./recovery/recovery.ts";
 import { budget, byteBudgets, crowdLimits, transportLimits } from "./settings/limits.ts";
@@ -45,7 +45,7 @@ export interface Parts {
   readonly transport: GrpcTransport;
   readonly grpc: GrpcServer;
   readonly http: HttpServer;
-  readonly health: HealthWatch;
+  readonly health: HealthMonitor;
   readonly exits: Exits;
   readonly certificates: Certificates;
   readonly peerSecurity: PeerSecurity;
@@ -55,7 +55,7 @@ export interface Parts {
 }
 
 /** What is made before the parts. */
-export interface Given extends Pick<Node, "machines" | "complaints" | "clock" | "log" | "tracing"> {
+export interface Given extends Pick<Node, "machines" | "failureLog" | "clock" | "log" | "tracing"> {
   readonly host: Host;
   readonly certificates: Certificates;
 }
@@ -106,7 +106,7 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
   const crowd = new Crowd(crowdLimits(), log);
   const [atGrpc, atHttp] = [options.listen, options.listenHttp].map((url) => url?.secure && certificates);
   const grpc = createGrpcServer(node, transport.service(), crowd, peerServerOptions(transportLimits), atGrpc);
-  const health = new HealthWatch(node, (serving) => {
+  const health = new HealthMonitor(node, (serving) => {
     grpc.setHealth(serving ? "SERVING" : "NOT_SERVING");
     node.watchers.reach(serving, clock.now());
   });
@@ -146,9 +146,9 @@ function nodeOf(
     valueBytesMax: options.valueBytesMax,
     inFlight: new InFlight(),
     watchers: new Watchers(),
-    keeper: new Keeper(clock),
-    alarms: new AlarmClock(clock),
-    patience: new Patience(clock),
+    leaseExpiry: new LeaseExpiry(clock),
+    alarms: new AlarmScheduler(clock),
+    deadlines: new DeadlineTimer(clock),
     arriving: new ByteBudget(clock, budgets.arriving),
     answering: new ByteBudget(clock, budgets.answering),
   };
@@ -164,7 +164,7 @@ function aroundOf(
     readonly peers: PeerWatch;
     readonly status: () => ReturnType<Replica["status"]> | undefined;
   },
-): Around {
+): HostDiagnostics {
   const ownAddress = (): string | undefined => {
     const { configuration, store } = status() ?? {};
     return configuration && membersOf(configuration).find((member) => member.store === store)?.address;
@@ -178,7 +178,7 @@ function aroundOf(
 }
 
 function refuseEarly(name: string): never {
-  throw new EdgeError("NOT_READY", `${name} is starting`);
+  throw new ServiceError("NOT_READY", `${name} is starting`);
 }
 
 /** Every name that leads to this node as far as it knows, and whose pages may use it. */

@@ -1,11 +1,11 @@
-import { ringAlarm } from "@quorate/services/alarms/fire";
+import { fireAlarm } from "@quorate/services/alarms/fire";
 import { endLease, rankOf } from "@quorate/services/leases/lease";
 import type { Node } from "@quorate/services/assembly/services";
 
 /** From now on this node ends leases and rings alarms, if it is a member. */
 export function beginWhatIsDue(node: Node): void {
   const ranking = { rankOf: (register: string) => rankOf(node, register) };
-  node.keeper.begin({
+  node.leaseExpiry.begin({
     ...ranking,
     end: async (register, revision) => {
       const ended = await endLease(node, register, revision, node.clock.now() + node.requestTimeoutMs);
@@ -15,6 +15,6 @@ export function beginWhatIsDue(node: Node): void {
   node.alarms.begin({
     ...ranking,
     time: () => node.replica().time?.(),
-    ring: (register, alarm) => ringAlarm(node, register, alarm),
+    ring: (register, alarm) => fireAlarm(node, register, alarm),
   });
 }

@@ -34,7 +34,7 @@ function removedNode(close: () => Promise<void>): void {
     health: { stop: () => undefined },
     inFlight: new InFlight(),
     watchers: { drain: () => {} },
-    keeper: { stop: () => {} },
+    leaseExpiry: { stop: () => {} },
     alarms: { stop: () => {} },
     transport: { close },
     grpc: { drain: () => {}, stop: () => Promise.resolve() },

@@ -3,7 +3,7 @@ import type { Clock, Failpoint, Replica } from "@quorate/replica";
 import { TlsError } from "@quorate/client/tls";
 import type { Encrypt } from "@quorate/transport-grpc";
 import { ExitCode } from "../base/exit-code.ts";
-import { Complaints } from "@quorate/services/transitions/failure-log";
+import { FailureLog } from "@quorate/services/transitions/failure-log";
 import { inlineMachines } from "@quorate/services/transitions/inline";
 import { openMachines } from "../sandbox/hosted-machines.ts";
 import { listenProblem } from "../net/listen-error.ts";
@@ -51,13 +51,13 @@ export interface RunningNode {
 export async function assemble(options: StartOptions, { definitions, ...others }: Surroundings): Promise<Parts> {
   const { machineFiles: files, requestTimeoutMs: operationMs } = options;
   const { log } = others;
-  const complaints = new Complaints(log);
-  const fromFiles = await openMachines({ files, operationMs, log, complaints });
+  const failureLog = new FailureLog(log);
+  const fromFiles = await openMachines({ files, operationMs, log, failureLog });
   const machines = new Map([...fromFiles, ...inlineMachines(definitions)]);
   const certificates = await openCertificates(options, log).catch((error: unknown) => {
     throw error instanceof TlsError ? new UsageError(error.message) : error;
   });
-  const parts = compose(options, { ...others, machines, complaints, certificates });
+  const parts = compose(options, { ...others, machines, failureLog, certificates });
   parts.exits.stopping.addEventListener("abort", certificates.watch(others.clock), { once: true });
   if (hasCertificate(options.tls) && options.listen.secure !== true) {
     log.info("this node has certificates for others, and listens without TLS, as --listen-url says");

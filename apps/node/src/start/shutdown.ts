@@ -4,8 +4,8 @@ import type { HttpServer } from "../http/server.ts";
 import type { Crowd } from "../net/connection-limiter.ts";
 import type { GrpcServer } from "../grpc/server.ts";
 import type { InFlight } from "@quorate/services/base/in-flight";
-import type { AlarmClock } from "@quorate/services/alarms/alarm-scheduler";
-import type { Keeper } from "@quorate/services/leases/expiry";
+import type { AlarmScheduler } from "@quorate/services/alarms/alarm-scheduler";
+import type { LeaseExpiry } from "@quorate/services/leases/expiry";
 import type { Watchers } from "@quorate/services/watch/watchers";
 import type { Host } from "./host.ts";
 
@@ -23,8 +23,8 @@ export interface Stoppable {
   readonly replica: Replica | undefined;
   readonly inFlight: InFlight;
   readonly watchers: Pick<Watchers, "drain">;
-  readonly keeper: Pick<Keeper, "stop">;
-  readonly alarms: Pick<AlarmClock, "stop">;
+  readonly leaseExpiry: Pick<LeaseExpiry, "stop">;
+  readonly alarms: Pick<AlarmScheduler, "stop">;
   readonly transport: { close(): Promise<void> };
   readonly grpc: GrpcServer;
   readonly http: HttpServer;
@@ -42,7 +42,7 @@ export async function stopGracefully({
   replica,
   inFlight,
   watchers,
-  keeper,
+  leaseExpiry,
   alarms,
   transport,
   grpc,
@@ -55,7 +55,7 @@ export async function stopGracefully({
   if (host.begun !== undefined) await within(host.begun, drainMs);
   grpc.drain();
   watchers.drain();
-  keeper.stop();
+  leaseExpiry.stop();
   alarms.stop();
   if (replica !== undefined) {
     const answered = Promise.all([replica.drain(drainedBy), inFlight.idle()]);
@@ -70,9 +70,9 @@ export async function stopGracefully({
 
 /** Lets go of everything without waiting for anybody. Whoever calls has something worse to tell than what fails here. */
 export async function stopAtOnce(parts: Stoppable): Promise<void> {
-  const { health, keeper, alarms, replica, transport, grpc, http, crowd } = parts;
+  const { health, leaseExpiry, alarms, replica, transport, grpc, http, crowd } = parts;
   health.stop();
-  keeper.stop();
+  leaseExpiry.stop();
   alarms.stop();
   // Before anything is waited for: from now on this node neither votes nor acknowledges (R18).
   const closed = replica?.close();

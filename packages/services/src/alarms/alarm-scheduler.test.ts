@@ -1,7 +1,7 @@
 import type { Current } from "@quorate/replica";
 import { expect, it } from "vitest";
 import { MovedClock } from "../base/manual-clock.test-support.ts";
-import { AlarmClock } from "./alarm-scheduler.ts";
+import { AlarmScheduler } from "./alarm-scheduler.ts";
 
 const day = 1_700_000_000_000;
 
@@ -19,7 +19,7 @@ const withAlarms = (alarms: Readonly<Record<string, number>>, set = "op"): Curre
 
 function clockOf({ rank = 0, behindMs = 0 } = {}) {
   const clock = new MovedClock();
-  const alarms = new AlarmClock(clock);
+  const alarms = new AlarmScheduler(clock);
   const rung: (readonly [register: string, name: string])[] = [];
   const state = { behindMs, failures: 0, againMs: undefined as number | undefined };
   alarms.begin({
@@ -125,7 +125,7 @@ it("rings in time though the time of day has jumped, as it does when the machine
 
 it("calls an instance once at a time, and again for what came meanwhile", async () => {
   const clock = new MovedClock();
-  const alarms = new AlarmClock(clock);
+  const alarms = new AlarmScheduler(clock);
   const rung: (readonly [name: string, atMs: number])[] = [];
   alarms.begin({
     rankOf: () => 0,

@@ -1,5 +1,5 @@
 import type { Clock, Current } from "@quorate/replica";
-import { Duties, type DutiesOptions } from "../base/scheduler.ts";
+import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
 import { type PendingAlarm, alarmsIn, isSameAlarm } from "../transitions/tag.ts";
 
 /** An alarm with the name that its machine gave it. */
@@ -7,7 +7,7 @@ export interface NamedAlarm extends PendingAlarm {
   readonly name: string;
 }
 
-export interface Ringing extends Pick<DutiesOptions, "rankOf"> {
+export interface Ringing extends Pick<SchedulerOptions, "rankOf"> {
   /** The time of day that a majority of the members' clocks have passed; undefined while that is not known. */
   readonly time: () => number | undefined;
   /**
@@ -37,13 +37,13 @@ const jumpMs = 250;
  * Knows the next alarm of every instance in this node's store, and rings it when it is due (R24). An instance has one timer, so
  * that those which wait cost nothing.
  */
-export class AlarmClock {
+export class AlarmScheduler {
   readonly #clock: Clock;
   readonly #next = new Map<string, NamedAlarm>();
   /** Instances that this process has changed last: no other node can change them as fast. */
   readonly #own = new Set<string>();
   readonly #ringing = new Set<string>();
-  readonly #duties: Duties;
+  readonly #duties: Scheduler;
   #time: Ringing["time"] = () => undefined;
   /** By how much the time of day is ahead of the timers' time, as all alarms have been counted. */
   #aheadMs: number;
@@ -53,7 +53,7 @@ export class AlarmClock {
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.#duties = new Duties(clock);
+    this.#duties = new Scheduler(clock);
     this.#aheadMs = this.#timeOfDay() - clock.now();
   }
 

@@ -1,10 +1,10 @@
 import { type Contents, OperationError, type Replica } from "@quorate/replica";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import { agreedTime } from "../base/agreed-time.ts";
 import type { Node } from "../assembly/services.ts";
 import type { NamedAlarm } from "./alarm-scheduler.ts";
 import { dueAlarmOf } from "../transitions/due-alarm.ts";
-import { elsewhereMs, machinePrefix, ringAlarm } from "./fire.ts";
+import { elsewhereMs, machinePrefix, fireAlarm } from "./fire.ts";
 
 /** An alarm may set another one that is already due, without end. After this many passes the transition runs anyway. */
 const passesMax = 32;
@@ -56,7 +56,7 @@ export async function afterDueAlarms<Result>(
         if (againMs === elsewhereMs) skipped.add(register);
         else if (againMs !== undefined) throw tooLate();
       });
-      await node.patience.within(deadline, Promise.all(firing), tooLate);
+      await node.deadlines.within(deadline, Promise.all(firing), tooLate);
     }
   }
 }
@@ -69,7 +69,7 @@ function fire(node: Node, register: string, alarm: NamedAlarm): Promise<number |
   firings.set(node.replica(), all);
   const firing =
     all.get(register) ??
-    ringAlarm(node, register, alarm)
+    fireAlarm(node, register, alarm)
       .catch((error: unknown) => {
         // Only the outcome of the alarm is unknown: the caller's operation has not run.
         throw error instanceof OperationError && error.outcome === "unknown" ? tooLate() : error;
@@ -79,6 +79,6 @@ function fire(node: Node, register: string, alarm: NamedAlarm): Promise<number |
   return firing;
 }
 
-function tooLate(): EdgeError {
-  return new EdgeError("OVERLOADED", "a due alarm of the instance must fire first, and did not finish in time");
+function tooLate(): ServiceError {
+  return new ServiceError("OVERLOADED", "a due alarm of the instance must fire first, and did not finish in time");
 }

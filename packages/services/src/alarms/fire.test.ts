@@ -6,7 +6,7 @@ import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
 import { execute, pendingAlarms } from "../machines/execute.ts";
 import type { Node } from "../assembly/services.ts";
 import type { NamedAlarm } from "./alarm-scheduler.ts";
-import { ringAlarm } from "./fire.ts";
+import { fireAlarm } from "./fire.ts";
 
 const bell = defineMachine({
   name: "bell",
@@ -40,13 +40,13 @@ it("R24: an alarm rings once, however many nodes ring it", async () => {
   await run("set");
   const first = alarm();
   expect(await pendingAlarms(node, "bell", "a/b", soon())).toMatchObject([{ name: "wake", transition: "ring" }]);
-  await Promise.all([1, 2, 3].map(() => ringAlarm(node, register, first)));
+  await Promise.all([1, 2, 3].map(() => fireAlarm(node, register, first)));
   expect(state()).toBe(1);
   // One that is set anew under the same name is another one.
   await run("set");
-  await ringAlarm(node, register, first);
+  await fireAlarm(node, register, first);
   expect(state()).toBe(1);
-  await ringAlarm(node, register, alarm());
+  await fireAlarm(node, register, alarm());
   expect(state()).toBe(2);
   expect(await pendingAlarms(node, "bell", "a/b", soon())).toEqual([]);
 });
@@ -55,7 +55,7 @@ it("R24: an alarm of an attempt that was not chosen neither fires nor clears the
   const { node, run, state, alarm } = setUp();
   await run("set");
   const chosen = alarm();
-  for (const other of [{ at: 1 }, { transition: "seven" }]) await ringAlarm(node, register, { ...chosen, ...other });
+  for (const other of [{ at: 1 }, { transition: "seven" }]) await fireAlarm(node, register, { ...chosen, ...other });
   expect([state(), alarm()]).toEqual([0, chosen]);
 });
 
@@ -64,7 +64,7 @@ it("an alarm is over when its machine says no, and stays through other changes",
   await run("ring");
   await run("set");
   await run("ring");
-  await ringAlarm(node, register, alarm());
+  await fireAlarm(node, register, alarm());
   expect(state()).toBe(2);
   expect(alarm).toThrow("no alarm");
 });
@@ -93,7 +93,7 @@ it("all that is due of an instance rings at once, in the order of its time, and 
   const { replica, node, run, alarm } = setUp(chime);
   await run("set");
   const [first] = await pendingAlarms(node, "bell", "a/b", soon());
-  await ringAlarm(node, register, first ?? alarm());
+  await fireAlarm(node, register, first ?? alarm());
   expect(JSON.parse(Buffer.from(replica.registers.get(register)?.payload ?? []).toString())).toEqual([
     "first",
     "second",
@@ -116,14 +116,14 @@ describe("an alarm that cannot ring here", () => {
     const { replica, node, run, state, alarm } = setUp();
     await run("set");
     const other = withCode(node, () => ({ fingerprint: "older", check: unknown }));
-    expect([await ringAlarm(withCode(node), register, alarm()), await ringAlarm(other, register, alarm())]).toEqual([
+    expect([await fireAlarm(withCode(node), register, alarm()), await fireAlarm(other, register, alarm())]).toEqual([
       10_000, 10_000,
     ]);
-    expect(await ringAlarm(node, register, alarm())).toBeUndefined();
+    expect(await fireAlarm(node, register, alarm())).toBeUndefined();
     expect(state()).toBe(1);
     await run("set");
     Object.assign(replica, { time: () => Date.now() + 2 * hour });
-    expect(await ringAlarm(other, register, alarm())).toBeUndefined();
+    expect(await fireAlarm(other, register, alarm())).toBeUndefined();
     expect(state()).toBe(1);
     expect(alarm).toThrow("no alarm");
   });
@@ -137,7 +137,7 @@ describe("an alarm that cannot ring here", () => {
       check: async (id, transition, input) =>
         transition === "ring" ? await unknown() : await machine.check(id, transition, input),
     }));
-    expect(await ringAlarm(other, register, alarm())).toBe(10_000);
+    expect(await fireAlarm(other, register, alarm())).toBe(10_000);
     expect(state()).toBe(7);
     expect(await pendingAlarms(node, "bell", "a/b", soon())).toMatchObject([{ name: "wake" }]);
   });
@@ -146,7 +146,7 @@ describe("an alarm that cannot ring here", () => {
     const { node, run, alarm } = setUp();
     await run("set");
     expect(
-      await ringAlarm(
+      await fireAlarm(
         withCode(node, () => ({ check: unknown })),
         register,
         alarm(),
@@ -166,9 +166,9 @@ describe("an alarm that cannot ring here", () => {
             : { change: () => () => ({ kind: "keep", output: stopped(isUntried) }) },
         );
       await run("set");
-      expect(await ringAlarm(stopping(true), register, alarm())).toBe(3_000);
+      expect(await fireAlarm(stopping(true), register, alarm())).toBe(3_000);
       expect(alarm()).toMatchObject({ name: "wake" });
-      expect(await ringAlarm(stopping(false), register, alarm())).toBeUndefined();
+      expect(await fireAlarm(stopping(false), register, alarm())).toBeUndefined();
       expect(alarm).toThrow("no alarm");
     },
   );

@@ -3,7 +3,7 @@ import { stepOf } from "../transitions/job.ts";
 import type { HostedMachine } from "../../../../apps/node/src/sandbox/hosted-machines.ts";
 import type { Ran } from "../transitions/transition-result.ts";
 import { isSameAlarm, withoutAlarm } from "../transitions/tag.ts";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import { readRegister } from "../kv/kv.ts";
 import { agreedTime, momentAt } from "../base/agreed-time.ts";
 import type { Node } from "../assembly/services.ts";
@@ -40,7 +40,7 @@ interface Rung {
  * Calls the machine, unless the alarm is over, and for all that is due behind it. Resolves with after how long it is to be tried
  * again, if anything is. What has to wait holds up the others no longer than that.
  */
-export async function ringAlarm(node: Node, register: string, alarm: NamedAlarm): Promise<number | undefined> {
+export async function fireAlarm(node: Node, register: string, alarm: NamedAlarm): Promise<number | undefined> {
   const [name = "", ...rest] = register.slice(machinePrefix.length).split("/");
   const machine = node.machines.get(name);
   if (machine === undefined) return elsewhereMs;
@@ -70,7 +70,7 @@ async function ring(
   if (ran?.kind !== "rejected") return { againMs: undefined, left };
   if ("isOutdated" in ran) return { againMs: elsewhereMs, left: [] };
   if ("isFinal" in ran) return { againMs: ran.isUntried ? untriedMs : undefined, left };
-  node.complaints.hear({ machine: machine.name, id, transition: alarm.transition }, ran);
+  node.failureLog.hear({ machine: machine.name, id, transition: alarm.transition }, ran);
   return { againMs: undefined, left };
 }
 
@@ -87,9 +87,9 @@ async function callOf(
   }
   const now = agreedTime(node);
   const given = input === undefined ? undefined : (JSON.parse(input) as unknown);
-  const tooBusy = (): EdgeError =>
-    new EdgeError("OVERLOADED", "the machines of this node were too busy to ring an alarm");
-  const check = await node.patience.within(deadline, machine.check(id, transition, given), tooBusy);
+  const tooBusy = (): ServiceError =>
+    new ServiceError("OVERLOADED", "the machines of this node were too busy to ring an alarm");
+  const check = await node.deadlines.within(deadline, machine.check(id, transition, given), tooBusy);
   if (check.kind === "ok") {
     return machine.change(id, stepOf(transition, check.input, await momentAt(node, deadline), by));
   }

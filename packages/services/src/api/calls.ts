@@ -12,18 +12,18 @@ import {
   administrator,
   anyUser,
   anyWriter,
-  keyNeed,
-  listNeed,
-  machineNeed,
+  keyPermission,
+  listPermission,
+  machinePermission,
   nothing,
-  rangeNeed,
-  txnNeed,
+  rangePermission,
+  txnPermission,
 } from "../auth/required-permissions.ts";
-import type { Need } from "../auth/rights.ts";
+import type { RequiredPermission } from "../auth/rights.ts";
 
 /** What a call needs, given its request; of a stream of requests, what it needs to begin. */
 export interface Rule {
-  readonly need: (request: never) => Need;
+  readonly required: (request: never) => RequiredPermission;
   /** It is answered without a quorum, so where none is left it is decided by what this node knew last: people look for the cause then. */
   readonly isLocal?: (request: never) => boolean;
   /** Who calls matters even while nobody is asked: it is about the caller, or waits until users may have been enabled. */
@@ -39,30 +39,32 @@ type RequestOf<Handler> = Handler extends (call: infer Call, ...others: never[])
   : never;
 
 type Rules<Handlers> = {
-  readonly [Name in keyof Handlers as string extends Name ? never : Name]: (request: RequestOf<Handlers[Name]>) => Need;
+  readonly [Name in keyof Handlers as string extends Name ? never : Name]: (
+    request: RequestOf<Handlers[Name]>,
+  ) => RequiredPermission;
 };
 
-const anybody = (): Need => nothing;
-const users = (): Need => anyUser;
-const administrators = (): Need => administrator;
-const writers = (): Need => anyWriter;
+const anybody = (): RequiredPermission => nothing;
+const users = (): RequiredPermission => anyUser;
+const administrators = (): RequiredPermission => administrator;
+const writers = (): RequiredPermission => anyWriter;
 
 const kv: Rules<KVHandlers> = {
-  Get: ({ key }) => keyNeed("read", key),
-  Put: ({ key }) => keyNeed("write", key),
-  Delete: ({ key }) => keyNeed("write", key),
-  CompareAndSet: ({ key }) => keyNeed("write", key),
-  List: ({ keys, prefix }) => listNeed(keys, prefix),
-  Txn: (request) => txnNeed(txnOf(request)),
-  TxnOnce: ({ txn }) => (txn === null ? anyUser : txnNeed(txnOf(txn))),
+  Get: ({ key }) => keyPermission("read", key),
+  Put: ({ key }) => keyPermission("write", key),
+  Delete: ({ key }) => keyPermission("write", key),
+  CompareAndSet: ({ key }) => keyPermission("write", key),
+  List: ({ keys, prefix }) => listPermission(keys, prefix),
+  Txn: (request) => txnPermission(txnOf(request)),
+  TxnOnce: ({ txn }) => (txn === null ? anyUser : txnPermission(txnOf(txn))),
 };
 
 const machine: Rules<MachineHandlers> = {
-  Execute: ({ machine, id }) => machineNeed("execute", machine, id),
-  Get: ({ machine, id }) => machineNeed("read", machine, id),
-  Delete: ({ machine, id }) => machineNeed("write", machine, id),
-  List: ({ machine, prefix }) => rangeNeed(machine, prefix),
-  Alarms: ({ machine, id }) => machineNeed("read", machine, id),
+  Execute: ({ machine, id }) => machinePermission("execute", machine, id),
+  Get: ({ machine, id }) => machinePermission("read", machine, id),
+  Delete: ({ machine, id }) => machinePermission("write", machine, id),
+  List: ({ machine, prefix }) => rangePermission(machine, prefix),
+  Alarms: ({ machine, id }) => machinePermission("read", machine, id),
 };
 
 const lease: Rules<LeaseHandlers> = {
@@ -71,16 +73,16 @@ const lease: Rules<LeaseHandlers> = {
   // And every key that goes with it, which its handler looks at.
   Revoke: writers,
   TimeToLive: users,
-  Put: ({ key }) => keyNeed("write", key),
-  PutOnce: ({ put }) => (put === null ? anyUser : keyNeed("write", put.key)),
+  Put: ({ key }) => keyPermission("write", key),
+  PutOnce: ({ put }) => (put === null ? anyUser : keyPermission("write", put.key)),
   List: administrators,
 };
 
 /** A lock has the name of a key, and needs the right to write that. */
 const lock: Rules<LockHandlers> = {
-  Acquire: ({ name }) => keyNeed("write", name),
-  Release: ({ name }) => keyNeed("write", name),
-  Holder: ({ name }) => keyNeed("read", name),
+  Acquire: ({ name }) => keyPermission("write", name),
+  Release: ({ name }) => keyPermission("write", name),
+  Holder: ({ name }) => keyPermission("read", name),
 };
 
 const cluster: Rules<ClusterHandlers> = {
@@ -97,12 +99,13 @@ const cluster: Rules<ClusterHandlers> = {
 
 const maintenance: Rules<MaintenanceHandlers> = {
   Status: users,
-  Inspect: ({ key, machine: name, id }) => (key === "" ? machineNeed("read", name, id) : keyNeed("read", key)),
+  Inspect: ({ key, machine: name, id }) =>
+    key === "" ? machinePermission("read", name, id) : keyPermission("read", key),
   // It costs the node something, and tells of its machine.
   Examine: administrators,
   Backup: administrators,
   // Whatever its transitions allow, and with alarms that run them.
-  PutState: ({ machine: name, id }) => machineNeed("admin", name, id),
+  PutState: ({ machine: name, id }) => machinePermission("admin", name, id),
 };
 
 const auth: Rules<AuthHandlers> = {
@@ -135,14 +138,14 @@ const members: { readonly [Name in keyof ClusterHandlers]?: (request: RequestOf<
 
 const personal: ReadonlySet<string> = new Set(["quorate.v1.Auth", "quorate.v1.Lock"]);
 
-function rulesOf(service: string, rules: Readonly<Record<string, Rule["need"]>>): (readonly [string, Rule])[] {
-  return Object.entries(rules).map(([name, need]) => {
+function rulesOf(service: string, rules: Readonly<Record<string, Rule["required"]>>): (readonly [string, Rule])[] {
+  return Object.entries(rules).map(([name, required]) => {
     const path = `/${service}/${name}`;
     const isLocal = local[path];
     const isPersonal = personal.has(service);
     const about = service === "quorate.v1.Cluster" ? members[name] : undefined;
     const more = { ...(isLocal && { isLocal }), ...(isPersonal && { isPersonal }), ...(about && { about }) };
-    return [path, { need, ...more }] as const;
+    return [path, { required, ...more }] as const;
   });
 }
 

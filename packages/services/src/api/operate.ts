@@ -1,6 +1,6 @@
 import type { ExpectedContent, SessionAnswer, SessionFailure, SessionOperation } from "@quorate/protos/contract";
 import { unreachable } from "@quorate/synod";
-import { EdgeError, edgeErrorOf, wireStatus } from "../base/error.ts";
+import { ServiceError, serviceErrorOf, wireStatus } from "../base/error.ts";
 import { type Expected, compareAndSetKey, deleteKey, getKey, putKey } from "../kv/kv.ts";
 import { listKeys, listStates, readKeys } from "../kv/list.ts";
 import { deleteState, execute, parseInput, readState } from "../machines/execute.ts";
@@ -58,7 +58,9 @@ export function failureOf(
   method: SessionOperation["kind"] | undefined,
   thrown: unknown,
 ): SessionFailure {
-  const error = edgeErrorOf(thrown, (errorId, cause) => log.error({ err: cause, errorId, method }, "internal error"));
+  const error = serviceErrorOf(thrown, (errorId, cause) =>
+    log.error({ err: cause, errorId, method }, "internal error"),
+  );
   const { reason, message, outcome, metadata } = error;
   return { kind: "error", code: wireStatus[reason].code, message, reason, outcome, metadata };
 }
@@ -129,7 +131,7 @@ async function run(
 
 function checkedExpected(expected: ExpectedContent | undefined): Expected {
   if (expected?.kind === "absent" || (expected?.kind === "revision" && expected.revision !== "")) return expected;
-  throw new EdgeError("INVALID_ARGUMENT", "compare-and-set needs what to expect: a revision, or absent", {
+  throw new ServiceError("INVALID_ARGUMENT", "compare-and-set needs what to expect: a revision, or absent", {
     field: "expected",
   });
 }

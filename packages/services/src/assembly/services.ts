@@ -2,17 +2,17 @@ import type { Configuration, Member } from "@quorate/membership";
 import type { Clock, Replica } from "@quorate/replica";
 import type { Access } from "../auth/access.ts";
 import type { Caller } from "../auth/caller.ts";
-import type { AlarmClock } from "../alarms/alarm-scheduler.ts";
-import type { Around } from "../../../../apps/node/src/diagnostics/host.ts";
-import type { Keeper } from "../leases/expiry.ts";
-import type { Complaints } from "../transitions/failure-log.ts";
+import type { AlarmScheduler } from "../alarms/alarm-scheduler.ts";
+import type { HostDiagnostics } from "../../../../apps/node/src/diagnostics/host.ts";
+import type { LeaseExpiry } from "../leases/expiry.ts";
+import type { FailureLog } from "../transitions/failure-log.ts";
 import type { Machines } from "../../../../apps/node/src/sandbox/hosted-machines.ts";
 import type { Logger } from "../../../../apps/node/src/base/log.ts";
 import type { Tracing } from "../base/tracing.ts";
 import type { ByteBudget } from "../base/byte-budget.ts";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import type { InFlight } from "../base/in-flight.ts";
-import type { Patience } from "../base/deadline-timer.ts";
+import type { DeadlineTimer } from "../base/deadline-timer.ts";
 import type { Watchers } from "../watch/watchers.ts";
 
 /** What every service of a running node shares. */
@@ -25,9 +25,9 @@ export interface Node {
   readonly replica: () => Replica;
   readonly clock: Clock;
   /** Whatever a caller waits for ends in time by it. */
-  readonly patience: Patience;
+  readonly deadlines: DeadlineTimer;
   readonly machines: Machines;
-  readonly complaints: Complaints;
+  readonly failureLog: FailureLog;
   /** The longest an operation may take. */
   readonly requestTimeoutMs: number;
   /** How long a change may fail to reach a majority of the new members. */
@@ -40,11 +40,11 @@ export interface Node {
   readonly answering: ByteBudget;
   readonly watchers: Watchers;
   /** Knows the leases, and who waits for a lock here. */
-  readonly keeper: Keeper;
+  readonly leaseExpiry: LeaseExpiry;
   /** Knows what machines have set an alarm for. */
-  readonly alarms: AlarmClock;
+  readonly alarms: AlarmScheduler;
   /** What its machine and its peers are like, for whoever looks for a fault. */
-  readonly around: Around;
+  readonly around: HostDiagnostics;
   /** Knows the users, and decides what each may do. */
   readonly access: Access;
   /** Whoever calls, if that is to be asked: this process itself is not. */
@@ -81,7 +81,7 @@ export interface Membership {
 /** The members as this node knows them. Throws NOT_READY while it belongs to no cluster: an empty list would be a lie. */
 export function knownMembership(node: Node): Membership {
   const { configuration } = node.replica().status();
-  if (configuration === undefined) throw new EdgeError("NOT_READY", `${node.name} belongs to no cluster yet`);
+  if (configuration === undefined) throw new ServiceError("NOT_READY", `${node.name} belongs to no cluster yet`);
   return membershipOf(configuration);
 }
 

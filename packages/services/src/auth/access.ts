@@ -1,11 +1,11 @@
 import type { Clock, Current } from "@quorate/replica";
 import type { Logger } from "../../../../apps/node/src/base/log.ts";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import { Audit } from "./audit.ts";
 import { Caller, type Credentials, hashOf } from "./caller.ts";
 import { decodeUsers } from "./content.ts";
-import { type Need, type Wanted, refusalOf } from "./rights.ts";
-import { Roll } from "./user-index.ts";
+import { type RequiredPermission, type Wanted, refusalOf } from "./rights.ts";
+import { UserIndex } from "./user-index.ts";
 
 /** A node that has not heard of the users for so long asks a quorum before it allows anything. */
 const heardMsMax = 10_000;
@@ -30,7 +30,7 @@ export interface Asked {
   readonly caller: Caller;
   /** How it is called in the log. */
   readonly call: string;
-  readonly need: Need;
+  readonly required: RequiredPermission;
   /** What it is about, where that is not a part of the need. */
   readonly on?: string | undefined;
 }
@@ -42,7 +42,7 @@ export interface Asked {
 export class Access {
   readonly audit: Audit;
   readonly #options: AccessOptions;
-  #roll = new Roll();
+  #userIndex = new UserIndex();
   /** How often the users had been changed, by the last answer of a quorum. */
   #version = -1;
   /** When the last question that was answered had been asked, by either clock: one of them stands still while the machine sleeps. */
@@ -61,7 +61,7 @@ export class Access {
 
   /** Whether nobody is asked who he is, and this node has heard so lately. All that an operation costs while there are no users. */
   get isOff(): boolean {
-    return !this.#roll.users.isEnabled && this.#isHeard;
+    return !this.#userIndex.users.isEnabled && this.#isHeard;
   }
 
   /** By which this node, and a program that it runs in, are known: here at once, and to the other members soon. */
@@ -79,18 +79,18 @@ export class Access {
     return this.#ownReads;
   }
 
-  get roll(): Roll {
-    return this.#roll;
+  get userIndex(): UserIndex {
+    return this.#userIndex;
   }
 
-  /** Whether {@link roll} comes from a quorum. Until then it is what this node's store has, which may not be chosen. */
+  /** Whether {@link userIndex} comes from a quorum. Until then it is what this node's store has, which may not be chosen. */
   get isConfirmed(): boolean {
     return this.#version >= 0;
   }
 
   /** What to tell the operator if users must authenticate and peers need not. */
   peerWarning(): { readonly found: string; readonly todo: string } | undefined {
-    if (!this.#roll.users.isEnabled || this.#options.arePeersUnchecked?.() !== true) return undefined;
+    if (!this.#userIndex.users.isEnabled || this.#options.arePeersUnchecked?.() !== true) return undefined;
     return {
       found: "peers are not authenticated, so anyone who reaches the gRPC port can read and write all data as a node",
       todo: "run this release on every member and then `quorate upgrade`, or use TLS with --peer-trusted-ca-file",
@@ -99,7 +99,7 @@ export class Access {
 
   /** Whoever makes a call or opens a stream. */
   callerWith(credentials: Credentials): Caller {
-    return new Caller(() => this.#roll, credentials);
+    return new Caller(() => this.#userIndex, credentials);
   }
 
   /** Told whenever the users have changed, until the returned function is called. */
@@ -169,25 +169,25 @@ export class Access {
   }
 
   /** The refusal of what the caller may not do, which it notes; so it does of administrative acts. */
-  judge({ caller, call, need, on: subject }: Asked): EdgeError | undefined {
+  judge({ caller, call, required, on: subject }: Asked): ServiceError | undefined {
     const { rights, known } = caller;
-    const reason = refusalOf(rights, need);
+    const reason = refusalOf(rights, required);
     const about = (): { user: string | undefined; from: string; call: string; on: string | undefined } => {
-      const on = need.kind === "each" ? missingIn(caller, need.wanted)?.on : subject;
+      const on = required.kind === "each" ? missingIn(caller, required.wanted)?.on : subject;
       return { user: known?.name, from: caller.from(), call, on };
     };
     if (reason === undefined) {
-      if (need.kind === "administrator" && this.#roll.users.isEnabled) this.audit.allowed(about());
+      if (required.kind === "administrator" && this.#userIndex.users.isEnabled) this.audit.allowed(about());
       return undefined;
     }
     this.audit.refused(about(), reason);
-    return reason === "UNAUTHENTICATED" ? unknownCaller(caller) : denied(caller, need);
+    return reason === "UNAUTHENTICATED" ? unknownCaller(caller) : denied(caller, required);
   }
 
   /** Whether a user, known by its id, may still run what it has set an alarm for. */
   async mayStill(id: string, register: string): Promise<boolean> {
     await this.heard();
-    return !this.#roll.users.isEnabled || this.#roll.ofId(id)?.rights.allows("execute", register) === true;
+    return !this.#userIndex.users.isEnabled || this.#userIndex.ofId(id)?.rights.allows("execute", register) === true;
   }
 
   get #isHeard(): boolean {
@@ -205,7 +205,7 @@ export class Access {
   }
 
   #know(current: Current | undefined): void {
-    this.#roll = new Roll(
+    this.#userIndex = new UserIndex(
       decodeUsers(current?.payload),
       (hash, store) => hash === this.#passHash || (store !== undefined && this.#options.isMember(store)),
     );
@@ -213,20 +213,21 @@ export class Access {
   }
 }
 
-function unknownCaller(caller: Caller): EdgeError {
+function unknownCaller(caller: Caller): ServiceError {
   const detail = caller.isSilent
     ? "this cluster asks its users who they are: send a token, or a client certificate"
     : "the token or the certificate is not that of any user";
-  return new EdgeError("UNAUTHENTICATED", detail);
+  return new ServiceError("UNAUTHENTICATED", detail);
 }
 
 /** Says what was asked for, and nothing of what there is. */
-function denied(caller: Caller, need: Need): EdgeError {
+function denied(caller: Caller, required: RequiredPermission): ServiceError {
   const name = JSON.stringify(caller.known?.name ?? "");
-  if (need.kind === "administrator") return new EdgeError("PERMISSION_DENIED", `${name} is no administrator`);
-  const wanted = need.kind === "each" ? missingIn(caller, need.wanted) : undefined;
-  const [right, on] = need.kind === "some" ? [need.right, need.within] : [wanted?.right ?? "", wanted?.on ?? ""];
-  return new EdgeError("PERMISSION_DENIED", `${name} has no right to ${right} ${JSON.stringify(on)}`);
+  if (required.kind === "administrator") return new ServiceError("PERMISSION_DENIED", `${name} is no administrator`);
+  const wanted = required.kind === "each" ? missingIn(caller, required.wanted) : undefined;
+  const [right, on] =
+    required.kind === "some" ? [required.right, required.within] : [wanted?.right ?? "", wanted?.on ?? ""];
+  return new ServiceError("PERMISSION_DENIED", `${name} has no right to ${right} ${JSON.stringify(on)}`);
 }
 
 function missingIn(caller: Caller, wanted: readonly Wanted[]): Wanted | undefined {

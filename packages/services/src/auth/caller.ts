@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import type { Token } from "./content.ts";
 import { type Rights, allRights } from "./rights.ts";
-import { type Known, type Roll, nodeKnownAs } from "./user-index.ts";
+import { type Known, type UserIndex, nodeKnownAs } from "./user-index.ts";
 
 /** What a caller shows of itself. */
 export interface Credentials {
@@ -26,14 +26,17 @@ export class Caller {
   /** The hash of its token; undefined if it shows none. */
   readonly token: string | undefined;
   readonly #certified: string | undefined;
-  readonly #roll: () => Roll;
+  readonly #userIndex: () => UserIndex;
   readonly #node: Known | undefined;
   readonly #unlessUser: readonly string[];
-  #seen: Roll | undefined;
+  #seen: UserIndex | undefined;
   #known: Known | undefined;
 
-  constructor(roll: () => Roll, { authorization, certified, from, isNode = false, unlessUser = [] }: Credentials) {
-    this.#roll = roll;
+  constructor(
+    userIndex: () => UserIndex,
+    { authorization, certified, from, isNode = false, unlessUser = [] }: Credentials,
+  ) {
+    this.#userIndex = userIndex;
     this.from = from;
     this.#unlessUser = unlessUser;
     if (isNode) {
@@ -46,25 +49,25 @@ export class Caller {
 
   /** Who it is; undefined if it has not proved to be any user there is. */
   get known(): Known | undefined {
-    const roll = this.#roll();
-    if (this.#node !== undefined && roll.restrictedAmong(this.#unlessUser) === undefined) return this.#node;
+    const userIndex = this.#userIndex();
+    if (this.#node !== undefined && userIndex.restrictedAmong(this.#unlessUser) === undefined) return this.#node;
     // Whether a node is a member changes without the users.
-    if (roll === this.#seen && this.#known?.isNode !== true) return this.#known;
-    this.#seen = roll;
-    if (this.token !== undefined) this.#known = roll.ofToken(this.token);
-    else this.#known = this.#certified === undefined ? undefined : roll.ofName(this.#certified);
+    if (userIndex === this.#seen && this.#known?.isNode !== true) return this.#known;
+    this.#seen = userIndex;
+    if (this.token !== undefined) this.#known = userIndex.ofToken(this.token);
+    else this.#known = this.#certified === undefined ? undefined : userIndex.ofName(this.#certified);
     return this.#known;
   }
 
   /** What it may do now; undefined if it is nobody who is known. */
   get rights(): Rights | undefined {
-    return this.#roll().users.isEnabled ? this.known?.rights : allRights;
+    return this.#userIndex().users.isEnabled ? this.known?.rights : allRights;
   }
 
   /** The id of the user, if anybody is asked who he is. A node, and the program that it runs in, is none. */
   get actor(): string | undefined {
     const { known } = this;
-    return this.#roll().users.isEnabled && known?.isNode !== true ? known?.id : undefined;
+    return this.#userIndex().users.isEnabled && known?.isNode !== true ? known?.id : undefined;
   }
 
   /** Whether it shows anything at all that would tell who it is. */

@@ -1,4 +1,4 @@
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import {
   type NodePass,
   type Role,
@@ -48,12 +48,12 @@ const bytesMax = 512 * 1024;
 export function changeUsers(before: Users, change: UsersChange, by: Author | typeof operator): Users {
   const author = by === operator ? undefined : authorIn(before, by);
   if (by !== operator && before.isEnabled && (author === undefined || !isAdministrator(before, author))) {
-    throw new EdgeError("PERMISSION_DENIED", "only an administrator may do this");
+    throw new ServiceError("PERMISSION_DENIED", "only an administrator may do this");
   }
   if (change.kind === "enable" && by !== operator && (author === undefined || !isAdministrator(before, author))) {
     const how =
       "make one with `quorate user add NAME --role admin --out FILE`, then enable users with --token-file FILE";
-    throw new EdgeError("NO_ADMINISTRATOR", `users are enabled by an administrator who proves who he is: ${how}`);
+    throw new ServiceError("NO_ADMINISTRATOR", `users are enabled by an administrator who proves who he is: ${how}`);
   }
   const after = changed(before, change);
   // A node's own changes remove no administrator, and must succeed where administrators have only certificates.
@@ -65,11 +65,11 @@ export function changeUsers(before: Users, change: UsersChange, by: Author | typ
   ) {
     const detail =
       "nobody would be left who can administer the cluster; give another user the role admin and a token first";
-    throw new EdgeError("NO_ADMINISTRATOR", detail);
+    throw new ServiceError("NO_ADMINISTRATOR", detail);
   }
   if (encodeUsers(after).length > bytesMax) {
     const limit = String(bytesMax);
-    throw new EdgeError("VALUE_TOO_LARGE", `users, roles and tokens would have more than ${limit} bytes`, { limit });
+    throw new ServiceError("VALUE_TOO_LARGE", `users, roles and tokens would have more than ${limit} bytes`, { limit });
   }
   return after;
 }
@@ -115,7 +115,7 @@ function changed(before: Users, change: UsersChange): Users {
         const others = user.tokens.filter(({ id }) => id !== change.token.id);
         if (others.length < tokensMax) return { ...user, tokens: [...others, change.token] };
         const facts = { limit: String(tokensMax) };
-        throw new EdgeError("OVERLOADED", `${user.name} has ${tokensMax} tokens; revoke some first`, facts);
+        throw new ServiceError("OVERLOADED", `${user.name} has ${tokensMax} tokens; revoke some first`, facts);
       });
     case "revokeToken": {
       const owner = before.users.find(({ tokens }) => tokens.some(({ id }) => id === change.token));
@@ -175,7 +175,7 @@ function roleNamed({ roles }: Users, given: string): Role {
 function ownRole(before: Users, name: string): Role {
   const role = roleNamed(before, name);
   if (role !== adminRole) return role;
-  throw new EdgeError("INVALID_ARGUMENT", "the role admin is always there, and always the same", { field: "role" });
+  throw new ServiceError("INVALID_ARGUMENT", "the role admin is always there, and always the same", { field: "role" });
 }
 
 /** Two ways to write an accented letter are one name. Throws INVALID_ARGUMENT for what nobody could tell from another one. */
@@ -184,11 +184,12 @@ function checkedName(what: string, given: string): string {
   const isFine = name !== "" && name === name.trim() && !/\p{C}/u.test(name) && Buffer.byteLength(name) <= nameBytesMax;
   if (isFine && given.isWellFormed()) return name;
   const form = `the name of a ${what} has 1 to ${nameBytesMax} bytes, no control characters and no spaces around it`;
-  throw new EdgeError("INVALID_ARGUMENT", form, { field: what });
+  throw new ServiceError("INVALID_ARGUMENT", form, { field: what });
 }
 
 function checkedGrant({ right, on, isPrefix }: Grant): Grant {
-  const invalid = (detail: string): EdgeError => new EdgeError("INVALID_ARGUMENT", detail, { field: "permission" });
+  const invalid = (detail: string): ServiceError =>
+    new ServiceError("INVALID_ARGUMENT", detail, { field: "permission" });
   if (!rightNames.includes(right)) throw invalid(`a right is one of ${rightNames.join(", ")}`);
   const isPlace = /^(kv\/|machine\/[^/]+\/)/.test(on) || (isPrefix && (on === "" || on === "machine/"));
   if (!isPlace || !on.isWellFormed() || Buffer.byteLength(on) > 2_048) {
@@ -203,10 +204,10 @@ function isSame(one: Grant, other: Grant): boolean {
   return one.right === other.right && one.on === other.on && one.isPrefix === other.isPrefix;
 }
 
-function taken(what: string, name: string): EdgeError {
-  return new EdgeError("NAME_EXISTS", `there is a ${what} ${JSON.stringify(name)} already`, { [what]: name });
+function taken(what: string, name: string): ServiceError {
+  return new ServiceError("NAME_EXISTS", `there is a ${what} ${JSON.stringify(name)} already`, { [what]: name });
 }
 
-function missing(what: string, name: string): EdgeError {
-  return new EdgeError("NAME_NOT_FOUND", `there is no ${what} ${JSON.stringify(name)}`, { [what]: name });
+function missing(what: string, name: string): ServiceError {
+  return new ServiceError("NAME_NOT_FOUND", `there is no ${what} ${JSON.stringify(name)}`, { [what]: name });
 }

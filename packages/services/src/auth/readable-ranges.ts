@@ -1,6 +1,6 @@
 import type { ListPart } from "@quorate/protos/contract";
 import { type KeyRange, type ListedEntry, type Listing, compareKeys, keyAfter, withPrefix } from "@quorate/replica";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import type { Caller } from "./caller.ts";
 import { type Rights, type Span, isAll } from "./rights.ts";
 
@@ -43,7 +43,7 @@ export async function listReadable(
   const [only] = spans;
   if (only?.isPrefix === true && spans.length === 1) return await list({ prefix: only.on.slice(room.length) });
   if (snapshot) {
-    throw new EdgeError("PERMISSION_DENIED", "a snapshot is of keys of which its caller may read all, or one part");
+    throw new ServiceError("PERMISSION_DENIED", "a snapshot is of keys of which its caller may read all, or one part");
   }
   if (rights === undefined) return { entries: [], next: undefined };
   return await listParts(rights, reverse ? spans.toReversed() : spans, query, now, list);

@@ -19,7 +19,7 @@ export interface Grant extends Span {
 }
 
 /** What a call needs. */
-export type Need =
+export type RequiredPermission =
   /** Anybody may call. */
   | { readonly kind: "nothing" }
   /** Any user. */
@@ -85,24 +85,24 @@ export function administers(grants: readonly Grant[]): boolean {
 export const allRights: Rights = new Rights([{ right: "admin", on: "", isPrefix: true }]);
 
 /** Why somebody may not do this; undefined if it may. Without rights it is nobody that is known. */
-export function refusalOf(rights: Rights | undefined, need: Need): Refusal | undefined {
-  if (need.kind === "nothing") return undefined;
+export function refusalOf(rights: Rights | undefined, required: RequiredPermission): Refusal | undefined {
+  if (required.kind === "nothing") return undefined;
   if (rights === undefined) return "UNAUTHENTICATED";
-  return isEnough(rights, need) ? undefined : "PERMISSION_DENIED";
+  return isEnough(rights, required) ? undefined : "PERMISSION_DENIED";
 }
 
-function isEnough(rights: Rights, need: Exclude<Need, { readonly kind: "nothing" }>): boolean {
-  switch (need.kind) {
+function isEnough(rights: Rights, required: Exclude<RequiredPermission, { readonly kind: "nothing" }>): boolean {
+  switch (required.kind) {
     case "user":
       return true;
     case "administrator":
       return rights.isAdministrator;
     case "each":
-      return need.wanted.every(({ right, on, isWhole }) =>
+      return required.wanted.every(({ right, on, isWhole }) =>
         isWhole === true ? isAll(rights.within(right, on), on) : rights.allows(right, on),
       );
     case "some":
-      return rights.within(need.right, need.within).length > 0;
+      return rights.within(required.right, required.within).length > 0;
   }
 }
 

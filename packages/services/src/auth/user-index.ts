@@ -17,7 +17,7 @@ export function nodeKnownAs(name: string, id: string): Known {
 }
 
 /** The users of one moment, as each call looks them up. */
-export class Roll {
+export class UserIndex {
   readonly #isNode: (hash: string, store: string | undefined) => boolean;
   readonly users: Users;
   readonly #byToken = new Map<string, User>();

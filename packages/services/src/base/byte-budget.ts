@@ -1,5 +1,5 @@
 import type { Clock } from "@quorate/replica";
-import { EdgeError } from "./error.ts";
+import { ServiceError } from "./error.ts";
 
 /** What has no more bytes is not counted: it would cost more than it holds. */
 export const smallBytes: number = 16 * 1024;
@@ -94,8 +94,8 @@ export class ByteBudget {
     });
   }
 
-  #overloaded(): EdgeError {
+  #overloaded(): ServiceError {
     const detail = "large values fill the memory that this node has for them; try again, or send fewer at a time";
-    return new EdgeError("OVERLOADED", detail, { limit: String(this.#bytesMax) });
+    return new ServiceError("OVERLOADED", detail, { limit: String(this.#bytesMax) });
   }
 }

@@ -9,7 +9,7 @@ interface Wait {
 }
 
 /** Ends waits at their deadlines. One timer serves them all: one for each would cost more than most waits. */
-export class Patience {
+export class DeadlineTimer {
   readonly #clock: Clock;
   readonly #waits = new Set<Wait>();
   #isLooking = false;

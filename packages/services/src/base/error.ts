@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { OperationError, type Outcome, type Reason } from "@quorate/replica";
 
 /** Every reason a node answers: the replica's, and those of its own edge. */
-export type EdgeReason =
+export type ErrorReason =
   | Reason
   | "VALUE_TOO_LARGE"
   | "UNKNOWN_MACHINE"
@@ -21,14 +21,14 @@ export type EdgeReason =
 const unprintable = /(?![\t\n])\p{Cc}/gu;
 
 /** A refusal or failure as clients see it, over gRPC and HTTP alike. */
-export class EdgeError extends Error {
-  readonly reason: EdgeReason;
+export class ServiceError extends Error {
+  readonly reason: ErrorReason;
   readonly outcome: Outcome;
   /** Small facts for the user: limits, names, counts. */
   readonly metadata: Readonly<Record<string, string>>;
 
   constructor(
-    reason: EdgeReason,
+    reason: ErrorReason,
     message: string,
     metadata: Readonly<Record<string, string>> = {},
     outcome: Outcome = "not-applied",
@@ -55,7 +55,7 @@ export interface WireStatus {
 }
 
 /** The one table of reasons; docs/reference/errors.md lists it for users. */
-export const wireStatus: Readonly<Record<EdgeReason, WireStatus>> = {
+export const wireStatus: Readonly<Record<ErrorReason, WireStatus>> = {
   NO_QUORUM: { code: status.UNAVAILABLE, http: 503, retryAfterSeconds: 1 },
   NOT_READY: { code: status.UNAVAILABLE, http: 503, retryAfterSeconds: 1 },
   DRAINING: { code: status.UNAVAILABLE, http: 503, retryAfterSeconds: 1 },
@@ -98,16 +98,21 @@ export const wireStatus: Readonly<Record<EdgeReason, WireStatus>> = {
 };
 
 /**
- * Any thrown thing as an {@link EdgeError}. What is no expected refusal becomes INTERNAL with an unknown
+ * Any thrown thing as an {@link ServiceError}. What is no expected refusal becomes INTERNAL with an unknown
  * outcome and an id; `report` gets the original under the same id.
  */
-export function edgeErrorOf(error: unknown, report: (id: string, error: unknown) => void): EdgeError {
-  if (error instanceof EdgeError) return error;
+export function serviceErrorOf(error: unknown, report: (id: string, error: unknown) => void): ServiceError {
+  if (error instanceof ServiceError) return error;
   if (error instanceof OperationError) {
-    const known = new EdgeError(error.reason, error.message, error.metadata, error.outcome);
+    const known = new ServiceError(error.reason, error.message, error.metadata, error.outcome);
     if (error.reason !== "INTERNAL") return known;
   }
   const id = crypto.randomUUID();
   report(id, error);
-  return new EdgeError("INTERNAL", `internal error ${id}; the node's log has the details`, { errorId: id }, "unknown");
+  return new ServiceError(
+    "INTERNAL",
+    `internal error ${id}; the node's log has the details`,
+    { errorId: id },
+    "unknown",
+  );
 }

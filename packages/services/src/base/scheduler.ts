@@ -1,7 +1,7 @@
 import type { Clock } from "@quorate/replica";
 
 /** What has to be done for a register at some time, by one of the members. */
-export interface DutiesOptions {
+export interface SchedulerOptions {
   /** How many members are to do it before this one; undefined while this node is no member. */
   readonly rankOf: (register: string) => number | undefined;
   /** If it rejects, it is tried again. */
@@ -30,7 +30,7 @@ const tickMs = 200;
 /** The longest that a timer of Node waits. */
 const timerMsMax = 2 ** 31 - 1;
 
-interface Duty {
+interface ScheduledTask {
   readonly register: string;
   /** What is due first is done first. */
   readonly order: number;
@@ -41,11 +41,11 @@ interface Duty {
 }
 
 /** Does what is due for registers: the member that comes first at once, the others if that one did not. */
-export class Duties {
+export class Scheduler {
   readonly #clock: Clock;
-  readonly #duties = new Map<string, Duty>();
+  readonly #duties = new Map<string, ScheduledTask>();
   readonly #due = new Heap();
-  #options: DutiesOptions | undefined;
+  #options: SchedulerOptions | undefined;
   #acting = 0;
   /** How late others did of late what was due. Were they taken for dead, all members would do everything, and be later still. */
   #lagMs = 0;
@@ -61,7 +61,7 @@ export class Duties {
     return this.#duties.size;
   }
 
-  begin(options: DutiesOptions): void {
+  begin(options: SchedulerOptions): void {
     this.#options = options;
     this.#actOnSome();
   }
@@ -83,7 +83,7 @@ export class Duties {
     if (this.#isStopped) return;
     const now = this.#clock.now();
     const dueMs = tickMs * Math.ceil((now + Math.max(0, inMs)) / tickMs);
-    const duty: Duty = { register, order, dueMs, turn: undefined, cancel: () => {} };
+    const duty: ScheduledTask = { register, order, dueMs, turn: undefined, cancel: () => {} };
     this.#duties.set(register, duty);
     this.#wait(duty, dueMs - now, () => this.#isDue(duty));
   }
@@ -108,7 +108,7 @@ export class Duties {
     return this.#lagMs * 0.5 ** ((this.#clock.now() - this.#lagAtMs) / lagHalfLifeMs);
   }
 
-  #wait(duty: Duty, ms: number, then: () => void): void {
+  #wait(duty: ScheduledTask, ms: number, then: () => void): void {
     const rest = ms - timerMsMax;
     duty.cancel = this.#clock.after(Math.min(Math.max(0, ms), timerMsMax), () => {
       if (rest > 0) this.#wait(duty, rest, then);
@@ -116,7 +116,7 @@ export class Duties {
     });
   }
 
-  #isDue(duty: Duty): void {
+  #isDue(duty: ScheduledTask): void {
     const rank = this.#options?.rankOf(duty.register);
     if (rank === undefined) return this.#wait(duty, againMs, () => this.#isDue(duty));
     duty.turn = rank;
@@ -124,7 +124,7 @@ export class Duties {
   }
 
   /** Lets as many members as `rank` do it first. */
-  #giveWay(duty: Duty, rank: number, sinceMs: number): void {
+  #giveWay(duty: ScheduledTask, rank: number, sinceMs: number): void {
     const leftMs = sinceMs + rank * (rankMs + lagFactor * this.#lagNow()) - this.#clock.now();
     if (rank > 0 && leftMs > 0) {
       return this.#wait(duty, Math.min(leftMs, lagLookMs), () => this.#giveWay(duty, rank, sinceMs));
@@ -148,7 +148,7 @@ export class Duties {
     }
   }
 
-  async #act(duty: Duty, { act }: DutiesOptions): Promise<void> {
+  async #act(duty: ScheduledTask, { act }: SchedulerOptions): Promise<void> {
     const isSame = (): boolean => this.#duties.get(duty.register) === duty;
     duty.turn = undefined;
     try {
@@ -162,14 +162,14 @@ export class Duties {
 
 /** What is due, the first on top. */
 class Heap {
-  readonly #all: Duty[] = [];
+  readonly #all: ScheduledTask[] = [];
 
-  add(duty: Duty): void {
+  add(duty: ScheduledTask): void {
     const all = this.#all;
     let at = all.length;
     for (; at > 0; ) {
       const parent = (at - 1) >> 1;
-      const above = all[parent] as Duty;
+      const above = all[parent] as ScheduledTask;
       if (above.order <= duty.order) break;
       all[at] = above;
       at = parent;
@@ -177,7 +177,7 @@ class Heap {
     all[at] = duty;
   }
 
-  take(): Duty | undefined {
+  take(): ScheduledTask | undefined {
     const all = this.#all;
     const [first] = all;
     const last = all.pop();
@@ -186,7 +186,8 @@ class Heap {
     for (;;) {
       const left = 2 * at + 1;
       const right = left + 1;
-      const child = right < all.length && (all[right] as Duty).order < (all[left] as Duty).order ? right : left;
+      const child =
+        right < all.length && (all[right] as ScheduledTask).order < (all[left] as ScheduledTask).order ? right : left;
       const below = all[child];
       if (below === undefined || below.order >= last.order) break;
       all[at] = below;

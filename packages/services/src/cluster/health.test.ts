@@ -1,7 +1,7 @@
 import { pino } from "pino";
 import { describe, expect, it } from "vitest";
 import type { Node } from "../assembly/services.ts";
-import { HealthWatch } from "./health.ts";
+import { HealthMonitor } from "./health.ts";
 
 /** A watch over a node that reaches a quorum or not, and what it said; `look` waits until it has looked once more. */
 function watched(kind: string) {
@@ -13,7 +13,7 @@ function watched(kind: string) {
   const clock = { now: () => 0, after: (_: number, callback: () => void) => ((next = callback), () => undefined) };
   const node = { name: "n1", log, clock, replica: () => replica, access, requestTimeoutMs: 1_000 } as unknown as Node;
   let looks = 0;
-  const watch = new HealthWatch(node, () => void looks++);
+  const watch = new HealthMonitor(node, () => void looks++);
   const look = async (quorum: boolean): Promise<void> => {
     reaches = quorum;
     const before = looks;

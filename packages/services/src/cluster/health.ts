@@ -6,7 +6,7 @@ const intervalMs = 1_000;
 const soonMs = 100;
 
 /** Keeps `grpc.health.v1` true: whether this node is a member and reaches a quorum, asked once a second. */
-export class HealthWatch {
+export class HealthMonitor {
   readonly #node: Node;
   readonly #setServing: (serving: boolean) => void;
   #cancel: () => void = () => {};

@@ -3,7 +3,7 @@ import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { Caller } from "../auth/caller.ts";
 import type { Users } from "../auth/content.ts";
-import { Roll } from "../auth/user-index.ts";
+import { UserIndex } from "../auth/user-index.ts";
 import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
 import { inspectStored } from "./inspect.ts";
 
@@ -67,9 +67,9 @@ describe("what a node's own store holds", () => {
       users: [{ name: "ada", id: "1", roles: ["reader"], tokens: [] }],
       roles: [{ name: "reader", grants }],
     };
-    const roll = new Roll(users);
+    const userIndex = new UserIndex(users);
     const credentials = { authorization: undefined, certified: () => "ada", from: () => "there" };
-    const own = { ...node, caller: new Caller(() => roll, credentials) };
+    const own = { ...node, caller: new Caller(() => userIndex, credentials) };
     const shownOf = async (more: Partial<StoredRegister>) => {
       replica.page = { registers: [stored("kv/a", more)], last: true };
       return (await inspectStored(own, { ...nobody, key: "a" }, false)).register;

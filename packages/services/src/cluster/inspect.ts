@@ -4,7 +4,7 @@ import { formatBallot, isZeroBallot } from "@quorate/synod";
 import type { Caller } from "../auth/caller.ts";
 import { alarmsIn } from "../transitions/tag.ts";
 import { wireMember } from "../../../../apps/node/src/grpc/header.ts";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import { checkText, registerOfKey } from "../kv/kv.ts";
 import { type Node, keyBytesMax, knownMembership } from "../assembly/services.ts";
 
@@ -64,7 +64,7 @@ function seenBy(caller: Caller | undefined, register: StoredRegister): StoredReg
 
 function registerNamed({ key, machine, id }: Subject): string {
   if (machine === "" && id === "") return registerOfKey(key);
-  if (key !== "") throw new EdgeError("INVALID_ARGUMENT", "name a key or a machine, not both", { field: "key" });
+  if (key !== "") throw new ServiceError("INVALID_ARGUMENT", "name a key or a machine, not both", { field: "key" });
   checkText("machine", machine, keyBytesMax);
   checkText("id", id, keyBytesMax);
   return `machine/${machine}/${id}`;

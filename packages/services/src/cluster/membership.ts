@@ -1,7 +1,7 @@
 import type { Link, Member, NodeId, Progress, Target } from "@quorate/membership";
 import { OperationError, type ReconfigureRequest, type Replica } from "@quorate/replica";
 import { UrlError, parsePeerUrl } from "../base/url.ts";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import { checkText } from "../kv/kv.ts";
 import { type Membership, type Node, knownMembership, membershipOf } from "../assembly/services.ts";
 
@@ -94,7 +94,7 @@ function targetOf(change: MembershipChange, members: readonly Member[]): Goal {
     case "remove": {
       const leaving = memberNamed(change.name, members);
       if (members.length === 1) {
-        throw new EdgeError("LAST_MEMBER", `${change.name} is the last member; removing it would lose the cluster`);
+        throw new ServiceError("LAST_MEMBER", `${change.name} is the last member; removing it would lose the cluster`);
       }
       return { target: members.filter((member) => member !== leaving), replace: [] };
     }
@@ -115,14 +115,14 @@ function newcomer(name: string, peerUrl: string, others: readonly Member[]): Tar
   const target = { node: nodeName(name), address: peerAddress(peerUrl) };
   const namesake = others.find(({ node }) => node === target.node);
   if (namesake !== undefined) {
-    throw new EdgeError("MEMBER_EXISTS", `${name} is a member already, at ${namesake.address}`, {
+    throw new ServiceError("MEMBER_EXISTS", `${name} is a member already, at ${namesake.address}`, {
       member: name,
       peerUrl: namesake.address,
     });
   }
   const neighbour = others.find(({ address }) => address === target.address);
   if (neighbour !== undefined) {
-    throw new EdgeError("MEMBER_EXISTS", `${target.address} is the address of member ${neighbour.node}`, {
+    throw new ServiceError("MEMBER_EXISTS", `${target.address} is the address of member ${neighbour.node}`, {
       member: neighbour.node,
       peerUrl: target.address,
     });
@@ -135,14 +135,14 @@ function memberNamed(name: string, members: readonly Member[]): Member {
   const found = members.find(({ node }) => node === name);
   if (found !== undefined) return found;
   const names = members.map(({ node }) => node).join(",");
-  throw new EdgeError("MEMBER_NOT_FOUND", `there is no member ${JSON.stringify(name)}`, { members: names });
+  throw new ServiceError("MEMBER_NOT_FOUND", `there is no member ${JSON.stringify(name)}`, { members: names });
 }
 
 function wholeSet(entries: readonly { readonly name: string; readonly peerUrl: string }[]): readonly Target[] {
   if (entries.length === 0)
-    throw new EdgeError("INVALID_ARGUMENT", "the set of members is empty", { field: "members" });
+    throw new ServiceError("INVALID_ARGUMENT", "the set of members is empty", { field: "members" });
   if (entries.length > membersMax) {
-    throw new EdgeError("INVALID_ARGUMENT", `${entries.length} members are too many; at most ${membersMax}`, {
+    throw new ServiceError("INVALID_ARGUMENT", `${entries.length} members are too many; at most ${membersMax}`, {
       field: "members",
     });
   }
@@ -152,7 +152,7 @@ function wholeSet(entries: readonly { readonly name: string; readonly peerUrl: s
 function nodeName(name: string): NodeId {
   checkText("name", name, nameBytesMax);
   if (!/^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(name)) {
-    throw new EdgeError("INVALID_ARGUMENT", `${JSON.stringify(name)} is not a node name`, { field: "name" });
+    throw new ServiceError("INVALID_ARGUMENT", `${JSON.stringify(name)} is not a node name`, { field: "name" });
   }
   return name as NodeId;
 }
@@ -162,7 +162,7 @@ function peerAddress(text: string): string {
     return parsePeerUrl(text);
   } catch (error) {
     if (!(error instanceof UrlError)) throw error;
-    throw new EdgeError("INVALID_ARGUMENT", `the peer URL ${error.message}`, { field: "peer_url" });
+    throw new ServiceError("INVALID_ARGUMENT", `the peer URL ${error.message}`, { field: "peer_url" });
   }
 }
 
@@ -170,7 +170,7 @@ function isEpochMismatch(error: unknown): error is OperationError {
   return error instanceof OperationError && error.reason === "EPOCH_MISMATCH";
 }
 
-function withEpoch({ reason, message, metadata, outcome }: OperationError, replica: Replica): EdgeError {
+function withEpoch({ reason, message, metadata, outcome }: OperationError, replica: Replica): ServiceError {
   const { epoch } = membershipOf(replica.status().configuration);
-  return new EdgeError(reason, message, { ...metadata, epoch: String(epoch) }, outcome);
+  return new ServiceError(reason, message, { ...metadata, epoch: String(epoch) }, outcome);
 }

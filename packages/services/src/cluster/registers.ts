@@ -1,6 +1,6 @@
 import type { StoredRegister } from "@quorate/replica";
 import { formatBallot, isZeroBallot } from "@quorate/synod";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import type { Node } from "../assembly/services.ts";
 
 /** How many registers a page may be asked for. */
@@ -42,7 +42,7 @@ export interface RegistersShown {
 export async function listRegisters(node: Node, { prefix, after, limit }: RegistersRequest): Promise<RegistersShown> {
   if (!Number.isSafeInteger(limit) || limit < 1 || limit > registersMax) {
     const facts = { field: "limit", limit: String(registersMax) };
-    throw new EdgeError("INVALID_ARGUMENT", `the limit is a number from 1 to ${registersMax}`, facts);
+    throw new ServiceError("INVALID_ARGUMENT", `the limit is a number from 1 to ${registersMax}`, facts);
   }
   const replica = node.replica();
   const { registers, last } = await replica.inspect({ prefix, after, entriesMax: limit });

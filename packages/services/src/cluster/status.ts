@@ -1,7 +1,7 @@
 import { type Configuration, type Progress, levelOf, membersOf } from "@quorate/membership";
 import { type CollectionStatus, type MemberStanding, OperationError } from "@quorate/replica";
 import { runningChange } from "./membership.ts";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import type { Node } from "../assembly/services.ts";
 
 /** What a node knows of itself, without asking anyone. */
@@ -92,14 +92,17 @@ export async function checkReady(node: Node, deadline: number): Promise<void> {
   const replica = node.replica();
   const { stage, configuration } = replica.status();
   if (stage.kind === "joining") {
-    throw new EdgeError("NOT_READY", `${node.name} is not a member yet: the change that adds it is not committed`);
+    throw new ServiceError("NOT_READY", `${node.name} is not a member yet: the change that adds it is not committed`);
   }
   try {
     // The register of users is as good as any other, and hardly ever written: so this node hears of them all the time (R27).
     await node.access.ask(deadline);
   } catch (error) {
     if (!(error instanceof OperationError) || error.reason !== "NO_QUORUM" || configuration === undefined) throw error;
-    throw new EdgeError("NO_QUORUM", `${node.name} reaches no quorum of ${namesIn(configuration)}: no answer in time`);
+    throw new ServiceError(
+      "NO_QUORUM",
+      `${node.name} reaches no quorum of ${namesIn(configuration)}: no answer in time`,
+    );
   }
 }
 
@@ -110,7 +113,7 @@ export async function checkWhole(node: Node, deadline: number): Promise<void> {
   const own = standings.find((standing) => standing.store === store);
   if (own === undefined || !own.answers || !own.isBehind) return;
   const known = own.missing === 0 ? "" : `, ${own.missing} registers to go`;
-  throw new EdgeError(
+  throw new ServiceError(
     "NOT_READY",
     `${node.name} serves, and still copies what it missed from the other members${known}`,
   );

@@ -1,13 +1,13 @@
 import { levelOf } from "@quorate/membership";
 import { txnRequestOf } from "@quorate/protos/calls";
 import { type Txn, type TxnStep, type TxnStepAnswer, services } from "@quorate/protos/contract";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import { type Condition, checkText, registerOfKey } from "../kv/kv.ts";
 import type { Node } from "../assembly/services.ts";
 import { type Operation, type Plan, planOf } from "../txn/plan.ts";
 import { type Answer, type Recorder, answerOf, transactRecorded } from "../txn/txn.ts";
 import { isFinal, recorderOf } from "./record.ts";
-import { type LeasedPut, type Life, leasedPut } from "../leases/put.ts";
+import { type LeasedPut, type Expiry, leasedPut } from "../leases/put.ts";
 
 const keyBytesMax = 255;
 
@@ -27,7 +27,7 @@ export async function transactOnce(
   deadline: number,
 ): Promise<Answer> {
   if (txn.preview) {
-    throw new EdgeError("INVALID_ARGUMENT", "a preview cannot have an idempotency key", { field: "preview" });
+    throw new ServiceError("INVALID_ARGUMENT", "a preview cannot have an idempotency key", { field: "preview" });
   }
   const recorder = recorderFor(node, idempotencyKey, contentOf(txn));
   return await runOnce(node, recorder, planOf(node, txn, deadline), deadline);
@@ -66,7 +66,7 @@ export async function stepOnceIf<Kind extends TxnStepAnswer["kind"]>(
   const { revision } = results[0] as AnswerTo<"get">;
   const found = revision === "" ? "nothing was stored" : `the revision was ${revision}`;
   const facts = revision === "" ? {} : { currentRevision: revision };
-  throw new EdgeError(precondition.refusal, `the precondition failed: ${found}${precondition.never ?? ""}`, facts);
+  throw new ServiceError(precondition.refusal, `the precondition failed: ${found}${precondition.never ?? ""}`, facts);
 }
 
 /** A failed comparison, unlike a rejection, can be recorded at every format level. Its result is the revision it found. */
@@ -88,7 +88,7 @@ function conditional({ success }: Plan, condition: Condition): Plan {
 export async function putWithLeaseOnce(
   node: Node,
   idempotencyKey: string,
-  put: { readonly key: string; readonly value: Uint8Array; readonly life: Life },
+  put: { readonly key: string; readonly value: Uint8Array; readonly life: Expiry },
   deadline: number,
 ): Promise<AnswerTo<"put">> {
   const { key, value, life } = put;
@@ -129,7 +129,7 @@ function recorderFor(node: Node, idempotencyKey: string, content: Uint8Array): R
   checkText("idempotency_key", idempotencyKey, keyBytesMax);
   const { configuration } = node.replica().status();
   const { caller, access } = node;
-  const user = caller !== undefined && access.roll.users.isEnabled ? (caller.actor ?? nodeScope) : undefined;
+  const user = caller !== undefined && access.userIndex.users.isEnabled ? (caller.actor ?? nodeScope) : undefined;
   return recorderOf({ idempotencyKey, content, user, level: configuration === undefined ? 1 : levelOf(configuration) });
 }
 
@@ -138,7 +138,7 @@ function txnOf(step: TxnStep): Txn<TxnStep> {
 }
 
 /** Without a `modifier` these are the bytes whose digest release 0.2.0 records. */
-function contentOf(txn: Txn<TxnStep>, modifier?: string | Life): Buffer {
+function contentOf(txn: Txn<TxnStep>, modifier?: string | Expiry): Buffer {
   const bytes = services.KV.Txn.requestSerialize(txnRequestOf(txn));
   return modifier === undefined ? bytes : Buffer.concat([Buffer.from(JSON.stringify(modifier)), bytes]);
 }

@@ -2,10 +2,10 @@ import { createHash } from "node:crypto";
 import { txnAnswerOf } from "@quorate/protos/calls";
 import { services, txnResponseOf } from "@quorate/protos/contract";
 import type { Contents, Current, Resolution, Transform } from "@quorate/replica";
-import { EdgeError, type EdgeReason } from "../base/error.ts";
+import { ServiceError, type ErrorReason } from "../base/error.ts";
 import type { Refusal } from "../txn/plan.ts";
 import type { Answer, Recorder } from "../txn/txn.ts";
-import { type Lease, encoded, leaseRoom } from "../leases/content.ts";
+import { type Lease, encoded, leasePrefix } from "../leases/content.ts";
 
 // Where and how the result of a request is stored under its idempotency key. Pure.
 
@@ -18,7 +18,7 @@ const answerBytesMax = 64 * 1024;
 const recordsLevel = 4;
 
 /** Rejections that a client does not retry. Any other error leaves the key unused. */
-const finalReasons: ReadonlySet<EdgeReason> = new Set([
+const finalReasons: ReadonlySet<ErrorReason> = new Set([
   "INVALID_ARGUMENT",
   "LEASE_NOT_FOUND",
   "REJECTED_BY_TRANSITION",
@@ -28,7 +28,7 @@ const finalReasons: ReadonlySet<EdgeReason> = new Set([
   "VALUE_TOO_LARGE",
 ]);
 
-type Rejection = Pick<EdgeError, "reason" | "message" | "metadata">;
+type Rejection = Pick<ServiceError, "reason" | "message" | "metadata">;
 
 /** The answer is a `TxnResponse` in base64. */
 type Result = { readonly answer: string } | { readonly rejection: Rejection };
@@ -59,7 +59,7 @@ export interface KeyedRequest {
 export function recorderOf({ idempotencyKey, content, user, level }: KeyedRequest): Recorder {
   const request = digestOf(content);
   // No lease id that a user can choose starts with "~".
-  const shared = `${leaseRoom}~done.${digestOf(idempotencyKey)}`;
+  const shared = `${leasePrefix}~done.${digestOf(idempotencyKey)}`;
   const own = user === undefined ? undefined : `${shared}.${digestOf(user)}`;
 
   function recordIn(contents: Contents): Stored | undefined {
@@ -89,7 +89,7 @@ export function recorderOf({ idempotencyKey, content, user, level }: KeyedReques
       if (typeof output === "function") throw output();
       return { writes: new Map([...writes, ...recording(contents, { answer: serialized(output) })]), tags, output };
     } catch (error) {
-      if (!(error instanceof EdgeError)) throw error;
+      if (!(error instanceof ServiceError)) throw error;
       if (!finalReasons.has(error.reason) || level < recordsLevel) return { writes: new Map(), output: () => error };
       // Without the record, a delayed copy of this request could be applied after its sender was told `not-applied`.
       const rejection = { reason: error.reason, message: error.message, metadata: error.metadata };
@@ -104,8 +104,8 @@ export function recorderOf({ idempotencyKey, content, user, level }: KeyedReques
 }
 
 /** Whether an error is the result of its request, as opposed to a failure of one attempt. */
-export function isFinal(error: unknown): error is EdgeError {
-  return error instanceof EdgeError && finalReasons.has(error.reason);
+export function isFinal(error: unknown): error is ServiceError {
+  return error instanceof ServiceError && finalReasons.has(error.reason);
 }
 
 function storedIn(current: Current | undefined): Stored | undefined {
@@ -120,19 +120,19 @@ function replay(record: Stored, request: string): Answer | Refusal {
 
 /** `recorded` tells the client that no earlier attempt with this key can still be applied. */
 function refusalOf({ reason, message, metadata }: Rejection): Refusal {
-  return () => new EdgeError(reason, message, { ...metadata, recorded: "true" });
+  return () => new ServiceError(reason, message, { ...metadata, recorded: "true" });
 }
 
-function keyReused(): EdgeError {
+function keyReused(): ServiceError {
   const detail = "the idempotency key was already used for a different request; use a new key for each request";
-  return new EdgeError("INVALID_ARGUMENT", detail, { field: "idempotency_key" });
+  return new ServiceError("INVALID_ARGUMENT", detail, { field: "idempotency_key" });
 }
 
 function serialized(answer: Answer): string {
   const bytes = services.KV.Txn.responseSerialize(txnResponseOf(answer));
   if (bytes.length <= answerBytesMax) return bytes.toString("base64");
   const detail = `the response to a request with an idempotency key must be at most ${answerBytesMax} bytes, got ${bytes.length}`;
-  throw new EdgeError("VALUE_TOO_LARGE", detail, { limit: String(answerBytesMax), actual: String(bytes.length) });
+  throw new ServiceError("VALUE_TOO_LARGE", detail, { limit: String(answerBytesMax), actual: String(bytes.length) });
 }
 
 function digestOf(text: string | Uint8Array): string {

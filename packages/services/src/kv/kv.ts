@@ -4,7 +4,7 @@ import { cutText } from "@quorate/protos/contract";
 import { unreachable } from "@quorate/synod";
 import { smallBytes } from "../base/byte-budget.ts";
 import { compareAndSetCommand, deleteCommand, putCommand } from "../assembly/commands.ts";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import { type Node, keyBytesMax } from "../assembly/services.ts";
 
 /** What a successful write says. */
@@ -149,13 +149,17 @@ export function registerOfKey(key: string): string {
 
 /** Throws INVALID_ARGUMENT unless the text is 1 to `bytesMax` bytes of UTF-8. */
 export function checkText(what: string, text: string, bytesMax: number): void {
-  if (text === "") throw new EdgeError("INVALID_ARGUMENT", `the ${what} is empty`, { field: what });
+  if (text === "") throw new ServiceError("INVALID_ARGUMENT", `the ${what} is empty`, { field: what });
   if (!text.isWellFormed())
-    throw new EdgeError("INVALID_ARGUMENT", `the ${what} is not valid Unicode`, { field: what });
+    throw new ServiceError("INVALID_ARGUMENT", `the ${what} is not valid Unicode`, { field: what });
   const bytes = Buffer.byteLength(text);
   if (bytes > bytesMax) {
     const facts = { field: what, limit: String(bytesMax), actual: String(bytes) };
-    throw new EdgeError("INVALID_ARGUMENT", `the ${what} has ${bytes} bytes; at most ${bytesMax} are allowed`, facts);
+    throw new ServiceError(
+      "INVALID_ARGUMENT",
+      `the ${what} has ${bytes} bytes; at most ${bytesMax} are allowed`,
+      facts,
+    );
   }
 }
 
@@ -170,7 +174,7 @@ export function checkedValue(node: Node, value: Uint8Array): Uint8Array {
 export function checkSize(what: string, bytes: number, bytesMax: number): void {
   if (bytes <= bytesMax) return;
   const facts = { limit: String(bytesMax), actual: String(bytes) };
-  throw new EdgeError("VALUE_TOO_LARGE", `the ${what} has ${bytes} bytes; at most ${bytesMax} are allowed`, facts);
+  throw new ServiceError("VALUE_TOO_LARGE", `the ${what} has ${bytes} bytes; at most ${bytesMax} are allowed`, facts);
 }
 
 function written({ revision, version }: Applied<unknown>, created: boolean): Written {
@@ -178,10 +182,10 @@ function written({ revision, version }: Applied<unknown>, created: boolean): Wri
   return { revision, version, created };
 }
 
-function refused(name: string, reason: Condition["refusal"], current: string | undefined, never = ""): EdgeError {
+function refused(name: string, reason: Condition["refusal"], current: string | undefined, never = ""): ServiceError {
   const found = current === undefined ? "is missing" : `has revision ${current}`;
   const facts = current === undefined ? {} : { currentRevision: current };
-  return new EdgeError(reason, `${name} ${found}${never}`, facts);
+  return new ServiceError(reason, `${name} ${found}${never}`, facts);
 }
 
 function nameOfKey(key: string): string {

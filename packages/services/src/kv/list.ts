@@ -11,13 +11,13 @@ import {
   withPrefix,
 } from "@quorate/replica";
 import { type RangePart, listReadable } from "../auth/readable-ranges.ts";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import { checkText } from "./kv.ts";
 import { machineNamed, presentPayload } from "../machines/execute.ts";
 import { type Node, keyBytesMax } from "../assembly/services.ts";
 
 /** What the registers of keys begin with. */
-export const keyRoom = "kv/";
+export const keyPrefix = "kv/";
 
 /** Entries of a page unless told otherwise, and the most that one may have. */
 const usualEntries = 1_000;
@@ -54,14 +54,14 @@ export function listKeys(
   query: PageQuery & { readonly keysOnly: boolean },
   deadline: number,
 ): Promise<Page<ListedKey>> {
-  return list(node, { ...query, room: keyRoom }, deadline, (entries) =>
+  return list(node, { ...query, room: keyPrefix }, deadline, (entries) =>
     entries.map((entry) => keyEntry(entry, query.keysOnly)),
   );
 }
 
 export function keyEntry({ key, current }: ListedEntry, keysOnly: boolean): ListedKey {
   const { payload, revision, version } = current;
-  return { key: key.slice(keyRoom.length), value: keysOnly ? noBytes : payload, revision, version };
+  return { key: key.slice(keyPrefix.length), value: keysOnly ? noBytes : payload, revision, version };
 }
 
 /** Reads some keys at one instant (R21). Those that are missing are left out. */
@@ -79,7 +79,7 @@ export async function readKeys(
   if (wanted.length > keysMax)
     throw invalid("keys", `${wanted.length} keys are too many at once; give ${keysMax} at most`);
   return await answering(node, deadline, async () => {
-    const registers = wanted.map((key) => `${keyRoom}${key}`);
+    const registers = wanted.map((key) => `${keyPrefix}${key}`);
     const entries = await node.replica().readTogether(registers, pageBytesMax, deadline);
     return { entries: entries.map((entry) => keyEntry(entry, keysOnly)), next: undefined };
   });
@@ -182,8 +182,8 @@ async function answering<Result>(node: Node, deadline: number, run: () => Promis
   }
 }
 
-function invalid(field: string, detail: string): EdgeError {
-  return new EdgeError("INVALID_ARGUMENT", detail, { field });
+function invalid(field: string, detail: string): ServiceError {
+  return new ServiceError("INVALID_ARGUMENT", detail, { field });
 }
 
 function highest(one: string, other: string): string {

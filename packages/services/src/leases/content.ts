@@ -4,9 +4,9 @@ import type { Span } from "../auth/rights.ts";
 // The stored forms of leases and locks. Pure. Release 0.2.0 preserves the optional fields and ignores them.
 
 /** The prefix of all registers that expire (R24). */
-export const timeRoom = "time/";
-export const leaseRoom: string = `${timeRoom}lease/`;
-export const lockRoom: string = `${timeRoom}lock/`;
+export const timePrefix = "time/";
+export const leasePrefix: string = `${timePrefix}lease/`;
+export const lockPrefix: string = `${timePrefix}lock/`;
 
 /** A keep-alive rewrites the payload unchanged. Every other write must go through {@link amended}. */
 export interface Lease {

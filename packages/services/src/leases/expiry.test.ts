@@ -1,10 +1,10 @@
 import type { Current } from "@quorate/replica";
 import { expect, it } from "vitest";
-import { encoded, leaseRoom } from "./content.ts";
-import { Keeper } from "./expiry.ts";
+import { encoded, leasePrefix } from "./content.ts";
+import { LeaseExpiry } from "./expiry.ts";
 import { MovedClock } from "../base/manual-clock.test-support.ts";
 
-const register = `${leaseRoom}a`;
+const register = `${leasePrefix}a`;
 const lease = (revision: string, ttlMs = 3_000): Current => ({
   payload: encoded({ ttlMs, registers: [] }),
   revision,
@@ -13,10 +13,10 @@ const lease = (revision: string, ttlMs = 3_000): Current => ({
 
 function keeperOf(rank: number | undefined, current?: () => Current | undefined) {
   const clock = new MovedClock();
-  const keeper = new Keeper(clock);
+  const leaseExpiry = new LeaseExpiry(clock);
   const ended: (readonly [revision: string, atMs: number])[] = [];
   const state = { rank, failure: undefined as Error | undefined };
-  keeper.begin({
+  leaseExpiry.begin({
     rankOf: () => state.rank,
     end: async (_, revision) => {
       ended.push([revision, clock.now()]);
@@ -24,60 +24,60 @@ function keeperOf(rank: number | undefined, current?: () => Current | undefined)
       return current?.();
     },
   });
-  return { clock, keeper, ended, state };
+  return { clock, leaseExpiry, ended, state };
 }
 
 it("R24: a lease ends once this node has seen one revision of it for its whole time", async () => {
-  const { clock, keeper, ended } = keeperOf(0);
-  keeper.stored(register, lease("r1"));
+  const { clock, leaseExpiry, ended } = keeperOf(0);
+  leaseExpiry.stored(register, lease("r1"));
   await clock.move(2_900);
   // An identity round shows the same revision again, and renews nothing.
-  keeper.stored(register, lease("r1"));
+  leaseExpiry.stored(register, lease("r1"));
   await clock.move(50);
-  keeper.stored(register, lease("r2"));
-  expect(keeper.leftMs(register, "r2")).toBe(3_000);
+  leaseExpiry.stored(register, lease("r2"));
+  expect(leaseExpiry.leftMs(register, "r2")).toBe(3_000);
   await clock.move(2_999);
   expect(ended).toEqual([]);
-  expect(keeper.leftMs(register, "r2")).toBe(1);
-  expect(keeper.leftMs(register, "r3")).toBeUndefined();
+  expect(leaseExpiry.leftMs(register, "r2")).toBe(1);
+  expect(leaseExpiry.leftMs(register, "r3")).toBeUndefined();
   await clock.move(200);
   expect(ended).toEqual([["r2", 6_000]]);
-  expect(keeper.leases).toBe(0);
+  expect(leaseExpiry.leases).toBe(0);
 });
 
 it("members take turns: the second one ends what the first did not", async () => {
-  const { clock, keeper, ended } = keeperOf(1);
-  keeper.stored(register, lease("r1"));
+  const { clock, leaseExpiry, ended } = keeperOf(1);
+  leaseExpiry.stored(register, lease("r1"));
   await clock.move(3_300);
   expect(ended).toEqual([]);
   await clock.move(200);
   expect(ended).toEqual([["r1", 3_400]]);
-  keeper.stored(register, lease("r2"));
+  leaseExpiry.stored(register, lease("r2"));
   await clock.move(3_100);
   // The first one was there.
-  keeper.stored(register, undefined);
+  leaseExpiry.stored(register, undefined);
   await clock.move(10_000);
   expect(ended).toHaveLength(1);
 });
 
 it("the second member does not wait for long because the first one was away for long before", async () => {
-  const { clock, keeper, ended, state } = keeperOf(1);
+  const { clock, leaseExpiry, ended, state } = keeperOf(1);
   state.failure = new Error("no quorum");
-  keeper.stored(register, lease("r1"));
+  leaseExpiry.stored(register, lease("r1"));
   await clock.move(60_000);
   // The first one ends it as soon as there is a quorum, and dies.
-  keeper.stored(register, undefined);
+  leaseExpiry.stored(register, undefined);
   state.failure = undefined;
   ended.length = 0;
-  keeper.stored(register, lease("r2"));
+  leaseExpiry.stored(register, lease("r2"));
   await clock.move(3_000 + 12_000);
   expect(ended).toHaveLength(1);
 });
 
 it("the second member does not wait longer each time because the first one is dead", async () => {
-  const { clock, keeper, ended } = keeperOf(1);
+  const { clock, leaseExpiry, ended } = keeperOf(1);
   for (let turn = 1; turn <= 10; turn++) {
-    keeper.stored(register, lease(`r${turn}`));
+    leaseExpiry.stored(register, lease(`r${turn}`));
     await clock.move(3_600);
     expect(ended).toHaveLength(turn);
   }
@@ -85,8 +85,8 @@ it("the second member does not wait longer each time because the first one is de
 
 it("a renewal that passed this store by begins the time anew", async () => {
   let current: Current | undefined = lease("r7");
-  const { clock, keeper, ended } = keeperOf(0, () => current);
-  keeper.stored(register, lease("r1"));
+  const { clock, leaseExpiry, ended } = keeperOf(0, () => current);
+  leaseExpiry.stored(register, lease("r1"));
   await clock.move(3_000);
   current = undefined;
   await clock.move(2_999);
@@ -96,9 +96,9 @@ it("a renewal that passed this store by begins the time anew", async () => {
 });
 
 it("tries again after a failure, and waits while this node is no member", async () => {
-  const { clock, keeper, ended, state } = keeperOf(undefined);
+  const { clock, leaseExpiry, ended, state } = keeperOf(undefined);
   state.failure = new Error("no quorum");
-  keeper.stored(register, lease("r1"));
+  leaseExpiry.stored(register, lease("r1"));
   await clock.move(60_000);
   expect(ended).toEqual([]);
   state.rank = 0;
@@ -113,9 +113,9 @@ it("tries again after a failure, and waits while this node is no member", async 
 
 it("ends very many leases a few at a time", async () => {
   const clock = new MovedClock();
-  const keeper = new Keeper(clock);
+  const leaseExpiry = new LeaseExpiry(clock);
   let [running, most, all] = [0, 0, 0];
-  keeper.begin({
+  leaseExpiry.begin({
     rankOf: () => 0,
     end: async () => {
       most = Math.max(most, ++running);
@@ -125,28 +125,28 @@ it("ends very many leases a few at a time", async () => {
       return undefined;
     },
   });
-  for (let index = 0; index < 1_000; index++) keeper.stored(`${leaseRoom}${index}`, lease("r1"));
+  for (let index = 0; index < 1_000; index++) leaseExpiry.stored(`${leasePrefix}${index}`, lease("r1"));
   await clock.move(4_000);
   expect([most, all]).toEqual([128, 1_000]);
 });
 
 it("whoever waits for news is woken by what it waits for, by time, and by the end of the node", async () => {
-  const { clock, keeper } = keeperOf(0);
+  const { clock, leaseExpiry } = keeperOf(0);
   const woken: string[] = [];
   const wait = (name: string, revision: string) =>
-    void keeper
-      .news([register, `${leaseRoom}b`], 1_000, (_, current) => current?.revision === revision)
+    void leaseExpiry
+      .news([register, `${leasePrefix}b`], 1_000, (_, current) => current?.revision === revision)
       .come.then(() => woken.push(name));
   wait("first", "r2");
   wait("second", "r3");
-  keeper.stored(register, lease("r1"));
-  keeper.stored(register, lease("r2"));
+  leaseExpiry.stored(register, lease("r1"));
+  leaseExpiry.stored(register, lease("r2"));
   await clock.move(10);
   expect(woken).toEqual(["first"]);
   await clock.move(1_000);
   expect(woken).toEqual(["first", "second"]);
   wait("third", "r4");
-  keeper.stop();
+  leaseExpiry.stop();
   await clock.move(0);
   wait("fourth", "r4");
   await clock.move(0);

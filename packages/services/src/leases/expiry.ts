@@ -1,18 +1,18 @@
 import type { Clock, Current } from "@quorate/replica";
 import { LeaseAges } from "./ages.ts";
-import { leaseIn, leaseRoom, renewalOf } from "./content.ts";
-import { Duties, type DutiesOptions } from "../base/scheduler.ts";
+import { leaseIn, leasePrefix, renewalOf } from "./content.ts";
+import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
 
 /** What became of a lease that was due: undefined if it has ended, or what it is now that somebody has renewed it. */
 export type EndLease = (register: string, renewal: string) => Promise<Current | undefined>;
 
-export interface Keeping extends Pick<DutiesOptions, "rankOf"> {
+export interface LeaseExpiryOptions extends Pick<SchedulerOptions, "rankOf"> {
   readonly end: EndLease;
 }
 
 type Wake = (register: string, current: Current | undefined) => void;
 
-/** See {@link Keeper.news}. */
+/** See {@link LeaseExpiry.news}. */
 export interface News {
   readonly come: Promise<void>;
   readonly end: () => void;
@@ -23,17 +23,17 @@ export interface News {
  * renewal in its store for the whole TTL, by its monotonic clock, has counted from later. The change that ends the lease names
  * the renewal, so a later one that this store missed is not overlooked.
  */
-export class Keeper {
+export class LeaseExpiry {
   readonly ages: LeaseAges;
   readonly #clock: Clock;
   readonly #waiting = new Map<string, Set<Wake>>();
-  readonly #duties: Duties;
+  readonly #duties: Scheduler;
   #isStopped = false;
 
   constructor(clock: Clock) {
     this.#clock = clock;
     this.ages = new LeaseAges(clock);
-    this.#duties = new Duties(clock);
+    this.#duties = new Scheduler(clock);
   }
 
   /** How many leases this node knows of. */
@@ -42,7 +42,7 @@ export class Keeper {
   }
 
   /** From now on leases are ended. */
-  begin({ rankOf, end }: Keeping): void {
+  begin({ rankOf, end }: LeaseExpiryOptions): void {
     this.#duties.begin({ rankOf, act: (register) => this.#end(register, end) });
   }
 
@@ -61,7 +61,7 @@ export class Keeper {
   /** This node's store has something of a lease or a lock. */
   stored(register: string, current: Current | undefined): void {
     for (const wake of this.#waiting.get(register) ?? []) wake(register, current);
-    if (!register.startsWith(leaseRoom) || this.#isStopped) return;
+    if (!register.startsWith(leasePrefix) || this.#isStopped) return;
     if (current === undefined) this.#forget(register);
     else if (this.ages.get(register)?.renewal !== renewalOf(current)) this.#see(register, current);
   }

@@ -1,13 +1,13 @@
 import { type Clock, type Guest, type Surroundings, runService, streamOf } from "@quorate/simulator/services";
-import { AlarmClock } from "../alarms/alarm-scheduler.ts";
+import { AlarmScheduler } from "../alarms/alarm-scheduler.ts";
 import { travellingMachines } from "../transitions/inline.test-support.ts";
 import { commandsOf } from "../assembly/commands.ts";
 import { type NodeChanges, fakeNode } from "../testing/fake-node.test-support.ts";
 import type { Node } from "../assembly/services.ts";
-import { EdgeError } from "../base/error.ts";
-import { Patience } from "../base/deadline-timer.ts";
+import { ServiceError } from "../base/error.ts";
+import { DeadlineTimer } from "../base/deadline-timer.ts";
 import { beginWhatIsDue } from "../../../../apps/node/src/start/due.ts";
-import { Keeper } from "./expiry.ts";
+import { LeaseExpiry } from "./expiry.ts";
 
 /** Clocks run this much too fast or too slow at most. */
 const driftMax = 0.01;
@@ -56,12 +56,12 @@ export function runInStorm(seed: number, changes: NodeChanges, clients: (around:
   const guestOf = (name: string, given: Clock): Guest => {
     const rate = 1 + driftMax * (stream.below(201) / 100 - 1);
     const clock = drifting(given, rate, () => day + now() + (name === wrongNode ? wrongMs : 0));
-    const keeper = new Keeper(clock);
-    keeper.ages.resume(ageLogs.get(name) ?? "", {
+    const leaseExpiry = new LeaseExpiry(clock);
+    leaseExpiry.ages.resume(ageLogs.get(name) ?? "", {
       append: async (lines) => void ageLogs.set(name, [ageLogs.get(name), ...lines].join("")),
       replace: async (lines) => void ageLogs.set(name, [...lines].join("")),
     });
-    const alarms = new AlarmClock(clock);
+    const alarms = new AlarmScheduler(clock);
     return {
       clock,
       commands: commandsOf(travellingMachines([...(changes.machines?.values() ?? [])])),
@@ -69,12 +69,19 @@ export function runInStorm(seed: number, changes: NodeChanges, clients: (around:
         prefix: "time/",
         taggedPrefix: "machine/",
         stored: (key, current, isOwn) => {
-          if (key.startsWith("time/")) keeper.stored(key, current);
+          if (key.startsWith("time/")) leaseExpiry.stored(key, current);
           else alarms.stored(key, current, isOwn);
         },
       },
       opened: (replica) => {
-        const around = { name, clock, keeper, alarms, patience: new Patience(clock), requestTimeoutMs: 1_000 };
+        const around = {
+          name,
+          clock,
+          leaseExpiry,
+          alarms,
+          deadlines: new DeadlineTimer(clock),
+          requestTimeoutMs: 1_000,
+        };
         const node = fakeNode(replica, { ...around, ...changes });
         nodes.set(name, node);
         beginWhatIsDue(node);
@@ -125,7 +132,7 @@ async function askSome<Result>(
     try {
       return await answer;
     } catch (error) {
-      if (error instanceof EdgeError && error.reason === "LEASE_NOT_FOUND") throw error;
+      if (error instanceof ServiceError && error.reason === "LEASE_NOT_FOUND") throw error;
       return undefined;
     } finally {
       await sleep(wayMs);

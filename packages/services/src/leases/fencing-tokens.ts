@@ -1,12 +1,12 @@
 import type { Kept, Replica } from "@quorate/replica";
-import { type Lock, encoded, lockIn, lockRoom, timeRoom } from "./content.ts";
+import { type Lock, encoded, lockIn, lockPrefix, timePrefix } from "./content.ts";
 
 // The old cluster may have given numbers that no backup has, of new names too. So a restored one begins above all of them: they
 // began at 1, or at the time of an earlier restore, and nobody takes a lock a million times a second (R24). A clock that is not
 // past what was given before is behind, and then a gap takes its place.
 
 /** Every number that is given is above the one in this register. Written at the birth of a restored cluster, and never again. */
-const register = `${timeRoom}fence`;
+const register = `${timePrefix}fence`;
 
 /** More numbers than one lock ever gives: a thousand a second for months. Small enough for the time to catch up within hours. */
 const gap = 1e10;
@@ -47,7 +47,7 @@ export class RestoredFences {
       this.#isWritten = true;
       return { ...kept, payload: payloadOf(this.#least) };
     }
-    if (!kept.key.startsWith(lockRoom)) return kept;
+    if (!kept.key.startsWith(lockPrefix)) return kept;
     const { fence, places } = lockIn(kept);
     const least = this.#above(fence);
     const lock: Lock = {

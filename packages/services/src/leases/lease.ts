@@ -2,9 +2,9 @@ import { createHash, randomBytes } from "node:crypto";
 import { levelOf, membersOf } from "@quorate/membership";
 import { type Contents, type Current, type Resolution, keyAfter, withPrefix } from "@quorate/replica";
 import { allow } from "../api/operation.ts";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import type { Node } from "../assembly/services.ts";
-import { type Lease, encoded, leaseIn, leaseRoom, renewalOf } from "./content.ts";
+import { type Lease, encoded, leaseIn, leasePrefix, renewalOf } from "./content.ts";
 import { checkLocks, checkOwner, isRestricted, ownerFor } from "./permissions.ts";
 
 const ttlMsMin = 1_000;
@@ -160,7 +160,7 @@ function ending(register: string, holds: Condition, contents: Contents): Resolut
   const { registers } = leaseIn(current);
   if (registers.some((each) => !contents.has(each))) return { writes: nothing, output: { kind: "more", registers } };
   const writes = new Map<string, Uint8Array | undefined>([[register, undefined]]);
-  const id = register.slice(leaseRoom.length);
+  const id = register.slice(leasePrefix.length);
   for (const each of registers) {
     // A key that was written anew since, without the lease, is not its any more.
     if (contents.get(each)?.tag === id) writes.set(each, undefined);
@@ -181,7 +181,7 @@ export async function showLease(node: Node, id: string, deadline: number): Promi
   if (current === undefined) throw noSuchLease(id);
   const { ttlMs, registers } = leaseIn(current);
   const readable = registers.filter((each) => node.caller === undefined || node.caller.rights?.allows("read", each));
-  const remainingMs = Math.round(node.keeper.leftMs(register, renewalOf(current)) ?? ttlMs);
+  const remainingMs = Math.round(node.leaseExpiry.leftMs(register, renewalOf(current)) ?? ttlMs);
   const attached = await attachedAmong(node, id, readable, deadline);
   return { ttlMs, remainingMs, keys: attached.map((each) => each.slice("kv/".length)) };
 }
@@ -193,28 +193,28 @@ export async function listLeases(
   deadline: number,
 ): Promise<{ readonly ids: readonly string[]; readonly next: string }> {
   const entriesMax = Math.min(limit === 0 ? usualIds : limit, idsMax);
-  const { from } = withPrefix(leaseRoom);
-  const query = { from: after === "" ? from : keyAfter(leaseRoom + after), end: leaseRoom + ownMark, entriesMax };
+  const { from } = withPrefix(leasePrefix);
+  const query = { from: after === "" ? from : keyAfter(leasePrefix + after), end: leasePrefix + ownMark, entriesMax };
   const { entries, next = "" } = await node
     .replica()
     .list({ ...query, bytesMax: 1024 * 1024, keysOnly: true }, deadline);
-  return { ids: entries.map(({ key }) => key.slice(leaseRoom.length)), next: next.slice(leaseRoom.length) };
+  return { ids: entries.map(({ key }) => key.slice(leasePrefix.length)), next: next.slice(leasePrefix.length) };
 }
 
 /** The register of a lease that a user names. */
 export function registerOfLease(id: string): string {
-  if (/^[A-Za-z0-9._-]{1,64}$/.test(id)) return leaseRoom + id;
+  if (/^[A-Za-z0-9._-]{1,64}$/.test(id)) return leasePrefix + id;
   const form = "lease id must be 1 to 64 letters, digits, dots, dashes or underscores";
-  throw new EdgeError("INVALID_ARGUMENT", `${form}, got ${JSON.stringify(id.slice(0, 80))}`, { field: "lease" });
+  throw new ServiceError("INVALID_ARGUMENT", `${form}, got ${JSON.stringify(id.slice(0, 80))}`, { field: "lease" });
 }
 
-export function noSuchLease(id: string): EdgeError {
-  return new EdgeError("LEASE_NOT_FOUND", `lease ${id} has expired, was revoked or never existed`, { lease: id });
+export function noSuchLease(id: string): ServiceError {
+  return new ServiceError("LEASE_NOT_FOUND", `lease ${id} has expired, was revoked or never existed`, { lease: id });
 }
 
 export function checkTtl(ttlMs: number): void {
   if (Number.isSafeInteger(ttlMs) && ttlMs >= ttlMsMin && ttlMs <= ttlMsMax) return;
-  throw new EdgeError("INVALID_ARGUMENT", `ttl must be between 1s and 24h, got ${ttlMs}ms`, { field: "ttl" });
+  throw new ServiceError("INVALID_ARGUMENT", `ttl must be between 1s and 24h, got ${ttlMs}ms`, { field: "ttl" });
 }
 
 /** How many members look after a lease before this node; undefined if it is no member. */

@@ -1,10 +1,10 @@
-import { keyNeed } from "../auth/required-permissions.ts";
+import { keyPermission } from "../auth/required-permissions.ts";
 import { allow } from "../api/operation.ts";
 import { lockCommand } from "../assembly/commands.ts";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import { checkText } from "../kv/kv.ts";
 import type { Node } from "../assembly/services.ts";
-import { type Lease, type Lock, type Place, amended, isOfGrant, leaseIn, lockIn, lockRoom } from "./content.ts";
+import { type Lease, type Lock, type Place, amended, isOfGrant, leaseIn, lockIn, lockPrefix } from "./content.ts";
 import { leastFence } from "./fencing-tokens.ts";
 import { doAllMembersRecord, noSuchLease, readLease, registerOfLease, renewLease, shortId } from "./lease.ts";
 import { checkAttach, checkOwner, isRestricted, spanToRecord } from "./permissions.ts";
@@ -42,7 +42,7 @@ export async function acquireLock(
   try {
     const standing = await turnOf(node, claim, await enter(node, claim, true), until, cancelled);
     try {
-      allow(node, "lock", keyNeed("write", claim.name));
+      allow(node, "lock", keyPermission("write", claim.name));
     } catch (error) {
       await withdraw(node, claim, true);
       throw error;
@@ -72,7 +72,7 @@ export async function acquireOrLeave(
   waitMs: number,
   { ended, isClosed }: Connection,
 ): Promise<number> {
-  const { clock, keeper } = node;
+  const { clock, leaseExpiry } = node;
   const until = clock.now() + waitMs;
   const claim = await claimFor(node, acquisition);
   try {
@@ -82,16 +82,16 @@ export async function acquireOrLeave(
     // The first pass does not wait: the lease may be about to expire.
     for (let renewAt = clock.now(); ; renewAt = clock.now() + claim.granted.ttlMs / 3) {
       standing = await turnOf(node, claim, standing, Math.min(until, renewAt), ended);
-      allow(node, "lock", keyNeed("write", claim.name));
+      allow(node, "lock", keyPermission("write", claim.name));
       if (isGone()) break;
-      if (standing.ahead > 0 && keeper.isStopped) throw new EdgeError("DRAINING", `${node.name} is stopping`);
+      if (standing.ahead > 0 && leaseExpiry.isStopped) throw new ServiceError("DRAINING", `${node.name} is stopping`);
       if (standing.ahead > 0 && clock.now() >= until) break;
       // After the last wait too, so that the holder starts with a full TTL.
       await renewLease(node, claim.lease, soon(node), claim.granted);
       if (standing.ahead === 0 && !isGone()) return standing.fence;
     }
     const why = isGone() ? "the client closed the connection" : `${standing.ahead} ahead in the queue`;
-    throw new EdgeError("LOCKED", `the lock was not acquired: ${why}`, { ahead: String(standing.ahead) });
+    throw new ServiceError("LOCKED", `the lock was not acquired: ${why}`, { ahead: String(standing.ahead) });
   } catch (error) {
     await withdraw(node, claim, !ended.aborted);
     throw error;
@@ -152,7 +152,7 @@ async function enter(node: Node, claim: Claim, keepsPlace: boolean): Promise<Sta
   const some = [...places.slice(from), ...places.slice(0, from)].slice(0, atOnce);
   if (await removeExpired(node, register, places, some)) ({ standing } = await step(node, register, entry));
   if (standing !== undefined) return standing;
-  throw new EdgeError("OVERLOADED", `the lock already has ${placesMax} waiters`, { limit: String(placesMax) });
+  throw new ServiceError("OVERLOADED", `the lock already has ${placesMax} waiters`, { limit: String(placesMax) });
 }
 
 /** Waits until the place is first, `until` has passed or the signal fires. */
@@ -171,7 +171,7 @@ async function turnOf(
   });
   if (ahead >= 0) return { fence, ahead };
   if (!isLive(granted, await readLease(node, lease, soon(node)))) throw noSuchLease(lease);
-  throw new EdgeError("LOCKED", "the lock was not acquired: another request with this lease left the queue");
+  throw new ServiceError("LOCKED", "the lock was not acquired: another request with this lease left the queue");
 }
 
 /** If this fails, the place ends with its lease. */
@@ -229,10 +229,10 @@ async function lookAgain<Found>(
   signal: AbortSignal | undefined,
   look: (lock: Lock) => Sight<Found>,
 ): Promise<Found> {
-  const { clock, keeper } = node;
+  const { clock, leaseExpiry } = node;
   for (let heeded: readonly string[] = [register]; ; ) {
     // Begun before it is looked, so that nothing is missed in between.
-    const news = keeper.news(heeded, Math.min(lookMs, until - clock.now()), (changed, current) => {
+    const news = leaseExpiry.news(heeded, Math.min(lookMs, until - clock.now()), (changed, current) => {
       if (current === undefined) return true;
       if (changed !== register) return false;
       const { isOver, isNear } = look(lockIn(current));
@@ -242,7 +242,7 @@ async function lookAgain<Found>(
     try {
       const lock = await lockOfTheLiving(node, register);
       const { found, isOver, isNear } = look(lock);
-      if (isOver || clock.now() >= until || keeper.isStopped || signal?.aborted === true) return found;
+      if (isOver || clock.now() >= until || leaseExpiry.isStopped || signal?.aborted === true) return found;
       const [holder] = lock.places;
       const wanted = isNear && holder !== undefined ? [register, registerOfLease(holder.lease)] : [register];
       const isHeeded = wanted.every((each) => heeded.includes(each));
@@ -294,15 +294,19 @@ async function step(node: Node, register: string, taken: LockStep): Promise<Lock
 
 function checkSize(field: string, text: string, limit: number): void {
   if (Buffer.byteLength(text) <= limit) return;
-  throw new EdgeError("INVALID_ARGUMENT", `${field} must be at most ${limit} bytes, got ${Buffer.byteLength(text)}`, {
-    field,
-    limit: String(limit),
-  });
+  throw new ServiceError(
+    "INVALID_ARGUMENT",
+    `${field} must be at most ${limit} bytes, got ${Buffer.byteLength(text)}`,
+    {
+      field,
+      limit: String(limit),
+    },
+  );
 }
 
 function registerOfLock(name: string): string {
   checkText("name", name, nameBytesMax);
-  return lockRoom + name;
+  return lockPrefix + name;
 }
 
 /** Each step of a wait has the time of an operation. */

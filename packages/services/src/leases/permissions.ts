@@ -1,10 +1,10 @@
 import { type Listing, keyAfter, withPrefix } from "@quorate/replica";
-import { keyNeed } from "../auth/required-permissions.ts";
+import { keyPermission } from "../auth/required-permissions.ts";
 import { allow } from "../api/operation.ts";
 import { type Rights, type Span, isAll } from "../auth/rights.ts";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import type { Node } from "../assembly/services.ts";
-import { type Lease, isOfGrant, lockIn, lockRoom } from "./content.ts";
+import { type Lease, isOfGrant, lockIn, lockPrefix } from "./content.ts";
 
 // Who may use a lease (R27). `node` is always the view of the caller.
 
@@ -12,7 +12,7 @@ const keyPrefix = "kv/";
 
 /** The owner of a lease that the caller is granted; undefined while authentication is disabled. */
 export function ownerFor({ access, caller }: Node): string | undefined {
-  return access.roll.users.isEnabled ? caller?.known?.id : undefined;
+  return access.userIndex.users.isEnabled ? caller?.known?.id : undefined;
 }
 
 /** Whether the caller's use of a lease must be checked: authentication is enabled and the caller is no administrator. */
@@ -29,7 +29,7 @@ export function checkOwner(node: Node, call: string, id: string, { owner }: Pick
 /** Throws unless the caller may attach a key or a lock to the lease. `register` is the key, or the key of the lock's name. */
 export function checkAttach(node: Node, call: string, id: string, lease: Lease, register: string): void {
   checkOwner(node, call, id, lease);
-  const owner = lease.owner === undefined ? undefined : node.access.roll.ofId(lease.owner);
+  const owner = lease.owner === undefined ? undefined : node.access.userIndex.ofId(lease.owner);
   if (owner === undefined || ownerFor(node) === undefined || owner.rights.allows("write", register)) return;
   // The owner could then neither renew nor revoke its lease.
   throw denial(node, call, id, `the owner of lease ${id} has no right to write ${JSON.stringify(register)}`);
@@ -43,7 +43,7 @@ export function spanToRecord(node: Node, { owner, lockSpans = [] }: Lease, name:
   const register = keyPrefix + name;
   const covers = ({ on, isPrefix }: Span): boolean => (isPrefix ? register.startsWith(on) : register === on);
   if (lockSpans.some(covers) || (owner === undefined && !isRestricted(node))) return undefined;
-  const user = owner === undefined ? node.caller : node.access.roll.ofId(owner);
+  const user = owner === undefined ? node.caller : node.access.userIndex.ofId(owner);
   return user?.rights?.within("write", keyPrefix).find(covers);
 }
 
@@ -56,7 +56,7 @@ export async function checkLocks(node: Node, id: string, lease: Lease, deadline:
   for (const span of lease.lockSpans ?? []) {
     if (rights !== undefined && isWritable(rights, span)) continue;
     for await (const name of locksOf(node, id, lease, span, deadline)) {
-      allow(node, "lease keep-alive", keyNeed("write", name));
+      allow(node, "lease keep-alive", keyPermission("write", name));
     }
   }
 }
@@ -67,21 +67,21 @@ function isWritable(rights: Rights, { on, isPrefix }: Span): boolean {
 
 /** The names of the locks within a span in which the lease has a place. */
 async function* locksOf(node: Node, id: string, lease: Lease, span: Span, deadline: number): AsyncGenerator<string> {
-  const first = lockRoom + span.on.slice(keyPrefix.length);
+  const first = lockPrefix + span.on.slice(keyPrefix.length);
   const end = span.isPrefix ? withPrefix(first).end : keyAfter(first);
   for (let from: string | undefined = first; from !== undefined; ) {
     const query = { from, end, entriesMax: 1_000, bytesMax: 1024 * 1024, keysOnly: false };
     const page: Listing = await node.replica().list(query, deadline);
     for (const { key, current } of page.entries) {
       const hasPlace = lockIn(current).places.some((place) => place.lease === id && isOfGrant(place, lease));
-      if (hasPlace) yield key.slice(lockRoom.length);
+      if (hasPlace) yield key.slice(lockPrefix.length);
     }
     from = page.next === undefined ? undefined : keyAfter(page.next);
   }
 }
 
-function denial({ access, caller }: Node, call: string, id: string, message: string): EdgeError {
+function denial({ access, caller }: Node, call: string, id: string, message: string): ServiceError {
   const about = { user: caller?.known?.name, from: caller?.from() ?? "", call, on: `lease ${id}` };
   access.audit.refused(about, "PERMISSION_DENIED");
-  return new EdgeError("PERMISSION_DENIED", message, { lease: id });
+  return new ServiceError("PERMISSION_DENIED", message, { lease: id });
 }

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import type { Contents, Current, Replica, Resolution } from "@quorate/replica";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import { type Written, checkedValue, registerOfKey } from "../kv/kv.ts";
 import type { Node } from "../assembly/services.ts";
-import { type Lease, amended, encoded, leaseIn, leaseRoom, withRegister } from "./content.ts";
+import { type Lease, amended, encoded, leaseIn, leasePrefix, withRegister } from "./content.ts";
 import { attachedAmong, checkTtl, noSuchLease, ownMark, registerOfLease } from "./lease.ts";
 import { checkAttach } from "./permissions.ts";
 
@@ -16,7 +16,7 @@ const togetherBytesMax = 1024 * 1024;
 const waitingMax = 10_000;
 
 /** How long a written key lives: as long as a lease, or for a time of its own. */
-export type Life = { readonly lease: string } | { readonly ttlMs: number };
+export type Expiry = { readonly lease: string } | { readonly ttlMs: number };
 
 interface KeyWrite {
   readonly register: string;
@@ -50,7 +50,7 @@ const waiting = new WeakMap<Replica, Map<string, Put[]>>();
 /** Writes a key that is deleted with a lease, unless it is written again by then. */
 export function putWithLease(
   node: Node,
-  { key, value, life }: { readonly key: string; readonly value: Uint8Array; readonly life: Life },
+  { key, value, life }: { readonly key: string; readonly value: Uint8Array; readonly life: Expiry },
   deadline: number,
 ): Promise<Written> {
   return new Promise((resolve, reject) => {
@@ -60,13 +60,13 @@ export function putWithLease(
   });
 }
 
-async function begin(node: Node, life: Life, key: string, put: Put): Promise<void> {
+async function begin(node: Node, life: Expiry, key: string, put: Put): Promise<void> {
   const lease = leaseFor(key, life);
   if (lease.ttlMs === undefined) await writeTogether(node, lease.id, put);
   else await write(node, { ...lease, puts: [put] });
 }
 
-function leaseFor(key: string, life: Life): Omit<Group, "puts"> {
+function leaseFor(key: string, life: Expiry): Omit<Group, "puts"> {
   if ("lease" in life) {
     registerOfLease(life.lease);
     return { id: life.lease };
@@ -85,14 +85,14 @@ export interface LeasedPut {
 /** Validates a put, and makes room in its lease if that is full. */
 export async function leasedPut(
   node: Node,
-  { key, value, life }: { readonly key: string; readonly value: Uint8Array; readonly life: Life },
+  { key, value, life }: { readonly key: string; readonly value: Uint8Array; readonly life: Expiry },
   deadline: number,
 ): Promise<LeasedPut> {
   const put = { register: registerOfKey(key), value: checkedValue(node, value), view: node };
   const lease = leaseFor(key, life);
   if (lease.ttlMs === undefined) await forgetOthers(node, lease.id, deadline);
   return {
-    registers: [put.register, leaseRoom + lease.id],
+    registers: [put.register, leasePrefix + lease.id],
     transform(contents) {
       const { output, ...changes } = changesOf(lease, [put], contents);
       const outcome = output.get(put.register);
@@ -103,9 +103,9 @@ export async function leasedPut(
   };
 }
 
-function leaseFull(id: string): EdgeError {
+function leaseFull(id: string): ServiceError {
   const detail = `lease ${id} already has the maximum of ${registersMax} keys; use another lease`;
-  return new EdgeError("INVALID_ARGUMENT", detail, { field: "lease", limit: String(registersMax) });
+  return new ServiceError("INVALID_ARGUMENT", detail, { field: "lease", limit: String(registersMax) });
 }
 
 /**
@@ -133,8 +133,8 @@ async function writeTogether(node: Node, lease: string, put: Put): Promise<void>
   leases.delete(lease);
 }
 
-function tooMany(lease: string): EdgeError {
-  return new EdgeError("OVERLOADED", `too many keys are written with the lease ${lease} at a time; try again`);
+function tooMany(lease: string): ServiceError {
+  return new ServiceError("OVERLOADED", `too many keys are written with the lease ${lease} at a time; try again`);
 }
 
 /** Takes the first ones that can be written together: of each key one, so that their order is kept. */
@@ -166,7 +166,7 @@ async function write(node: Node, group: Group): Promise<void> {
 /** Writes what the lease has room for, and returns the rest. Each put is settled as soon as its key's revision is known. */
 async function writeWhatFits(node: Node, group: Group): Promise<readonly Put[]> {
   const { id, puts } = group;
-  const keys = [...puts.map(({ register }) => register), leaseRoom + id];
+  const keys = [...puts.map(({ register }) => register), leasePrefix + id];
   const became = new Map(keys.map((key) => [key, Promise.withResolvers<Became | undefined>()]));
   const outcomes = await node.replica().transact(
     keys,
@@ -188,7 +188,7 @@ async function writeWhatFits(node: Node, group: Group): Promise<readonly Put[]> 
 function settle({ resolve, reject }: Put, created: boolean, became: Became | undefined): void {
   if (became?.revision !== undefined) return resolve({ revision: became.revision, version: became.version, created });
   // The answer to the round that wrote it was lost, or another node made it: only that it was written is known.
-  reject(new EdgeError("OUTCOME_UNKNOWN", "the key was written, and its revision is not known", {}, "unknown"));
+  reject(new ServiceError("OUTCOME_UNKNOWN", "the key was written, and its revision is not known", {}, "unknown"));
 }
 
 function deadlineOf(puts: readonly Put[]): number {
@@ -205,7 +205,7 @@ function changesOf(
 ): Resolution<ReadonlyMap<string, Outcome>> {
   const [writes, tags] = [new Map<string, Uint8Array | undefined>(), new Map<string, string>()];
   const outcomes = new Map<string, Outcome>();
-  const shared = ttlMs === undefined ? contents.get(leaseRoom + id) : undefined;
+  const shared = ttlMs === undefined ? contents.get(leasePrefix + id) : undefined;
   const before: Lease = ttlMs === undefined ? sharedLease(shared, id) : { ttlMs, registers: [] };
   let lease = before;
   for (const { register, value, view } of puts) {
@@ -223,7 +223,7 @@ function changesOf(
     outcomes.set(register, { created: contents.get(register) === undefined });
   }
   // A put restarts the key's own TTL, but never that of a shared lease.
-  if (lease !== before) writes.set(leaseRoom + id, shared === undefined ? encoded(lease) : amended(shared, lease));
+  if (lease !== before) writes.set(leasePrefix + id, shared === undefined ? encoded(lease) : amended(shared, lease));
   return { writes, tags, output: outcomes };
 }
 
@@ -234,7 +234,7 @@ function sharedLease(current: Current | undefined, id: string): Lease {
 
 /** If a lease is full, drops the keys that were deleted or overwritten since they were attached. */
 async function forgetOthers(node: Node, id: string, deadline: number): Promise<void> {
-  const register = leaseRoom + id;
+  const register = leasePrefix + id;
   const current = await node.replica().read(register, deadline);
   if (current === undefined) return;
   const { registers } = leaseIn(current);

@@ -12,7 +12,7 @@ import type { HostedMachine } from "../../../../apps/node/src/sandbox/hosted-mac
 import type { Conviction } from "../../../../apps/node/src/sandbox/runner.ts";
 import { versionIn } from "../transitions/tag.ts";
 import { transitionCommand } from "../assembly/commands.ts";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import { lossyPart } from "../base/json-text.ts";
 import { type Deletable, checkSize, checkText, deleteRegister, readRegister, shown } from "../kv/kv.ts";
 import { momentAt } from "../base/agreed-time.ts";
@@ -87,14 +87,14 @@ export async function prepare(
   checkText("transition", transition, nameBytesMax);
   const place = { machine: name, transition, id };
   // It may wait for its turn longer than its caller does; nothing was sent by then.
-  const check = await node.patience.within(deadline, machine.check(id, transition, input), tooBusy);
+  const check = await node.deadlines.within(deadline, machine.check(id, transition, input), tooBusy);
   switch (check.kind) {
     case "unknown-transition":
-      throw new EdgeError("UNKNOWN_TRANSITION", `machine ${name} has no transition ${JSON.stringify(transition)}`, {
+      throw new ServiceError("UNKNOWN_TRANSITION", `machine ${name} has no transition ${JSON.stringify(transition)}`, {
         known: check.known.join(","),
       });
     case "invalid-input":
-      throw new EdgeError("INVALID_ARGUMENT", `the input of ${name}.${transition}: ${check.message}`, {
+      throw new ServiceError("INVALID_ARGUMENT", `the input of ${name}.${transition}: ${check.message}`, {
         field: "input",
       });
     case "rejected":
@@ -112,25 +112,25 @@ export async function prepare(
 }
 
 /** A refusal is the machine's answer; a mistake is nobody's, and its author finds what it takes in the log. */
-export function rejected(node: Node, place: Place, rejection: Rejection | Conviction | Outdated): EdgeError {
+export function rejected(node: Node, place: Place, rejection: Rejection | Conviction | Outdated): ServiceError {
   if ("isOutdated" in rejection) {
     const detail = `${rejection.message}; start it with the newer file, or use another node`;
-    return new EdgeError("MACHINE_OUTDATED", detail, { machine: place.machine });
+    return new ServiceError("MACHINE_OUTDATED", detail, { machine: place.machine });
   }
   if ("isLate" in rejection && rejection.isLate) return tooBusy();
   // What had to be stopped was heard of where that was done.
-  if (!("isFinal" in rejection)) node.complaints.hear(place, rejection);
+  if (!("isFinal" in rejection)) node.failureLog.hear(place, rejection);
   const { message, code, details, isMistake } = rejection;
-  if (isMistake === true) return new EdgeError("TRANSITION_FAILED", failureOf(place, message));
+  if (isMistake === true) return new ServiceError("TRANSITION_FAILED", failureOf(place, message));
   const facts = {
     ...(code === undefined ? {} : { code }),
     ...(details === undefined ? {} : { details: JSON.stringify(details) }),
   };
-  return new EdgeError("REJECTED_BY_TRANSITION", message, facts);
+  return new ServiceError("REJECTED_BY_TRANSITION", message, facts);
 }
 
-function tooBusy(): EdgeError {
-  return new EdgeError("OVERLOADED", "the machines of this node were too busy to run it in time");
+function tooBusy(): ServiceError {
+  return new ServiceError("OVERLOADED", "the machines of this node were too busy to run it in time");
 }
 
 /** Reads the state of one machine; the initial one if nothing was executed yet. */
@@ -158,7 +158,7 @@ export async function presentPayload(
   if (ruling?.kind !== "rejected") throw tooBusy();
   const { reason, message, metadata } = rejected(node, place, ruling);
   // It may be one of a thousand that were asked for together.
-  throw new EdgeError(reason, `${message} (instance ${JSON.stringify(id)})`, { ...metadata, id });
+  throw new ServiceError(reason, `${message} (instance ${JSON.stringify(id)})`, { ...metadata, id });
 }
 
 /** Deletes the state of one machine, if it is as expected, else fails with the refusal. Answers how many were there. */
@@ -186,18 +186,18 @@ export function parseJson(what: string, text: string): unknown {
   try {
     value = JSON.parse(text);
   } catch (error) {
-    throw new EdgeError("INVALID_ARGUMENT", `the ${what} is not JSON: ${(error as SyntaxError).message}`, {
+    throw new ServiceError("INVALID_ARGUMENT", `the ${what} is not JSON: ${(error as SyntaxError).message}`, {
       field: what,
     });
   }
   const lossy = lossyPart(text);
   if (lossy !== undefined) {
-    throw new EdgeError("INVALID_ARGUMENT", `the ${what} ${cutText(lossy, 200)}`, { field: what });
+    throw new ServiceError("INVALID_ARGUMENT", `the ${what} ${cutText(lossy, 200)}`, { field: what });
   }
   const inexact = inexactNumber(text);
   if (inexact === undefined) return value;
   const problem = `the ${what} has the number ${cutText(inexact, 100)}, which would come out as ${Number(inexact)}`;
-  throw new EdgeError("INVALID_ARGUMENT", `${problem}; send it as a text, in quotes`, { field: what });
+  throw new ServiceError("INVALID_ARGUMENT", `${problem}; send it as a text, in quotes`, { field: what });
 }
 
 /** Throws UNKNOWN_MACHINE, and says which there are. */
@@ -206,7 +206,9 @@ export function machineNamed(node: Node, name: string): HostedMachine {
   const machine = node.machines.get(name);
   if (machine !== undefined) return machine;
   const known = [...node.machines.keys()].join(",");
-  throw new EdgeError("UNKNOWN_MACHINE", `this node was started without a machine ${JSON.stringify(name)}`, { known });
+  throw new ServiceError("UNKNOWN_MACHINE", `this node was started without a machine ${JSON.stringify(name)}`, {
+    known,
+  });
 }
 
 /** The register of an instance. */

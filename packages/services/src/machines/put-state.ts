@@ -1,7 +1,7 @@
 import type { PutStateRequestReceived } from "@quorate/protos/contract";
 import type { Change } from "@quorate/replica";
 import { alarmsIn, setBy } from "../transitions/tag.ts";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import { checkText, checkedValue } from "../kv/kv.ts";
 import { parseJson } from "./execute.ts";
 import { type Node, keyBytesMax } from "../assembly/services.ts";
@@ -31,8 +31,8 @@ export async function putState(
   const applied = await node.replica().change(`machine/${machine}/${id}`, change, deadline);
   if (applied.output !== undefined) {
     const facts = applied.output === "" ? {} : { revision: applied.output };
-    if (absent) throw new EdgeError("KEY_EXISTS", "the instance has a state", facts);
-    throw new EdgeError("REVISION_MISMATCH", "the instance has another revision", facts);
+    if (absent) throw new ServiceError("KEY_EXISTS", "the instance has a state", facts);
+    throw new ServiceError("REVISION_MISMATCH", "the instance has another revision", facts);
   }
   return { revision: applied.revision ?? "", version: applied.version };
 }
@@ -41,6 +41,6 @@ function checkTag(tag: string): void {
   try {
     alarmsIn(tag);
   } catch {
-    throw new EdgeError("INVALID_ARGUMENT", "the tag is not one of a machine", { field: "tag" });
+    throw new ServiceError("INVALID_ARGUMENT", "the tag is not one of a machine", { field: "tag" });
   }
 }

@@ -24,16 +24,16 @@ import type { StoreId } from "@quorate/synod";
 import { pino } from "pino";
 import { Access } from "../auth/access.ts";
 import { accessRegister } from "../auth/content.ts";
-import { AlarmClock } from "../alarms/alarm-scheduler.ts";
-import { Keeper } from "../leases/expiry.ts";
-import { Complaints } from "../transitions/failure-log.ts";
+import { AlarmScheduler } from "../alarms/alarm-scheduler.ts";
+import { LeaseExpiry } from "../leases/expiry.ts";
+import { FailureLog } from "../transitions/failure-log.ts";
 import { travellingMachines } from "../transitions/inline.test-support.ts";
 import { processClock } from "../../../../apps/node/src/base/clock.ts";
 import { ByteBudget } from "../base/byte-budget.ts";
 import { FakeWatches } from "./fake-watch.test-support.ts";
 import { InFlight } from "../base/in-flight.ts";
 import type { Node } from "../assembly/services.ts";
-import { Patience } from "../base/deadline-timer.ts";
+import { DeadlineTimer } from "../base/deadline-timer.ts";
 import { Watchers } from "../watch/watchers.ts";
 
 /** A member for tests; everything about it follows from its name. */
@@ -232,9 +232,9 @@ export type NodeChanges = Partial<Omit<Node, "machines">> & { readonly machines?
 /** A node around a fake replica. */
 export function fakeNode(replica: Replica, { machines, ...changes }: NodeChanges = {}): Node {
   const log = pino({ level: "silent" });
-  const keeper = new Keeper(processClock);
+  const leaseExpiry = new LeaseExpiry(processClock);
   if (replica instanceof FakeReplica) {
-    replica.attention = { prefix: "time/", stored: (key, current) => keeper.stored(key, current) };
+    replica.attention = { prefix: "time/", stored: (key, current) => leaseExpiry.stored(key, current) };
   }
   const read = async (deadline: number): Promise<Current | undefined> => replica.read(accessRegister, deadline);
   const access = new Access({ clock: processClock, log, read, isMember: () => true, askMs: 2_000 });
@@ -247,7 +247,7 @@ export function fakeNode(replica: Replica, { machines, ...changes }: NodeChanges
     insecure: false,
     replica: () => replica,
     clock: processClock,
-    patience: new Patience(processClock),
+    deadlines: new DeadlineTimer(processClock),
     machines: travellingMachines([...(machines?.values() ?? [])]),
     requestTimeoutMs: 2_000,
     reconfigTimeoutMs: 2_000,
@@ -256,9 +256,9 @@ export function fakeNode(replica: Replica, { machines, ...changes }: NodeChanges
     arriving: new ByteBudget(processClock, { bytesMax: 2 ** 26, waitingMax: 1_000 }),
     answering: new ByteBudget(processClock, { bytesMax: 2 ** 26, waitingMax: 1_000 }),
     watchers: new Watchers(),
-    keeper,
-    alarms: new AlarmClock(processClock),
-    complaints: new Complaints(log),
+    leaseExpiry,
+    alarms: new AlarmScheduler(processClock),
+    failureLog: new FailureLog(log),
     around: { host: async () => hostFacts, unreached: () => [], certificates: () => [] },
     log,
     ...changes,

@@ -18,7 +18,7 @@ export function failureOf({ machine, transition }: Place, message: string): stri
 }
 
 /** Tells the log what is wrong with the code of machines: each thing once, however often it happens. */
-export class Complaints {
+export class FailureLog {
   readonly #log: Logger;
   /** When each mistake was said. */
   readonly #said = new Map<string, number>();

@@ -4,7 +4,7 @@ import { type Current, type Decision, Unready } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { momentOf } from "../transitions/job.ts";
 import type { Ran } from "../transitions/transition-result.ts";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import { checkedValue, registerOfKey } from "../kv/kv.ts";
 import {
   type Prepared,
@@ -47,7 +47,7 @@ export interface Made {
 }
 
 /** Why nothing is changed. It is told once it is certain that it was said of what was there at one instant. */
-export type Refusal = () => EdgeError;
+export type Refusal = () => ServiceError;
 
 /** Checks all that can be known before anything is read. Throws what the caller is to hear. */
 export async function planOf(node: Node, txn: Txn<TxnStep>, deadline: number): Promise<Plan> {
@@ -218,6 +218,6 @@ function placeOf(current: Current | undefined): { readonly revision: string; rea
   return { revision: current?.revision ?? "", version: current?.version ?? 0 };
 }
 
-function invalid(field: string, message: string, facts: Readonly<Record<string, string>> = {}): EdgeError {
-  return new EdgeError("INVALID_ARGUMENT", message, { field, ...facts });
+function invalid(field: string, message: string, facts: Readonly<Record<string, string>> = {}): ServiceError {
+  return new ServiceError("INVALID_ARGUMENT", message, { field, ...facts });
 }

@@ -2,7 +2,7 @@ import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/con
 import type { Contents, Current, Resolution, Transform } from "@quorate/replica";
 import { type DueBy, afterDueAlarms, checkAlarms } from "../alarms/catch-up.ts";
 import { smallBytes } from "../base/byte-budget.ts";
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 import { readRegister } from "../kv/kv.ts";
 import type { Node } from "../assembly/services.ts";
 import { type Plan, type Refusal, planOf } from "./plan.ts";
@@ -154,9 +154,9 @@ function answerBytes(answer: TxnStepAnswer): number {
   return answer.kind === "readState" ? answer.stateJson.length : 0;
 }
 
-function tooMuch(): EdgeError {
+function tooMuch(): ServiceError {
   const limit = String(answerBytesMax);
-  return new EdgeError("VALUE_TOO_LARGE", `the operations would answer more than ${limit} bytes; read less in one`, {
+  return new ServiceError("VALUE_TOO_LARGE", `the operations would answer more than ${limit} bytes; read less in one`, {
     limit,
   });
 }

@@ -1,8 +1,8 @@
 import type { Node } from "../assembly/services.ts";
-import { type Told, type WatchRequest, type Watched, beginWatch } from "./watch.ts";
+import { type WatchNotification, type WatchRequest, type Subscription, beginWatch } from "./watch.ts";
 import { type Caller, hashOf } from "../auth/caller.ts";
-import { keyNeed, machineNeed, rangeNeed } from "../auth/required-permissions.ts";
-import { type Need, allRights } from "../auth/rights.ts";
+import { keyPermission, machinePermission, rangePermission } from "../auth/required-permissions.ts";
+import { type RequiredPermission, allRights } from "../auth/rights.ts";
 
 /** A position of no node: whoever comes with it is told everything anew, and first that this is so. */
 const anew = "anew";
@@ -11,16 +11,16 @@ const anew = "anew";
 const markSign = "~";
 
 /** A watch for whoever calls: it tells what its caller may read now, and ends when that is nothing. */
-export function watchFor(node: Node, request: WatchRequest): Watched {
+export function watchFor(node: Node, request: WatchRequest): Subscription {
   return node.caller === undefined ? beginWatch(node, request) : new BoundWatch(node, node.caller, request);
 }
 
-class BoundWatch implements Watched {
+class BoundWatch implements Subscription {
   readonly #node: Node;
   readonly #caller: Caller;
   readonly #request: WatchRequest;
   readonly #leave: () => void;
-  #inner: Watched | undefined;
+  #inner: Subscription | undefined;
   /** What could be read when the inner one began. */
   #readable = "";
   /** Goes with each position, unless all was to be read: who comes back with other rights has missed something. */
@@ -43,11 +43,11 @@ class BoundWatch implements Watched {
     }
   }
 
-  async next(): Promise<readonly Told[] | undefined> {
+  async next(): Promise<readonly WatchNotification[] | undefined> {
     const { access } = this.#node;
     while (!this.#isClosed) {
       await access.heard();
-      if (!access.isOff) access.check({ caller: this.#caller, call: "watch", need: this.#need() });
+      if (!access.isOff) access.check({ caller: this.#caller, call: "watch", required: this.#required() });
       const inner = this.#inner ?? this.#begin();
       const events = await inner.next();
       // That may have taken longer than what this node knows of the users counts.
@@ -74,7 +74,7 @@ class BoundWatch implements Watched {
     this.#inner?.close();
   }
 
-  #begin(): Watched {
+  #begin(): Subscription {
     this.#readable = this.#nowReadable();
     this.#mark = this.#readable === everythingIn(this.#place) ? "" : markSign + hashOf(this.#readable).slice(0, 12);
     const [, position = "", mark = ""] = /^(.*?)(~.*)?$/s.exec(this.#after) ?? [];
@@ -107,13 +107,13 @@ class BoundWatch implements Watched {
     return machine === undefined ? "kv/" : `machine/${machine}/`;
   }
 
-  #need(): Need {
+  #required(): RequiredPermission {
     const { machine, name, prefix } = this.#request;
-    if (name === undefined) return rangeNeed(machine, prefix);
-    return machine === undefined ? keyNeed("read", name) : machineNeed("read", machine, name);
+    if (name === undefined) return rangePermission(machine, prefix);
+    return machine === undefined ? keyPermission("read", name) : machinePermission("read", machine, name);
   }
 
-  #mayTell(event: Told): boolean {
+  #mayTell(event: WatchNotification): boolean {
     if (event.kind !== "put" && event.kind !== "delete") return true;
     return this.#caller.rights?.allows("read", this.#room + event.name) === true;
   }

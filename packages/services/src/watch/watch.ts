@@ -19,7 +19,7 @@ export interface WatchRequest {
 }
 
 /** What a watcher is told. `name` is the key, or the id of the machine's instance. */
-export type Told =
+export type WatchNotification =
   | {
       readonly kind: "put";
       readonly name: string;
@@ -33,16 +33,16 @@ export type Told =
   | { readonly kind: "reset" | "synced" | "progress"; readonly position: string };
 
 /** One watch, as every edge has it (R22). */
-export interface Watched {
+export interface Subscription {
   /** The next events, at least one, in order; undefined once it is closed. Rejects when this node can tell no more. */
-  next(): Promise<readonly Told[] | undefined>;
+  next(): Promise<readonly WatchNotification[] | undefined>;
   /** Asks for a mark that says: all that was acknowledged before has been told. */
   progress(): void;
   close(): void;
 }
 
 /** Begins to watch: the one place that makes keys and states of registers. Throws if it cannot. */
-export function beginWatch(node: Node, request: WatchRequest): Watched {
+export function beginWatch(node: Node, request: WatchRequest): Subscription {
   const machine = request.machine === undefined ? undefined : machineNamed(node, request.machine);
   const room = machine === undefined ? "kv/" : `machine/${machine.name}/`;
   const range = rangeOf(room, request, machine === undefined ? "key" : "id");
@@ -95,7 +95,7 @@ async function withState(node: Node, machine: HostedMachine, room: string, event
   return { ...event, current: { ...event.current, payload: state } };
 }
 
-function told(event: WatchEvent, room: string, keysOnly: boolean, watchers: Node["watchers"]): Told {
+function told(event: WatchEvent, room: string, keysOnly: boolean, watchers: Node["watchers"]): WatchNotification {
   switch (event.kind) {
     case "put": {
       watchers.events++;

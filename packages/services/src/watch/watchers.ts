@@ -1,4 +1,4 @@
-import { EdgeError } from "../base/error.ts";
+import { ServiceError } from "../base/error.ts";
 
 /** How many watches a node has at a time, over all its edges. */
 const watchesMax = 100_000;
@@ -32,7 +32,7 @@ export class Watchers {
    * stops or is cut off. Throws if it is cut off already.
    */
   join(onEnd: () => void): () => void {
-    if (this.#isLost) throw new EdgeError("NO_QUORUM", "this node reaches no quorum, and would hear of no change");
+    if (this.#isLost) throw new ServiceError("NO_QUORUM", "this node reaches no quorum, and would hear of no change");
     const leave = (): void => void this.#streams.delete(stream);
     const stream = (): void => {
       leave();
@@ -54,7 +54,7 @@ export class Watchers {
   /** A watch begins. Throws where there are too many. */
   begin(): void {
     if (this.#watches >= watchesMax) {
-      throw new EdgeError("OVERLOADED", `this node has ${watchesMax} watches; use another one, or watch by prefix`, {
+      throw new ServiceError("OVERLOADED", `this node has ${watchesMax} watches; use another one, or watch by prefix`, {
         limit: String(watchesMax),
       });
     }

@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { type Life, putWithLease } from "@quorate/services/leases/put";
-import { EdgeError } from "@quorate/services/base/error";
+import { type Expiry, putWithLease } from "@quorate/services/leases/put";
+import { ServiceError } from "@quorate/services/base/error";
 import { type Condition, type Written, deleteKey, getKey, putKey, putKeyIf } from "@quorate/services/kv/kv";
 import type { Node } from "@quorate/services/assembly/services";
 import { nodeFor } from "@quorate/services/api/view";
@@ -16,7 +16,7 @@ interface Put {
   readonly key: string;
   readonly value: Uint8Array;
   readonly condition: Condition | undefined;
-  readonly life: Life | undefined;
+  readonly life: Expiry | undefined;
 }
 
 /** `GET`, `HEAD`, `PUT` and `DELETE /v1/kv/{key}`: raw values, revisions as entity tags. */
@@ -42,7 +42,7 @@ async function get(node: Node, request: FastifyRequest, reply: FastifyReply, dea
   reply.header("etag", entityTag(current.revision));
   if (wanted?.holds(current.revision) === false) {
     const facts = { currentRevision: current.revision };
-    throw new EdgeError("REVISION_MISMATCH", `the key has another revision${wanted.never ?? ""}`, facts);
+    throw new ServiceError("REVISION_MISMATCH", `the key has another revision${wanted.never ?? ""}`, facts);
   }
   if (unknown?.holds(current.revision) === false) return reply.code(304).send();
   reply.header("x-content-type-options", "nosniff").type("application/octet-stream");
@@ -57,7 +57,7 @@ async function put(node: Node, request: FastifyRequest, reply: FastifyReply, dea
   const idempotencyKey = idempotencyKeyOf(request);
   if (condition !== undefined && life !== undefined) {
     const detail = "If-Match and If-None-Match cannot be combined with ttl or lease";
-    throw new EdgeError("INVALID_ARGUMENT", detail, { field: "ttl" });
+    throw new ServiceError("INVALID_ARGUMENT", detail, { field: "ttl" });
   }
   if (idempotencyKey !== undefined) {
     const own = nodeFor(node, request);
@@ -89,14 +89,14 @@ async function putAs(
 }
 
 /** `?ttl=30s` or `?lease=ID`. */
-function lifeOf(request: FastifyRequest): Life | undefined {
+function lifeOf(request: FastifyRequest): Expiry | undefined {
   const parameter = parametersOf(request);
   // An empty parameter counts as absent elsewhere; here that would write a key that never expires.
   const empty = ["ttl", "lease"].find((name) => allIn(request, name).includes(""));
-  if (empty !== undefined) throw new EdgeError("INVALID_ARGUMENT", `${empty} must not be empty`, { field: empty });
+  if (empty !== undefined) throw new ServiceError("INVALID_ARGUMENT", `${empty} must not be empty`, { field: empty });
   const [ttl, lease] = [parameter("ttl"), parameter("lease")];
   if (ttl === undefined) return lease === undefined ? undefined : { lease };
-  if (lease !== undefined) throw new EdgeError("INVALID_ARGUMENT", "give ttl or lease, not both", { field: "ttl" });
+  if (lease !== undefined) throw new ServiceError("INVALID_ARGUMENT", "give ttl or lease, not both", { field: "ttl" });
   return { ttlMs: durationIn("ttl", ttl) };
 }
 
@@ -129,6 +129,6 @@ export function deletePreconditionOf(request: FastifyRequest): Precondition | un
   return condition && { ...condition, holds: (revision) => revision === undefined || condition.holds(revision) };
 }
 
-function noSuchKey(): EdgeError {
-  return new EdgeError("KEY_NOT_FOUND", "there is no such key");
+function noSuchKey(): ServiceError {
+  return new ServiceError("KEY_NOT_FOUND", "there is no such key");
 }

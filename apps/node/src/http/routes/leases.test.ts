@@ -31,7 +31,7 @@ describe("/v1/leases", () => {
     const { ask, node } = routes();
     expect((await ask("PUT", "/v1/kv/a?ttl=30s", { payload: "1" })).status).toBe(201);
     expect((await ask("PUT", "/v1/kv/a?ttl=30s", { payload: "2" })).status).toBe(204);
-    expect(node.keeper.leases).toBe(1);
+    expect(node.leaseExpiry.leases).toBe(1);
     for (const query of ["ttl=soon", "ttl=10ms", "ttl=30s&lease=a", "lease=a%2Fb"]) {
       expect(await ask("PUT", `/v1/kv/a?${query}`, { payload: "3" })).toMatchObject(exact(400, "INVALID_ARGUMENT"));
     }

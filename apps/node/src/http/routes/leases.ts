@@ -5,7 +5,7 @@ import { nodeFor } from "@quorate/services/api/view";
 import type { Lease } from "@quorate/services/leases/content";
 import { grantLease, listLeases, readLease, renewLease, revokeLease, showLease } from "@quorate/services/leases/lease";
 import { acquireOrLeave, checkLock, holderOf, releaseLock } from "@quorate/services/leases/lock";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import { parseJson } from "@quorate/services/machines/execute";
 import type { Node } from "@quorate/services/assembly/services";
 import { bodyOf, operate } from "../adapter.ts";
@@ -123,7 +123,7 @@ async function acquire(node: Node, request: FastifyRequest<Named>, reply: Fastif
 function checkSameTtl(ttlMs: number, lease: Lease | undefined): void {
   if (lease === undefined || lease.ttlMs === ttlMs) return;
   const detail = `"ttlMs" must be omitted or equal the TTL of the lease, ${lease.ttlMs}, got ${ttlMs}`;
-  throw new EdgeError("INVALID_ARGUMENT", detail, { field: "body" });
+  throw new ServiceError("INVALID_ARGUMENT", detail, { field: "body" });
 }
 
 const ends = new WeakMap<Socket, AbortSignal>();
@@ -153,7 +153,7 @@ function bodyIn<Schema extends v.GenericSchema>(
   const [{ path: [field] = [], message, expected }] = read.issues;
   const where = field === undefined ? "the body" : `"${String(field.key)}"`;
   const what = expected === "never" ? "is not known" : message.startsWith("is ") ? message : "is missing";
-  throw new EdgeError("INVALID_ARGUMENT", `${where} ${what}; write it like ${example}`, { field: "body" });
+  throw new ServiceError("INVALID_ARGUMENT", `${where} ${what}; write it like ${example}`, { field: "body" });
 }
 
 function send(reply: FastifyReply, body: object): FastifyReply {

@@ -1,7 +1,7 @@
 import { defineMachine, reject } from "@quorate/machine";
 import { pino } from "pino";
 import { describe, expect, it } from "vitest";
-import { Complaints } from "@quorate/services/transitions/failure-log";
+import { FailureLog } from "@quorate/services/transitions/failure-log";
 import { exact, rest } from "../rest.test-support.ts";
 
 /** Answers its input, whatever JSON it is. */
@@ -135,7 +135,7 @@ describe("a machine over HTTP", () => {
     });
     const lines: string[] = [];
     const log = pino({}, { write: (line) => lines.push(line) });
-    const { ask } = rest({ machines: new Map([[shop.name, shop]]), complaints: new Complaints(log) });
+    const { ask } = rest({ machines: new Map([[shop.name, shop]]), failureLog: new FailureLog(log) });
     const run = (transition: string) => ask("POST", "/v1/machines/shop/a/execute", execute({ transition }));
     const refused = await run("buy");
     expect(refused).toMatchObject(exact(422, "REJECTED_BY_TRANSITION"));

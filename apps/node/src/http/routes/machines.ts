@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import * as v from "valibot";
 import { nodeFor } from "@quorate/services/api/view";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import { deleteState, execute, parseJson, pendingAlarms, readState } from "@quorate/services/machines/execute";
 import type { Node } from "@quorate/services/assembly/services";
 import { stepOnce, stepOnceIf } from "@quorate/services/idempotency/idempotency";
@@ -52,7 +52,7 @@ export function machineRoutes(server: FastifyInstance, node: Node): void {
         idempotencyKey === undefined
           ? await deleteState(node, machine, id, condition, deadline)
           : (await stepOnceIf(nodeFor(node, request), idempotencyKey, step, condition, deadline)).deleted;
-      if (deleted === 0) throw new EdgeError("KEY_NOT_FOUND", "nothing is stored there: it has its initial state");
+      if (deleted === 0) throw new ServiceError("KEY_NOT_FOUND", "nothing is stored there: it has its initial state");
       return reply.code(204).send();
     }),
   );
@@ -86,7 +86,7 @@ function executionOf(request: FastifyRequest): { transition: string; input: unkn
     const [{ path: [field] = [], message }] = body.issues;
     const where = field === undefined ? "the body" : `"${String(field.key)}"`;
     const example = '{"transition":"sign","input":{}}';
-    throw new EdgeError("INVALID_ARGUMENT", `${where} ${message}; write it like ${example}`, {
+    throw new ServiceError("INVALID_ARGUMENT", `${where} ${message}; write it like ${example}`, {
       field: "body",
     });
   }
@@ -98,7 +98,7 @@ export function textOf(body: Uint8Array): string {
   try {
     return utf8.decode(body);
   } catch {
-    throw new EdgeError("INVALID_ARGUMENT", "the body is not valid UTF-8", { field: "body" });
+    throw new ServiceError("INVALID_ARGUMENT", "the body is not valid UTF-8", { field: "body" });
   }
 }
 

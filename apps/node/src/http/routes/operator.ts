@@ -1,7 +1,7 @@
 import type { Member } from "@quorate/membership";
 import type { FastifyInstance } from "fastify";
 import type { Metrics } from "../../telemetry/metrics.ts";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import { type Node, headerOf, knownMembership } from "@quorate/services/assembly/services";
 import { checkReady, checkWhole, readyMsMax, statusOf } from "@quorate/services/cluster/status";
 import { operate } from "../adapter.ts";
@@ -22,7 +22,7 @@ export function operatorRoutes(server: FastifyInstance, node: Node, options: Ope
         node,
         reply,
         async (deadline) => {
-          if (options.draining()) throw new EdgeError("DRAINING", `${node.name} is stopping`);
+          if (options.draining()) throw new ServiceError("DRAINING", `${node.name} is stopping`);
           await check(node, deadline);
           return reply.type("application/json").send(answer);
         },

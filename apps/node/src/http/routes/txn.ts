@@ -3,7 +3,7 @@ import type { FastifyInstance } from "fastify";
 import { allowTxn } from "@quorate/services/api/operation";
 import { nodeFor } from "@quorate/services/api/view";
 import { transactOnce } from "@quorate/services/idempotency/idempotency";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import { parseJson } from "@quorate/services/machines/execute";
 import type { Node } from "@quorate/services/assembly/services";
 import { transact } from "@quorate/services/txn/txn";
@@ -38,6 +38,6 @@ function txnIn(document: unknown): Txn<TxnStep> {
     return readTxnDocument(document, (input) => (input === undefined ? "" : JSON.stringify(input)));
   } catch (error) {
     if (!(error instanceof TxnError)) throw error;
-    throw new EdgeError("INVALID_ARGUMENT", error.message, { field: "body" });
+    throw new ServiceError("INVALID_ARGUMENT", error.message, { field: "body" });
   }
 }

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { OperationError } from "@quorate/replica";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import { exact, rest } from "../rest.test-support.ts";
 import { createHttpServer } from "../server.ts";
 
@@ -77,7 +77,7 @@ describe("the page of a node", () => {
 
   it("is served while the node starts, has no quorum, or belongs to no cluster", async () => {
     const starting = () => {
-      throw new EdgeError("NOT_READY", "n1 is starting");
+      throw new ServiceError("NOT_READY", "n1 is starting");
     };
     expect((await page({ replica: starting }).ask("GET", "/ui/")).status).toBe(200);
     const { ask, replica } = page();

@@ -3,9 +3,9 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { valueInJson } from "../../base/json-value.ts";
 import { nodeFor } from "@quorate/services/api/view";
 import { watchFor } from "@quorate/services/watch/authorized-watch";
-import { EdgeError, type EdgeReason } from "@quorate/services/base/error";
+import { ServiceError, type ErrorReason } from "@quorate/services/base/error";
 import type { Node } from "@quorate/services/assembly/services";
-import type { Told, WatchRequest, Watched } from "@quorate/services/watch/watch";
+import type { WatchNotification, WatchRequest, Subscription } from "@quorate/services/watch/watch";
 import { sendThrown } from "../adapter.ts";
 import { keysOnlyIn, parametersOf } from "../query.ts";
 
@@ -20,14 +20,14 @@ const eventStream = "text/event-stream";
 const chunkLength = 64 * 1024;
 
 /** What another node, or this one in a moment, does not say. */
-const passing: ReadonlySet<EdgeReason> = new Set(["NOT_READY", "DRAINING", "NO_QUORUM", "NOT_A_MEMBER", "OVERLOADED"]);
+const passing: ReadonlySet<ErrorReason> = new Set(["NOT_READY", "DRAINING", "NO_QUORUM", "NOT_A_MEMBER", "OVERLOADED"]);
 
-type Batch = readonly Told[] | undefined;
+type Batch = readonly WatchNotification[] | undefined;
 
 /** `GET /v1/watch`: what there is, and then what changes, as Server-Sent Events. */
 export function watchRoutes(server: FastifyInstance, node: Node): void {
   server.get("/v1/watch", { exposeHeadRoute: false }, async (request, reply) => {
-    let watched: Watched | undefined;
+    let watched: Subscription | undefined;
     try {
       const wanted = wantedBy(request);
       watched = watchFor(nodeFor(node, request), wanted);
@@ -50,7 +50,7 @@ function wantedBy(request: FastifyRequest): WatchRequest {
   const isClear = machine === undefined ? id === undefined && (key !== undefined) !== hasPrefix : key === undefined;
   if (!isClear || (id !== undefined && hasPrefix)) {
     const detail = "give a key or a prefix, or a machine with an id, a prefix or neither: /v1/watch?prefix=config/";
-    throw new EdgeError("INVALID_ARGUMENT", detail, { field: "prefix" });
+    throw new ServiceError("INVALID_ARGUMENT", detail, { field: "prefix" });
   }
   return {
     machine,
@@ -62,7 +62,13 @@ function wantedBy(request: FastifyRequest): WatchRequest {
   };
 }
 
-function tell(node: Node, reply: FastifyReply, watched: Watched, first: Promise<Batch>, names: "key" | "id"): void {
+function tell(
+  node: Node,
+  reply: FastifyReply,
+  watched: Subscription,
+  first: Promise<Batch>,
+  names: "key" | "id",
+): void {
   const leave = node.watchers.join(() => watched.close());
   const end = (): void => {
     leave();
@@ -79,7 +85,7 @@ function tell(node: Node, reply: FastifyReply, watched: Watched, first: Promise<
 /** It is read as its reader takes it, and so is the watch. */
 async function* textOf(
   node: Node,
-  watched: Watched,
+  watched: Subscription,
   first: Promise<Batch>,
   names: "key" | "id",
 ): AsyncGenerator<string> {
@@ -104,12 +110,12 @@ async function* textOf(
   }
 }
 
-function eventOf(told: Told, names: "key" | "id"): string {
+function eventOf(told: WatchNotification, names: "key" | "id"): string {
   return `event: ${told.kind}\nid: ${told.position}\ndata: ${JSON.stringify(dataOf(told, names))}\n\n`;
 }
 
 /** As an entry of a list; without any data a browser would ignore the event. */
-function dataOf(told: Told, names: "key" | "id"): object {
+function dataOf(told: WatchNotification, names: "key" | "id"): object {
   if (told.kind === "delete") return { [names]: told.name };
   if (told.kind !== "put") return {};
   const { name, value, revision, version } = told;
@@ -123,9 +129,9 @@ function stateIn(value: Uint8Array): unknown {
 
 /** Browsers give up for good at every status but 200, so what passes is told them by a stream that ends at once. */
 function refuse(node: Node, reply: FastifyReply, error: unknown): FastifyReply {
-  const isPassing = "reason" in Object(error) && passing.has((error as EdgeError).reason);
+  const isPassing = "reason" in Object(error) && passing.has((error as ServiceError).reason);
   if (!isPassing || reply.request.headers.accept !== eventStream) return sendThrown(node, reply, error);
-  return reply.type(eventStream).send(`${begin}: ${(error as EdgeError).reason}\n\n`);
+  return reply.type(eventStream).send(`${begin}: ${(error as ServiceError).reason}\n\n`);
 }
 
 /** Whether the batch comes within this time. Rejects if it does so by then. */

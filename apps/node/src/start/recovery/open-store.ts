@@ -4,7 +4,7 @@ import { StoreError, openLevelStore } from "@quorate/store-level";
 import { ExitCode } from "../../base/exit-code.ts";
 import { accessRegister } from "@quorate/services/auth/content";
 import { keepAgesIn } from "../lease-age-file.ts";
-import { timeRoom } from "@quorate/services/leases/content";
+import { timePrefix } from "@quorate/services/leases/content";
 import { namesIn } from "../../telemetry/slow-log.ts";
 import { bothHear } from "@quorate/services/base/tracing";
 import { tell, tellRoom } from "../../telemetry/event-log.ts";
@@ -92,14 +92,14 @@ async function openWithRoom(parts: Parts, given: OpenStoreOptions): Promise<Repl
 }
 
 /** Tells the services about writes to their registers in the local store. */
-function attentionOf({ access, keeper, alarms }: Parts["node"]): Attention {
+function attentionOf({ access, leaseExpiry, alarms }: Parts["node"]): Attention {
   return {
-    prefix: timeRoom,
+    prefix: timePrefix,
     key: accessRegister,
     taggedPrefix: "machine/",
     stored: (key, current, isOwn) => {
       if (key === accessRegister) access.stored(current);
-      else if (key.startsWith(timeRoom)) keeper.stored(key, current);
+      else if (key.startsWith(timePrefix)) leaseExpiry.stored(key, current);
       else alarms.stored(key, current, isOwn);
     },
   };
@@ -108,7 +108,7 @@ function attentionOf({ access, keeper, alarms }: Parts["node"]): Attention {
 async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
   const { metrics, slow, exits, transport, certificates, node } = parts;
   const { options, failpoint } = given;
-  const { clock, log, machines, keeper } = node;
+  const { clock, log, machines, leaseExpiry } = node;
   const { dataDirectory, name } = options;
   let remembered: Promise<void> = Promise.resolve();
   const remember = (): void => {
@@ -137,7 +137,7 @@ async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
       },
     );
   };
-  await keepAgesIn(dataDirectory, keeper.ages, log);
+  await keepAgesIn(dataDirectory, leaseExpiry.ages, log);
   const store = openLevelStore({
     directory: dataDirectory,
     writeBufferBytesMax: budget(options).writeBuffer,

@@ -5,7 +5,7 @@ import type { Node } from "@quorate/services/assembly/services";
 import { writeSmallFile } from "../../base/small-file.ts";
 import { hashOf, newToken } from "@quorate/services/auth/caller";
 import { operator } from "@quorate/services/auth/change";
-import { makeChange } from "../../grpc/auth.ts";
+import { updateUsers } from "../../grpc/auth.ts";
 
 // A member asks others for something while it starts: whether it has moved, or that they replace its damaged store. So each has
 // a token of its own beside its store, which is good as long as that store is a member's.
@@ -25,11 +25,11 @@ export async function passIn(directory: string): Promise<string | undefined> {
 
 /** Makes this node known to the others as soon as there are users, and whenever they do not know it. */
 export function introduceSelf(node: Node, directory: string): void {
-  const { access, clock, requestTimeoutMs, keeper, log } = node;
+  const { access, clock, requestTimeoutMs, leaseExpiry, log } = node;
   let isTrying = false;
   const look = async (): Promise<void> => {
-    const { users } = access.roll;
-    if (isTrying || !users.isEnabled || keeper.isStopped) return;
+    const { users } = access.userIndex;
+    if (isTrying || !users.isEnabled || leaseExpiry.isStopped) return;
     isTrying = true;
     try {
       const { store, configuration, stage } = node.replica().status();
@@ -39,7 +39,7 @@ export function introduceSelf(node: Node, directory: string): void {
       if (!isKnown && stage.kind === "member" && configuration !== undefined) {
         const members = membersOf(configuration).map((member) => member.store);
         const change = { kind: "addNode", node: { store, hash: hashOf(pass) }, members } as const;
-        await makeChange(node, change, operator, clock.now() + requestTimeoutMs);
+        await updateUsers(node, change, operator, clock.now() + requestTimeoutMs);
       }
       isTrying = false;
       // It may be a member in a moment.

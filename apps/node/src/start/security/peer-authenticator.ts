@@ -38,7 +38,7 @@ export class PeerAuthenticator implements PeerAuthentication {
     const { access } = options;
     access.onChange(() => {
       // A key that was never chosen would lock this node out for good: no other member would present it.
-      const hasNewKeys = access.isConfirmed && this.#adopt(access.roll.users.peerKeys);
+      const hasNewKeys = access.isConfirmed && this.#adopt(access.userIndex.users.peerKeys);
       options.onChange(hasNewKeys);
     });
   }
@@ -94,7 +94,7 @@ export class PeerAuthenticator implements PeerAuthentication {
   }
 
   #certificateRefusal(caller: PeerCaller): string | undefined {
-    const user = this.#options.access.roll.restrictedAmong(caller.commonNames);
+    const user = this.#options.access.userIndex.restrictedAmong(caller.commonNames);
     if (user === undefined || this.#isMember(caller, user)) return undefined;
     return `the certificate belongs to the user ${JSON.stringify(user)}; if it is a node's, list it in --peer-cert-allowed-cn`;
   }

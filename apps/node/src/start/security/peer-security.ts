@@ -4,7 +4,7 @@ import { commonNamesOf } from "@quorate/client/tls";
 import type { Node } from "@quorate/services/assembly/services";
 import type { Certificates } from "../../net/tls/certificates.ts";
 import { operator } from "@quorate/services/auth/change";
-import { makeChange } from "../../grpc/auth.ts";
+import { updateUsers } from "../../grpc/auth.ts";
 import { PeerAuthenticator, type PeerAuthenticatorOptions } from "./peer-authenticator.ts";
 import { PeerKeyFile } from "./peer-key-file.ts";
 import { withPeerKeys } from "@quorate/services/auth/peer-keys";
@@ -68,15 +68,15 @@ export class PeerSecurity {
 
   /** After an upgrade or a restore, authentication is enabled without a key. */
   async #createKey(): Promise<void> {
-    const { access, clock, keeper, log, requestTimeoutMs } = this.#node;
+    const { access, clock, leaseExpiry, log, requestTimeoutMs } = this.#node;
     const { cluster, configuration, stage } = this.#options.status() ?? {};
-    if (this.#isCreating || keeper.isStopped || !access.isConfirmed) return;
+    if (this.#isCreating || leaseExpiry.isStopped || !access.isConfirmed) return;
     if (cluster === undefined || configuration === undefined || stage?.kind !== "member") return;
-    const { users } = access.roll;
+    const { users } = access.userIndex;
     if (withPeerKeys(users, { cluster, level: levelOf(configuration) }, "") === users) return;
     this.#isCreating = true;
     try {
-      await makeChange(this.#node, { kind: "peerKeys" }, operator, clock.now() + requestTimeoutMs);
+      await updateUsers(this.#node, { kind: "peerKeys" }, operator, clock.now() + requestTimeoutMs);
     } catch (error) {
       log.debug({ err: error }, "could not create the peer key; retrying");
     }

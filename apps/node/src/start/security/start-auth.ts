@@ -2,12 +2,12 @@ import { levelOf, memberWith } from "@quorate/membership";
 import type { Clock, Replica, ReplicaStatus } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import type { Logger } from "../../base/log.ts";
-import { EdgeError } from "@quorate/services/base/error";
+import { ServiceError } from "@quorate/services/base/error";
 import type { Node } from "@quorate/services/assembly/services";
 import { Access } from "@quorate/services/auth/access";
 import { type UsersChange, operator } from "@quorate/services/auth/change";
 import { accessRegister } from "@quorate/services/auth/content";
-import { makeChange } from "../../grpc/auth.ts";
+import { updateUsers } from "../../grpc/auth.ts";
 import { notesIn, removeNotes } from "./auth-recovery-file.ts";
 import { introduceSelf } from "./member-token.ts";
 import { peerKeysLevel } from "@quorate/services/auth/peer-keys";
@@ -52,13 +52,13 @@ export function beginAccess(node: Node, directory: string): void {
 
 /** Makes the changes that somebody with access to the node's directory has left there, as soon as there is a majority. */
 async function obeyNotes(node: Node, directory: string): Promise<void> {
-  const { clock, keeper, log } = node;
+  const { clock, leaseExpiry, log } = node;
   try {
     const { changes, tooOld } = await notesIn(directory);
     if (tooOld > 0) log.warn(`the users are not changed as ${directory} asks for: that was more than a day ago`);
     // One after the other, as they were left.
     for (const change of changes) {
-      if (keeper.isStopped) return;
+      if (leaseExpiry.isStopped) return;
       if (await obey(node, directory, change)) continue;
       // All are read anew: more may be left by then, and none is harmed by being obeyed twice.
       clock.after(againMs, () => void obeyNotes(node, directory));
@@ -75,10 +75,10 @@ async function obey(node: Node, directory: string, change: UsersChange): Promise
   const { access, clock, log, requestTimeoutMs } = node;
   const on = "user" in change ? change.user : undefined;
   try {
-    await makeChange(node, change, operator, clock.now() + requestTimeoutMs);
+    await updateUsers(node, change, operator, clock.now() + requestTimeoutMs);
     access.audit.allowed({ user: undefined, from: directory, call: change.kind, on });
   } catch (error) {
-    if (!(error instanceof EdgeError)) {
+    if (!(error instanceof ServiceError)) {
       log.warn(`the users are not changed yet, as ${directory} asks for: ${(error as Error).message}`);
       return false;
     }
