@@ -7,20 +7,31 @@ function everythingBut(names: readonly string[]): string[] {
   return ["*", "@*/*", "!.", "!..", "!./**", "!../**", ...allowed.map((name) => `!${name}`)];
 }
 
-/** A pattern for what lies above a room, and beside the rooms. */
-function above(folder: Folder, room: string): { readonly regex: string; readonly message: string } {
-  const { rooms = [] } = folder;
-  const later = rooms.slice(rooms.indexOf(room) + 1);
+/** The deepest that a source file may lie below its layer for the order of layers to be enforced. */
+const depthMax = 3;
+
+/** Matches imports of higher layers, and of the files directly in `src`, from `depth` folders below a layer. */
+function above(
+  { layers = [] }: Folder,
+  layer: string,
+  depth: number,
+): { readonly regex: string; readonly message: string } {
+  const index = layers.indexOf(layer);
   return {
-    regex: `^\\.\\./((${later.join("|") || "-"})/|[^/]+$)`,
-    message: `${room} may import only the rooms before it: ${rooms.slice(0, rooms.indexOf(room)).join(", ") || "none"}.`,
+    regex: `^(\\.\\./){${depth + 1}}((${layers.slice(index + 1).join("|") || "-"})/|[^/]+$)`,
+    message: `${layer} may import only the layers below it: ${layers.slice(0, index).join(", ") || "none"}.`,
   };
 }
 
 /** Inside a package only relative imports lead to its own files, and none leads into another package. */
-function importRule(folder: Folder, more: readonly string[], room?: string): NonNullable<OxlintOverride["rules"]> {
+function importRule(
+  folder: Folder,
+  more: readonly string[],
+  layering?: ReturnType<typeof above>,
+): NonNullable<OxlintOverride["rules"]> {
   const types = folder.importsTypes ?? [];
-  const allowed = [...folder.imports, ...types, ...more];
+  const limited = Object.entries(folder.importsOnly ?? {}).filter(() => !more.includes("node:*"));
+  const allowed = [...folder.imports, ...types, ...limited.map(([name]) => name), ...more];
   const message = `${folder.path} may import only its own files${allowed.map((name) => `, ${name}`).join("")}.`;
   return {
     "eslint/no-restricted-imports": [
@@ -29,14 +40,17 @@ function importRule(folder: Folder, more: readonly string[], room?: string): Non
         patterns: [
           // First: a pattern whose negation lets an import pass hides the patterns after it.
           { regex: "^\\.\\.?/(.*/)?(src|dist)/", message: "Import another package by its name." },
-          ...(room === undefined ? [] : [above(folder, room)]),
+          ...(layering === undefined ? [] : [layering]),
           { group: everythingBut(allowed), message },
         ],
-        paths: types.map((name) => ({
-          name,
-          allowTypeImports: true,
-          message: `Only types of ${name} may be imported.`,
-        })),
+        paths: [
+          ...types.map((name) => ({
+            name,
+            allowTypeImports: true,
+            message: `Only types of ${name} may be imported.`,
+          })),
+          ...limited.map(([name, names]) => ({ name, allowImportNames: [...names] })),
+        ],
       },
     ],
   };
@@ -46,11 +60,14 @@ const purity: NonNullable<OxlintOverride["rules"]> = {
   "eslint/no-restricted-properties": [
     "error",
     { object: "Math", property: "random", message: "Randomness is passed in." },
+    { object: "AbortSignal", property: "timeout", message: "Time is passed in." },
   ],
   "eslint/no-restricted-globals": [
     "error",
     { name: "Date", message: "Time is passed in." },
-    { name: "globalThis", message: "What the platform offers is passed in." },
+    ...["globalThis", "process", "performance", "crypto", "fetch", "setTimeout", "setInterval", "setImmediate"].map(
+      (name) => ({ name, message: "What the platform offers is passed in." }),
+    ),
   ],
 };
 
@@ -61,10 +78,12 @@ const perFolder: OxlintOverride[] = folders.flatMap((folder) => [
     files: [`${folder.path}/**/*.{ts,tsx}`],
     rules: { ...importRule(folder, []), ...(folder.pure ? purity : {}) },
   },
-  ...(folder.rooms ?? []).map((room) => ({
-    files: [`${folder.path}/src/${room}/**/*.ts`],
-    rules: importRule(folder, [], room),
-  })),
+  ...(folder.layers ?? []).flatMap((layer) =>
+    Array.from({ length: depthMax + 1 }, (_, depth) => ({
+      files: [`${folder.path}/src/${layer}/${"*/".repeat(depth)}*.ts`],
+      rules: importRule(folder, [], above(folder, layer, depth)),
+    })),
+  ),
   {
     files: [...testFiles.map((name) => `${folder.path}/**/${name}`), `${folder.path}/examples/**/*.ts`],
     rules: {

@@ -6,13 +6,15 @@ export interface Folder {
   readonly imports: readonly string[];
   /** Package names of which sources may import types only. */
   readonly importsTypes?: readonly string[];
-  /** Time and randomness are passed in: the clock and the random numbers of the platform are banned. */
+  /** Modules from which sources may import only the given names. */
+  readonly importsOnly?: Readonly<Record<string, readonly string[]>>;
+  /** Time and randomness are passed in: the clock, timers and random numbers of the platform are banned. */
   readonly pure?: true;
   /**
-   * The folders of its sources, in the order in which they build on each other: each may import those before it. The files
-   * beside them put the rooms together, and no room imports them.
+   * The folders under `src`, lowest first: each may import only those before it. The files directly in `src` compose the
+   * layers, and no layer imports them.
    */
-  readonly rooms?: readonly string[];
+  readonly layers?: readonly string[];
   /** What its tests may import in addition to that and to {@link testImports}. */
   readonly inTests?: readonly string[];
 }
@@ -28,7 +30,7 @@ const libraries: readonly Folder[] = [
     name: "@quorate/replica",
     imports: ["@quorate/varint", "@quorate/synod", "@quorate/membership"],
     pure: true,
-    rooms: [
+    layers: [
       "api",
       "content",
       "memory",
@@ -86,6 +88,31 @@ const libraries: readonly Folder[] = [
     name: "@quorate/protos",
     imports: ["@quorate/varint", "@grpc/grpc-js", "@grpc/proto-loader", "node:*"],
   },
+  {
+    path: "packages/services",
+    name: "@quorate/services",
+    imports: ["@quorate/synod", "@quorate/membership", "@quorate/replica", "@quorate/machine", "@quorate/protos"],
+    importsOnly: { "node:crypto": ["createHash"], "node:zlib": ["crc32"] },
+    inTests: ["@quorate/simulator"],
+    pure: true,
+    layers: [
+      "base",
+      "auth",
+      "kv",
+      "leases",
+      "transitions",
+      "alarms",
+      "machines",
+      "txn",
+      "watch",
+      "idempotency",
+      "writes",
+      "cluster",
+      "assembly",
+      "api",
+      "testing",
+    ],
+  },
 ];
 
 const applications: readonly Folder[] = [
@@ -93,7 +120,22 @@ const applications: readonly Folder[] = [
     path: "apps/node",
     name: "@quorate/node",
     inTests: ["@quorate/simulator"],
+    layers: [
+      "base",
+      "net",
+      "sandbox",
+      "backup",
+      "diagnostics",
+      "telemetry",
+      "grpc",
+      "http",
+      "start",
+      "embedded",
+      "cli",
+      "integration",
+    ],
     imports: [
+      "@quorate/services",
       "@quorate/synod",
       "@quorate/membership",
       "@quorate/replica",

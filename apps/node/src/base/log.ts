@@ -1,9 +1,11 @@
-import { type DestinationStream, type Logger, pino } from "pino";
+import { type DestinationStream, type Logger as ProcessLogger, pino } from "pino";
 import { Lines } from "./log-writer.ts";
 import type { LogFormat, LogLevel } from "./log-options.ts";
 
 export { type LogFormat, type LogLevel, logFormats, logLevels } from "./log-options.ts";
-export type { Logger };
+export type { Logger } from "@quorate/services/base/context";
+/** A {@link Logger} with everything else that pino offers, such as the level `fatal`. */
+export type { ProcessLogger };
 
 /** One for all loggers of the process, so that their lines stay whole and in order. */
 let stderr: Lines | undefined;
@@ -12,7 +14,7 @@ let stderr: Lines | undefined;
  * A logger on stderr; stdout stays free for the ready line. Whatever becomes of stderr, the process lives on and does
  * not wait for it.
  */
-export function createLogger(name: string, level: LogLevel, format: LogFormat): Logger {
+export function createLogger(name: string, level: LogLevel, format: LogFormat): ProcessLogger {
   const lines = (stderr ??= openStderr((lost) => log.warn(`${lost} lines of this log could not be written`)));
   const target: DestinationStream = {
     write: (line) => lines.write(format === "json" ? line : consoleLine(line)),

@@ -1,6 +1,7 @@
 import type { MachineRefusal, QuorateError } from "@quorate/client";
 import type { BackupError } from "../backup/format/problem.ts";
 import type { WriteOut } from "./arguments.ts";
+import { isAboutTls, isQuorateError } from "../diagnostics/client-errors.ts";
 import { ExitCode, exitCodeOf } from "../base/exit-code.ts";
 import { formatDurationMs } from "@quorate/services/base/units";
 import { writeJson } from "./output.ts";
@@ -101,11 +102,6 @@ const NEXT_BY_REASON: Readonly<Record<string, string>> = {
 /** How a node words the abort that nobody asked for; every other one was asked for, or another coordinator's. */
 const AUTOMATIC_ABORT = "aborted because";
 
-/** Told by its name, because the client is loaded only when it is used. */
-export function isQuorateError(error: unknown): error is QuorateError {
-  return error instanceof Error && error.name === "QuorateError";
-}
-
 /** What was done for want of a backup that is any good, or of a place for one. */
 const EXIT_OF_BACKUPS: Readonly<Partial<Record<BackupError["reason"], ExitCode>>> = {
   FILE_EXISTS: ExitCode.preconditionFailed,
@@ -154,11 +150,6 @@ export function writeFailure(sink: Sink, writeOut: WriteOut | undefined, verb: s
   const codes = `[${failure.reason}, outcome: ${failure.outcome}]`;
   const lines = [`quorate ${verb}: ${failure.message} ${codes}`, `  to:   ${whom}`, `  next: ${failure.next}`];
   sink.write(lines.map((line) => `${line.replaceAll(/\s*\n\s*/g, " ")}\n`).join(""));
-}
-
-/** Whether a node is there, and only the certificates or the URLs do not fit. */
-export function isAboutTls(message: string): boolean {
-  return /certificate|\bTLS\b/.test(message);
 }
 
 /** What to do where no connection came about, by what is said of it. */

@@ -27,7 +27,8 @@ import { txnCommand } from "./commands/txn.ts";
 import { upgradeCommand } from "./commands/upgrade.ts";
 import { userCommand } from "./commands/auth/user.ts";
 import { verb } from "./command.ts";
-import { packageVersion, versionCommand } from "./commands/version.ts";
+import { packageVersion } from "../base/version.ts";
+import { versionCommand } from "./commands/version.ts";
 import { watchCommand } from "./commands/watch.ts";
 
 const EXIT_CODES = `

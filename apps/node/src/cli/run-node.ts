@@ -2,8 +2,8 @@ import { stepNames, upgradeStepNames } from "@quorate/membership";
 import { repairFailpoint, transactionFailpoints } from "@quorate/replica";
 import { ExitCode } from "../base/exit-code.ts";
 import { tokenFor } from "./token.ts";
-import { type Logger, createLogger, logSettled } from "../base/log.ts";
-import { openTracing } from "@quorate/services/base/tracing";
+import { type ProcessLogger, createLogger, logSettled } from "../base/log.ts";
+import { openTracing } from "../telemetry/tracing.ts";
 import { processClock } from "../base/clock.ts";
 import { isOfOneAnswer } from "../grpc/error-boundary.ts";
 import { daemonHost, stopOnSignals } from "../start/daemon.ts";
@@ -112,7 +112,7 @@ function sayReady({ replica, options, address, httpUrl }: RunningNode): void {
 }
 
 /** Nothing is served after an error that nobody expected (R18). */
-function dieOf(error: unknown, log: Logger): never {
+function dieOf(error: unknown, log: ProcessLogger): never {
   log.fatal({ err: error }, "the node stops at once");
   process.exit(ExitCode.error);
 }

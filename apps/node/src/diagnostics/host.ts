@@ -1,25 +1,15 @@
 import { readFileSync, readdirSync } from "node:fs";
 import { open, rm, statfs } from "node:fs/promises";
 import { join } from "node:path";
-import type { CertificateFacts, HostFacts } from "@quorate/client";
-import type { TrustFacts } from "./security.ts";
+import type { HostFacts } from "@quorate/client";
 import { descriptorsMax } from "../net/descriptors.ts";
 import { leastMemory } from "../base/memory-budget.ts";
 import { memoryBytes } from "../base/memory-limit.ts";
-
-/** What a node finds around itself. */
-export interface HostDiagnostics {
-  /** Measures the disk, for up to a second. */
-  readonly host: () => Promise<HostFacts>;
-  /** Addresses of other members that this node does not reach. */
-  readonly unreached: () => readonly string[];
-  readonly certificates: () => readonly CertificateFacts[];
-  readonly trust?: () => TrustFacts;
-}
+import type { HostDiagnostics, HostReport } from "@quorate/services/cluster/host";
 
 /** The same, for whoever asks while others do: the disk is tried once for all of them. */
 export function onceAtATime(host: HostDiagnostics["host"]): HostDiagnostics["host"] {
-  let running: Promise<HostFacts> | undefined;
+  let running: Promise<HostReport> | undefined;
   return () => {
     running ??= host().finally(() => {
       running = undefined;

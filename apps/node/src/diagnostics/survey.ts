@@ -1,5 +1,5 @@
 import type { Member, QuorateError } from "@quorate/client";
-import { isAboutTls, isQuorateError } from "../cli/failure.ts";
+import { isAboutTls, isQuorateError } from "./client-errors.ts";
 
 /** What the answer of a node says of the cluster, whatever else was asked. */
 export interface Voice {

@@ -4,15 +4,15 @@ import { bytesOf, failureOf, operate } from "@quorate/services/api/operate";
 import { smallBytes } from "@quorate/services/base/byte-budget";
 import { bounded, deadlineOf } from "@quorate/services/base/deadline";
 import { ServiceError } from "@quorate/services/base/error";
-import type { Node } from "@quorate/services/assembly/services";
 import { localWatch } from "./local-watch.ts";
 import { Turns } from "./semaphore.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** How many operations run at a time, as many as of one session. The others wait for their turn. */
 const operationsMax = 4_096;
 
 /** A node for callers in its own process: what a session does with a request, without the session. */
-export function localNode(node: Node, url: string): LocalNode & WatchableNode {
+export function localNode(node: RequestContext, url: string): LocalNode & WatchableNode {
   const { clock, inFlight, deadlines, requestTimeoutMs } = node;
   const turns = new Turns(deadlines, operationsMax);
   return {
@@ -38,7 +38,7 @@ export function localNode(node: Node, url: string): LocalNode & WatchableNode {
 }
 
 /** Runs it as soon as the node has memory for what it brings. */
-async function admitted(node: Node, operation: SessionOperation, deadline: number): Promise<SessionAnswer> {
+async function admitted(node: RequestContext, operation: SessionOperation, deadline: number): Promise<SessionAnswer> {
   const bytes = bytesOf(operation);
   if (bytes <= smallBytes) return await operate(node, operation, deadline);
   await node.arriving.take(bytes, deadline);

@@ -1,13 +1,13 @@
-import type { LocalWatch, Target, WatchNotification as ToldLocally } from "@quorate/client/local";
+import type { LocalWatch, Target, Told as ToldLocally } from "@quorate/client/local";
 import { failureOf } from "@quorate/services/api/operate";
-import type { Node } from "@quorate/services/assembly/services";
 import { type WatchNotification, type Subscription, beginWatch } from "@quorate/services/watch/watch";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 const nothing = { key: "", value: new Uint8Array(0), revision: "", version: 0 };
 const kinds = { put: "PUT", delete: "DELETE", reset: "RESET", synced: "SYNCED", progress: "PROGRESS" } as const;
 
 /** A watch for the program that the node is in: what a stream tells, without the stream. */
-export function localWatch(node: Node, target: Target, after: string): LocalWatch {
+export function localWatch(node: RequestContext, target: Target, after: string): LocalWatch {
   let watched: Subscription | undefined;
   return {
     close: () => watched?.close(),

@@ -15,6 +15,8 @@ import { localNode } from "./local-node.ts";
 import { embeddedLogger } from "./log.ts";
 import { type OpenOptions, type Opening, readOpenOptions } from "./options.ts";
 import { refusalOf } from "./refusal.ts";
+import { withCaller } from "@quorate/services/auth/context";
+import { system } from "@quorate/services/auth/caller";
 
 /** How a node ended: it was closed, its cluster removed it, or it failed and nothing it keeps is used any more. */
 export type End = { readonly reason: "closed" | "removed" } | { readonly reason: "failed"; readonly error: unknown };
@@ -102,7 +104,11 @@ function clientOf(
   const { replica, address, httpUrl, options } = node;
   // A certificate is for the address that others use.
   const own = options.listen.secure === true ? address : formatUrl(reachable(options.listen));
-  const connection = connectLocally(localNode(shared, own), timeoutMs, encryptionOf(certificates, shared));
+  const connection = connectLocally(
+    localNode(withCaller(shared, system), own),
+    timeoutMs,
+    encryptionOf(certificates, shared),
+  );
   const { client } = connection;
   ending.onFailure = (error) => connection.close(error);
   const closed = ending.over.then((failure): End => {

@@ -6,9 +6,10 @@ import { OperationError } from "@quorate/replica";
 import { expect, it, vi } from "vitest";
 import { beginAccess } from "../start/security/start-auth.ts";
 import { newToken, storedToken } from "@quorate/services/auth/caller";
+import { systemRandom } from "../base/random.ts";
 import { operator } from "@quorate/services/auth/change";
 import { accessRegister, decodeUsers } from "@quorate/services/auth/content";
-import { updateUsers } from "../grpc/auth.ts";
+import { updateUsers } from "@quorate/services/auth/update-users";
 import { leaveNote } from "../start/security/auth-recovery-file.ts";
 import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
 import { open } from "./open.ts";
@@ -49,7 +50,7 @@ it("does all that notes in its directory ask for, and says so if it cannot read 
     await db.close();
 
     for (const user of ["ada", "eve"]) {
-      await leaveNote(dir, { kind: "addToken", user, token: storedToken(newToken()) });
+      await leaveNote(dir, { kind: "addToken", user, token: storedToken(newToken(systemRandom), Date.now()) });
     }
     db = await start();
     await vi.waitFor(() => expect(access(notes)).rejects.toThrow("ENOENT"), 5_000);
@@ -69,7 +70,8 @@ it("does what a note asks for that is left while an earlier one waits for a majo
   const dir = await mkdtemp(join(tmpdir(), "quorate-notes-"));
   const replica = new FakeReplica();
   const node = fakeNode(replica);
-  const leave = (user: string) => leaveNote(dir, { kind: "addToken", user, token: storedToken(newToken()) });
+  const leave = (user: string) =>
+    leaveNote(dir, { kind: "addToken", user, token: storedToken(newToken(systemRandom), Date.now()) });
   try {
     await writeFile(join(dir, "CURRENT"), "");
     for (const user of ["ada", "eve"]) await updateUsers(node, { kind: "addUser", user, id: user }, operator, 0);

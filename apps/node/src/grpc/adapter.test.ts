@@ -4,7 +4,7 @@ import {
   Metadata,
   Server,
   ServerCredentials,
-  type ServiceError,
+  type ServiceError as GrpcError,
   credentials,
   status,
 } from "@grpc/grpc-js";
@@ -19,12 +19,12 @@ import {
   services,
 } from "@quorate/protos/contract";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { ServiceError, type ErrorReason, wireStatus } from "@quorate/services/base/error";
+import { type ErrorReason, wireStatus, ServiceError } from "@quorate/services/base/error";
 import { FakeReplica, fakeNode, memberNamed, stableOf } from "@quorate/services/testing/fake-node.test-support";
-import type { Node } from "@quorate/services/assembly/services";
 import { clusterHandlers } from "./cluster.ts";
 import { kvHandlers } from "./kv.ts";
 import { maintenanceHandlers } from "./maintenance.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 const cleanups: (() => void)[] = [];
 afterEach(() => {
@@ -34,7 +34,7 @@ afterEach(() => {
 type Call = (message: object, options?: { readonly deadlineMs?: number }) => Promise<Record<string, unknown>>;
 
 /** A server with real sockets around the node, and its unary methods as promises. */
-async function serve(node: Node) {
+async function serve(node: RequestContext) {
   const server = new Server();
   server.addService(lenient(services.KV), kvHandlers(node));
   server.addService(lenient(services.Cluster), clusterHandlers(node));
@@ -76,16 +76,16 @@ async function serve(node: Node) {
   };
 }
 
-async function failureOf(call: Promise<unknown>): Promise<ServiceError> {
+async function failureOf(call: Promise<unknown>): Promise<GrpcError> {
   const error = await call.then(
     () => undefined,
-    (thrown: unknown) => thrown as ServiceError,
+    (thrown: unknown) => thrown as GrpcError,
   );
   if (error === undefined) throw new Error("the call succeeded");
   return error;
 }
 
-function trailersOf({ metadata }: ServiceError): { reason: unknown; outcome: unknown } {
+function trailersOf({ metadata }: GrpcError): { reason: unknown; outcome: unknown } {
   return { reason: metadata.get("quorate-reason")[0], outcome: metadata.get("quorate-outcome")[0] };
 }
 

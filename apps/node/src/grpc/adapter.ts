@@ -11,12 +11,12 @@ import type { TraceHeaders } from "@quorate/services/base/tracing";
 import { nodeFor } from "@quorate/services/api/view";
 import { bounded, deadlineOf } from "@quorate/services/base/deadline";
 import { ServiceError, serviceErrorOf, wireStatus } from "@quorate/services/base/error";
-import type { Node } from "@quorate/services/assembly/services";
 import { header } from "./header.ts";
 import { operate } from "@quorate/services/api/operate";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** Answers one request before `deadline`, a time of the node's clock. `own` is the node as the caller may see it. */
-export type Unary<Request, Response> = (request: Request, deadline: number, own: Node) => Promise<Response>;
+export type Unary<Request, Response> = (request: Request, deadline: number, own: RequestContext) => Promise<Response>;
 
 /**
  * Answers one request before `deadline`, a time of the node's clock, with a stream whose last message is the result.
@@ -39,7 +39,7 @@ const unreadMax = 64;
  * here. The deadline is the caller's, but at most `limitMs` away.
  */
 export function unary<Request, Response>(
-  node: Node,
+  node: RequestContext,
   handler: Unary<Request, Response>,
   limitMs: number = node.requestTimeoutMs,
 ): handleUnaryCall<Request, Response> {
@@ -57,7 +57,7 @@ export function unary<Request, Response>(
 
 /** A unary handler that runs one operation, as a session does. */
 export function operation<Request, Response>(
-  node: Node,
+  node: RequestContext,
   operationOf: (request: Request) => SessionOperation,
 ): handleUnaryCall<Request, Response> {
   return unary(node, async (request, deadline, own) => {
@@ -72,7 +72,7 @@ export function operation<Request, Response>(
  * deadline is the caller's: how long a change of members takes depends on how much there is to copy.
  */
 export function serverStream<Request, Response>(
-  node: Node,
+  node: RequestContext,
   handler: ServerStream<Request, Response>,
 ): handleServerStreamingCall<Request, Response> {
   return (call) => {
@@ -98,8 +98,8 @@ export function serverStream<Request, Response>(
 }
 
 /** An error as grpc-js sends it: code, message, and the trailers that name reason and outcome. */
-export function errorResponse(node: Node, method: string, thrown: unknown): ServerErrorResponse {
-  const error = serviceErrorOf(thrown, (errorId, cause) =>
+export function errorResponse(node: RequestContext, method: string, thrown: unknown): ServerErrorResponse {
+  const error = serviceErrorOf(thrown, node.random, (errorId, cause) =>
     node.log.error({ err: cause, errorId, method }, "internal error"),
   );
   const { code } = wireStatus[error.reason];

@@ -3,13 +3,13 @@ import type { ServerWritableStream, handleServerStreamingCall } from "@grpc/grpc
 import { type BackupPart, type BackupRequestReceived, isMalformed } from "@quorate/protos/contract";
 import { type CutEntry, Settling } from "@quorate/replica";
 import { everything } from "@quorate/services/auth/required-permissions";
-import { allow } from "@quorate/services/api/operation";
+import { allow } from "@quorate/services/auth/context";
 import { withoutPeerKeys } from "@quorate/services/auth/peer-keys";
 import { nodeFor } from "@quorate/services/api/view";
 import { errorResponse, malformedError } from "./adapter.ts";
 import { header } from "./header.ts";
 import { deadlineOf } from "@quorate/services/base/deadline";
-import type { Node } from "@quorate/services/assembly/services";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 type Stream = ServerWritableStream<BackupRequestReceived, BackupPart>;
 
@@ -22,7 +22,7 @@ const unsentMax = 8;
 const restMsMax = 3;
 
 /** The handler of `Maintenance.Backup`: one part after the other, as the caller takes them (R25). */
-export function backupHandler(node: Node): handleServerStreamingCall<BackupRequestReceived, BackupPart> {
+export function backupHandler(node: RequestContext): handleServerStreamingCall<BackupRequestReceived, BackupPart> {
   return (call) => {
     // Without a listener an error of the stream would end the process.
     call.on("error", (error) => node.log.debug({ err: error, method: call.getPath() }, "a stream broke"));
@@ -35,7 +35,7 @@ export function backupHandler(node: Node): handleServerStreamingCall<BackupReque
   };
 }
 
-async function sendAll(node: Node, call: Stream): Promise<void> {
+async function sendAll(node: RequestContext, call: Stream): Promise<void> {
   if (isMalformed(call.request)) throw malformedError(call.request.malformed);
   const { clock } = node;
   const own = nodeFor(node, call);
@@ -74,11 +74,11 @@ function entriesOf(page: readonly CutEntry[], settling: Settling): NonNullable<B
 
 /** As long as clients ask this node, it leaves them as much time as the last page has taken, within limits. */
 class Pace {
-  readonly #node: Node;
+  readonly #node: RequestContext;
   #asked: number;
   #at: number;
 
-  constructor(node: Node) {
+  constructor(node: RequestContext) {
     this.#node = node;
     this.#asked = node.inFlight.total;
     this.#at = node.clock.now();

@@ -13,12 +13,13 @@ import {
   runningChange,
 } from "@quorate/services/cluster/membership";
 import { ServiceError } from "@quorate/services/base/error";
-import { type Node, knownMembership } from "@quorate/services/assembly/services";
+import { knownMembership, wireMember } from "@quorate/services/cluster/header";
 import { serverStream, unary } from "./adapter.ts";
-import { header, wireMember, wireMembersOf, wireProgress } from "./header.ts";
+import { header, wireMembersOf, wireProgress } from "./header.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** The handlers of `quorate.v1.Cluster`. */
-export function clusterHandlers(node: Node): ClusterHandlers {
+export function clusterHandlers(node: RequestContext): ClusterHandlers {
   return {
     MemberList: unary(node, async () => {
       const { joint, members, joining } = knownMembership(node);
@@ -66,7 +67,7 @@ export function clusterHandlers(node: Node): ClusterHandlers {
 }
 
 async function change(
-  node: Node,
+  node: RequestContext,
   wanted: MembershipChange,
   received: ChangeOptionsReceived | null,
   emit: (progress: ChangeProgress) => void,

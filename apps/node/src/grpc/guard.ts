@@ -11,7 +11,6 @@ import type {
 import { isMalformed } from "@quorate/protos/contract";
 import { errorResponse } from "./adapter.ts";
 import { ServiceError } from "@quorate/services/base/error";
-import type { Node } from "@quorate/services/assembly/services";
 import type { PeerVerification } from "../net/tls/settings.ts";
 import type { Credentials } from "@quorate/services/auth/caller";
 import { nameOnce } from "../net/tls/certified-name.ts";
@@ -19,6 +18,7 @@ import { type Rule, callRules } from "@quorate/services/api/calls";
 import { anyUser } from "@quorate/services/auth/required-permissions";
 import type { RequiredPermission } from "@quorate/services/auth/rights";
 import { letIn } from "@quorate/services/api/view";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** What all kinds of calls of grpc-js have. */
 interface Call {
@@ -35,7 +35,7 @@ interface Call {
  * server's connections: a node's certificate may do everything, and administrative calls are logged all the same.
  */
 export function guardedServer(
-  node: Node,
+  node: RequestContext,
   server: Pick<Server, "addService">,
   verified: PeerVerification,
 ): Pick<Server, "addService"> {
@@ -45,7 +45,7 @@ export function guardedServer(
 }
 
 function guarded(
-  node: Node,
+  node: RequestContext,
   definition: ServiceDefinition,
   handlers: UntypedServiceImplementation,
   verified: PeerVerification,
@@ -60,7 +60,7 @@ function guarded(
 
 type Single = (call: ServerUnaryCall<unknown, unknown>, answer: sendUnaryData<unknown>) => void;
 
-function single(node: Node, path: string, handler: UntypedHandleCall, verified: PeerVerification): Single {
+function single(node: RequestContext, path: string, handler: UntypedHandleCall, verified: PeerVerification): Single {
   const handle = handler as Single;
   const rule = callRules.get(path);
   return (call, answer) => {
@@ -79,7 +79,12 @@ function single(node: Node, path: string, handler: UntypedHandleCall, verified: 
 type Streaming = (call: ServerDuplexStream<unknown, unknown>) => void;
 
 /** Nothing of a stream is read before its handler listens, so it may wait. */
-function streaming(node: Node, path: string, handler: UntypedHandleCall, verified: PeerVerification): Streaming {
+function streaming(
+  node: RequestContext,
+  path: string,
+  handler: UntypedHandleCall,
+  verified: PeerVerification,
+): Streaming {
   const handle = handler as Streaming;
   const rule = callRules.get(path);
   return (call) => {
@@ -102,7 +107,7 @@ function streaming(node: Node, path: string, handler: UntypedHandleCall, verifie
 
 /** Undefined if the call may go on at once. Throws, or rejects with, its refusal. */
 function admit(
-  node: Node,
+  node: RequestContext,
   path: string,
   rule: Rule | undefined,
   call: Call,

@@ -6,14 +6,14 @@ import {
   txnResponseOf,
 } from "@quorate/protos/contract";
 import { ServiceError } from "@quorate/services/base/error";
-import type { Node } from "@quorate/services/assembly/services";
 import { transactOnce } from "@quorate/services/idempotency/idempotency";
 import { transact } from "@quorate/services/txn/txn";
 import { operation, unary } from "./adapter.ts";
 import { header } from "./header.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** The handlers of `quorate.v1.KV`. */
-export function kvHandlers(node: Node): KVHandlers {
+export function kvHandlers(node: RequestContext): KVHandlers {
   return {
     Get: operation(node, ({ key }) => ({ kind: "get", key })),
     Put: operation(node, ({ key, value }) => ({ kind: "put", key, value })),

@@ -6,12 +6,12 @@ import { Crowd } from "../net/connection-limiter.ts";
 import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
 import { endLease } from "@quorate/services/leases/lease";
 import { acquireLock, holderOf } from "@quorate/services/leases/lock";
-import type { Node } from "@quorate/services/assembly/services";
 import { createGrpcServer } from "./server.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 let client: Client;
 let other: Client;
-let node: Node;
+let node: RequestContext;
 
 beforeEach(async () => {
   node = fakeNode(new FakeReplica());

@@ -11,17 +11,17 @@ import { acquireLock, holderOf, releaseLock } from "@quorate/services/leases/loc
 import { putWithLeaseOnce } from "@quorate/services/idempotency/idempotency";
 import { isRestricted } from "@quorate/services/leases/permissions";
 import { keyPermission } from "@quorate/services/auth/required-permissions";
-import { allow } from "@quorate/services/api/operation";
+import { allow } from "@quorate/services/auth/context";
 import { ServiceError } from "@quorate/services/base/error";
-import type { Node } from "@quorate/services/assembly/services";
 import { unary } from "./adapter.ts";
 import { header } from "./header.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** The longest that one call waits for a lock: whoever waits longer calls again. */
 const waitMsMax = 30_000;
 
 /** The handlers of `quorate.v1.Lease`. */
-export function leaseHandlers(node: Node): LeaseHandlers {
+export function leaseHandlers(node: RequestContext): LeaseHandlers {
   return {
     Grant: unary(node, async ({ id, ttlMs }, deadline, own) => {
       return { header: header(node), ...(await grantLease(own, { id, ttlMs: integer("ttl_ms", ttlMs) }, deadline)) };
@@ -54,7 +54,7 @@ export function leaseHandlers(node: Node): LeaseHandlers {
 }
 
 /** The handlers of `quorate.v1.Lock`. */
-export function lockHandlers(node: Node): LockHandlers {
+export function lockHandlers(node: RequestContext): LockHandlers {
   const untilOf = (waitMs: number, deadline: number): number =>
     Math.min(deadline, node.clock.now() + Math.min(waitMs, waitMsMax));
   return {
@@ -77,8 +77,8 @@ export function lockHandlers(node: Node): LockHandlers {
 
 /** A unary handler that may wait for a lock, and is told when its call is cancelled. */
 function waiting<Request, Response>(
-  node: Node,
-  handler: (request: Request, deadline: number, own: Node, cancelled: AbortSignal) => Promise<Response>,
+  node: RequestContext,
+  handler: (request: Request, deadline: number, own: RequestContext, cancelled: AbortSignal) => Promise<Response>,
 ): handleUnaryCall<Request, Response> {
   const limitMs = waitMsMax + 2 * node.requestTimeoutMs;
   return (call, callback) => {

@@ -1,11 +1,11 @@
 import type { MachineHandlers } from "@quorate/protos/contract";
-import type { Node } from "@quorate/services/assembly/services";
 import { pendingAlarms } from "@quorate/services/machines/execute";
 import { operation, unary } from "./adapter.ts";
 import { header } from "./header.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** The handlers of `quorate.v1.Machine`. */
-export function machineHandlers(node: Node): MachineHandlers {
+export function machineHandlers(node: RequestContext): MachineHandlers {
   return {
     Execute: operation(node, ({ machine, id, transition, inputJson }) => {
       return { kind: "execute", machine, id, transition, inputJson };

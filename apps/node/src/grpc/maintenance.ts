@@ -3,13 +3,13 @@ import { examineNode } from "./examine.ts";
 import { putState } from "@quorate/services/machines/put-state";
 import { backupHandler } from "./backup.ts";
 import { inspectStored } from "@quorate/services/cluster/inspect";
-import type { Node } from "@quorate/services/assembly/services";
 import { statusOf } from "@quorate/services/cluster/status";
 import { unary } from "./adapter.ts";
 import { header } from "./header.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** The handlers of `quorate.v1.Maintenance`. */
-export function maintenanceHandlers(node: Node): MaintenanceHandlers {
+export function maintenanceHandlers(node: RequestContext): MaintenanceHandlers {
   return {
     Status: unary(node, async () => {
       // Progress has a call of its own.

@@ -1,11 +1,11 @@
 import { type ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
 import type { Crowd } from "../net/connection-limiter.ts";
 import { ServiceError } from "@quorate/services/base/error";
-import type { Node } from "@quorate/services/assembly/services";
 import { errorResponse } from "./adapter.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** Answers every call of another method than these with OVERLOADED, on connections beyond the crowd's limit. */
-export function refuseAllBut(paths: readonly string[], node: Node, crowd: Crowd): ServerInterceptor {
+export function refuseAllBut(paths: readonly string[], node: RequestContext, crowd: Crowd): ServerInterceptor {
   return ({ path }, call) => {
     if (paths.includes(path)) crowd.keep(call.getPeer());
     else {

@@ -8,8 +8,8 @@ import {
   writeResponse,
 } from "@quorate/protos/contract";
 import { smallBytes } from "@quorate/services/base/byte-budget";
-import type { Node } from "@quorate/services/assembly/services";
 import { knownHeader } from "./header.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** A message is sent when it has grown to this, and it has one large answer more at most. */
 const messageBytesMax = 1024 * 1024;
@@ -20,7 +20,7 @@ const largeBytes = 1024;
 
 /** Gathers the answers of a tick into one message, and counts what the caller has not taken. */
 export class Responses {
-  readonly #node: Node;
+  readonly #node: RequestContext;
   readonly #call: ServerDuplexStream<Buffer, Buffer>;
   readonly #onTaken: () => void;
   readonly #writer = new WireWriter();
@@ -29,7 +29,7 @@ export class Responses {
   #isEnded = false;
 
   /** `onTaken` is called when the caller has taken a message. */
-  constructor(node: Node, call: ServerDuplexStream<Buffer, Buffer>, onTaken: () => void) {
+  constructor(node: RequestContext, call: ServerDuplexStream<Buffer, Buffer>, onTaken: () => void) {
     this.#node = node;
     this.#call = call;
     this.#onTaken = onTaken;

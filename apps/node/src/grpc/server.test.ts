@@ -6,13 +6,13 @@ import { pino } from "pino";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { Crowd } from "../net/connection-limiter.ts";
 import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
-import type { Node } from "@quorate/services/assembly/services";
 import { type GrpcServer, createGrpcServer } from "./server.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 const log = pino({ level: "silent" });
 const channels: Client[] = [];
 let server: GrpcServer;
-let node: Node;
+let node: RequestContext;
 
 afterEach(async () => {
   for (const channel of channels.splice(0)) channel.close();

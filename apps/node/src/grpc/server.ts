@@ -7,7 +7,6 @@ import { authHandlers } from "./auth.ts";
 import type { Crowd } from "../net/connection-limiter.ts";
 import { isolated } from "../net/isolate.ts";
 import { Listener } from "../net/listener.ts";
-import type { Node } from "@quorate/services/assembly/services";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { entryOf } from "../net/tls/http2-listener.ts";
 import { plainly } from "../net/tls/first-byte.ts";
@@ -26,6 +25,7 @@ import { addReflection } from "./reflection.ts";
 import { refuseAllBut } from "./reserved-connections.ts";
 import { Sessions } from "./sessions.ts";
 import { watchHandlers } from "./watch.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** The gRPC side of a node: peers, client services, health and reflection on one port. */
 export interface GrpcServer {
@@ -52,7 +52,7 @@ const refusedMs = 1_000;
  * tell who is a node, nodes have a server of their own, and nobody else may speak as one.
  */
 export function createGrpcServer(
-  node: Node,
+  node: RequestContext,
   peer: PeerService,
   crowd: Crowd,
   options: ServerOptions,

@@ -2,7 +2,7 @@ import {
   type ClientDuplexStream,
   Server,
   ServerCredentials,
-  type ServiceError,
+  type ServiceError as GrpcError,
   credentials,
   status,
 } from "@grpc/grpc-js";
@@ -17,10 +17,10 @@ import {
 } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { ServiceError } from "@quorate/services/base/error";
 import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
-import type { Node } from "@quorate/services/assembly/services";
 import { Sessions } from "./sessions.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
+import { ServiceError } from "@quorate/services/base/error";
 
 const cleanups: (() => void)[] = [];
 afterEach(() => {
@@ -31,7 +31,7 @@ afterEach(() => {
 class Caller {
   readonly stream: ClientDuplexStream<SessionRequests, SessionResponsesReceived>;
   readonly messages: SessionResponsesReceived[] = [];
-  readonly ended: Promise<ServiceError | undefined>;
+  readonly ended: Promise<GrpcError | undefined>;
 
   constructor(stream: ClientDuplexStream<SessionRequests, SessionResponsesReceived>) {
     this.stream = stream;
@@ -57,7 +57,7 @@ class Caller {
   }
 }
 
-async function serve(node: Node) {
+async function serve(node: RequestContext) {
   const server = new Server({ "grpc.max_receive_message_length": 4 * 1024 * 1024 });
   const sessions = new Sessions(node);
   server.addService({ Operate: operateMethod }, { Operate: sessions.handler });
@@ -191,7 +191,7 @@ describe("a session", () => {
     );
     const answers: Buffer[] = [];
     stream.on("data", (message: Buffer) => answers.push(message));
-    const ended = new Promise<ServiceError>((resolve) => stream.on("error", resolve));
+    const ended = new Promise<GrpcError>((resolve) => stream.on("error", resolve));
     const whole = Buffer.from([0x0a, 0x07, 0x08, 0x01, 0x22, 0x03, 0x0a, 0x01, 0x61]);
     stream.write(whole);
     // The second message begins with a request that is whole.

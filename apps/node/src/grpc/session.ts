@@ -3,12 +3,12 @@ import { type SessionAnswer, type SessionOperation, type SessionResult, readRequ
 import { smallBytes } from "@quorate/services/base/byte-budget";
 import { graceMs, overdueError, timeoutOf } from "@quorate/services/base/deadline";
 import { ServiceError } from "@quorate/services/base/error";
-import type { Node } from "@quorate/services/assembly/services";
 import { errorResponse, malformedError } from "./adapter.ts";
 import { operateFor } from "@quorate/services/api/operation";
 import { bytesOf, failureOf } from "@quorate/services/api/operate";
 import { warnOfMissingField } from "./private-fields.ts";
 import { Responses } from "./responses.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** How many operations of one stream run at a time. The rest of a message waits, and nothing more is read. */
 const operationsMax = 4_096;
@@ -32,7 +32,7 @@ interface Taken {
 
 /** The node's end of one `Session.Operate` stream: runs what arrives, side by side, and answers everything it took. */
 export class Session {
-  readonly #node: Node;
+  readonly #node: RequestContext;
   readonly #call: ServerDuplexStream<Buffer, Buffer>;
   readonly #responses: Responses;
   readonly #onEnded: (session: Session) => void;
@@ -48,7 +48,7 @@ export class Session {
   #ended = false;
 
   /** `onEnded` is called once. */
-  constructor(node: Node, call: ServerDuplexStream<Buffer, Buffer>, onEnded: (session: Session) => void) {
+  constructor(node: RequestContext, call: ServerDuplexStream<Buffer, Buffer>, onEnded: (session: Session) => void) {
     this.#node = node;
     this.#call = call;
     this.#onEnded = onEnded;
@@ -75,7 +75,7 @@ export class Session {
   /** Takes nothing more, and ends once all that was taken is answered, if its caller is no user any more. */
   look(): void {
     const { caller } = this.#node;
-    if (caller === undefined || caller.rights !== undefined || this.#input !== "open") return;
+    if (caller.rights !== undefined || this.#input !== "open") return;
     this.#input = "ended";
     this.#goOn();
   }
@@ -235,7 +235,7 @@ function noOperation(): ServiceError {
  * A stream of objects reads sixteen ahead while it is paused, and each may have a megabyte. What is not read stays with its
  * sender. Streams have an option for it, which the library does not pass on.
  */
-function readOneAhead(node: Node, call: ServerDuplexStream<Buffer, Buffer>): void {
+function readOneAhead(node: RequestContext, call: ServerDuplexStream<Buffer, Buffer>): void {
   const { _readableState: state } = call as unknown as { readonly _readableState?: { highWaterMark: number } };
   if (state !== undefined) state.highWaterMark = 1;
   if (call.readableHighWaterMark !== 1) warnOfMissingField(node, "the read-ahead of a Node.js stream");

@@ -1,7 +1,7 @@
 import type { handleBidiStreamingCall } from "@grpc/grpc-js";
 import { nodeFor } from "@quorate/services/api/view";
-import type { Node } from "@quorate/services/assembly/services";
 import { Session } from "./session.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** The open sessions of a node. */
 export class Sessions {
@@ -11,7 +11,7 @@ export class Sessions {
   #isDraining = false;
   #isClosed = false;
 
-  constructor(node: Node) {
+  constructor(node: RequestContext) {
     node.access.onChange(() => {
       for (const session of this.#open) session.look();
     });

@@ -13,8 +13,8 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
 import { execute } from "@quorate/services/machines/execute";
 import { putKey } from "@quorate/services/kv/kv";
-import type { Node } from "@quorate/services/assembly/services";
 import { watchHandlers } from "./watch.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 const soon = Number.POSITIVE_INFINITY;
 
@@ -51,7 +51,7 @@ class Caller {
   }
 }
 
-async function serve(node: Node): Promise<() => Caller> {
+async function serve(node: RequestContext): Promise<() => Caller> {
   const server = new Server();
   server.addService(lenient(services.Watch), watchHandlers(node));
   const port = await new Promise<number>((resolve, reject) => {

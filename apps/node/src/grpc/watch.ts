@@ -12,11 +12,11 @@ import { nodeFor } from "@quorate/services/api/view";
 import { watchFor } from "@quorate/services/watch/authorized-watch";
 import { smallBytes } from "@quorate/services/base/byte-budget";
 import { ServiceError } from "@quorate/services/base/error";
-import type { Node } from "@quorate/services/assembly/services";
 import type { WatchNotification, Subscription } from "@quorate/services/watch/watch";
 import { errorResponse, malformedError } from "./adapter.ts";
 import { knownHeader } from "./header.ts";
 import { failureOf } from "@quorate/services/api/operate";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** A message is sent when it has grown to about this, and it has one large value more at most. */
 const messageBytesMax = 1024 * 1024;
@@ -30,13 +30,13 @@ const eventBytes = 96;
 type Stream = ServerDuplexStream<WatchRequestReceived, WatchResponse>;
 
 /** The handlers of `quorate.v1.Watch`. */
-export function watchHandlers(node: Node): WatchHandlers {
+export function watchHandlers(node: RequestContext): WatchHandlers {
   return { Watch: (call) => void new WatchStream(nodeFor(node, call), call) };
 }
 
 /** The node's end of one stream of watches. */
 class WatchStream {
-  readonly #node: Node;
+  readonly #node: RequestContext;
   readonly #call: Stream;
   #leave: () => void = () => {};
   readonly #watches = new Map<number, Subscription>();
@@ -54,7 +54,7 @@ class WatchStream {
   #isFresh = false;
   #calm: () => void = () => {};
 
-  constructor(node: Node, call: Stream) {
+  constructor(node: RequestContext, call: Stream) {
     this.#node = node;
     this.#call = call;
     // Without a listener an error of the stream would end the process.

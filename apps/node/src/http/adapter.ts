@@ -1,14 +1,14 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { bounded } from "@quorate/services/base/deadline";
 import { serviceErrorOf } from "@quorate/services/base/error";
-import type { Node } from "@quorate/services/assembly/services";
 import { connectionOf, isSafe } from "./connection.ts";
 import { checkDigest } from "./digest.ts";
 import { HttpError, sendEdgeError, sendHttpError } from "./problem.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** Runs one request under the node's time limit; whatever is thrown becomes a problem document. */
 export async function operate(
-  node: Node,
+  node: RequestContext,
   reply: FastifyReply,
   operation: (deadline: number) => Promise<FastifyReply>,
   limitMs: number = node.requestTimeoutMs,
@@ -30,7 +30,7 @@ export async function operate(
 }
 
 function traced<Result>(
-  { tracing }: Node,
+  { tracing }: RequestContext,
   { method, routeOptions, headers }: FastifyRequest,
   run: () => Promise<Result>,
 ): Promise<Result> {
@@ -39,10 +39,10 @@ function traced<Result>(
 }
 
 /** Answers with any thrown thing. */
-export function sendThrown(node: Node, reply: FastifyReply, thrown: unknown): FastifyReply {
+export function sendThrown(node: RequestContext, reply: FastifyReply, thrown: unknown): FastifyReply {
   if (thrown instanceof HttpError) return sendHttpError(reply, thrown);
   const { method, url } = reply.request;
-  const error = serviceErrorOf(thrown, (errorId, cause) =>
+  const error = serviceErrorOf(thrown, node.random, (errorId, cause) =>
     node.log.error({ err: cause, errorId, method, url }, "internal error"),
   );
   return sendEdgeError(reply, error);

@@ -2,20 +2,21 @@ import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import { ServiceError } from "@quorate/services/base/error";
-import type { Node } from "@quorate/services/assembly/services";
 import { certifiedName } from "../net/tls/certified-name.ts";
 import type { Credentials } from "@quorate/services/auth/caller";
 import { routeRules } from "./route-permissions.ts";
 import { letIn, nodeFor } from "@quorate/services/api/view";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** Puts every route behind its rule, before anything of a body is read. */
-export function guardRoutes(server: FastifyInstance, node: Node): void {
+export function guardRoutes(server: FastifyInstance, node: RequestContext): void {
   const { access } = node;
   const admit = async (request: FastifyRequest): Promise<void> => {
     const rule = routeRules.get(request.routeOptions.url ?? "");
     // What leads nowhere tells everybody so.
     if (request.is404 || (access.isOff && rule?.isLong !== true)) return;
-    const caller = nodeFor(node, request).caller ?? access.callerWith(credentialsOf(request));
+    const known = nodeFor(node, request).caller;
+    const caller = known === access.anonymous ? access.callerWith(credentialsOf(request)) : known;
     letIn(node, request, caller);
     const required = rule?.required(request);
     if (required?.kind === "nothing") return;

@@ -1,13 +1,11 @@
 import type { IncomingMessage } from "node:http";
 import type { Server } from "node:tls";
 import type { AddressInfo } from "node:net";
-import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import { guardRoutes } from "./guard.ts";
 import type { Crowd } from "../net/connection-limiter.ts";
 import { listenEverywhere } from "../net/listen-all.ts";
 import { Listener, boundTo } from "../net/listener.ts";
 import { smallBytes } from "@quorate/services/base/byte-budget";
-import type { Node } from "@quorate/services/assembly/services";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { doorOf } from "../net/tls/client-verification.ts";
 import { tellOfTls } from "../net/tls/first-byte.ts";
@@ -31,6 +29,8 @@ import { noFile, pageRoutes } from "./routes/ui.ts";
 import { type VisitorOptions, Visitors } from "./origin-checks.ts";
 import { watchRoutes } from "./routes/watch.ts";
 import { checkWords } from "./request-validation.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
+import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 
 /** A name or id of the longest kind, every byte of it percent-encoded. */
 const pathParameterMax = 4 * 1024;
@@ -56,7 +56,7 @@ export interface HttpServer {
 }
 
 /** Builds the REST server, not yet listening. Every error it answers is a problem document. */
-export function createHttpServer(node: Node, options: HttpOptions): HttpServer {
+export function createHttpServer(node: RequestContext, options: HttpOptions): HttpServer {
   const server = createRoutes(node, options);
   limitConnections(server, node, options.crowd);
   const raw = server.server;
@@ -87,7 +87,7 @@ function noSchema(): never {
 }
 
 /** The routes alone, for `inject`. */
-export function createRoutes(node: Node, options: HttpOptions): FastifyInstance {
+export function createRoutes(node: RequestContext, options: HttpOptions): FastifyInstance {
   const { certificates } = options;
   const door = certificates && doorOf({ certificates, log: node.log, protocols: ["http/1.1"], takesPeers: false });
   const server = fastify({

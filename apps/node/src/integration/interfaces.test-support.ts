@@ -10,7 +10,7 @@ import type { Certificates } from "../net/tls/certificates.ts";
 import { hashOf } from "@quorate/services/auth/caller";
 import { type UsersChange, changeUsers, operator } from "@quorate/services/auth/change";
 import { accessRegister, decodeUsers } from "@quorate/services/auth/content";
-import { updateUsers } from "../grpc/auth.ts";
+import { updateUsers } from "@quorate/services/auth/update-users";
 import type { Grant } from "@quorate/services/auth/rights";
 
 /** The token of a user of {@link edgesOf}. */

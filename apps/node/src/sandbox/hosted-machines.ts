@@ -3,26 +3,10 @@ import { ExitCode } from "../base/exit-code.ts";
 import { loadMs } from "./load.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
 import { type Run, remoteChange } from "@quorate/services/transitions/evaluation";
-import { type Ran } from "@quorate/services/transitions/transition-result";
-import { type CheckedText, type MachineFacts, type Step, migration, stepOf } from "@quorate/services/transitions/job";
-import { type Conviction, type Ruling, Runner, type RunnerOptions, type Start, type Subject } from "./runner.ts";
-
-/** A machine that a node runs. */
-export interface HostedMachine extends MachineFacts {
-  /** Checks the name and the input of a transition, before anything is sent or stored. */
-  check(id: string, transition: string, input: unknown): Promise<CheckedText | Conviction>;
-  /** The transition as a change of the instance's register; the input is as the check answered it. */
-  change(id: string, step: Step): Change<Ran>;
-  /** Whether other nodes may be asked to make that change. */
-  mayTravel(id: string, step: Step): boolean;
-  /** The same for one that another node checked. Undefined where it had better be left to that node. */
-  forwardedChange(id: string, step: Step): Change<Ran> | undefined;
-  /** The state that an earlier version wrote, as one of this version. */
-  migrated(id: string, start: Start): Promise<Ruling | undefined>;
-}
-
-/** The machines a node runs, by name. */
-export type Machines = ReadonlyMap<string, HostedMachine>;
+import type { Ran } from "@quorate/services/transitions/transition-result";
+import { type MachineFacts, type Step, migration, stepOf } from "@quorate/services/transitions/job";
+import { Runner, type RunnerOptions, type Subject } from "./runner.ts";
+import type { Machines, HostedMachine } from "@quorate/services/transitions/hosted-machine";
 
 /** Machines whose code runs in processes of its own. Throws a {@link StartRefusal} that names the file. */
 export async function openMachines(options: Omit<RunnerOptions, "timeoutMs">): Promise<Machines> {

@@ -5,6 +5,7 @@ import { type Logger, pino } from "pino";
 import { beforeAll, describe, expect, it } from "vitest";
 import { FailureLog } from "@quorate/services/transitions/failure-log";
 import { Runner, type Subject } from "./runner.ts";
+import { realClock } from "@quorate/services/testing/platform.test-support";
 
 const execFileAsync = promisify(execFile);
 const patienceMs = 60_000;
@@ -20,7 +21,7 @@ describe("a process that runs machines", () => {
   const run = (...transitions: readonly string[]) => runIn("a", ...transitions);
 
   beforeAll(async () => {
-    const failureLog = new FailureLog(log);
+    const failureLog = new FailureLog(realClock, log);
     runner = await Runner.open({ files: [untidy], timeoutMs: patienceMs, operationMs: patienceMs, log, failureLog });
   }, patienceMs);
 

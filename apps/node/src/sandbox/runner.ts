@@ -1,4 +1,3 @@
-import type { Rejection, TransitionRun } from "@quorate/machine";
 import type { Logger } from "../base/log.ts";
 import { formatDurationMs } from "@quorate/services/base/units";
 import { Checks } from "./input-checks.ts";
@@ -9,6 +8,7 @@ import { Lane, type Stopped } from "./job-queue.ts";
 import { Suspects, type Try } from "./quarantine.ts";
 import { Waste } from "./restart-budget.ts";
 import type { Failure } from "./watchdog.ts";
+import type { Conviction, Start, Ruling } from "@quorate/services/transitions/transition-result";
 
 /** Which instance's transitions are run, and whether another node asked for them. */
 export interface Subject {
@@ -18,21 +18,6 @@ export interface Subject {
   /** When it was asked for. */
   readonly bornAt: number;
 }
-
-/** What transitions begin with: a JSON text, undefined for the initial state, and the version of the machine that wrote it. */
-export interface Start {
-  readonly state: string | undefined;
-  readonly version: number;
-}
-
-/** What came of a transition. `isFinal`: it was stopped, and is not tried on another state either. */
-export type Ruling = TransitionRun | Conviction;
-
-/**
- * `isLate`: its turn did not come in time, and nothing is wrong with it as far as is known. `isUntried`: whatever may be wrong,
- * this time it was not seen whether it ends.
- */
-export type Conviction = Rejection & { readonly isFinal: true; readonly isLate: boolean; readonly isUntried: boolean };
 
 /** What a transition may take. */
 const limits = { processorMs: 500, waitingMs: 1_000 };

@@ -6,37 +6,31 @@ import { type GrpcTransport, type PeerIdentity, createGrpcTransport, peerServerO
 import { pageFolder } from "@quorate/visualizer";
 import { type HttpServer, createHttpServer } from "../http/server.ts";
 import type { VisitorOptions } from "../http/origin-checks.ts";
-import { accessOf, beginAccess } from "./security/start-auth.ts";
+import { beginAccess } from "./security/start-auth.ts";
 import { PeerSecurity } from "./security/peer-security.ts";
-import { AlarmScheduler } from "@quorate/services/alarms/alarm-scheduler";
 import { certificateFacts } from "../diagnostics/certificates.ts";
-import { type HostDiagnostics, examineHost, onceAtATime } from "../diagnostics/host.ts";
+import type { HostDiagnostics } from "@quorate/services/cluster/host";
+import { examineHost, onceAtATime } from "../diagnostics/host.ts";
 import { trustFacts } from "../diagnostics/security.ts";
-import { LeaseExpiry } from "@quorate/services/leases/expiry";
 import { Crowd } from "../net/connection-limiter.ts";
 import { type Metrics, createMetrics } from "../telemetry/metrics.ts";
 import { PeerWatch } from "../telemetry/peers.ts";
 import { SlowLog } from "../telemetry/slow-log.ts";
+import type { ProcessLogger } from "../base/log.ts";
 import { systemRandom } from "../base/random.ts";
 import { type GrpcServer, createGrpcServer } from "../grpc/server.ts";
-import { ByteBudget } from "@quorate/services/base/byte-budget";
-import { ServiceError } from "@quorate/services/base/error";
-import { InFlight } from "@quorate/services/base/in-flight";
-import { DeadlineTimer } from "@quorate/services/base/deadline-timer";
-import type { Node } from "@quorate/services/assembly/services";
-import { Watchers } from "@quorate/services/watch/watchers";
-import { packageVersion } from "../cli/commands/version.ts";
+import { packageVersion } from "../base/version.ts";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { encryptWith } from "../net/tls/dial.ts";
 import { peerVerification } from "../net/tls/settings.ts";
 import { parseListenUrl } from "@quorate/services/base/url";
-import { beginWhatIsDue } from "./due.ts";
 import { Exits } from "./exits.ts";
-import { HealthMonitor } from "@quorate/services/cluster/health";
 import type { Host } from "./host.ts";
 import { damagedIn } from "./recovery/recovery.ts";
 import { budget, byteBudgets, crowdLimits, transportLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
+import { type Services, createServices, type ServicesOptions } from "@quorate/services/assembly/services";
+import { withCaller } from "@quorate/services/auth/context";
 
 /** The parts of a node around its replica. Until one is attached they answer NOT_READY. */
 export interface Parts {
@@ -45,17 +39,17 @@ export interface Parts {
   readonly transport: GrpcTransport;
   readonly grpc: GrpcServer;
   readonly http: HttpServer;
-  readonly health: HealthMonitor;
   readonly exits: Exits;
   readonly certificates: Certificates;
   readonly peerSecurity: PeerSecurity;
   /** What the services share. */
-  readonly node: Node;
+  readonly node: Services;
   attach(replica: Replica): void;
 }
 
 /** What is made before the parts. */
-export interface Given extends Pick<Node, "machines" | "failureLog" | "clock" | "log" | "tracing"> {
+export interface Given extends Pick<ServicesOptions, "machines" | "failureLog" | "clock" | "tracing"> {
+  readonly log: ProcessLogger;
   readonly host: Host;
   readonly certificates: Certificates;
 }
@@ -66,15 +60,24 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
   let replica: Replica | undefined;
   const status = () => replica?.status();
   const peers = new PeerWatch(status, log);
-  const opened = (): Replica => replica ?? refuseEarly(options.name);
   const verified = peerVerification(options.listen.secure === true ? certificates.settings : undefined);
-  const hasPeerCa = verified !== "nothing";
-  const node = nodeOf(options, {
+  const { name, insecure, requestTimeoutMs, reconfigTimeoutMs, valueBytesMax } = options;
+  const node = createServices({
     ...given,
-    replica: opened,
-    access: accessOf(opened, { clock, log, askMs: options.requestTimeoutMs, status, hasPeerCa }),
-    around: aroundOf(options, { peers, status, certificates }),
+    name,
+    insecure,
+    requestTimeoutMs,
+    reconfigTimeoutMs,
+    valueBytesMax,
+    version: packageVersion(),
+    random: systemRandom,
+    budgets: byteBudgets(budget(options)),
+    hasPeerCa: verified !== "nothing",
+    host: hostDiagnostics(options, { peers, status, certificates }),
+    onHealth: (serving) => grpc.setHealth(serving ? "SERVING" : "NOT_SERVING"),
   });
+  // Until a request has presented credentials, it has no permissions.
+  const anonymous = withCaller(node, node.access.anonymous);
   const metrics = createMetrics({
     version: node.version,
     status,
@@ -105,56 +108,34 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
   });
   const crowd = new Crowd(crowdLimits(), log);
   const [atGrpc, atHttp] = [options.listen, options.listenHttp].map((url) => url?.secure && certificates);
-  const grpc = createGrpcServer(node, transport.service(), crowd, peerServerOptions(transportLimits), atGrpc);
-  const health = new HealthMonitor(node, (serving) => {
-    grpc.setHealth(serving ? "SERVING" : "NOT_SERVING");
-    node.watchers.reach(serving, clock.now());
-  });
-  const http = createHttpServer(node, {
+  const grpc: GrpcServer = createGrpcServer(
+    anonymous,
+    transport.service(),
+    crowd,
+    peerServerOptions(transportLimits),
+    atGrpc,
+  );
+  const http = createHttpServer(anonymous, {
     metrics,
-    draining: () => health.stopped,
+    draining: () => node.health.stopped,
     pageFolder,
     crowd,
     certificates: atHttp,
     ...visitorsOf(options),
   });
   const peering = { close: async () => void (await Promise.all([transport.close(), peerSecurity.close()])) };
-  const exits = new Exits({ ...node, host, replica: () => replica, health, transport: peering, grpc, http, crowd });
+  const exits = new Exits({ ...node, host, log, replica: () => replica, transport: peering, grpc, http, crowd });
   const attach = (opened: Replica): void => {
     replica = opened;
-    beginWhatIsDue(node);
+    node.start(opened);
     beginAccess(node, options.dataDirectory);
     peerSecurity.refresh();
   };
   const slow = new SlowLog({ slowMs: options.slowMs, clock, log, status });
-  return { metrics, slow, transport, certificates, peerSecurity, grpc, http, health, exits, node, attach };
+  return { metrics, slow, transport, certificates, peerSecurity, grpc, http, exits, node, attach };
 }
 
-function nodeOf(
-  options: StartOptions,
-  given: Omit<Given, "host" | "certificates"> & Pick<Node, "replica" | "access" | "around">,
-): Node {
-  const { clock } = given;
-  const budgets = byteBudgets(budget(options));
-  return {
-    name: options.name,
-    version: packageVersion(),
-    insecure: options.insecure,
-    ...given,
-    requestTimeoutMs: options.requestTimeoutMs,
-    reconfigTimeoutMs: options.reconfigTimeoutMs,
-    valueBytesMax: options.valueBytesMax,
-    inFlight: new InFlight(),
-    watchers: new Watchers(),
-    leaseExpiry: new LeaseExpiry(clock),
-    alarms: new AlarmScheduler(clock),
-    deadlines: new DeadlineTimer(clock),
-    arriving: new ByteBudget(clock, budgets.arriving),
-    answering: new ByteBudget(clock, budgets.answering),
-  };
-}
-
-function aroundOf(
+function hostDiagnostics(
   { dataDirectory: directory, valueBytesMax, machineFiles }: StartOptions,
   {
     peers,
@@ -175,10 +156,6 @@ function aroundOf(
     trust: () => trustFacts(certificates, Date.now()),
     unreached: () => peers.among(status()).flatMap(([address, up]) => (up ? [] : [address])),
   };
-}
-
-function refuseEarly(name: string): never {
-  throw new ServiceError("NOT_READY", `${name} is starting`);
 }
 
 /** Every name that leads to this node as far as it knows, and whose pages may use it. */

@@ -1,6 +1,6 @@
 import type { Clock } from "@quorate/replica";
 import { ExitCode } from "../base/exit-code.ts";
-import type { Logger } from "../base/log.ts";
+import type { ProcessLogger } from "../base/log.ts";
 import type { Tracing } from "@quorate/services/base/tracing";
 import type { Exits } from "./exits.ts";
 import type { Host } from "./host.ts";
@@ -11,7 +11,7 @@ import { onStopSignal } from "./signals.ts";
 const echoMs = 100;
 
 /** A process that is nothing but its node, and ends with it. */
-export function daemonHost(log: Logger, tracing?: Tracing): Host {
+export function daemonHost(log: ProcessLogger, tracing?: Tracing): Host {
   return {
     failed: () => process.exit(ExitCode.error),
     ended: (error) => void exitAfter(tracing, error === undefined ? ExitCode.ok : ExitCode.error),
@@ -26,7 +26,7 @@ async function exitAfter(tracing: Tracing | undefined, exitCode: ExitCode): Prom
 }
 
 /** A signal stops the node gracefully; a second one ends the process at once. */
-export function stopOnSignals(exits: Pick<Exits, "stop">, clock: Pick<Clock, "now">, log: Logger): void {
+export function stopOnSignals(exits: Pick<Exits, "stop">, clock: Pick<Clock, "now">, log: ProcessLogger): void {
   let first: { readonly signal: string; readonly at: number } | undefined;
   onStopSignal((signal) => {
     const at = clock.now();

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AcceptorStore, Replica, ReplicaEvent } from "@quorate/replica";
-import { type Logger, logSettled } from "../base/log.ts";
+import { type ProcessLogger, logSettled } from "../base/log.ts";
 import type { Host } from "./host.ts";
 import { type Stoppable, stopAtOnce, stopGracefully } from "./shutdown.ts";
 
@@ -10,7 +10,7 @@ const farewellMs = 1_500;
 export interface ExitsOptions extends Omit<Stoppable, "replica"> {
   readonly name: string;
   readonly replica: () => Replica | undefined;
-  readonly log: Logger;
+  readonly log: ProcessLogger;
   readonly host: Host;
 }
 

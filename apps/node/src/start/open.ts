@@ -8,7 +8,7 @@ import { inlineMachines } from "@quorate/services/transitions/inline";
 import { openMachines } from "../sandbox/hosted-machines.ts";
 import { listenProblem } from "../net/listen-error.ts";
 import type { Tracing } from "@quorate/services/base/tracing";
-import type { Logger } from "../base/log.ts";
+import type { ProcessLogger } from "../base/log.ts";
 import { encryptWith } from "../net/tls/dial.ts";
 import { openCertificates } from "../net/tls/open.ts";
 import { problemsOfOwn } from "../net/tls/own-certificate.ts";
@@ -26,7 +26,7 @@ import { UsageError } from "./settings/sources.ts";
 /** What a node is put together from, besides its options. */
 export interface Surroundings {
   readonly host: Host;
-  readonly log: Logger;
+  readonly log: ProcessLogger;
   readonly clock: Clock;
   /** Machines whose code runs in this process, beside those in files. */
   readonly definitions: readonly AnyMachine[];
@@ -51,7 +51,7 @@ export interface RunningNode {
 export async function assemble(options: StartOptions, { definitions, ...others }: Surroundings): Promise<Parts> {
   const { machineFiles: files, requestTimeoutMs: operationMs } = options;
   const { log } = others;
-  const failureLog = new FailureLog(log);
+  const failureLog = new FailureLog(others.clock, log);
   const fromFiles = await openMachines({ files, operationMs, log, failureLog });
   const machines = new Map([...fromFiles, ...inlineMachines(definitions)]);
   const certificates = await openCertificates(options, log).catch((error: unknown) => {
@@ -86,7 +86,6 @@ export async function openNode(parts: Parts, wanted: StartOptions, failpoint: Fa
     warn();
     certificates.onRenewal(warn);
   }
-  parts.health.start();
   const httpUrl = options.listenHttp && formatUrl(options.listenHttp);
   return { replica, options, address, httpUrl, encrypt: encryptWith(certificates), stopping: parts.exits.stopping };
 }

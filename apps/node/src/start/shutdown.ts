@@ -4,8 +4,6 @@ import type { HttpServer } from "../http/server.ts";
 import type { Crowd } from "../net/connection-limiter.ts";
 import type { GrpcServer } from "../grpc/server.ts";
 import type { InFlight } from "@quorate/services/base/in-flight";
-import type { AlarmScheduler } from "@quorate/services/alarms/alarm-scheduler";
-import type { LeaseExpiry } from "@quorate/services/leases/expiry";
 import type { Watchers } from "@quorate/services/watch/watchers";
 import type { Host } from "./host.ts";
 
@@ -23,8 +21,8 @@ export interface Stoppable {
   readonly replica: Replica | undefined;
   readonly inFlight: InFlight;
   readonly watchers: Pick<Watchers, "drain">;
-  readonly leaseExpiry: Pick<LeaseExpiry, "stop">;
-  readonly alarms: Pick<AlarmScheduler, "stop">;
+  /** Stops the background work of the services. */
+  readonly stop: () => void;
   readonly transport: { close(): Promise<void> };
   readonly grpc: GrpcServer;
   readonly http: HttpServer;
@@ -42,8 +40,7 @@ export async function stopGracefully({
   replica,
   inFlight,
   watchers,
-  leaseExpiry,
-  alarms,
+  stop,
   transport,
   grpc,
   http,
@@ -55,8 +52,7 @@ export async function stopGracefully({
   if (host.begun !== undefined) await within(host.begun, drainMs);
   grpc.drain();
   watchers.drain();
-  leaseExpiry.stop();
-  alarms.stop();
+  stop();
   if (replica !== undefined) {
     const answered = Promise.all([replica.drain(drainedBy), inFlight.idle()]);
     await within(answered, Math.max(0, drainedBy - clock.now()));
@@ -70,10 +66,8 @@ export async function stopGracefully({
 
 /** Lets go of everything without waiting for anybody. Whoever calls has something worse to tell than what fails here. */
 export async function stopAtOnce(parts: Stoppable): Promise<void> {
-  const { health, leaseExpiry, alarms, replica, transport, grpc, http, crowd } = parts;
-  health.stop();
-  leaseExpiry.stop();
-  alarms.stop();
+  const { stop, replica, transport, grpc, http, crowd } = parts;
+  stop();
   // Before anything is waited for: from now on this node neither votes nor acknowledges (R18).
   const closed = replica?.close();
   await Promise.allSettled([closed, transport.close(), grpc.stop(0), http.stop(0)]);

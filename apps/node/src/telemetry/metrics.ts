@@ -1,7 +1,7 @@
 import { unreachable } from "@quorate/synod";
 import { type ReplicaEvent, type ReplicaStatus, levelOf } from "@quorate/replica";
 import { Counter, Gauge, Histogram, Registry, collectDefaultMetrics } from "prom-client";
-import { membershipOf } from "@quorate/services/assembly/services";
+import { membershipOf } from "@quorate/services/cluster/header";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { addCertificateMetrics, addDiskMetrics } from "./metrics-resources.ts";
 import { RequestMetrics } from "./request-metrics.ts";

@@ -8,7 +8,7 @@ import { pino } from "pino";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { type NodeProcess, type ReadyLine, startNode } from "../start/process.test-support.ts";
 import { Receiver } from "./receiver.test-support.ts";
-import { openTracing } from "@quorate/services/base/tracing";
+import { openTracing } from "./tracing.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-traces-"));
 const receiver = new Receiver();

@@ -1,11 +1,6 @@
 import type { Clock, Current } from "@quorate/replica";
 import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
-import { type PendingAlarm, alarmsIn, isSameAlarm } from "../transitions/tag.ts";
-
-/** An alarm with the name that its machine gave it. */
-export interface NamedAlarm extends PendingAlarm {
-  readonly name: string;
-}
+import { alarmsIn, isSameAlarm, type NamedAlarm } from "../transitions/tag.ts";
 
 export interface Ringing extends Pick<SchedulerOptions, "rankOf"> {
   /** The time of day that a majority of the members' clocks have passed; undefined while that is not known. */

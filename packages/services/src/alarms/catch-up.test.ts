@@ -3,11 +3,10 @@ import type { TxnStep } from "@quorate/protos/contract";
 import { OperationError, type Replica } from "@quorate/replica";
 import { describe, expect, it, vi } from "vitest";
 import { stepOnce } from "../idempotency/idempotency.ts";
-import type { HostedMachine } from "../../../../apps/node/src/sandbox/hosted-machines.ts";
-import { commandsOf } from "../assembly/commands.ts";
+import type { HostedMachine } from "../transitions/hosted-machine.ts";
+import { commandsOf, type RequestContext } from "../assembly/services.ts";
 import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
 import { execute, readState } from "../machines/execute.ts";
-import type { Node } from "../assembly/services.ts";
 import { transact } from "../txn/txn.ts";
 
 const order = defineMachine({
@@ -34,7 +33,7 @@ const soon = () => performance.now() + 5_000;
 const payment = (id: string) => ({ kind: "execute", machine: "order", id, transition: "pay", inputJson: "" }) as const;
 const txnOf = (success: readonly TxnStep[], preview = false) =>
   ({ kind: "txn", compare: [], success, failure: [], preview }) as const;
-const run = (node: Node, transition: string, id = "a") =>
+const run = (node: RequestContext, transition: string, id = "a") =>
   execute(node, { machine: "order", id, transition, input: undefined }, soon());
 
 /** A node whose timers never fire, with two orders that were placed at time 0. */
@@ -48,7 +47,7 @@ async function setUp(nowMs: number) {
 }
 
 /** Applies every command as the node to which it is forwarded would. */
-function forwarding(node: Node, replica: FakeReplica): Node {
+function forwarding(node: RequestContext, replica: FakeReplica): RequestContext {
   const change: Replica["change"] = async (key, local, deadline, command) => {
     const remote = command && commandsOf(node.machines)(command.encode());
     if (command === undefined || remote === undefined) return await replica.change(key, local, deadline);
@@ -61,7 +60,7 @@ function forwarding(node: Node, replica: FakeReplica): Node {
   };
 }
 
-describe.each<[string, (node: Node, replica: FakeReplica) => Promise<unknown>]>([
+describe.each<[string, (node: RequestContext, replica: FakeReplica) => Promise<unknown>]>([
   ["a transition", (node) => run(node, "pay")],
   ["a forwarded transition", (node, replica) => run(forwarding(node, replica), "pay")],
   ["a transaction", (node) => transact(node, txnOf([payment("a"), payment("b")]), soon())],

@@ -1,10 +1,10 @@
 import { type Contents, OperationError, type Replica } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
 import { agreedTime } from "../base/agreed-time.ts";
-import type { Node } from "../assembly/services.ts";
-import type { NamedAlarm } from "./alarm-scheduler.ts";
+import type { NamedAlarm } from "../transitions/tag.ts";
 import { dueAlarmOf } from "../transitions/due-alarm.ts";
 import { elsewhereMs, machinePrefix, fireAlarm } from "./fire.ts";
+import type { MachineContext } from "../transitions/context.ts";
 
 /** An alarm may set another one that is already due, without end. After this many passes the transition runs anyway. */
 const passesMax = 32;
@@ -37,7 +37,7 @@ export function checkAlarms(contents: Contents, dueBy: DueBy): void {
  * restart, under load and while a member is down. `attempt` is repeated as long as it throws {@link AlarmsDue}.
  */
 export async function afterDueAlarms<Result>(
-  node: Node,
+  node: MachineContext,
   deadline: number,
   attempt: (dueBy: DueBy) => Promise<Result>,
 ): Promise<Result> {
@@ -64,7 +64,7 @@ export async function afterDueAlarms<Result>(
 /** The alarms that operations are firing, by replica and register. Concurrent operations share them. */
 const firings = new WeakMap<Replica, Map<string, Promise<number | undefined>>>();
 
-function fire(node: Node, register: string, alarm: NamedAlarm): Promise<number | undefined> {
+function fire(node: MachineContext, register: string, alarm: NamedAlarm): Promise<number | undefined> {
   const all = firings.get(node.replica()) ?? new Map<string, Promise<number | undefined>>();
   firings.set(node.replica(), all);
   const firing =

@@ -1,12 +1,11 @@
 import { type AnyMachine, defineMachine, reject } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
-import type { HostedMachine } from "../../../../apps/node/src/sandbox/hosted-machines.ts";
-import { alarmsIn } from "../transitions/tag.ts";
+import type { HostedMachine } from "../transitions/hosted-machine.ts";
+import { alarmsIn, type NamedAlarm } from "../transitions/tag.ts";
 import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
 import { execute, pendingAlarms } from "../machines/execute.ts";
-import type { Node } from "../assembly/services.ts";
-import type { NamedAlarm } from "./alarm-scheduler.ts";
 import { fireAlarm } from "./fire.ts";
+import type { RequestContext } from "../assembly/services.ts";
 
 const bell = defineMachine({
   name: "bell",
@@ -104,7 +103,10 @@ it("all that is due of an instance rings at once, in the order of its time, and 
 describe("an alarm that cannot ring here", () => {
   const hour = 60 * 60_000;
   /** The node as it is with other code for its machine, or with none. */
-  const withCode = (node: Node, change?: (machine: HostedMachine) => Partial<HostedMachine>): Node => {
+  const withCode = (
+    node: RequestContext,
+    change?: (machine: HostedMachine) => Partial<HostedMachine>,
+  ): RequestContext => {
     const machine = node.machines.get("bell") as HostedMachine;
     return { ...node, machines: new Map(change && [["bell", { ...machine, ...change(machine) }]]) };
   };

@@ -1,14 +1,13 @@
 import { type Change, type Current, type Decision, Unready } from "@quorate/replica";
 import { stepOf } from "../transitions/job.ts";
-import type { HostedMachine } from "../../../../apps/node/src/sandbox/hosted-machines.ts";
+import type { HostedMachine } from "../transitions/hosted-machine.ts";
 import type { Ran } from "../transitions/transition-result.ts";
-import { isSameAlarm, withoutAlarm } from "../transitions/tag.ts";
+import { isSameAlarm, withoutAlarm, type NamedAlarm } from "../transitions/tag.ts";
 import { ServiceError } from "../base/error.ts";
 import { readRegister } from "../kv/kv.ts";
 import { agreedTime, momentAt } from "../base/agreed-time.ts";
-import type { Node } from "../assembly/services.ts";
-import type { NamedAlarm } from "./alarm-scheduler.ts";
 import { alarmsInOrder } from "../transitions/due-alarm.ts";
+import type { MachineContext } from "../transitions/context.ts";
 
 export const machinePrefix = "machine/";
 
@@ -40,7 +39,11 @@ interface Rung {
  * Calls the machine, unless the alarm is over, and for all that is due behind it. Resolves with after how long it is to be tried
  * again, if anything is. What has to wait holds up the others no longer than that.
  */
-export async function fireAlarm(node: Node, register: string, alarm: NamedAlarm): Promise<number | undefined> {
+export async function fireAlarm(
+  node: MachineContext,
+  register: string,
+  alarm: NamedAlarm,
+): Promise<number | undefined> {
   const [name = "", ...rest] = register.slice(machinePrefix.length).split("/");
   const machine = node.machines.get(name);
   if (machine === undefined) return elsewhereMs;
@@ -57,7 +60,7 @@ export async function fireAlarm(node: Node, register: string, alarm: NamedAlarm)
 
 /** Runs the transition of an alarm, and clears the alarm, in one change: so it happens once (R24). */
 async function ring(
-  node: Node,
+  node: MachineContext,
   { machine, id, register, deadline }: Instance,
   alarm: NamedAlarm,
   call: Change<Ran> | number | undefined,
@@ -76,7 +79,7 @@ async function ring(
 
 /** The transition of an alarm; undefined if nobody will ever take it, or after how long it is tried again. */
 async function callOf(
-  node: Node,
+  node: MachineContext,
   { machine, id, register, deadline }: Instance,
   alarm: NamedAlarm,
 ): Promise<Change<Ran> | number | undefined> {

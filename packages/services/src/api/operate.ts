@@ -2,10 +2,11 @@ import type { ExpectedContent, SessionAnswer, SessionFailure, SessionOperation }
 import { unreachable } from "@quorate/synod";
 import { ServiceError, serviceErrorOf, wireStatus } from "../base/error.ts";
 import { type Expected, compareAndSetKey, deleteKey, getKey, putKey } from "../kv/kv.ts";
-import { listKeys, listStates, readKeys } from "../kv/list.ts";
+import { listKeys, readKeys } from "../kv/list.ts";
+import { listStates } from "../machines/list-states.ts";
 import { deleteState, execute, parseInput, readState } from "../machines/execute.ts";
-import type { Node } from "../assembly/services.ts";
 import { transact } from "../txn/txn.ts";
+import type { RequestContext } from "../assembly/services.ts";
 
 type OperationOf<Kind extends SessionOperation["kind"]> = Extract<SessionOperation, { readonly kind: Kind }>;
 
@@ -13,7 +14,7 @@ type OperationOf<Kind extends SessionOperation["kind"]> = Extract<SessionOperati
  * Runs one operation of a client: the one place where what arrives, in a call of its own or in a session, becomes a
  * call of a service. `deadline` is a time of the node's clock.
  */
-export function operate(node: Node, operation: SessionOperation, deadline: number): Promise<SessionAnswer> {
+export function operate(node: RequestContext, operation: SessionOperation, deadline: number): Promise<SessionAnswer> {
   switch (operation.kind) {
     case "get":
       return get(node, operation, deadline);
@@ -54,64 +55,72 @@ export function bytesOf(operation: SessionOperation): number {
 
 /** What the caller of an operation hears of an error; what nobody expected is in the log. */
 export function failureOf(
-  { log }: Node,
+  { log, random }: RequestContext,
   method: SessionOperation["kind"] | undefined,
   thrown: unknown,
 ): SessionFailure {
-  const error = serviceErrorOf(thrown, (errorId, cause) =>
+  const error = serviceErrorOf(thrown, random, (errorId, cause) =>
     log.error({ err: cause, errorId, method }, "internal error"),
   );
   const { reason, message, outcome, metadata } = error;
   return { kind: "error", code: wireStatus[reason].code, message, reason, outcome, metadata };
 }
 
-async function put(node: Node, { key, value }: OperationOf<"put">, deadline: number): Promise<SessionAnswer> {
+async function put(node: RequestContext, { key, value }: OperationOf<"put">, deadline: number): Promise<SessionAnswer> {
   const { revision, version, created } = await putKey(node, key, value, deadline);
   return { kind: "put", revision, version, created };
 }
 
 async function remove(
-  node: Node,
+  node: RequestContext,
   { key, ifRevision }: OperationOf<"delete">,
   deadline: number,
 ): Promise<SessionAnswer> {
   return { kind: "delete", deleted: await deleteKey(node, key, ifRevision, deadline) };
 }
 
-async function look(node: Node, { machine, id }: OperationOf<"readState">, deadline: number): Promise<SessionAnswer> {
+async function look(
+  node: RequestContext,
+  { machine, id }: OperationOf<"readState">,
+  deadline: number,
+): Promise<SessionAnswer> {
   const { state, revision, version } = await readState(node, machine, id, deadline);
   return { kind: "readState", stateJson: JSON.stringify(state), revision: revision ?? "", version };
 }
 
 async function forget(
-  node: Node,
+  node: RequestContext,
   { machine, id, ifRevision }: OperationOf<"deleteState">,
   deadline: number,
 ): Promise<SessionAnswer> {
   return { kind: "deleteState", deleted: await deleteState(node, machine, id, ifRevision, deadline) };
 }
 
-async function keys(node: Node, operation: OperationOf<"list">, deadline: number): Promise<SessionAnswer> {
+async function keys(node: RequestContext, operation: OperationOf<"list">, deadline: number): Promise<SessionAnswer> {
   const { keys } = operation;
-  const page = keys.length > 0 ? readKeys(node, operation, deadline) : listKeys(node, operation, deadline);
-  const { entries, next = "", mark = "" } = await page;
+  const list = operation.withTtl === true ? listKeysWithTtl : keys.length > 0 ? readKeys : listKeys;
+  const { entries, next = "", mark = "" } = await list(node, operation, deadline);
   return { kind: "list", entries, next, mark };
 }
 
-async function states(node: Node, operation: OperationOf<"listStates">, deadline: number): Promise<SessionAnswer> {
+async function states(
+  node: RequestContext,
+  operation: OperationOf<"listStates">,
+  deadline: number,
+): Promise<SessionAnswer> {
   const { entries, next = "", mark = "" } = await listStates(node, operation, deadline);
   const states = entries.map(({ state, ...entry }) => ({ ...entry, stateJson: JSON.stringify(state) }));
   return { kind: "listStates", states, next, mark };
 }
 
-async function get(node: Node, { key }: OperationOf<"get">, deadline: number): Promise<SessionAnswer> {
+async function get(node: RequestContext, { key }: OperationOf<"get">, deadline: number): Promise<SessionAnswer> {
   const current = await getKey(node, key, deadline);
   if (current === undefined) return { kind: "get", value: undefined, revision: "", version: 0 };
   return { kind: "get", value: current.payload, revision: current.revision, version: current.version };
 }
 
 async function compareAndSet(
-  node: Node,
+  node: RequestContext,
   { key, expected, value }: OperationOf<"compareAndSet">,
   deadline: number,
 ): Promise<SessionAnswer> {
@@ -120,7 +129,7 @@ async function compareAndSet(
 }
 
 async function run(
-  node: Node,
+  node: RequestContext,
   { machine, id, transition, inputJson }: OperationOf<"execute">,
   deadline: number,
 ): Promise<SessionAnswer> {

@@ -1,13 +1,18 @@
 import type { SessionAnswer, SessionOperation, Txn, TxnStep } from "@quorate/protos/contract";
 import { operate } from "./operate.ts";
-import type { Node } from "../assembly/services.ts";
 import { permissionOf, txnPermission } from "../auth/required-permissions.ts";
-import type { RequiredPermission } from "../auth/rights.ts";
+import type { RequestContext } from "../assembly/services.ts";
+import { system } from "../auth/caller.ts";
+import { allow } from "../auth/context.ts";
 
 /** Runs one operation of a stream if its caller may do it now. */
-export function operateFor(node: Node, operation: SessionOperation, deadline: number): Promise<SessionAnswer> {
+export function operateFor(
+  node: RequestContext,
+  operation: SessionOperation,
+  deadline: number,
+): Promise<SessionAnswer> {
   const { access, caller } = node;
-  if (access.isOff || caller === undefined) return operate(node, operation, deadline);
+  if (access.isOff || caller === system) return operate(node, operation, deadline);
   const run = (): Promise<SessionAnswer> => {
     const refusal = access.isOff
       ? undefined
@@ -18,11 +23,6 @@ export function operateFor(node: Node, operation: SessionOperation, deadline: nu
 }
 
 /** Throws unless the caller, of whom this node has just heard, may do all that a transaction may come to. */
-export function allowTxn(node: Node, txn: Txn<TxnStep>): void {
+export function allowTxn(node: RequestContext, txn: Txn<TxnStep>): void {
   allow(node, "txn", txnPermission(txn));
-}
-
-/** Throws unless the caller may do this now. Whatever takes long asks again, since its right may have been taken away. */
-export function allow({ access, caller }: Node, call: string, required: RequiredPermission): void {
-  if (caller !== undefined && !access.isOff) access.check({ caller, call, required });
 }

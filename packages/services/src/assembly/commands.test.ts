@@ -2,8 +2,10 @@ import { type AnyMachine, compareAndSetChange, defineMachine, deleteChange, putC
 import type { Change, Command, Current } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
 import { travellingMachines } from "../transitions/inline.test-support.ts";
-import type { HostedMachine } from "../../../../apps/node/src/sandbox/hosted-machines.ts";
-import { commandsOf, compareAndSetCommand, deleteCommand, putCommand, transitionCommand } from "./commands.ts";
+import type { HostedMachine } from "../transitions/hosted-machine.ts";
+import { commandsOf } from "./services.ts";
+import { compareAndSetCommand, deleteCommand, putCommand } from "../kv/commands.ts";
+import { transitionCommand } from "../transitions/commands.ts";
 
 const counter = defineMachine({
   name: "counter",

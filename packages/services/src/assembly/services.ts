@@ -1,94 +1,194 @@
-import type { Configuration, Member } from "@quorate/membership";
-import type { Clock, Replica } from "@quorate/replica";
-import type { Access } from "../auth/access.ts";
-import type { Caller } from "../auth/caller.ts";
-import type { AlarmScheduler } from "../alarms/alarm-scheduler.ts";
-import type { HostDiagnostics } from "../../../../apps/node/src/diagnostics/host.ts";
-import type { LeaseExpiry } from "../leases/expiry.ts";
-import type { FailureLog } from "../transitions/failure-log.ts";
-import type { Machines } from "../../../../apps/node/src/sandbox/hosted-machines.ts";
-import type { Logger } from "../../../../apps/node/src/base/log.ts";
+import { levelOf, memberWith } from "@quorate/membership";
+import type { Attention, Clock, Commands, Random, Replica } from "@quorate/replica";
+import type { StoreId } from "@quorate/synod";
+import { AlarmScheduler } from "../alarms/alarm-scheduler.ts";
+import { fireAlarm, machinePrefix } from "../alarms/fire.ts";
+import { Access } from "../auth/access.ts";
+import { system } from "../auth/caller.ts";
+import { accessRegister } from "../auth/content.ts";
+import { withCaller } from "../auth/context.ts";
+import { peerKeysLevel } from "../auth/peer-keys.ts";
+import { ByteBudget } from "../base/byte-budget.ts";
+import type { Logger, BaseContext } from "../base/context.ts";
+import { DeadlineTimer } from "../base/deadline-timer.ts";
+import { ServiceError, type ErrorReason } from "../base/error.ts";
+import { InFlight } from "../base/in-flight.ts";
 import type { Tracing } from "../base/tracing.ts";
-import type { ByteBudget } from "../base/byte-budget.ts";
-import { ServiceError } from "../base/error.ts";
-import type { InFlight } from "../base/in-flight.ts";
-import type { DeadlineTimer } from "../base/deadline-timer.ts";
-import type { Watchers } from "../watch/watchers.ts";
+import { HealthMonitor } from "../cluster/health.ts";
+import type { HostDiagnostics } from "../cluster/host.ts";
+import type { StatusContext } from "../cluster/status.ts";
+import { kvCommands } from "../kv/commands.ts";
+import { lockCommands } from "../leases/commands.ts";
+import { timePrefix } from "../leases/content.ts";
+import { LeaseExpiry } from "../leases/expiry.ts";
+import { endLease, rankOf } from "../leases/lease.ts";
+import type { LeaseContext } from "../leases/permissions.ts";
+import { transitionCommands } from "../transitions/commands.ts";
+import { FailureLog } from "../transitions/failure-log.ts";
+import type { Machines } from "../transitions/hosted-machine.ts";
+import type { WatchContext } from "../watch/watch.ts";
+import { Watchers } from "../watch/watchers.ts";
 
-/** What every service of a running node shares. */
-export interface Node {
+/** The arguments of {@link createServices}. */
+export interface ServicesOptions {
+  /** The name of the node. */
   readonly name: string;
-  readonly version: string;
-  /** Whether it listens beyond loopback without encryption. */
-  readonly insecure: boolean;
-  /** Throws NOT_READY until the store is open. */
-  readonly replica: () => Replica;
   readonly clock: Clock;
-  /** Whatever a caller waits for ends in time by it. */
-  readonly deadlines: DeadlineTimer;
-  readonly machines: Machines;
-  readonly failureLog: FailureLog;
-  /** The longest an operation may take. */
-  readonly requestTimeoutMs: number;
-  /** How long a change may fail to reach a majority of the new members. */
-  readonly reconfigTimeoutMs: number;
-  readonly valueBytesMax: number;
-  readonly inFlight: InFlight;
-  /** Bytes of large values on their way in, until they are answered. */
-  readonly arriving: ByteBudget;
-  /** The same on their way out, until they are sent. */
-  readonly answering: ByteBudget;
-  readonly watchers: Watchers;
-  /** Knows the leases, and who waits for a lock here. */
-  readonly leaseExpiry: LeaseExpiry;
-  /** Knows what machines have set an alarm for. */
-  readonly alarms: AlarmScheduler;
-  /** What its machine and its peers are like, for whoever looks for a fault. */
-  readonly around: HostDiagnostics;
-  /** Knows the users, and decides what each may do. */
-  readonly access: Access;
-  /** Whoever calls, if that is to be asked: this process itself is not. */
-  readonly caller?: Caller | undefined;
-  /** Not there where nobody wants traces. */
-  readonly tracing?: Tracing | undefined;
+  /** Tokens and peer keys are drawn from it, so it must be cryptographically secure in production. */
+  readonly random: Random;
   readonly log: Logger;
+  /** The state machines that this node runs. Default: none. */
+  readonly machines?: Machines;
+  /** Pass it if the machine runner reports to the same log. */
+  readonly failureLog?: FailureLog;
+  /** The release that the status reports. Default: "0.0.0". */
+  readonly version?: string;
+  /** Whether the node listens beyond loopback without TLS. */
+  readonly insecure?: boolean;
+  /** Whether the transport authenticates peers by certificate. */
+  readonly hasPeerCa?: boolean;
+  /** The maximum duration of one operation. Default: 5 s. */
+  readonly requestTimeoutMs?: number;
+  /** How long a membership change may fail to reach a majority of the new members. Default: 10 s. */
+  readonly reconfigTimeoutMs?: number;
+  /** The maximum size of a value. Default: 1 MiB. */
+  readonly valueBytesMax?: number;
+  /** The memory for large values in requests and in responses. Default: 64 MiB and 1,000 waiting requests each. */
+  readonly budgets?: Readonly<Record<"arriving" | "answering", ConstructorParameters<typeof ByteBudget>[1]>>;
+  readonly tracing?: Tracing | undefined;
+  /** Without it, requests to examine the host are rejected. */
+  readonly host?: HostDiagnostics;
+  /** Called after each health check with whether this node is a member and reaches a quorum. */
+  readonly onHealth?: (isServing: boolean) => void;
 }
 
-/** Longest key, and longest id of a machine, in UTF-8 bytes. */
-export const keyBytesMax = 1024;
-
-/** The id of the cluster and the epoch, as every answer names them. */
-export interface Header {
-  /** Empty before the node belongs to a cluster. */
-  readonly clusterId: string;
-  readonly member: string;
-  readonly epoch: number;
+/** The services of one node. A request also needs a principal: see {@link RequestContext}. */
+export interface Services extends Omit<LeaseContext & WatchContext & StatusContext, "caller"> {
+  readonly reconfigTimeoutMs: number;
+  readonly inFlight: InFlight;
+  /** Bounds the memory of large values between their arrival and the response. */
+  readonly arriving: ByteBudget;
+  readonly tracing: Tracing | undefined;
+  readonly host: HostDiagnostics;
+  readonly health: Pick<HealthMonitor, "stop" | "stopped">;
+  /** Must be passed to `openReplica`: they execute forwarded commands and follow the local store. */
+  readonly replicaOptions: { readonly commands: Commands; readonly attention: Attention };
+  /** Attaches the replica and starts lease expiry, alarms and the health check, which refreshes the user index. */
+  readonly start: (replica: Replica) => void;
+  /** Stops the background work and wakes all lock waiters. The replica stays open. */
+  readonly stop: () => void;
 }
 
-export function headerOf(node: Node): Header {
-  const { cluster, configuration } = node.replica().status();
-  return { clusterId: cluster ?? "", member: node.name, epoch: configuration?.epoch ?? 0 };
+/** The services together with the principal of a request. It satisfies the context of every service. */
+export type RequestContext = Services & Pick<LeaseContext, "caller">;
+
+const defaultBudget = { bytesMax: 64 * 1024 * 1024, waitingMax: 1_000 };
+
+/** Assembles the services of a node. They reject requests with NOT_READY until `start` is called. */
+export function createServices(options: ServicesOptions): Services {
+  const { name, clock, random, log, machines = new Map(), requestTimeoutMs = 5_000, budgets } = options;
+  let attached: Replica | undefined;
+  const replica = (): Replica => attached ?? fail("NOT_READY", `${name} is starting`);
+  const base = { name, clock, random, log, replica, requestTimeoutMs, deadlines: new DeadlineTimer(clock) };
+  const access = accessFor(base, () => options.hasPeerCa !== true && attached !== undefined);
+  const [watchers, leaseExpiry, alarms] = [new Watchers(), new LeaseExpiry(clock), new AlarmScheduler(clock)];
+  const health = new HealthMonitor({ ...base, access }, (isServing) => {
+    options.onHealth?.(isServing);
+    watchers.reach(isServing, clock.now());
+  });
+  const services: Services = {
+    ...base,
+    access,
+    machines,
+    watchers,
+    leaseExpiry,
+    alarms,
+    health,
+    version: options.version ?? "0.0.0",
+    insecure: options.insecure ?? false,
+    reconfigTimeoutMs: options.reconfigTimeoutMs ?? 10_000,
+    valueBytesMax: options.valueBytesMax ?? 1024 * 1024,
+    failureLog: options.failureLog ?? new FailureLog(clock, log),
+    inFlight: new InFlight(),
+    arriving: new ByteBudget(clock, budgets?.arriving ?? defaultBudget),
+    answering: new ByteBudget(clock, budgets?.answering ?? defaultBudget),
+    tracing: options.tracing,
+    host: options.host ?? noDiagnostics,
+    replicaOptions: { commands: commandsOf(machines), attention: attentionOf({ access, leaseExpiry, alarms }) },
+    start(opened) {
+      attached = opened;
+      startSchedulers(withCaller(services, system));
+      health.start();
+    },
+    stop() {
+      health.stop();
+      leaseExpiry.stop();
+      alarms.stop();
+    },
+  };
+  return services;
 }
 
-/** The members in force, and while a change runs those that are to be. */
-export interface Membership {
-  readonly epoch: number;
-  readonly joint: boolean;
-  readonly members: readonly Member[];
-  readonly joining: readonly Member[];
+const noDiagnostics: HostDiagnostics = {
+  host: async () => fail("INVALID_ARGUMENT", "this node was started without host diagnostics"),
+  unreached: () => [],
+  certificates: () => [],
+};
+
+function fail(reason: ErrorReason, message: string): never {
+  throw new ServiceError(reason, message);
 }
 
-/** The members as this node knows them. Throws NOT_READY while it belongs to no cluster: an empty list would be a lie. */
-export function knownMembership(node: Node): Membership {
-  const { configuration } = node.replica().status();
-  if (configuration === undefined) throw new ServiceError("NOT_READY", `${node.name} belongs to no cluster yet`);
-  return membershipOf(configuration);
+function accessFor({ clock, log, replica, requestTimeoutMs }: BaseContext, needsPeerKey: () => boolean): Access {
+  return new Access({
+    clock,
+    log,
+    askMs: requestTimeoutMs,
+    read: async (deadline) => replica().read(accessRegister, deadline),
+    isMember: (store) => {
+      const { configuration } = replica().status();
+      return configuration !== undefined && memberWith(configuration, store as StoreId) !== undefined;
+    },
+    arePeersUnchecked: () => {
+      const configuration = needsPeerKey() ? replica().status().configuration : undefined;
+      return configuration !== undefined && levelOf(configuration) < peerKeysLevel;
+    },
+  });
 }
 
-export function membershipOf(configuration: Configuration | undefined): Membership {
-  if (configuration === undefined) return { epoch: 0, joint: false, members: [], joining: [] };
-  const { epoch } = configuration;
-  return configuration.kind === "stable"
-    ? { epoch, joint: false, members: configuration.members, joining: [] }
-    : { epoch, joint: true, members: configuration.old, joining: configuration.new };
+/** Executes the commands that other nodes forward, and declines unknown kinds. */
+export function commandsOf(machines: Machines): Commands {
+  const handlers = { ...kvCommands, ...lockCommands, ...transitionCommands(machines) };
+  return (command) => handlers[command[0] ?? 0]?.(command.subarray(1));
+}
+
+/** Routes the writes of the local store to the services that follow them. */
+function attentionOf({ access, leaseExpiry, alarms }: Pick<Services, "access" | "leaseExpiry" | "alarms">): Attention {
+  return {
+    prefix: timePrefix,
+    key: accessRegister,
+    taggedPrefix: machinePrefix,
+    stored: (key, current, isOwn) => {
+      if (key === accessRegister) access.stored(current);
+      else if (key.startsWith(timePrefix)) leaseExpiry.stored(key, current);
+      else alarms.stored(key, current, isOwn);
+    },
+  };
+}
+
+/** Expires leases and fires alarms from now on, while this node is a member. */
+function startSchedulers(node: RequestContext): void {
+  const ranking = { rankOf: (register: string) => rankOf(node, register) };
+  node.leaseExpiry.begin({
+    ...ranking,
+    end: async (register, revision) => {
+      const ended = await endLease(node, register, revision, node.clock.now() + node.requestTimeoutMs);
+      return ended.kind === "renewed" ? ended.current : undefined;
+    },
+  });
+  node.alarms.begin({
+    ...ranking,
+    time: () => node.replica().time?.(),
+    ring: (register, alarm) => fireAlarm(node, register, alarm),
+  });
 }

@@ -1,8 +1,8 @@
 import type { Clock, Current } from "@quorate/replica";
-import type { Logger } from "../../../../apps/node/src/base/log.ts";
+import type { Logger } from "../base/context.ts";
 import { ServiceError } from "../base/error.ts";
 import { Audit } from "./audit.ts";
-import { Caller, type Credentials, hashOf } from "./caller.ts";
+import { Caller, type Credentials, hashOf, noCredentials } from "./caller.ts";
 import { decodeUsers } from "./content.ts";
 import { type RequiredPermission, type Wanted, refusalOf } from "./rights.ts";
 import { UserIndex } from "./user-index.ts";
@@ -41,6 +41,8 @@ export interface Asked {
  */
 export class Access {
   readonly audit: Audit;
+  /** The principal of requests without credentials. It has permissions only while authentication is disabled. */
+  readonly anonymous: Caller = this.callerWith(noCredentials);
   readonly #options: AccessOptions;
   #userIndex = new UserIndex();
   /** How often the users had been changed, by the last answer of a quorum. */

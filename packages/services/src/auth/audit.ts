@@ -1,5 +1,5 @@
 import type { Clock } from "@quorate/replica";
-import type { Logger } from "../../../../apps/node/src/base/log.ts";
+import type { Logger } from "../base/context.ts";
 
 /** Who did or wanted what. */
 export interface Act {

@@ -1,7 +1,9 @@
-import { createHash, randomBytes } from "node:crypto";
+import { createHash } from "node:crypto";
+import type { Random } from "@quorate/replica";
 import type { Token } from "./content.ts";
 import { type Rights, allRights } from "./rights.ts";
-import { type Known, type UserIndex, nodeKnownAs } from "./user-index.ts";
+import { type Known, UserIndex, nodeKnownAs } from "./user-index.ts";
+import { randomId } from "../base/random.ts";
 
 /** What a caller shows of itself. */
 export interface Credentials {
@@ -76,19 +78,27 @@ export class Caller {
   }
 }
 
+/** The credentials of a request that presents none. */
+export const noCredentials: Credentials = { authorization: undefined, certified: () => undefined, from: () => "" };
+
+const noUsers = new UserIndex();
+
+/** The principal of calls that a node, or the program that embeds it, makes for itself. It has every permission. */
+export const system: Caller = new Caller(() => noUsers, noCredentials);
+
 /** So that a token is known for one wherever it turns up, in a log or in a repository. */
 const tokenMark = "quorate_";
 
-export function newToken(): string {
-  return tokenMark + randomBytes(32).toString("base64url");
+export function newToken(random: Random): string {
+  return tokenMark + randomId(random, 32);
 }
 
 /** What is kept of a token. Whoever has it finds its id, and whoever has the id learns nothing of it. */
-export function storedToken(token: string): Token {
+export function storedToken(token: string, createdMs: number): Token {
   const id = hashOf(`id of ${token}`)
     .replaceAll(/[^A-Za-z0-9]/g, "")
     .slice(0, 12);
-  return { id, hash: hashOf(token), createdMs: Date.now() };
+  return { id, hash: hashOf(token), createdMs };
 }
 
 export function hashOf(token: string): string {

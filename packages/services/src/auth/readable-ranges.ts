@@ -38,14 +38,15 @@ export async function listReadable(
 ): Promise<Page> {
   const { room, prefix, reverse, snapshot } = query;
   const { rights } = caller;
-  const spans = rights?.within("read", room + prefix) ?? [];
+  // An empty page would claim that the range has no keys.
+  if (rights === undefined) throw new ServiceError("UNAUTHENTICATED", "listing requires valid credentials");
+  const spans = rights.within("read", room + prefix);
   if (isAll(spans, room + prefix)) return await list({});
   const [only] = spans;
   if (only?.isPrefix === true && spans.length === 1) return await list({ prefix: only.on.slice(room.length) });
   if (snapshot) {
     throw new ServiceError("PERMISSION_DENIED", "a snapshot is of keys of which its caller may read all, or one part");
   }
-  if (rights === undefined) return { entries: [], next: undefined };
   return await listParts(rights, reverse ? spans.toReversed() : spans, query, now, list);
 }
 

@@ -1,5 +1,5 @@
-import { status } from "@grpc/grpc-js";
-import { OperationError, type Outcome, type Reason } from "@quorate/replica";
+import { OperationError, type Outcome, type Random, type Reason } from "@quorate/replica";
+import { randomUuid } from "./random.ts";
 
 /** Every reason a node answers: the replica's, and those of its own edge. */
 export type ErrorReason =
@@ -48,11 +48,27 @@ function escaped(character: string): string {
 
 /** How a reason is said on the wire. */
 export interface WireStatus {
-  readonly code: status;
+  /** The gRPC status code. */
+  readonly code: number;
   readonly http: number;
   /** Seconds after which trying again makes sense; sent as Retry-After. */
   readonly retryAfterSeconds?: number;
 }
+
+const status = {
+  UNKNOWN: 2,
+  INVALID_ARGUMENT: 3,
+  NOT_FOUND: 5,
+  ALREADY_EXISTS: 6,
+  PERMISSION_DENIED: 7,
+  RESOURCE_EXHAUSTED: 8,
+  FAILED_PRECONDITION: 9,
+  ABORTED: 10,
+  INTERNAL: 13,
+  UNAVAILABLE: 14,
+  DATA_LOSS: 15,
+  UNAUTHENTICATED: 16,
+};
 
 /** The one table of reasons; docs/reference/errors.md lists it for users. */
 export const wireStatus: Readonly<Record<ErrorReason, WireStatus>> = {
@@ -101,13 +117,17 @@ export const wireStatus: Readonly<Record<ErrorReason, WireStatus>> = {
  * Any thrown thing as an {@link ServiceError}. What is no expected refusal becomes INTERNAL with an unknown
  * outcome and an id; `report` gets the original under the same id.
  */
-export function serviceErrorOf(error: unknown, report: (id: string, error: unknown) => void): ServiceError {
+export function serviceErrorOf(
+  error: unknown,
+  random: Random,
+  report: (id: string, error: unknown) => void,
+): ServiceError {
   if (error instanceof ServiceError) return error;
   if (error instanceof OperationError) {
     const known = new ServiceError(error.reason, error.message, error.metadata, error.outcome);
     if (error.reason !== "INTERNAL") return known;
   }
-  const id = crypto.randomUUID();
+  const id = randomUuid(random);
   report(id, error);
   return new ServiceError(
     "INTERNAL",

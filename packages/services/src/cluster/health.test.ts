@@ -1,17 +1,25 @@
-import { pino } from "pino";
 import { describe, expect, it } from "vitest";
-import type { Node } from "../assembly/services.ts";
 import { HealthMonitor } from "./health.ts";
+import { silentLog } from "../testing/platform.test-support.ts";
+import type { RequestContext } from "../assembly/services.ts";
 
 /** A watch over a node that reaches a quorum or not, and what it said; `look` waits until it has looked once more. */
 function watched(kind: string) {
-  const said: string[] = [];
-  const log = pino({ level: "info" }, { write: (line) => void said.push(line) });
+  const said: { level: string; msg: string }[] = [];
+  const at = (level: string) => (msg: string) => void said.push({ level, msg });
+  const log = { ...silentLog, info: at("info"), warn: at("warn") };
   let [reaches, next] = [true, (): void => undefined];
   const replica = { status: () => ({ stage: { kind } }) };
   const access = { ask: () => (reaches ? Promise.resolve() : Promise.reject(new Error("no quorum"))) };
   const clock = { now: () => 0, after: (_: number, callback: () => void) => ((next = callback), () => undefined) };
-  const node = { name: "n1", log, clock, replica: () => replica, access, requestTimeoutMs: 1_000 } as unknown as Node;
+  const node = {
+    name: "n1",
+    log,
+    clock,
+    replica: () => replica,
+    access,
+    requestTimeoutMs: 1_000,
+  } as unknown as RequestContext;
   let looks = 0;
   const watch = new HealthMonitor(node, () => void looks++);
   const look = async (quorum: boolean): Promise<void> => {
@@ -21,7 +29,7 @@ function watched(kind: string) {
     else next();
     await expect.poll(() => looks, { interval: 1 }).toBeGreaterThan(before);
   };
-  const lines = () => said.map((line) => JSON.parse(line) as { level: number; msg: string });
+  const lines = () => said;
   return { look, lines };
 }
 
@@ -30,8 +38,8 @@ describe("the health watch", () => {
     const { look, lines } = watched("member");
     for (const quorum of [true, false, false, true, true]) await look(quorum);
     expect(lines()).toMatchObject([
-      { level: 40, msg: expect.stringContaining("reaches no quorum") },
-      { level: 30, msg: expect.stringContaining("reaches a quorum again") },
+      { level: "warn", msg: expect.stringContaining("reaches no quorum") },
+      { level: "info", msg: expect.stringContaining("reaches a quorum again") },
     ]);
   });
 

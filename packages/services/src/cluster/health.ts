@@ -1,5 +1,4 @@
-import type { Node } from "../assembly/services.ts";
-import { checkReady, readyMsMax } from "./status.ts";
+import { checkReady, readyMsMax, type HealthContext } from "./status.ts";
 
 const intervalMs = 1_000;
 /** A node that cannot serve is looked at more often: whoever waits for it shall hear soon that it can. */
@@ -7,13 +6,13 @@ const soonMs = 100;
 
 /** Keeps `grpc.health.v1` true: whether this node is a member and reaches a quorum, asked once a second. */
 export class HealthMonitor {
-  readonly #node: Node;
+  readonly #node: HealthContext;
   readonly #setServing: (serving: boolean) => void;
   #cancel: () => void = () => {};
   #stopped = false;
   #hasQuorum = true;
 
-  constructor(node: Node, setServing: (serving: boolean) => void) {
+  constructor(node: HealthContext, setServing: (serving: boolean) => void) {
     this.#node = node;
     this.#setServing = setServing;
   }

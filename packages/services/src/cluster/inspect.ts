@@ -3,10 +3,11 @@ import type { ReplicaStatus, StoredRegister } from "@quorate/replica";
 import { formatBallot, isZeroBallot } from "@quorate/synod";
 import type { Caller } from "../auth/caller.ts";
 import { alarmsIn } from "../transitions/tag.ts";
-import { wireMember } from "../../../../apps/node/src/grpc/header.ts";
+import { wireMember, knownMembership } from "./header.ts";
 import { ServiceError } from "../base/error.ts";
 import { checkText, registerOfKey } from "../kv/kv.ts";
-import { type Node, keyBytesMax, knownMembership } from "../assembly/services.ts";
+import { keyBytesMax, type BaseContext } from "../base/context.ts";
+import type { AuthContext } from "../auth/context.ts";
 
 /** A key, or else an instance of a machine, which need not be one that this node runs. */
 export interface Subject {
@@ -28,7 +29,11 @@ export interface Inspected {
 }
 
 /** Looks a register up in this node's own store. Needs no quorum. Throws NOT_READY while it belongs to no cluster. */
-export async function inspectStored(node: Node, subject: Subject, withValue: boolean): Promise<Inspected> {
+export async function inspectStored(
+  node: BaseContext & AuthContext,
+  subject: Subject,
+  withValue: boolean,
+): Promise<Inspected> {
   const name = registerNamed(subject);
   const replica = node.replica();
   const { registers } = await replica.inspect({ prefix: name, after: undefined, entriesMax: 1 });
@@ -48,8 +53,8 @@ export async function inspectStored(node: Node, subject: Subject, withValue: boo
 }
 
 /** Whoever may read one register learns by it neither which others there are, nor a lease that it could end. */
-function seenBy(caller: Caller | undefined, register: StoredRegister): StoredRegister {
-  if (caller === undefined || caller.rights?.isAdministrator === true) return register;
+function seenBy(caller: Caller, register: StoredRegister): StoredRegister {
+  if (caller.rights?.isAdministrator === true) return register;
   const { hold, note, tag, ...others } = register;
   const mayRead = (other: string): boolean => caller.rights?.allows("read", other) === true;
   // That of a machine has its alarms, and one that a key has of its own cannot be ended.

@@ -3,7 +3,7 @@ import { OperationError } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
 import { changeMembers, requestOf } from "./membership.ts";
 import { FakeReplica, fakeNode, memberNamed, stableOf } from "../testing/fake-node.test-support.ts";
-import { membershipOf } from "../assembly/services.ts";
+import { membershipOf } from "./header.ts";
 
 const plain = { expectedEpoch: undefined, dryRun: false };
 const deadline = 5_000;

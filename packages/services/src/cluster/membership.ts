@@ -3,7 +3,8 @@ import { OperationError, type ReconfigureRequest, type Replica } from "@quorate/
 import { UrlError, parsePeerUrl } from "../base/url.ts";
 import { ServiceError } from "../base/error.ts";
 import { checkText } from "../kv/kv.ts";
-import { type Membership, type Node, knownMembership, membershipOf } from "../assembly/services.ts";
+import { type Membership, knownMembership, membershipOf } from "./header.ts";
+import type { BaseContext } from "../base/context.ts";
 
 /** What an administrator may ask for. Addresses and names are still as they arrived. */
 export type MembershipChange =
@@ -30,7 +31,7 @@ const attemptsMax = 5;
 
 /** Changes the set of members by `deadline`; resolves with the stable configuration in force afterwards. */
 export async function changeMembers(
-  node: Node,
+  node: BaseContext,
   change: MembershipChange,
   options: ChangeOptions,
   onProgress: (progress: Progress) => void,
@@ -53,7 +54,7 @@ export async function changeMembers(
  * Abandons the change in force by `deadline`; resolves with the stable configuration after it. Rejects with
  * EPOCH_MISMATCH if there is none, or none that can be abandoned any more.
  */
-export function abortChange(node: Node, deadline: number): Promise<Link> {
+export function abortChange(node: BaseContext, deadline: number): Promise<Link> {
   return node.replica().abort(deadline);
 }
 

@@ -1,7 +1,7 @@
 import type { StoredRegister } from "@quorate/replica";
 import { formatBallot, isZeroBallot } from "@quorate/synod";
 import { ServiceError } from "../base/error.ts";
-import type { Node } from "../assembly/services.ts";
+import type { BaseContext } from "../base/context.ts";
 
 /** How many registers a page may be asked for. */
 const registersMax = 1_000;
@@ -39,7 +39,10 @@ export interface RegistersShown {
 }
 
 /** A page of the registers in this node's store. Needs no quorum, and says nothing of what other stores hold. */
-export async function listRegisters(node: Node, { prefix, after, limit }: RegistersRequest): Promise<RegistersShown> {
+export async function listRegisters(
+  node: BaseContext,
+  { prefix, after, limit }: RegistersRequest,
+): Promise<RegistersShown> {
   if (!Number.isSafeInteger(limit) || limit < 1 || limit > registersMax) {
     const facts = { field: "limit", limit: String(registersMax) };
     throw new ServiceError("INVALID_ARGUMENT", `the limit is a number from 1 to ${registersMax}`, facts);

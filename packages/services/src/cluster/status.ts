@@ -2,7 +2,22 @@ import { type Configuration, type Progress, levelOf, membersOf } from "@quorate/
 import { type CollectionStatus, type MemberStanding, OperationError } from "@quorate/replica";
 import { runningChange } from "./membership.ts";
 import { ServiceError } from "../base/error.ts";
-import type { Node } from "../assembly/services.ts";
+import type { BaseContext } from "../base/context.ts";
+import type { Machines } from "../transitions/hosted-machine.ts";
+import type { AlarmScheduler } from "../alarms/alarm-scheduler.ts";
+import type { AuthContext } from "../auth/context.ts";
+
+/** The dependencies of the node's status. */
+export interface StatusContext extends BaseContext {
+  readonly version: string;
+  /** Whether the node listens beyond loopback without TLS. */
+  readonly insecure: boolean;
+  readonly machines: Machines;
+  readonly alarms: AlarmScheduler;
+}
+
+/** The dependencies of health checks. */
+export type HealthContext = BaseContext & Pick<AuthContext, "access">;
 
 /** What a node knows of itself, without asking anyone. */
 export interface NodeStatus {
@@ -55,7 +70,7 @@ function standingOf({ node, store, isBehind, missing, comparedMs, answers }: Mem
   return { name: node, storeId: store, state, missing, comparedMs: comparedMs ?? null };
 }
 
-export function statusOf(node: Node): NodeStatus {
+export function statusOf(node: StatusContext): NodeStatus {
   const replica = node.replica();
   const status = replica.status();
   const { configuration } = status;
@@ -88,7 +103,7 @@ export function statusOf(node: Node): NodeStatus {
 export const readyMsMax = 1_000;
 
 /** Resolves if this node is a member and a quorum answers a read before the deadline; else throws why not. */
-export async function checkReady(node: Node, deadline: number): Promise<void> {
+export async function checkReady(node: HealthContext, deadline: number): Promise<void> {
   const replica = node.replica();
   const { stage, configuration } = replica.status();
   if (stage.kind === "joining") {
@@ -107,7 +122,7 @@ export async function checkReady(node: Node, deadline: number): Promise<void> {
 }
 
 /** {@link checkReady}, and that this node has copied what it missed: only then may the next one be stopped (R29). */
-export async function checkWhole(node: Node, deadline: number): Promise<void> {
+export async function checkWhole(node: HealthContext, deadline: number): Promise<void> {
   await checkReady(node, deadline);
   const { standings, store } = node.replica().status();
   const own = standings.find((standing) => standing.store === store);

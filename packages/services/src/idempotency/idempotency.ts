@@ -3,11 +3,12 @@ import { txnRequestOf } from "@quorate/protos/calls";
 import { type Txn, type TxnStep, type TxnStepAnswer, services } from "@quorate/protos/contract";
 import { ServiceError } from "../base/error.ts";
 import { type Condition, checkText, registerOfKey } from "../kv/kv.ts";
-import type { Node } from "../assembly/services.ts";
 import { type Operation, type Plan, planOf } from "../txn/plan.ts";
 import { type Answer, type Recorder, answerOf, transactRecorded } from "../txn/txn.ts";
 import { isFinal, recorderOf } from "./record.ts";
 import { type LeasedPut, type Expiry, leasedPut } from "../leases/put.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import type { LeaseContext } from "../leases/permissions.ts";
 
 const keyBytesMax = 255;
 
@@ -21,7 +22,7 @@ type AnswerTo<Kind> = Extract<TxnStepAnswer, { readonly kind: Kind }>;
  * atomically with the writes (R23). `node` must be the caller's view, because keys are scoped to the user.
  */
 export async function transactOnce(
-  node: Node,
+  node: MachineContext & LeaseContext,
   idempotencyKey: string,
   txn: Txn<TxnStep>,
   deadline: number,
@@ -35,7 +36,7 @@ export async function transactOnce(
 
 /** Runs one operation at most once for its idempotency key. */
 export async function stepOnce<Kind extends TxnStepAnswer["kind"]>(
-  node: Node,
+  node: MachineContext & LeaseContext,
   idempotencyKey: string,
   step: TxnStep & { readonly kind: Kind },
   deadline: number,
@@ -51,7 +52,7 @@ export interface Precondition extends Condition {
 
 /** Like {@link stepOnce}, if the precondition holds. A precondition that failed once fails for every retry. */
 export async function stepOnceIf<Kind extends TxnStepAnswer["kind"]>(
-  node: Node,
+  node: MachineContext & LeaseContext,
   idempotencyKey: string,
   step: TxnStep & { readonly kind: Kind },
   precondition: Precondition | undefined,
@@ -86,7 +87,7 @@ function conditional({ success }: Plan, condition: Condition): Plan {
 
 /** Writes a key with a TTL or a lease at most once, so a retry does not restart the TTL either. */
 export async function putWithLeaseOnce(
-  node: Node,
+  node: MachineContext & LeaseContext,
   idempotencyKey: string,
   put: { readonly key: string; readonly value: Uint8Array; readonly life: Expiry },
   deadline: number,
@@ -108,7 +109,12 @@ export async function putWithLeaseOnce(
   return results[0] as AnswerTo<"put">;
 }
 
-function runOnce(node: Node, recorder: Recorder, planning: Promise<Plan>, deadline: number): Promise<Answer> {
+function runOnce(
+  node: MachineContext & LeaseContext,
+  recorder: Recorder,
+  planning: Promise<Plan>,
+  deadline: number,
+): Promise<Answer> {
   return planning.then(
     (plan) => transactRecorded(node, plan, recorder, deadline),
     (error: unknown) => rejectOnce(node, recorder, error, deadline),
@@ -119,17 +125,22 @@ function runOnce(node: Node, recorder: Recorder, planning: Promise<Plan>, deadli
  * Validation depends on the node's limits and machines, so another node may accept a request that this one rejects.
  * Such a rejection therefore goes through the recorder too.
  */
-async function rejectOnce(node: Node, recorder: Recorder, error: unknown, deadline: number): Promise<Answer> {
+async function rejectOnce(
+  node: MachineContext & LeaseContext,
+  recorder: Recorder,
+  error: unknown,
+  deadline: number,
+): Promise<Answer> {
   if (!isFinal(error)) throw error;
   const rejecting = recorder.around(() => Promise.reject(error));
   return answerOf(await node.replica().transact(recorder.registers, rejecting, deadline));
 }
 
-function recorderFor(node: Node, idempotencyKey: string, content: Uint8Array): Recorder {
+function recorderFor(node: MachineContext & LeaseContext, idempotencyKey: string, content: Uint8Array): Recorder {
   checkText("idempotency_key", idempotencyKey, keyBytesMax);
   const { configuration } = node.replica().status();
   const { caller, access } = node;
-  const user = caller !== undefined && access.userIndex.users.isEnabled ? (caller.actor ?? nodeScope) : undefined;
+  const user = access.userIndex.users.isEnabled && !caller.isSilent ? (caller.actor ?? nodeScope) : undefined;
   return recorderOf({ idempotencyKey, content, user, level: configuration === undefined ? 1 : levelOf(configuration) });
 }
 

@@ -2,10 +2,17 @@ import { compareAndSetChange, deleteChange, putChange } from "@quorate/machine";
 import { type Applied, type Change, type Command, type Current, copyBriefly } from "@quorate/replica";
 import { cutText } from "@quorate/protos/contract";
 import { unreachable } from "@quorate/synod";
-import { smallBytes } from "../base/byte-budget.ts";
-import { compareAndSetCommand, deleteCommand, putCommand } from "../assembly/commands.ts";
+import { smallBytes, type ByteBudget } from "../base/byte-budget.ts";
+import { compareAndSetCommand, deleteCommand, putCommand } from "./commands.ts";
 import { ServiceError } from "../base/error.ts";
-import { type Node, keyBytesMax } from "../assembly/services.ts";
+import { keyBytesMax, type BaseContext } from "../base/context.ts";
+
+/** The dependencies of reads and writes of keys. */
+export interface KvContext extends BaseContext {
+  readonly valueBytesMax: number;
+  /** Bounds the memory of large values between their read and the response. */
+  readonly answering: ByteBudget;
+}
 
 /** What a successful write says. */
 export interface Written {
@@ -28,12 +35,12 @@ export interface Condition {
 }
 
 /** Reads one key; undefined if it is missing. */
-export function getKey(node: Node, key: string, deadline: number): Promise<Current | undefined> {
+export function getKey(node: KvContext, key: string, deadline: number): Promise<Current | undefined> {
   return readRegister(node, registerOfKey(key), deadline);
 }
 
 /** Reads one register. One that is large, or may be, waits until there is memory for it. */
-export async function readRegister(node: Node, register: string, deadline: number): Promise<Current | undefined> {
+export async function readRegister(node: KvContext, register: string, deadline: number): Promise<Current | undefined> {
   const replica = node.replica();
   const bytes = replica.sizeAtHand?.(register) ?? node.valueBytesMax;
   if (bytes <= smallBytes) return await replica.read(register, deadline);
@@ -47,7 +54,7 @@ export async function readRegister(node: Node, register: string, deadline: numbe
 }
 
 /** Writes one key, whatever it holds. */
-export async function putKey(node: Node, key: string, value: Uint8Array, deadline: number): Promise<Written> {
+export async function putKey(node: KvContext, key: string, value: Uint8Array, deadline: number): Promise<Written> {
   const checked = checkedValue(node, value);
   const applied = await changeKey(node, key, putChange(checked), deadline, putCommand(checked));
   return written(applied, applied.output.created);
@@ -55,7 +62,7 @@ export async function putKey(node: Node, key: string, value: Uint8Array, deadlin
 
 /** Writes one key if the condition holds, else fails with its refusal. */
 export async function putKeyIf(
-  node: Node,
+  node: KvContext,
   key: string,
   condition: Condition,
   value: Uint8Array,
@@ -70,7 +77,7 @@ export async function putKeyIf(
 
 /** Writes one key if it holds what is expected, else fails with REVISION_MISMATCH or KEY_EXISTS. */
 export async function compareAndSetKey(
-  node: Node,
+  node: KvContext,
   key: string,
   expected: Expected,
   value: Uint8Array,
@@ -96,13 +103,13 @@ export async function compareAndSetKey(
 export type Deletable = string | Condition | undefined;
 
 /** Deletes one key if it is as expected, else fails with the refusal. Answers how many keys were there. */
-export function deleteKey(node: Node, key: string, expected: Deletable, deadline: number): Promise<0 | 1> {
+export function deleteKey(node: KvContext, key: string, expected: Deletable, deadline: number): Promise<0 | 1> {
   return deleteRegister(node, { register: registerOfKey(key), name: nameOfKey(key) }, expected, deadline);
 }
 
 /** The same for any register; its name is for people. */
 export async function deleteRegister(
-  node: Node,
+  node: KvContext,
   { register, name }: { readonly register: string; readonly name: string },
   expected: Deletable,
   deadline: number,
@@ -132,7 +139,7 @@ function provided<Output>(condition: Condition, change: Change<Output>): Change<
 }
 
 function changeKey<Output>(
-  node: Node,
+  node: KvContext,
   key: string,
   change: Change<Output>,
   deadline: number,
@@ -164,7 +171,7 @@ export function checkText(what: string, text: string, bytesMax: number): void {
 }
 
 /** A value to be kept. Throws VALUE_TOO_LARGE. */
-export function checkedValue(node: Node, value: Uint8Array): Uint8Array {
+export function checkedValue(node: KvContext, value: Uint8Array): Uint8Array {
   checkSize("value", value.length, node.valueBytesMax);
   // Values arrive as views on a received frame, and one of them would keep the whole frame in memory.
   return copyBriefly(value);

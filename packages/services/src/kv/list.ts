@@ -1,4 +1,3 @@
-import { decodeState } from "@quorate/machine";
 import type { ListPart, ListedKey } from "@quorate/protos/contract";
 import {
   type KeyRange,
@@ -12,9 +11,9 @@ import {
 } from "@quorate/replica";
 import { type RangePart, listReadable } from "../auth/readable-ranges.ts";
 import { ServiceError } from "../base/error.ts";
-import { checkText } from "./kv.ts";
-import { machineNamed, presentPayload } from "../machines/execute.ts";
-import { type Node, keyBytesMax } from "../assembly/services.ts";
+import { checkText, type KvContext } from "./kv.ts";
+import { keyBytesMax } from "../base/context.ts";
+import type { AuthContext } from "../auth/context.ts";
 
 /** What the registers of keys begin with. */
 export const keyPrefix = "kv/";
@@ -41,20 +40,13 @@ export interface Page<Entry> {
   readonly mark?: string | undefined;
 }
 
-export interface StateEntry {
-  readonly id: string;
-  readonly state: unknown;
-  readonly revision: string;
-  readonly version: number;
-}
-
 /** Lists keys (R21). */
 export function listKeys(
-  node: Node,
+  node: KvContext & AuthContext,
   query: PageQuery & { readonly keysOnly: boolean },
   deadline: number,
 ): Promise<Page<ListedKey>> {
-  return list(node, { ...query, room: keyPrefix }, deadline, (entries) =>
+  return listPage(node, { ...query, room: keyPrefix }, deadline, (entries) =>
     entries.map((entry) => keyEntry(entry, query.keysOnly)),
   );
 }
@@ -66,7 +58,7 @@ export function keyEntry({ key, current }: ListedEntry, keysOnly: boolean): List
 
 /** Reads some keys at one instant (R21). Those that are missing are left out. */
 export async function readKeys(
-  node: Node,
+  node: KvContext,
   { keys, keysOnly, ...others }: PageQuery & { readonly keys: readonly string[]; readonly keysOnly: boolean },
   deadline: number,
 ): Promise<Page<ListedKey>> {
@@ -85,28 +77,9 @@ export async function readKeys(
   });
 }
 
-/** Lists the instances of a machine that hold a state. */
-export function listStates(
-  node: Node,
-  { machine: name, ...query }: PageQuery & { readonly machine: string },
-  deadline: number,
-): Promise<Page<StateEntry>> {
-  const machine = machineNamed(node, name);
-  const room = `machine/${name}/`;
-  return list(node, { ...query, keysOnly: false, room }, deadline, (entries) =>
-    Promise.all(
-      entries.map(async ({ key, current }) => {
-        const id = key.slice(room.length);
-        const { revision, version } = current;
-        return { id, state: decodeState(machine, await presentPayload(node, machine, id, current)), revision, version };
-      }),
-    ),
-  );
-}
-
-/** Lists the registers under `room` that the caller may read, and converts each page with `shownAs`. */
-export async function list<Entry>(
-  node: Node,
+/** One page of the registers that start with `room`, limited to those that the caller may read. */
+export async function listPage<Entry>(
+  node: KvContext & AuthContext,
   query: PageQuery & { readonly room: string; readonly keysOnly: boolean },
   deadline: number,
   shownAs: (entries: readonly ListedEntry[]) => readonly Entry[] | Promise<readonly Entry[]>,
@@ -118,16 +91,18 @@ export async function list<Entry>(
     const listed = (part: RangePart): Promise<Listing & Partial<SnapshotPart>> =>
       listPart(node, { ...query, limit, ...part }, deadline);
     const limits = { limit, bytesMax: pageBytesMax, restAtMs: (clock.now() + deadline) / 2 };
-    const found: Listing & Partial<SnapshotPart> =
-      caller === undefined
-        ? await listed({})
-        : await listReadable(caller, { ...query, ...limits }, () => clock.now(), listed);
+    const found: Listing & Partial<SnapshotPart> = await listReadable(
+      caller,
+      { ...query, ...limits },
+      () => clock.now(),
+      listed,
+    );
     return { entries: await shownAs(found.entries), next: found.next?.slice(query.room.length), mark: found.mark };
   });
 }
 
 async function listPart(
-  node: Node,
+  node: KvContext,
   query: PageQuery & RangePart & { readonly room: string; readonly keysOnly: boolean },
   deadline: number,
 ): Promise<Listing & Partial<SnapshotPart>> {
@@ -173,7 +148,7 @@ function rangeOf({
 }
 
 /** What is answered waits for the caller, and what is read for it for the answer. */
-async function answering<Result>(node: Node, deadline: number, run: () => Promise<Result>): Promise<Result> {
+async function answering<Result>(node: KvContext, deadline: number, run: () => Promise<Result>): Promise<Result> {
   await node.answering.take(pageBytesMax, deadline);
   try {
     return await run();

@@ -1,13 +1,11 @@
 import { type Clock, type Guest, type Surroundings, runService, streamOf } from "@quorate/simulator/services";
-import { AlarmScheduler } from "../alarms/alarm-scheduler.ts";
 import { travellingMachines } from "../transitions/inline.test-support.ts";
-import { commandsOf } from "../assembly/commands.ts";
-import { type NodeChanges, fakeNode } from "../testing/fake-node.test-support.ts";
-import type { Node } from "../assembly/services.ts";
+import type { NodeChanges } from "../testing/fake-node.test-support.ts";
 import { ServiceError } from "../base/error.ts";
-import { DeadlineTimer } from "../base/deadline-timer.ts";
-import { beginWhatIsDue } from "../../../../apps/node/src/start/due.ts";
-import { LeaseExpiry } from "./expiry.ts";
+import { type RequestContext, createServices } from "../assembly/services.ts";
+import { silentLog } from "../testing/platform.test-support.ts";
+import { withCaller } from "../auth/context.ts";
+import { system } from "../auth/caller.ts";
 
 /** Clocks run this much too fast or too slow at most. */
 const driftMax = 0.01;
@@ -37,7 +35,9 @@ export interface Clients extends Surroundings {
    * Asks some node that serves. Resolves with undefined if no answer arrives: it may have been done all the same. Rejects if
    * the lease has ended that it names.
    */
-  readonly askSome: <Result>(act: (node: Node, deadline: number) => Promise<Result>) => Promise<Result | undefined>;
+  readonly askSome: <Result>(
+    act: (node: RequestContext, deadline: number) => Promise<Result>,
+  ) => Promise<Result | undefined>;
 }
 
 /** How long a client waits for an answer. */
@@ -47,44 +47,33 @@ const answerMs = 2_500;
  * Runs the services of a node in the storm of a seed, on nodes that crash, freeze and lose each other, and whose clocks drift;
  * the time of day of one of them jumps. Resolves with what broke.
  */
-export function runInStorm(seed: number, changes: NodeChanges, clients: (around: Clients) => Promise<void>) {
-  const nodes = new Map<string, Node>();
+export function runInStorm(
+  seed: number,
+  changes: Pick<NodeChanges, "machines">,
+  clients: (around: Clients) => Promise<void>,
+) {
+  const nodes = new Map<string, RequestContext>();
   const ageLogs = new Map<string, string>();
   const stream = streamOf(seed).fork("clocks");
   let now = () => 0;
   let wrongMs = 0;
+  let starts = 0;
   const guestOf = (name: string, given: Clock): Guest => {
     const rate = 1 + driftMax * (stream.below(201) / 100 - 1);
     const clock = drifting(given, rate, () => day + now() + (name === wrongNode ? wrongMs : 0));
-    const leaseExpiry = new LeaseExpiry(clock);
-    leaseExpiry.ages.resume(ageLogs.get(name) ?? "", {
+    const random = stream.fork(`random of ${name} ${starts++}`);
+    const machines = travellingMachines([...(changes.machines?.values() ?? [])]);
+    const services = createServices({ name, clock, random, log: silentLog, machines, requestTimeoutMs: 1_000 });
+    services.leaseExpiry.ages.resume(ageLogs.get(name) ?? "", {
       append: async (lines) => void ageLogs.set(name, [ageLogs.get(name), ...lines].join("")),
       replace: async (lines) => void ageLogs.set(name, [...lines].join("")),
     });
-    const alarms = new AlarmScheduler(clock);
     return {
       clock,
-      commands: commandsOf(travellingMachines([...(changes.machines?.values() ?? [])])),
-      attention: {
-        prefix: "time/",
-        taggedPrefix: "machine/",
-        stored: (key, current, isOwn) => {
-          if (key.startsWith("time/")) leaseExpiry.stored(key, current);
-          else alarms.stored(key, current, isOwn);
-        },
-      },
+      ...services.replicaOptions,
       opened: (replica) => {
-        const around = {
-          name,
-          clock,
-          leaseExpiry,
-          alarms,
-          deadlines: new DeadlineTimer(clock),
-          requestTimeoutMs: 1_000,
-        };
-        const node = fakeNode(replica, { ...around, ...changes });
-        nodes.set(name, node);
-        beginWhatIsDue(node);
+        services.start(replica);
+        nodes.set(name, withCaller(services, system));
       },
     };
   };
@@ -115,8 +104,8 @@ export function runInStorm(seed: number, changes: NodeChanges, clients: (around:
 
 async function askSome<Result>(
   { serving, ask, sleep, stream }: Surroundings,
-  nodes: ReadonlyMap<string, Node>,
-  act: (node: Node, deadline: number) => Promise<Result>,
+  nodes: ReadonlyMap<string, RequestContext>,
+  act: (node: RequestContext, deadline: number) => Promise<Result>,
 ): Promise<Result | undefined> {
   await sleep(stream.between(1, 20));
   const names = serving();

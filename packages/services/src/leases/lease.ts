@@ -1,11 +1,11 @@
-import { createHash, randomBytes } from "node:crypto";
+import { createHash } from "node:crypto";
 import { levelOf, membersOf } from "@quorate/membership";
 import { type Contents, type Current, type Resolution, keyAfter, withPrefix } from "@quorate/replica";
-import { allow } from "../api/operation.ts";
+import { allow } from "../auth/context.ts";
 import { ServiceError } from "../base/error.ts";
-import type { Node } from "../assembly/services.ts";
 import { type Lease, encoded, leaseIn, leasePrefix, renewalOf } from "./content.ts";
-import { checkLocks, checkOwner, isRestricted, ownerFor } from "./permissions.ts";
+import { checkLocks, checkOwner, isRestricted, ownerFor, type LeaseContext } from "./permissions.ts";
+import { randomId, randomUuid } from "../base/random.ts";
 
 const ttlMsMin = 1_000;
 const ttlMsMax = 24 * 60 * 60 * 1_000;
@@ -21,26 +21,26 @@ export const ownMark = "~";
 const recordingLevel = 4;
 
 /** Whether every member records grants and requests in the places that it takes. */
-export function doAllMembersRecord(node: Node): boolean {
+export function doAllMembersRecord(node: LeaseContext): boolean {
   const { configuration } = node.replica().status();
   return configuration !== undefined && levelOf(configuration) >= recordingLevel;
 }
 
 /** A random id for a grant or a request. It is short because a lock stores up to a thousand places. */
-export function shortId(): string {
-  return randomBytes(9).toString("base64url");
+export function shortId({ random }: LeaseContext): string {
+  return randomId(random, 9);
 }
 
 /** Creates a lease. A repeated call with the same id returns the existing lease and does not renew it. */
 export async function grantLease(
-  node: Node,
+  node: LeaseContext,
   { id, ttlMs }: { readonly id: string; readonly ttlMs: number },
   deadline: number,
 ): Promise<{ readonly id: string; readonly ttlMs: number }> {
   checkTtl(ttlMs);
-  const granted = id === "" ? crypto.randomUUID() : id;
+  const granted = id === "" ? randomUuid(node.random) : id;
   const strict = doAllMembersRecord(node) || undefined;
-  const lease: Lease = { ttlMs, registers: [], grant: shortId(), strict, owner: ownerFor(node) };
+  const lease: Lease = { ttlMs, registers: [], grant: shortId(node), strict, owner: ownerFor(node) };
   const { output } = await node.replica().change<Lease>(
     registerOfLease(granted),
     (current) => {
@@ -54,13 +54,13 @@ export async function grantLease(
 }
 
 /** A linearizable read of a lease; undefined if it does not exist. */
-export async function readLease(node: Node, id: string, deadline: number): Promise<Lease | undefined> {
+export async function readLease(node: LeaseContext, id: string, deadline: number): Promise<Lease | undefined> {
   const current = await node.replica().read(registerOfLease(id), deadline);
   return current && leaseIn(current);
 }
 
 /** Restarts the TTL of a lease; resolves with the TTL. With `expected`, a later grant of the same id is not renewed. */
-export async function renewLease(node: Node, id: string, deadline: number, expected?: Lease): Promise<number> {
+export async function renewLease(node: LeaseContext, id: string, deadline: number, expected?: Lease): Promise<number> {
   const checked = isRestricted(node) ? await checkRenewal(node, id, deadline) : undefined;
   const same = expected ?? checked;
   const { output } = await node.replica().change(
@@ -78,7 +78,7 @@ export async function renewLease(node: Node, id: string, deadline: number, expec
 }
 
 /** Throws unless the caller owns the lease and still has the right to all its keys and locks. */
-async function checkRenewal(node: Node, id: string, deadline: number): Promise<Lease> {
+async function checkRenewal(node: LeaseContext, id: string, deadline: number): Promise<Lease> {
   const lease = await readLease(node, id, deadline);
   if (lease === undefined) throw noSuchLease(id);
   checkOwner(node, "lease keep-alive", id, lease);
@@ -89,8 +89,14 @@ async function checkRenewal(node: Node, id: string, deadline: number): Promise<L
 }
 
 /** Throws unless the caller may write every key that is attached to the lease. */
-async function checkKeys(node: Node, call: string, id: string, { registers }: Lease, deadline: number): Promise<void> {
-  const forbidden = registers.filter((each) => node.caller?.rights?.allows("write", each) !== true);
+async function checkKeys(
+  node: LeaseContext,
+  call: string,
+  id: string,
+  { registers }: Lease,
+  deadline: number,
+): Promise<void> {
+  const forbidden = registers.filter((each) => node.caller.rights?.allows("write", each) !== true);
   const wanted = (await attachedAmong(node, id, forbidden, deadline)).map((on) => ({ right: "write", on }) as const);
   allow(node, call, { kind: "each", wanted });
 }
@@ -100,7 +106,7 @@ const readsMax = 64;
 
 /** The registers that were neither deleted nor overwritten since they were written with the lease. */
 export async function attachedAmong(
-  node: Node,
+  node: LeaseContext,
   id: string,
   registers: readonly string[],
   deadline: number,
@@ -115,7 +121,7 @@ export async function attachedAmong(
 }
 
 /** Deletes a lease and its keys; resolves with whether it existed. */
-export async function revokeLease(node: Node, id: string, deadline: number): Promise<boolean> {
+export async function revokeLease(node: LeaseContext, id: string, deadline: number): Promise<boolean> {
   const register = registerOfLease(id);
   if (!isRestricted(node)) return (await endIf(node, register, () => true, deadline)).kind === "ended";
   for (;;) {
@@ -137,13 +143,18 @@ type Ending =
 type Ended = Ending | { readonly kind: "more"; readonly registers: readonly string[] };
 
 /** Atomically deletes an expired lease and its keys, unless it was renewed after `renewal`; see {@link renewalOf}. */
-export function endLease(node: Node, register: string, renewal: string | undefined, deadline: number): Promise<Ending> {
+export function endLease(
+  node: LeaseContext,
+  register: string,
+  renewal: string | undefined,
+  deadline: number,
+): Promise<Ending> {
   return endIf(node, register, (current) => renewalOf(current) === renewal, deadline);
 }
 
 type Condition = (current: Current) => boolean;
 
-async function endIf(node: Node, register: string, holds: Condition, deadline: number): Promise<Ending> {
+async function endIf(node: LeaseContext, register: string, holds: Condition, deadline: number): Promise<Ending> {
   for (let known: readonly string[] = []; ; ) {
     const end = (contents: Contents): Resolution<Ended> => ending(register, holds, contents);
     const ended: Ended = await node.replica().transact([register, ...known], end, deadline);
@@ -175,12 +186,12 @@ export interface LeaseShown {
   readonly keys: readonly string[];
 }
 
-export async function showLease(node: Node, id: string, deadline: number): Promise<LeaseShown> {
+export async function showLease(node: LeaseContext, id: string, deadline: number): Promise<LeaseShown> {
   const register = registerOfLease(id);
   const current = await node.replica().read(register, deadline);
   if (current === undefined) throw noSuchLease(id);
   const { ttlMs, registers } = leaseIn(current);
-  const readable = registers.filter((each) => node.caller === undefined || node.caller.rights?.allows("read", each));
+  const readable = registers.filter((each) => node.caller.rights?.allows("read", each));
   const remainingMs = Math.round(node.leaseExpiry.leftMs(register, renewalOf(current)) ?? ttlMs);
   const attached = await attachedAmong(node, id, readable, deadline);
   return { ttlMs, remainingMs, keys: attached.map((each) => each.slice("kv/".length)) };
@@ -188,7 +199,7 @@ export async function showLease(node: Node, id: string, deadline: number): Promi
 
 /** A page of the ids of all leases but those that keys have of their own. */
 export async function listLeases(
-  node: Node,
+  node: LeaseContext,
   { after, limit }: { readonly after: string; readonly limit: number },
   deadline: number,
 ): Promise<{ readonly ids: readonly string[]; readonly next: string }> {
@@ -218,7 +229,7 @@ export function checkTtl(ttlMs: number): void {
 }
 
 /** How many members look after a lease before this node; undefined if it is no member. */
-export function rankOf(node: Node, register: string): number | undefined {
+export function rankOf(node: LeaseContext, register: string): number | undefined {
   const { configuration, store, stage } = node.replica().status();
   if (configuration === undefined || stage.kind !== "member") return undefined;
   const weight = (name: string): string => createHash("sha256").update(`${register} ${name}`).digest("hex");

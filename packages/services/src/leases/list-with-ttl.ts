@@ -1,22 +1,21 @@
 import type { ListedKey } from "@quorate/protos/contract";
-import { EdgeError } from "../base/error.ts";
-import type { Node } from "../base/node.ts";
-import { type Page, type PageQuery, keyEntry, keyRoom, list } from "../kv/list.ts";
-import { leaseIn, leaseRoom, renewalOf } from "./content.ts";
+import { ServiceError } from "../base/error.ts";
+import { type Page, type PageQuery, keyEntry, keyPrefix, listPage } from "../kv/list.ts";
+import { leaseIn, leasePrefix, renewalOf } from "./content.ts";
 
 /** Leases that are read concurrently. One lease can list 1,000 keys, so this bounds memory. */
 const readsMax = 64;
 
 /** Lists keys with their remaining TTLs. The TTLs are read after the page, so they are not part of a snapshot. */
 export async function listKeysWithTtl(
-  node: Node,
+  node: LeaseContext,
   query: PageQuery & { readonly keysOnly: boolean; readonly keys: readonly string[] },
   deadline: number,
 ): Promise<Page<ListedKey>> {
   if (query.keysOnly || query.keys.length > 0) {
-    throw new EdgeError("INVALID_ARGUMENT", "with_ttl cannot be combined with keys or keys_only", { field: "withTtl" });
+    throw new ServiceError("INVALID_ARGUMENT", "with_ttl cannot be combined with keys or keys_only", { field: "withTtl" });
   }
-  return await list(node, { ...query, room: keyRoom }, deadline, async (entries) => {
+  return await listPage(node, { ...query, room: keyPrefix }, deadline, async (entries) => {
     const ids = [...new Set(entries.flatMap(({ current }) => current.tag ?? []))];
     const remaining = new Map<string | undefined, number>();
     for (let from = 0; from < ids.length; from += readsMax) {
@@ -28,10 +27,10 @@ export async function listKeysWithTtl(
 }
 
 /** Returns at least 1, even for a lease that has just ended, because 0 means that a key never expires. */
-async function remainingMs(node: Node, id: string, deadline: number): Promise<number> {
-  const register = leaseRoom + id;
+async function remainingMs(node: LeaseContext, id: string, deadline: number): Promise<number> {
+  const register = leasePrefix + id;
   const current = await node.replica().read(register, deadline);
   if (current === undefined) return 1;
   const lease = leaseIn(current);
-  return Math.max(1, Math.round(node.keeper.leftMs(register, renewalOf(current, lease)) ?? lease.ttlMs));
+  return Math.max(1, Math.round(node.leaseExpiry.leftMs(register, renewalOf(current, lease)) ?? lease.ttlMs));
 }

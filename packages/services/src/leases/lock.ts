@@ -1,13 +1,12 @@
 import { keyPermission } from "../auth/required-permissions.ts";
-import { allow } from "../api/operation.ts";
-import { lockCommand } from "../assembly/commands.ts";
+import { allow } from "../auth/context.ts";
+import { lockCommand } from "./commands.ts";
 import { ServiceError } from "../base/error.ts";
 import { checkText } from "../kv/kv.ts";
-import type { Node } from "../assembly/services.ts";
 import { type Lease, type Lock, type Place, amended, isOfGrant, leaseIn, lockIn, lockPrefix } from "./content.ts";
 import { leastFence } from "./fencing-tokens.ts";
 import { doAllMembersRecord, noSuchLease, readLease, registerOfLease, renewLease, shortId } from "./lease.ts";
-import { checkAttach, checkOwner, isRestricted, spanToRecord } from "./permissions.ts";
+import { checkAttach, checkOwner, isRestricted, spanToRecord, type LeaseContext } from "./permissions.ts";
 import { type LockStep, type LockStepped, type Party, type Standing, lockChange, placesMax } from "./queue.ts";
 
 const nameBytesMax = 512;
@@ -33,7 +32,7 @@ export interface Acquisition extends LockRequest {
  * longer. If the call that created the place is cancelled, the place is removed.
  */
 export async function acquireLock(
-  node: Node,
+  node: LeaseContext,
   acquisition: Acquisition,
   until: number,
   cancelled?: AbortSignal,
@@ -67,7 +66,7 @@ export interface Connection {
  * with the fencing token, or leaves the queue and throws.
  */
 export async function acquireOrLeave(
-  node: Node,
+  node: LeaseContext,
   acquisition: Acquisition,
   waitMs: number,
   { ended, isClosed }: Connection,
@@ -112,7 +111,7 @@ export function checkLock({ name, value }: Pick<Acquisition, "name" | "value">):
   checkSize("value", value, valueBytesMax);
 }
 
-async function claimFor(node: Node, acquisition: Acquisition): Promise<Claim> {
+async function claimFor(node: LeaseContext, acquisition: Acquisition): Promise<Claim> {
   const { name, lease, by, value } = acquisition;
   checkLock(acquisition);
   checkSize("by", by, byBytesMax);
@@ -121,11 +120,11 @@ async function claimFor(node: Node, acquisition: Acquisition): Promise<Claim> {
   if (granted === undefined) throw noSuchLease(lease);
   checkAttach(node, "lock", lease, granted, `kv/${name}`);
   if (spanToRecord(node, granted, name) !== undefined) await recordSpan(node, lease, name);
-  return { name, lease, by, value, register: registerOfLock(name), request: shortId(), granted, least };
+  return { name, lease, by, value, register: registerOfLock(name), request: shortId(node), granted, least };
 }
 
 /** Records the permission that later keep-alives of the lease must still have. */
-async function recordSpan(node: Node, id: string, name: string): Promise<void> {
+async function recordSpan(node: LeaseContext, id: string, name: string): Promise<void> {
   await node.replica().change(
     registerOfLease(id),
     (current) => {
@@ -140,7 +139,7 @@ async function recordSpan(node: Node, id: string, name: string): Promise<void> {
   );
 }
 
-async function enter(node: Node, claim: Claim, keepsPlace: boolean): Promise<Standing> {
+async function enter(node: LeaseContext, claim: Claim, keepsPlace: boolean): Promise<Standing> {
   const { register, lease, by, value, least, request } = claim;
   const { grant, strict } = claim.granted;
   const entry: LockStep = ["enter", { lease, by, value, least, request, grant, strict, keepsPlace }];
@@ -157,7 +156,7 @@ async function enter(node: Node, claim: Claim, keepsPlace: boolean): Promise<Sta
 
 /** Waits until the place is first, `until` has passed or the signal fires. */
 async function turnOf(
-  node: Node,
+  node: LeaseContext,
   { register, lease, granted }: Claim,
   standing: Standing,
   until: number,
@@ -175,13 +174,13 @@ async function turnOf(
 }
 
 /** If this fails, the place ends with its lease. */
-async function withdraw(node: Node, { register, lease, by, request }: Claim, isFinal: boolean): Promise<void> {
+async function withdraw(node: LeaseContext, { register, lease, by, request }: Claim, isFinal: boolean): Promise<void> {
   await step(node, register, ["withdraw", { lease, by, request, isFinal }]).catch(() => undefined);
 }
 
 /** Releases a lock or leaves its queue; resolves with whether the caller had a place. */
 export async function releaseLock(
-  node: Node,
+  node: LeaseContext,
   { name, lease, by, fence }: LockRequest & { readonly fence?: number | undefined },
 ): Promise<boolean> {
   registerOfLease(lease);
@@ -201,7 +200,7 @@ export interface Holder {
 
 /** Who has a lock. If that is `otherThan`, it waits for somebody else until `until`. */
 export async function holderOf(
-  node: Node,
+  node: LeaseContext,
   { name, otherThan }: { readonly name: string; readonly otherThan: number | undefined },
   until: number,
   cancelled?: AbortSignal,
@@ -223,7 +222,7 @@ interface Sight<Found> {
 
 /** Reads a lock again and again until `look` is satisfied, `until` has passed or the signal fires. */
 async function lookAgain<Found>(
-  node: Node,
+  node: LeaseContext,
   register: string,
   until: number,
   signal: AbortSignal | undefined,
@@ -256,7 +255,7 @@ async function lookAgain<Found>(
 }
 
 /** The lock as it is once nobody holds it whose lease has ended. */
-async function lockOfTheLiving(node: Node, register: string): Promise<Lock> {
+async function lockOfTheLiving(node: LeaseContext, register: string): Promise<Lock> {
   for (let limit = atOnce; ; limit *= 2) {
     const lock = lockIn(await node.replica().read(register, soon(node)));
     const [holder] = lock.places;
@@ -268,7 +267,7 @@ async function lockOfTheLiving(node: Node, register: string): Promise<Lock> {
 
 /** Reads the leases of `sample`, and removes all places of those that have ended; resolves with whether there were any. */
 async function removeExpired(
-  node: Node,
+  node: LeaseContext,
   register: string,
   places: readonly Place[],
   sample: readonly Place[],
@@ -288,7 +287,7 @@ function isLive(place: Pick<Place, "grant">, lease: Lease | undefined): boolean 
   return lease !== undefined && isOfGrant(place, lease);
 }
 
-async function step(node: Node, register: string, taken: LockStep): Promise<LockStepped> {
+async function step(node: LeaseContext, register: string, taken: LockStep): Promise<LockStepped> {
   return (await node.replica().change(register, lockChange(taken), soon(node), lockCommand(taken))).output;
 }
 
@@ -310,6 +309,6 @@ function registerOfLock(name: string): string {
 }
 
 /** Each step of a wait has the time of an operation. */
-function soon({ clock, requestTimeoutMs }: Node): number {
+function soon({ clock, requestTimeoutMs }: LeaseContext): number {
   return clock.now() + requestTimeoutMs;
 }

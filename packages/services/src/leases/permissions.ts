@@ -1,33 +1,39 @@
 import { type Listing, keyAfter, withPrefix } from "@quorate/replica";
 import { keyPermission } from "../auth/required-permissions.ts";
-import { allow } from "../api/operation.ts";
+import { allow, type AuthContext } from "../auth/context.ts";
 import { type Rights, type Span, isAll } from "../auth/rights.ts";
 import { ServiceError } from "../base/error.ts";
-import type { Node } from "../assembly/services.ts";
 import { type Lease, isOfGrant, lockIn, lockPrefix } from "./content.ts";
+import type { KvContext } from "../kv/kv.ts";
+import type { LeaseExpiry } from "./expiry.ts";
 
-// Who may use a lease (R27). `node` is always the view of the caller.
+// Who may use a lease (R27).
+
+/** The dependencies of leases and locks. */
+export interface LeaseContext extends KvContext, AuthContext {
+  readonly leaseExpiry: LeaseExpiry;
+}
 
 const keyPrefix = "kv/";
 
 /** The owner of a lease that the caller is granted; undefined while authentication is disabled. */
-export function ownerFor({ access, caller }: Node): string | undefined {
-  return access.userIndex.users.isEnabled ? caller?.known?.id : undefined;
+export function ownerFor({ access, caller }: LeaseContext): string | undefined {
+  return access.userIndex.users.isEnabled ? caller.known?.id : undefined;
 }
 
 /** Whether the caller's use of a lease must be checked: authentication is enabled and the caller is no administrator. */
-export function isRestricted({ caller }: Node): boolean {
-  return caller !== undefined && caller.rights?.isAdministrator !== true;
+export function isRestricted({ caller }: LeaseContext): boolean {
+  return caller.rights?.isAdministrator !== true;
 }
 
 /** Throws unless the lease has no owner, or the caller is its owner or an administrator. */
-export function checkOwner(node: Node, call: string, id: string, { owner }: Pick<Lease, "owner">): void {
-  if (owner === undefined || !isRestricted(node) || owner === node.caller?.known?.id) return;
+export function checkOwner(node: LeaseContext, call: string, id: string, { owner }: Pick<Lease, "owner">): void {
+  if (owner === undefined || !isRestricted(node) || owner === node.caller.known?.id) return;
   throw denial(node, call, id, `lease ${id} belongs to another user`);
 }
 
 /** Throws unless the caller may attach a key or a lock to the lease. `register` is the key, or the key of the lock's name. */
-export function checkAttach(node: Node, call: string, id: string, lease: Lease, register: string): void {
+export function checkAttach(node: LeaseContext, call: string, id: string, lease: Lease, register: string): void {
   checkOwner(node, call, id, lease);
   const owner = lease.owner === undefined ? undefined : node.access.userIndex.ofId(lease.owner);
   if (owner === undefined || ownerFor(node) === undefined || owner.rights.allows("write", register)) return;
@@ -39,7 +45,7 @@ export function checkAttach(node: Node, call: string, id: string, lease: Lease, 
  * The permission to record in a lease before it takes a lock; undefined if none is needed. Permissions are recorded instead of
  * lock names because one lease serves any number of locks, and a user has few permissions.
  */
-export function spanToRecord(node: Node, { owner, lockSpans = [] }: Lease, name: string): Span | undefined {
+export function spanToRecord(node: LeaseContext, { owner, lockSpans = [] }: Lease, name: string): Span | undefined {
   const register = keyPrefix + name;
   const covers = ({ on, isPrefix }: Span): boolean => (isPrefix ? register.startsWith(on) : register === on);
   if (lockSpans.some(covers) || (owner === undefined && !isRestricted(node))) return undefined;
@@ -51,8 +57,8 @@ export function spanToRecord(node: Node, { owner, lockSpans = [] }: Lease, name:
  * Throws if the lease holds or awaits a lock that the caller may no longer acquire. The holder keeps the lock until the lease
  * expires: it counts on its last renewal, so taking the lock away earlier would create two holders.
  */
-export async function checkLocks(node: Node, id: string, lease: Lease, deadline: number): Promise<void> {
-  const rights = node.caller?.rights;
+export async function checkLocks(node: LeaseContext, id: string, lease: Lease, deadline: number): Promise<void> {
+  const rights = node.caller.rights;
   for (const span of lease.lockSpans ?? []) {
     if (rights !== undefined && isWritable(rights, span)) continue;
     for await (const name of locksOf(node, id, lease, span, deadline)) {
@@ -66,7 +72,13 @@ function isWritable(rights: Rights, { on, isPrefix }: Span): boolean {
 }
 
 /** The names of the locks within a span in which the lease has a place. */
-async function* locksOf(node: Node, id: string, lease: Lease, span: Span, deadline: number): AsyncGenerator<string> {
+async function* locksOf(
+  node: LeaseContext,
+  id: string,
+  lease: Lease,
+  span: Span,
+  deadline: number,
+): AsyncGenerator<string> {
   const first = lockPrefix + span.on.slice(keyPrefix.length);
   const end = span.isPrefix ? withPrefix(first).end : keyAfter(first);
   for (let from: string | undefined = first; from !== undefined; ) {
@@ -80,8 +92,8 @@ async function* locksOf(node: Node, id: string, lease: Lease, span: Span, deadli
   }
 }
 
-function denial({ access, caller }: Node, call: string, id: string, message: string): ServiceError {
-  const about = { user: caller?.known?.name, from: caller?.from() ?? "", call, on: `lease ${id}` };
+function denial({ access, caller }: LeaseContext, call: string, id: string, message: string): ServiceError {
+  const about = { user: caller.known?.name, from: caller.from(), call, on: `lease ${id}` };
   access.audit.refused(about, "PERMISSION_DENIED");
   return new ServiceError("PERMISSION_DENIED", message, { lease: id });
 }

@@ -2,10 +2,9 @@ import { createHash } from "node:crypto";
 import type { Contents, Current, Replica, Resolution } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
 import { type Written, checkedValue, registerOfKey } from "../kv/kv.ts";
-import type { Node } from "../assembly/services.ts";
 import { type Lease, amended, encoded, leaseIn, leasePrefix, withRegister } from "./content.ts";
 import { attachedAmong, checkTtl, noSuchLease, ownMark, registerOfLease } from "./lease.ts";
-import { checkAttach } from "./permissions.ts";
+import { checkAttach, type LeaseContext } from "./permissions.ts";
 
 /** The keys of one lease: all of them go at one instant. */
 const registersMax = 1_000;
@@ -22,7 +21,7 @@ interface KeyWrite {
   readonly register: string;
   readonly value: Uint8Array;
   /** The node as the caller sees it: puts of different users are batched together. */
-  readonly view: Node;
+  readonly view: LeaseContext;
 }
 
 interface Put extends KeyWrite {
@@ -49,7 +48,7 @@ const waiting = new WeakMap<Replica, Map<string, Put[]>>();
 
 /** Writes a key that is deleted with a lease, unless it is written again by then. */
 export function putWithLease(
-  node: Node,
+  node: LeaseContext,
   { key, value, life }: { readonly key: string; readonly value: Uint8Array; readonly life: Expiry },
   deadline: number,
 ): Promise<Written> {
@@ -60,7 +59,7 @@ export function putWithLease(
   });
 }
 
-async function begin(node: Node, life: Expiry, key: string, put: Put): Promise<void> {
+async function begin(node: LeaseContext, life: Expiry, key: string, put: Put): Promise<void> {
   const lease = leaseFor(key, life);
   if (lease.ttlMs === undefined) await writeTogether(node, lease.id, put);
   else await write(node, { ...lease, puts: [put] });
@@ -84,7 +83,7 @@ export interface LeasedPut {
 
 /** Validates a put, and makes room in its lease if that is full. */
 export async function leasedPut(
-  node: Node,
+  node: LeaseContext,
   { key, value, life }: { readonly key: string; readonly value: Uint8Array; readonly life: Expiry },
   deadline: number,
 ): Promise<LeasedPut> {
@@ -112,7 +111,7 @@ function leaseFull(id: string): ServiceError {
  * Writes a put with what else comes for the same lease meanwhile. Each write changes the lease too, so that a hundred would take
  * seconds one after the other.
  */
-async function writeTogether(node: Node, lease: string, put: Put): Promise<void> {
+async function writeTogether(node: LeaseContext, lease: string, put: Put): Promise<void> {
   const replica = node.replica();
   const leases = waiting.get(replica) ?? new Map<string, Put[]>();
   waiting.set(replica, leases);
@@ -151,7 +150,7 @@ function taken(rest: Put[]): readonly Put[] {
 }
 
 /** Writes a group; each of its puts is settled in the end. */
-async function write(node: Node, group: Group): Promise<void> {
+async function write(node: LeaseContext, group: Group): Promise<void> {
   const { id, puts } = group;
   try {
     const full = await writeWhatFits(node, group);
@@ -164,7 +163,7 @@ async function write(node: Node, group: Group): Promise<void> {
 }
 
 /** Writes what the lease has room for, and returns the rest. Each put is settled as soon as its key's revision is known. */
-async function writeWhatFits(node: Node, group: Group): Promise<readonly Put[]> {
+async function writeWhatFits(node: LeaseContext, group: Group): Promise<readonly Put[]> {
   const { id, puts } = group;
   const keys = [...puts.map(({ register }) => register), leasePrefix + id];
   const became = new Map(keys.map((key) => [key, Promise.withResolvers<Became | undefined>()]));
@@ -233,7 +232,7 @@ function sharedLease(current: Current | undefined, id: string): Lease {
 }
 
 /** If a lease is full, drops the keys that were deleted or overwritten since they were attached. */
-async function forgetOthers(node: Node, id: string, deadline: number): Promise<void> {
+async function forgetOthers(node: LeaseContext, id: string, deadline: number): Promise<void> {
   const register = leasePrefix + id;
   const current = await node.replica().read(register, deadline);
   if (current === undefined) return;

@@ -2,21 +2,20 @@ import { type Moment, type Rejection, decodeState, inexactNumber } from "@quorat
 import type { Current } from "@quorate/replica";
 import { cutText } from "@quorate/protos/contract";
 import { unreachable } from "@quorate/synod";
-import type { NamedAlarm } from "../alarms/alarm-scheduler.ts";
+import { type NamedAlarm, versionIn } from "../transitions/tag.ts";
 import { AlarmsDue, afterDueAlarms } from "../alarms/catch-up.ts";
 import { alarmsInOrder, unlessAlarmDue } from "../transitions/due-alarm.ts";
-import { type Outdated, outdated } from "../transitions/transition-result.ts";
+import { type Outdated, outdated, type Conviction } from "../transitions/transition-result.ts";
 import { type Place, failureOf } from "../transitions/failure-log.ts";
 import { type Step, stepOf } from "../transitions/job.ts";
-import type { HostedMachine } from "../../../../apps/node/src/sandbox/hosted-machines.ts";
-import type { Conviction } from "../../../../apps/node/src/sandbox/runner.ts";
-import { versionIn } from "../transitions/tag.ts";
-import { transitionCommand } from "../assembly/commands.ts";
+import type { HostedMachine } from "../transitions/hosted-machine.ts";
+import { transitionCommand } from "../transitions/commands.ts";
 import { ServiceError } from "../base/error.ts";
 import { lossyPart } from "../base/json-text.ts";
 import { type Deletable, checkSize, checkText, deleteRegister, readRegister, shown } from "../kv/kv.ts";
 import { momentAt } from "../base/agreed-time.ts";
-import { type Node, keyBytesMax } from "../assembly/services.ts";
+import { keyBytesMax } from "../base/context.ts";
+import type { MachineContext } from "../transitions/context.ts";
 
 const nameBytesMax = 512;
 
@@ -52,7 +51,7 @@ export interface Prepared {
 }
 
 /** Runs one transition of one instance, after its due alarms. */
-export async function execute(node: Node, execution: Execution, deadline: number): Promise<Executed> {
+export async function execute(node: MachineContext, execution: Execution, deadline: number): Promise<Executed> {
   const { machine, register, place, step } = await prepare(node, execution, deadline);
   return await afterDueAlarms(node, deadline, async (dueByOf) => {
     const dueBy = dueByOf(register);
@@ -67,7 +66,7 @@ export async function execute(node: Node, execution: Execution, deadline: number
 
 /** The alarms of an instance, earliest first. */
 export async function pendingAlarms(
-  node: Node,
+  node: MachineContext,
   machine: string,
   id: string,
   deadline: number,
@@ -78,7 +77,7 @@ export async function pendingAlarms(
 
 /** Checks everything about a transition that can be known before its state is. Throws what its caller is to hear. */
 export async function prepare(
-  node: Node,
+  node: MachineContext,
   { machine: name, id, transition, input, moment }: Execution,
   deadline: number,
 ): Promise<Prepared> {
@@ -104,7 +103,7 @@ export async function prepare(
         machine,
         register,
         place,
-        step: stepOf(transition, check.input, moment ?? (await momentAt(node, deadline)), node.caller?.actor),
+        step: stepOf(transition, check.input, moment ?? (await momentAt(node, deadline)), node.caller.actor),
       };
     default:
       return unreachable(check);
@@ -112,7 +111,11 @@ export async function prepare(
 }
 
 /** A refusal is the machine's answer; a mistake is nobody's, and its author finds what it takes in the log. */
-export function rejected(node: Node, place: Place, rejection: Rejection | Conviction | Outdated): ServiceError {
+export function rejected(
+  node: MachineContext,
+  place: Place,
+  rejection: Rejection | Conviction | Outdated,
+): ServiceError {
   if ("isOutdated" in rejection) {
     const detail = `${rejection.message}; start it with the newer file, or use another node`;
     return new ServiceError("MACHINE_OUTDATED", detail, { machine: place.machine });
@@ -134,7 +137,12 @@ function tooBusy(): ServiceError {
 }
 
 /** Reads the state of one machine; the initial one if nothing was executed yet. */
-export async function readState(node: Node, name: string, id: string, deadline: number): Promise<MachineState> {
+export async function readState(
+  node: MachineContext,
+  name: string,
+  id: string,
+  deadline: number,
+): Promise<MachineState> {
   const machine = machineNamed(node, name);
   const register = registerOf(machine, id);
   const current = await readRegister(node, register, deadline);
@@ -144,7 +152,7 @@ export async function readState(node: Node, name: string, id: string, deadline: 
 
 /** What is stored of an instance, made a state of the present version where an earlier one wrote it (R30). */
 export async function presentPayload(
-  node: Node,
+  node: MachineContext,
   machine: HostedMachine,
   id: string,
   current: Pick<Current, "payload" | "tag"> | undefined,
@@ -163,7 +171,7 @@ export async function presentPayload(
 
 /** Deletes the state of one machine, if it is as expected, else fails with the refusal. Answers how many were there. */
 export function deleteState(
-  node: Node,
+  node: MachineContext,
   name: string,
   id: string,
   expected: Deletable,
@@ -174,7 +182,7 @@ export function deleteState(
 }
 
 /** Reads an input from its JSON text; an empty one means none. Throws INVALID_ARGUMENT, or VALUE_TOO_LARGE. */
-export function parseInput(node: Node, text: string): unknown {
+export function parseInput(node: MachineContext, text: string): unknown {
   if (text === "") return undefined;
   checkSize("input", Buffer.byteLength(text), node.valueBytesMax);
   return parseJson("input", text);
@@ -201,7 +209,7 @@ export function parseJson(what: string, text: string): unknown {
 }
 
 /** Throws UNKNOWN_MACHINE, and says which there are. */
-export function machineNamed(node: Node, name: string): HostedMachine {
+export function machineNamed(node: MachineContext, name: string): HostedMachine {
   checkText("machine", name, nameBytesMax);
   const machine = node.machines.get(name);
   if (machine !== undefined) return machine;

@@ -4,14 +4,15 @@ import { alarmsIn, setBy } from "../transitions/tag.ts";
 import { ServiceError } from "../base/error.ts";
 import { checkText, checkedValue } from "../kv/kv.ts";
 import { parseJson } from "./execute.ts";
-import { type Node, keyBytesMax } from "../assembly/services.ts";
+import { keyBytesMax } from "../base/context.ts";
+import type { MachineContext } from "../transitions/context.ts";
 
 /**
  * Gives an instance of a machine a state that a backup has. The machine need not run here. Alarms come with it: one that was due
  * meanwhile rings.
  */
 export async function putState(
-  node: Node,
+  node: MachineContext,
   { machine, id, state, tag, revision, absent }: PutStateRequestReceived,
   deadline: number,
 ): Promise<{ readonly revision: string; readonly version: number }> {
@@ -20,7 +21,7 @@ export async function putState(
   parseJson("state", Buffer.from(state).toString());
   if (tag !== undefined) checkTag(tag);
   // Whoever is no administrator sets them with no more, and no longer, than his own rights (R27).
-  const { actor, rights } = node.caller ?? {};
+  const { actor, rights } = node.caller;
   const kept = tag === undefined || actor === undefined || rights?.isAdministrator === true ? tag : setBy(tag, actor);
   const payload = checkedValue(node, state);
   const change: Change<string | undefined> = (current) => {

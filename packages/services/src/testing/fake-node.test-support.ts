@@ -1,4 +1,3 @@
-import type { HostFacts } from "@quorate/client";
 import type { AnyMachine } from "@quorate/machine";
 import { type Configuration, type Link, type Member, type NodeId, formed } from "@quorate/membership";
 import {
@@ -21,20 +20,13 @@ import {
   keyAfter,
 } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
-import { pino } from "pino";
 import { Access } from "../auth/access.ts";
 import { accessRegister } from "../auth/content.ts";
-import { AlarmScheduler } from "../alarms/alarm-scheduler.ts";
-import { LeaseExpiry } from "../leases/expiry.ts";
-import { FailureLog } from "../transitions/failure-log.ts";
 import { travellingMachines } from "../transitions/inline.test-support.ts";
-import { processClock } from "../../../../apps/node/src/base/clock.ts";
-import { ByteBudget } from "../base/byte-budget.ts";
 import { FakeWatches } from "./fake-watch.test-support.ts";
-import { InFlight } from "../base/in-flight.ts";
-import type { Node } from "../assembly/services.ts";
-import { DeadlineTimer } from "../base/deadline-timer.ts";
-import { Watchers } from "../watch/watchers.ts";
+import type { HostReport } from "../cluster/host.ts";
+import { type RequestContext, createServices } from "../assembly/services.ts";
+import { realClock, realRandom, silentLog } from "./platform.test-support.ts";
 
 /** A member for tests; everything about it follows from its name. */
 export function memberNamed(name: string, store = `store-${name}`): Member {
@@ -213,7 +205,7 @@ export class FakeReplica implements Replica {
 }
 
 /** A machine that is good enough. */
-export const hostFacts: HostFacts = {
+export const hostFacts: HostReport = {
   directory: "/data",
   syncUs: 800,
   syncUsMax: 2_000,
@@ -226,41 +218,30 @@ export const hostFacts: HostFacts = {
   memoryBytesNeeded: 128 * 1024 ** 2,
 };
 
-/** What of a node a test has in its own way; its machines run inside the test. */
-export type NodeChanges = Partial<Omit<Node, "machines">> & { readonly machines?: ReadonlyMap<string, AnyMachine> };
+/** The options and parts of a node that a test replaces. Its machines run in the test process. */
+export type NodeChanges = Partial<Omit<RequestContext, "machines">> & {
+  readonly machines?: ReadonlyMap<string, AnyMachine>;
+};
 
-/** A node around a fake replica. */
-export function fakeNode(replica: Replica, { machines, ...changes }: NodeChanges = {}): Node {
-  const log = pino({ level: "silent" });
-  const leaseExpiry = new LeaseExpiry(processClock);
-  if (replica instanceof FakeReplica) {
-    replica.attention = { prefix: "time/", stored: (key, current) => leaseExpiry.stored(key, current) };
-  }
-  const read = async (deadline: number): Promise<Current | undefined> => replica.read(accessRegister, deadline);
-  const access = new Access({ clock: processClock, log, read, isMember: () => true, askMs: 2_000 });
-  // It has just been heard that there are no users.
-  access.heardOf(undefined, processClock.now());
-  return {
-    access,
+/** The services around a replica, without background work, for a caller without credentials. */
+export function fakeNode(replica: Replica, { machines, ...changes }: NodeChanges = {}): RequestContext {
+  const services = createServices({
     name: "n1",
-    version: "0.0.0",
-    insecure: false,
-    replica: () => replica,
-    clock: processClock,
-    deadlines: new DeadlineTimer(processClock),
+    clock: realClock,
+    random: realRandom,
+    log: silentLog,
     machines: travellingMachines([...(machines?.values() ?? [])]),
     requestTimeoutMs: 2_000,
     reconfigTimeoutMs: 2_000,
     valueBytesMax: 1024,
-    inFlight: new InFlight(),
-    arriving: new ByteBudget(processClock, { bytesMax: 2 ** 26, waitingMax: 1_000 }),
-    answering: new ByteBudget(processClock, { bytesMax: 2 ** 26, waitingMax: 1_000 }),
-    watchers: new Watchers(),
-    leaseExpiry,
-    alarms: new AlarmScheduler(processClock),
-    failureLog: new FailureLog(log),
-    around: { host: async () => hostFacts, unreached: () => [], certificates: () => [] },
-    log,
-    ...changes,
-  };
+    host: { host: async () => hostFacts, unreached: () => [], certificates: () => [] },
+  });
+  const { leaseExpiry, log } = services;
+  if (replica instanceof FakeReplica) {
+    replica.attention = { prefix: "time/", stored: (key, current) => leaseExpiry.stored(key, current) };
+  }
+  const read = async (deadline: number): Promise<Current | undefined> => replica.read(accessRegister, deadline);
+  const access = changes.access ?? new Access({ clock: realClock, log, read, isMember: () => true, askMs: 2_000 });
+  if (changes.access === undefined) access.heardOf(undefined, realClock.now());
+  return { ...services, replica: () => replica, access, caller: access.anonymous, ...changes };
 }

@@ -1,7 +1,6 @@
 import { type Change, type Current, Unready } from "@quorate/replica";
 import type { Ran } from "./transition-result.ts";
-import { alarmsIn } from "./tag.ts";
-import type { NamedAlarm } from "../alarms/alarm-scheduler.ts";
+import { alarmsIn, type NamedAlarm } from "./tag.ts";
 
 // Holds a transition back while its instance has an alarm that is due (R24). Pure.
 

@@ -1,8 +1,7 @@
 import type { AlarmChanges } from "@quorate/machine";
 import { type Change, type Current, type Decision, Unready } from "@quorate/replica";
 import { type Step, authorOf, nameOf } from "./job.ts";
-import { type Ran, outdated } from "./transition-result.ts";
-import type { Ruling, Start } from "../../../../apps/node/src/sandbox/runner.ts";
+import { type Ran, outdated, type Ruling, type Start } from "./transition-result.ts";
 import { versionIn, withAlarms } from "./tag.ts";
 
 /** Runs transitions one after the other, the first on `state`; answers for as many as there was time for. */

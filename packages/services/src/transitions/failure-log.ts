@@ -1,5 +1,6 @@
 import type { Rejection } from "@quorate/machine";
-import type { Logger } from "../../../../apps/node/src/base/log.ts";
+import type { Clock } from "@quorate/replica";
+import type { Logger } from "../base/context.ts";
 
 /** A mistake is logged again after this long at the earliest. */
 const silenceMs = 60_000;
@@ -19,12 +20,14 @@ export function failureOf({ machine, transition }: Place, message: string): stri
 
 /** Tells the log what is wrong with the code of machines: each thing once, however often it happens. */
 export class FailureLog {
+  readonly #clock: Clock;
   readonly #log: Logger;
   /** When each mistake was said. */
   readonly #said = new Map<string, number>();
   readonly #throwing = new Set<string>();
 
-  constructor(log: Logger) {
+  constructor(clock: Clock, log: Logger) {
+    this.#clock = clock;
     this.#log = log;
   }
 
@@ -42,7 +45,7 @@ export class FailureLog {
   }
 
   #mistake(facts: object, message: string): void {
-    const now = performance.now();
+    const now = this.#clock.now();
     if (now - (this.#said.get(message) ?? -silenceMs) < silenceMs) return;
     this.#said.delete(message);
     this.#said.set(message, now);

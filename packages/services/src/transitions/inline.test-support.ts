@@ -1,6 +1,6 @@
 import type { AnyMachine } from "@quorate/machine";
 import { inlineChange, inlineMachines } from "./inline.ts";
-import type { Machines } from "../../../../apps/node/src/sandbox/hosted-machines.ts";
+import type { Machines } from "./hosted-machine.ts";
 
 /** Machines whose code runs in the test itself, and travels as that of files does. */
 export function travellingMachines(definitions: readonly AnyMachine[]): Machines {

@@ -4,7 +4,7 @@ import { alarmsOf, decisionOf } from "./evaluation.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { type Ran, outdated } from "./transition-result.ts";
 import { type Step, checkedText, factsOf, momentOf, authorOf, nameOf } from "./job.ts";
-import type { HostedMachine, Machines } from "../../../../apps/node/src/sandbox/hosted-machines.ts";
+import type { HostedMachine, Machines } from "./hosted-machine.ts";
 import { versionIn, withAlarms } from "./tag.ts";
 
 /**

@@ -96,3 +96,8 @@ function tagOf(version: number, alarms: Readonly<Record<string, PendingAlarm>>):
   const tag: Tag = { ...(version === 1 ? {} : { version }), ...(isQuiet ? {} : { alarms }) };
   return JSON.stringify(tag);
 }
+
+/** An alarm with the name that its machine gave it. */
+export interface NamedAlarm extends PendingAlarm {
+  readonly name: string;
+}

@@ -15,7 +15,7 @@ import {
   registerOf,
   rejected,
 } from "../machines/execute.ts";
-import type { Node } from "../assembly/services.ts";
+import type { MachineContext } from "../transitions/context.ts";
 
 /** The most comparisons, and operations of each list. */
 const partsMax = 128;
@@ -50,7 +50,7 @@ export interface Made {
 export type Refusal = () => ServiceError;
 
 /** Checks all that can be known before anything is read. Throws what the caller is to hear. */
-export async function planOf(node: Node, txn: Txn<TxnStep>, deadline: number): Promise<Plan> {
+export async function planOf(node: MachineContext, txn: Txn<TxnStep>, deadline: number): Promise<Plan> {
   const lists = [["compare", txn.compare] as const, ["then", txn.success] as const, ["else", txn.failure] as const];
   for (const [name, parts] of lists) {
     if (parts.length <= partsMax) continue;
@@ -65,7 +65,7 @@ export async function planOf(node: Node, txn: Txn<TxnStep>, deadline: number): P
   return { compare, success, failure };
 }
 
-function comparisonOf(node: Node, { key, machine, id, result, target }: TxnComparison): Comparison {
+function comparisonOf(node: MachineContext, { key, machine, id, result, target }: TxnComparison): Comparison {
   if ((key === "") === (machine === "" && id === "")) {
     throw invalid("compare", "a comparison names either a key, or a machine and its id");
   }
@@ -106,7 +106,7 @@ const relations = {
 };
 
 async function operationOf(
-  node: Node,
+  node: MachineContext,
   step: TxnStep | undefined,
   deadline: number,
   isPreview: boolean,
@@ -179,7 +179,11 @@ function momentIn(text: string): Moment {
   return { now: Number(now), seed: Number(seed) };
 }
 
-function transitionOf(node: Node, { machine, register, place, step }: Prepared, isPreview: boolean): Operation {
+function transitionOf(
+  node: MachineContext,
+  { machine, register, place, step }: Prepared,
+  isPreview: boolean,
+): Operation {
   const change = machine.change(place.id, step);
   const moment = isPreview ? momentOf(step) : undefined;
   const seen = moment === undefined ? {} : { moment: textOf(moment) };

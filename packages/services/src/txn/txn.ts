@@ -4,8 +4,8 @@ import { type DueBy, afterDueAlarms, checkAlarms } from "../alarms/catch-up.ts";
 import { smallBytes } from "../base/byte-budget.ts";
 import { ServiceError } from "../base/error.ts";
 import { readRegister } from "../kv/kv.ts";
-import type { Node } from "../assembly/services.ts";
 import { type Plan, type Refusal, planOf } from "./plan.ts";
+import type { MachineContext } from "../transitions/context.ts";
 
 /** The most bytes that the operations may answer: others than our own clients take no message above 4 MiB. */
 const answerBytesMax = 3 * 1024 * 1024;
@@ -26,14 +26,19 @@ export interface Recorder {
  * Atomically runs one of two lists of operations, chosen by the comparisons (R23). All input is validated before
  * anything is read, and if one operation is rejected none is applied.
  */
-export async function transact(node: Node, txn: Txn<TxnStep>, deadline: number): Promise<Answer> {
+export async function transact(node: MachineContext, txn: Txn<TxnStep>, deadline: number): Promise<Answer> {
   const plan = await planOf(node, txn, deadline);
   const isReading = txn.preview || ![...plan.success, ...plan.failure].some(({ mayChange }) => mayChange);
   return answerOf(await run(node, plan, isReading, deadline));
 }
 
 /** Runs a validated transaction through a recorder. */
-export async function transactRecorded(node: Node, plan: Plan, recorder: Recorder, deadline: number): Promise<Answer> {
+export async function transactRecorded(
+  node: MachineContext,
+  plan: Plan,
+  recorder: Recorder,
+  deadline: number,
+): Promise<Answer> {
   return answerOf(await run(node, plan, false, deadline, recorder));
 }
 
@@ -45,7 +50,7 @@ export function answerOf(outcome: Answer | Refusal): Answer {
 
 /** A transaction that may write, and its preview, see every instance after its due alarms (R24). */
 function run(
-  node: Node,
+  node: MachineContext,
   plan: Plan,
   isReading: boolean,
   deadline: number,
@@ -57,7 +62,7 @@ function run(
 }
 
 async function attempt(
-  node: Node,
+  node: MachineContext,
   plan: Plan,
   isReading: boolean,
   deadline: number,
@@ -89,7 +94,11 @@ async function attempt(
  * the time. Undefined if they change too often, or if it does not show: what is absent twice may have been there in between,
  * so that only one such register can be looked at between the others.
  */
-async function readTogether(node: Node, registers: readonly string[], deadline: number): Promise<Contents | undefined> {
+async function readTogether(
+  node: MachineContext,
+  registers: readonly string[],
+  deadline: number,
+): Promise<Contents | undefined> {
   const read = async (some: readonly string[]): Promise<Contents> =>
     new Map(await Promise.all(some.map(async (one) => [one, await readRegister(node, one, deadline)] as const)));
   let before = await read(registers);

@@ -1,6 +1,11 @@
-import type { Node } from "../assembly/services.ts";
-import { type WatchNotification, type WatchRequest, type Subscription, beginWatch } from "./watch.ts";
-import { type Caller, hashOf } from "../auth/caller.ts";
+import {
+  type WatchNotification,
+  type WatchRequest,
+  type Subscription,
+  beginWatch,
+  type WatchContext,
+} from "./watch.ts";
+import { type Caller, hashOf, system } from "../auth/caller.ts";
 import { keyPermission, machinePermission, rangePermission } from "../auth/required-permissions.ts";
 import { type RequiredPermission, allRights } from "../auth/rights.ts";
 
@@ -11,12 +16,12 @@ const anew = "anew";
 const markSign = "~";
 
 /** A watch for whoever calls: it tells what its caller may read now, and ends when that is nothing. */
-export function watchFor(node: Node, request: WatchRequest): Subscription {
-  return node.caller === undefined ? beginWatch(node, request) : new BoundWatch(node, node.caller, request);
+export function watchFor(node: WatchContext, request: WatchRequest): Subscription {
+  return node.caller === system ? beginWatch(node, request) : new BoundWatch(node, node.caller, request);
 }
 
 class BoundWatch implements Subscription {
-  readonly #node: Node;
+  readonly #node: WatchContext;
   readonly #caller: Caller;
   readonly #request: WatchRequest;
   readonly #leave: () => void;
@@ -29,7 +34,7 @@ class BoundWatch implements Subscription {
   #isAsked = false;
   #isClosed = false;
 
-  constructor(node: Node, caller: Caller, request: WatchRequest) {
+  constructor(node: WatchContext, caller: Caller, request: WatchRequest) {
     this.#node = node;
     this.#caller = caller;
     this.#request = request;

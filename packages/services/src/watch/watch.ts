@@ -1,10 +1,17 @@
 import { decodeState } from "@quorate/machine";
 import { type KeyRange, type WatchEvent, keyAfter, withPrefix } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
-import type { HostedMachine } from "../../../../apps/node/src/sandbox/hosted-machines.ts";
+import type { HostedMachine } from "../transitions/hosted-machine.ts";
 import { checkText } from "../kv/kv.ts";
 import { machineNamed, presentPayload } from "../machines/execute.ts";
-import { type Node, keyBytesMax } from "../assembly/services.ts";
+import { keyBytesMax } from "../base/context.ts";
+import type { MachineContext } from "../transitions/context.ts";
+import type { Watchers } from "./watchers.ts";
+
+/** The dependencies of watches. */
+export interface WatchContext extends MachineContext {
+  readonly watchers: Watchers;
+}
 
 /** What somebody wants to be told of. */
 export interface WatchRequest {
@@ -42,7 +49,7 @@ export interface Subscription {
 }
 
 /** Begins to watch: the one place that makes keys and states of registers. Throws if it cannot. */
-export function beginWatch(node: Node, request: WatchRequest): Subscription {
+export function beginWatch(node: WatchContext, request: WatchRequest): Subscription {
   const machine = request.machine === undefined ? undefined : machineNamed(node, request.machine);
   const room = machine === undefined ? "kv/" : `machine/${machine.name}/`;
   const range = rangeOf(room, request, machine === undefined ? "key" : "id");
@@ -88,14 +95,19 @@ function rangeOf(room: string, { name, prefix }: WatchRequest, what: "key" | "id
 }
 
 /** The event with the state as any reader of the instance sees it. */
-async function withState(node: Node, machine: HostedMachine, room: string, event: WatchEvent): Promise<WatchEvent> {
+async function withState(
+  node: WatchContext,
+  machine: HostedMachine,
+  room: string,
+  event: WatchEvent,
+): Promise<WatchEvent> {
   if (event.kind !== "put") return event;
   const payload = await presentPayload(node, machine, event.key.slice(room.length), event.current);
   const state = Buffer.from(JSON.stringify(decodeState(machine, payload)));
   return { ...event, current: { ...event.current, payload: state } };
 }
 
-function told(event: WatchEvent, room: string, keysOnly: boolean, watchers: Node["watchers"]): WatchNotification {
+function told(event: WatchEvent, room: string, keysOnly: boolean, watchers: Watchers): WatchNotification {
   switch (event.kind) {
     case "put": {
       watchers.events++;

@@ -2,7 +2,7 @@ import type { ListOptions, ListedEntry, ListedState } from "@quorate/client";
 import { valueInJson } from "../../base/json-value.ts";
 import { writeEntry } from "../entry.ts";
 import { ExitCode } from "../../base/exit-code.ts";
-import { isQuorateError } from "../failure.ts";
+import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { valueAsJson, writeJson, writeRows } from "../output.ts";
 import type { Shell, Sink } from "../shell.ts";
 import type { Session } from "../command.ts";

@@ -2,7 +2,7 @@ import type { Client, PendingAlarm } from "@quorate/client";
 import type { Command } from "commander";
 import { countArgument, orderArgument } from "../arguments.ts";
 import { writeJson, writeRows } from "../output.ts";
-import { isQuorateError } from "../failure.ts";
+import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { type IdempotencyFlag, idempotencyOption } from "../idempotency-flag.ts";
 import type { Shell } from "../shell.ts";
 import { READ, checkPrefix, run, type Session, verb, WRITE } from "../command.ts";

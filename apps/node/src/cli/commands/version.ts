@@ -1,15 +1,8 @@
-import { readFileSync } from "node:fs";
 import type { Command } from "commander";
+import { packageVersion } from "../../base/version.ts";
 import { writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
 import { common, READ, verb } from "../command.ts";
-
-/** The version of this package. */
-export function packageVersion(): string {
-  const text = readFileSync(new URL("../../../package.json", import.meta.url), "utf8");
-  const { version } = JSON.parse(text) as { readonly version: string };
-  return version;
-}
 
 /** `quorate version`: the version of this program; asks no node. */
 export function versionCommand(shell: Shell): Command {

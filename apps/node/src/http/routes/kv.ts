@@ -2,13 +2,13 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { type Expiry, putWithLease } from "@quorate/services/leases/put";
 import { ServiceError } from "@quorate/services/base/error";
 import { type Condition, type Written, deleteKey, getKey, putKey, putKeyIf } from "@quorate/services/kv/kv";
-import type { Node } from "@quorate/services/assembly/services";
 import { nodeFor } from "@quorate/services/api/view";
 import { type Precondition, putWithLeaseOnce, stepOnceIf } from "@quorate/services/idempotency/idempotency";
 import { bodyOf, idempotencyKeyOf, operate } from "../adapter.ts";
 import { conditionOf, entityTag } from "../etag.ts";
 import { allIn, durationIn, parametersOf } from "../query.ts";
 import { keyOf } from "../target.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 const prefix = "/v1/kv/";
 
@@ -20,7 +20,7 @@ interface Put {
 }
 
 /** `GET`, `HEAD`, `PUT` and `DELETE /v1/kv/{key}`: raw values, revisions as entity tags. */
-export function keyValueRoutes(server: FastifyInstance, node: Node): void {
+export function keyValueRoutes(server: FastifyInstance, node: RequestContext): void {
   const bodyLimit = node.valueBytesMax;
   server.get(`${prefix}*`, (request, reply) => operate(node, reply, (deadline) => get(node, request, reply, deadline)));
   server.put(`${prefix}*`, { bodyLimit }, (request, reply) =>
@@ -31,7 +31,12 @@ export function keyValueRoutes(server: FastifyInstance, node: Node): void {
   );
 }
 
-async function get(node: Node, request: FastifyRequest, reply: FastifyReply, deadline: number): Promise<FastifyReply> {
+async function get(
+  node: RequestContext,
+  request: FastifyRequest,
+  reply: FastifyReply,
+  deadline: number,
+): Promise<FastifyReply> {
   const key = keyOf(request);
   const { "if-match": ifMatch, "if-none-match": ifNoneMatch } = request.headers;
   const wanted = conditionOf({ "if-match": ifMatch });
@@ -49,7 +54,12 @@ async function get(node: Node, request: FastifyRequest, reply: FastifyReply, dea
   return reply.send(Buffer.from(current.payload));
 }
 
-async function put(node: Node, request: FastifyRequest, reply: FastifyReply, deadline: number): Promise<FastifyReply> {
+async function put(
+  node: RequestContext,
+  request: FastifyRequest,
+  reply: FastifyReply,
+  deadline: number,
+): Promise<FastifyReply> {
   const key = keyOf(request);
   const condition = preconditionOf(request);
   const value = bodyOf(request);
@@ -79,7 +89,7 @@ async function put(node: Node, request: FastifyRequest, reply: FastifyReply, dea
 }
 
 async function putAs(
-  node: Node,
+  node: RequestContext,
   { key, value, condition, life }: Put,
   deadline: number,
 ): Promise<Pick<Written, "revision" | "created">> {
@@ -101,7 +111,7 @@ function lifeOf(request: FastifyRequest): Expiry | undefined {
 }
 
 async function remove(
-  node: Node,
+  node: RequestContext,
   request: FastifyRequest,
   reply: FastifyReply,
   deadline: number,

@@ -1,16 +1,16 @@
 import type { Socket } from "node:net";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import * as v from "valibot";
 import { nodeFor } from "@quorate/services/api/view";
 import type { Lease } from "@quorate/services/leases/content";
 import { grantLease, listLeases, readLease, renewLease, revokeLease, showLease } from "@quorate/services/leases/lease";
 import { acquireOrLeave, checkLock, holderOf, releaseLock } from "@quorate/services/leases/lock";
 import { ServiceError } from "@quorate/services/base/error";
 import { parseJson } from "@quorate/services/machines/execute";
-import type { Node } from "@quorate/services/assembly/services";
 import { bodyOf, operate } from "../adapter.ts";
 import { parametersOf } from "../query.ts";
 import { textOf } from "./machines.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
+import * as v from "valibot";
 
 const bodyLimit = 64 * 1024;
 /** The longest that a request waits for a lock. */
@@ -39,7 +39,7 @@ interface Named {
 }
 
 /** `/v1/leases` and `/v1/locks/{name}`. */
-export function leaseRoutes(server: FastifyInstance, node: Node): void {
+export function leaseRoutes(server: FastifyInstance, node: RequestContext): void {
   server.post("/v1/leases", { bodyLimit }, (request, reply) =>
     operate(node, reply, async (deadline) => {
       const { ttlMs } = bodyIn(request, grantBody, '{"ttlMs":10000}');
@@ -97,7 +97,11 @@ export function leaseRoutes(server: FastifyInstance, node: Node): void {
 }
 
 /** Waits for a lock as long as the client does, with the client's lease or a new one. */
-async function acquire(node: Node, request: FastifyRequest<Named>, reply: FastifyReply): Promise<FastifyReply> {
+async function acquire(
+  node: RequestContext,
+  request: FastifyRequest<Named>,
+  reply: FastifyReply,
+): Promise<FastifyReply> {
   const given = bodyIn(request, acquireBody, '{"ttlMs":10000,"waitMs":5000}');
   const { ttlMs = ttlMsDefault, waitMs = 0, value = "" } = given;
   const { name } = request.params;

@@ -1,13 +1,14 @@
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import { valueInJson } from "../../base/json-value.ts";
-import { type PageQuery, listKeys, listStates, readKeys } from "@quorate/services/kv/list";
-import type { Node } from "@quorate/services/assembly/services";
+import { type PageQuery, listKeys, readKeys } from "@quorate/services/kv/list";
+import { listStates } from "@quorate/services/machines/list-states";
 import { nodeFor } from "@quorate/services/api/view";
 import { operate } from "../adapter.ts";
 import { allIn, countIn, isTrueIn, keysOnlyIn, parametersOf } from "../query.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** `GET /v1/kv?prefix=` and `GET /v1/machines/{machine}?prefix=`: a page of a list each. */
-export function listRoutes(server: FastifyInstance, node: Node): void {
+export function listRoutes(server: FastifyInstance, node: RequestContext): void {
   server.get("/v1/kv", (request, reply) =>
     operate(node, reply, async (deadline) => {
       const [keys, query] = [allIn(request, "key"), { ...pageIn(request), keysOnly: keysOnlyIn(request) }];

@@ -3,6 +3,7 @@ import { pino } from "pino";
 import { describe, expect, it } from "vitest";
 import { FailureLog } from "@quorate/services/transitions/failure-log";
 import { exact, rest } from "../rest.test-support.ts";
+import { realClock } from "@quorate/services/testing/platform.test-support";
 
 /** Answers its input, whatever JSON it is. */
 const echo = defineMachine({
@@ -135,7 +136,7 @@ describe("a machine over HTTP", () => {
     });
     const lines: string[] = [];
     const log = pino({}, { write: (line) => lines.push(line) });
-    const { ask } = rest({ machines: new Map([[shop.name, shop]]), failureLog: new FailureLog(log) });
+    const { ask } = rest({ machines: new Map([[shop.name, shop]]), failureLog: new FailureLog(realClock, log) });
     const run = (transition: string) => ask("POST", "/v1/machines/shop/a/execute", execute({ transition }));
     const refused = await run("buy");
     expect(refused).toMatchObject(exact(422, "REJECTED_BY_TRANSITION"));

@@ -1,13 +1,13 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import * as v from "valibot";
 import { nodeFor } from "@quorate/services/api/view";
 import { ServiceError } from "@quorate/services/base/error";
 import { deleteState, execute, parseJson, pendingAlarms, readState } from "@quorate/services/machines/execute";
-import type { Node } from "@quorate/services/assembly/services";
 import { stepOnce, stepOnceIf } from "@quorate/services/idempotency/idempotency";
 import { bodyOf, idempotencyKeyOf, operate } from "../adapter.ts";
 import { entityTag } from "../etag.ts";
 import { deletePreconditionOf } from "./kv.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
+import * as v from "valibot";
 
 interface Address {
   readonly machine: string;
@@ -25,7 +25,7 @@ const executeBody = v.strictObject(
 );
 
 /** `POST /v1/machines/{machine}/{id}/execute`, `GET` and `DELETE /v1/machines/{machine}/{id}`. */
-export function machineRoutes(server: FastifyInstance, node: Node): void {
+export function machineRoutes(server: FastifyInstance, node: RequestContext): void {
   server.get<{ Params: Address }>("/v1/machines/:machine/:id", (request, reply) =>
     operate(node, reply, async (deadline) => {
       const { state, revision, version } = await readState(node, request.params.machine, request.params.id, deadline);

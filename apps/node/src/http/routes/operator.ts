@@ -2,9 +2,10 @@ import type { Member } from "@quorate/membership";
 import type { FastifyInstance } from "fastify";
 import type { Metrics } from "../../telemetry/metrics.ts";
 import { ServiceError } from "@quorate/services/base/error";
-import { type Node, headerOf, knownMembership } from "@quorate/services/assembly/services";
+import { headerOf, knownMembership } from "@quorate/services/cluster/header";
 import { checkReady, checkWhole, readyMsMax, statusOf } from "@quorate/services/cluster/status";
 import { operate } from "../adapter.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** What the operator's pages need beside the node. */
 export interface OperatorOptions {
@@ -14,7 +15,7 @@ export interface OperatorOptions {
 }
 
 /** `/v1/members`, `/v1/status`, `/livez`, `/readyz`, `/healthz` and `/metrics`. */
-export function operatorRoutes(server: FastifyInstance, node: Node, options: OperatorOptions): void {
+export function operatorRoutes(server: FastifyInstance, node: RequestContext, options: OperatorOptions): void {
   server.get("/livez", (_, reply) => reply.type("application/json").send('{"status":"alive"}'));
   const probe = (path: string, check: typeof checkReady, answer: string): void => {
     server.get(path, (_, reply) =>

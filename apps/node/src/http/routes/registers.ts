@@ -1,13 +1,13 @@
 import type { FastifyInstance, FastifyRequest } from "fastify";
-import type { Node } from "@quorate/services/assembly/services";
 import { type RegistersRequest, listRegisters } from "@quorate/services/cluster/registers";
 import { operate } from "../adapter.ts";
 import { countIn, parametersOf } from "../query.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 const limitDefault = 100;
 
 /** `GET /v1/registers?prefix=&after=&limit=`: what this node's store holds. */
-export function registerRoutes(server: FastifyInstance, node: Node): void {
+export function registerRoutes(server: FastifyInstance, node: RequestContext): void {
   server.get("/v1/registers", (request, reply) =>
     operate(node, reply, async () => {
       const page = await listRegisters(node, requestOf(request));

@@ -5,14 +5,14 @@ import { nodeFor } from "@quorate/services/api/view";
 import { transactOnce } from "@quorate/services/idempotency/idempotency";
 import { ServiceError } from "@quorate/services/base/error";
 import { parseJson } from "@quorate/services/machines/execute";
-import type { Node } from "@quorate/services/assembly/services";
 import { transact } from "@quorate/services/txn/txn";
 import { txnResultInJson } from "../../base/txn-json.ts";
 import { bodyOf, idempotencyKeyOf, operate } from "../adapter.ts";
 import { textOf } from "./machines.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** `POST /v1/txn`: `{ compare, then, else }`, done at one instant. */
-export function txnRoute(server: FastifyInstance, node: Node): void {
+export function txnRoute(server: FastifyInstance, node: RequestContext): void {
   server.post("/v1/txn", { bodyLimit: node.valueBytesMax }, (request, reply) =>
     operate(node, reply, async (deadline) => {
       const txn = txnIn(parseJson("body", textOf(bodyOf(request))));

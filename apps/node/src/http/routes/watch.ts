@@ -4,10 +4,10 @@ import { valueInJson } from "../../base/json-value.ts";
 import { nodeFor } from "@quorate/services/api/view";
 import { watchFor } from "@quorate/services/watch/authorized-watch";
 import { ServiceError, type ErrorReason } from "@quorate/services/base/error";
-import type { Node } from "@quorate/services/assembly/services";
 import type { WatchNotification, WatchRequest, Subscription } from "@quorate/services/watch/watch";
 import { sendThrown } from "../adapter.ts";
 import { keysOnlyIn, parametersOf } from "../query.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** Whoever has heard nothing for so long hears that the stream lives. */
 const heartbeatMs = 3_000;
@@ -25,7 +25,7 @@ const passing: ReadonlySet<ErrorReason> = new Set(["NOT_READY", "DRAINING", "NO_
 type Batch = readonly WatchNotification[] | undefined;
 
 /** `GET /v1/watch`: what there is, and then what changes, as Server-Sent Events. */
-export function watchRoutes(server: FastifyInstance, node: Node): void {
+export function watchRoutes(server: FastifyInstance, node: RequestContext): void {
   server.get("/v1/watch", { exposeHeadRoute: false }, async (request, reply) => {
     let watched: Subscription | undefined;
     try {
@@ -63,7 +63,7 @@ function wantedBy(request: FastifyRequest): WatchRequest {
 }
 
 function tell(
-  node: Node,
+  node: RequestContext,
   reply: FastifyReply,
   watched: Subscription,
   first: Promise<Batch>,
@@ -84,7 +84,7 @@ function tell(
 
 /** It is read as its reader takes it, and so is the watch. */
 async function* textOf(
-  node: Node,
+  node: RequestContext,
   watched: Subscription,
   first: Promise<Batch>,
   names: "key" | "id",
@@ -128,14 +128,14 @@ function stateIn(value: Uint8Array): unknown {
 }
 
 /** Browsers give up for good at every status but 200, so what passes is told them by a stream that ends at once. */
-function refuse(node: Node, reply: FastifyReply, error: unknown): FastifyReply {
+function refuse(node: RequestContext, reply: FastifyReply, error: unknown): FastifyReply {
   const isPassing = "reason" in Object(error) && passing.has((error as ServiceError).reason);
   if (!isPassing || reply.request.headers.accept !== eventStream) return sendThrown(node, reply, error);
   return reply.type(eventStream).send(`${begin}: ${(error as ServiceError).reason}\n\n`);
 }
 
 /** Whether the batch comes within this time. Rejects if it does so by then. */
-async function inTime({ clock }: Node, batch: Promise<Batch>, limitMs: number): Promise<boolean> {
+async function inTime({ clock }: RequestContext, batch: Promise<Batch>, limitMs: number): Promise<boolean> {
   let cancel = (): void => {};
   const late = new Promise<false>((resolve) => {
     cancel = clock.after(limitMs, () => resolve(false));

@@ -1,9 +1,9 @@
 import { type Encryption, secure } from "@quorate/client/tls";
 import type { Encrypt } from "@quorate/transport-grpc";
-import type { Node } from "@quorate/services/assembly/services";
 import type { Certificates } from "./certificates.ts";
 import { peerServerName } from "./names.ts";
 import { hasCertificate } from "./settings.ts";
+import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** Speaks as a node, with the certificate that there is for it now. */
 export function encryptWith(certificates: Certificates): Encrypt {
@@ -12,7 +12,7 @@ export function encryptWith(certificates: Certificates): Encrypt {
 }
 
 /** The same for a client in the process of a node. */
-export function encryptionOf(certificates: Certificates, { access }: Pick<Node, "access">): Encryption {
+export function encryptionOf(certificates: Certificates, { access }: Pick<RequestContext, "access">): Encryption {
   return {
     // Users may be enabled at any time.
     get token() {

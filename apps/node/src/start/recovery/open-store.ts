@@ -1,15 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Attention, type Failpoint, type Replica, type ReplicaEvent, openReplica } from "@quorate/replica";
+import { type Failpoint, type Replica, type ReplicaEvent, openReplica } from "@quorate/replica";
 import { StoreError, openLevelStore } from "@quorate/store-level";
 import { ExitCode } from "../../base/exit-code.ts";
-import { accessRegister } from "@quorate/services/auth/content";
 import { keepAgesIn } from "../lease-age-file.ts";
-import { timePrefix } from "@quorate/services/leases/content";
 import { namesIn } from "../../telemetry/slow-log.ts";
-import { bothHear } from "@quorate/services/base/tracing";
+import { bothHear } from "../../telemetry/tracing.ts";
 import { tell, tellRoom } from "../../telemetry/event-log.ts";
 import { systemRandom } from "../../base/random.ts";
-import { commandsOf } from "@quorate/services/assembly/commands";
 import { addressAtBirth, addressOfMember } from "../joining/address.ts";
 import { restoreIfAsked } from "../joining/restoring.ts";
 import { encryptWith } from "../../net/tls/dial.ts";
@@ -91,24 +88,10 @@ async function openWithRoom(parts: Parts, given: OpenStoreOptions): Promise<Repl
   }
 }
 
-/** Tells the services about writes to their registers in the local store. */
-function attentionOf({ access, leaseExpiry, alarms }: Parts["node"]): Attention {
-  return {
-    prefix: timePrefix,
-    key: accessRegister,
-    taggedPrefix: "machine/",
-    stored: (key, current, isOwn) => {
-      if (key === accessRegister) access.stored(current);
-      else if (key.startsWith(timePrefix)) leaseExpiry.stored(key, current);
-      else alarms.stored(key, current, isOwn);
-    },
-  };
-}
-
 async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
   const { metrics, slow, exits, transport, certificates, node } = parts;
   const { options, failpoint } = given;
-  const { clock, log, machines, leaseExpiry } = node;
+  const { clock, log, leaseExpiry } = node;
   const { dataDirectory, name } = options;
   let remembered: Promise<void> = Promise.resolve();
   const remember = (): void => {
@@ -154,12 +137,11 @@ async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
     limits: replicaLimits(options),
     observe,
     failpoint,
-    commands: commandsOf(machines),
+    ...node.replicaOptions,
     delays: bothHear(
       slow.delays,
       node.tracing?.delays((store) => namesIn(node.replica().status(), name)(store)),
     ),
-    attention: attentionOf(node),
     beforeVoting: () => refuseCopy(options, encryptWith(certificates)),
   });
   const replica = await opening;

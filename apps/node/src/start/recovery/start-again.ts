@@ -1,7 +1,7 @@
 import type { AcceptorStore } from "@quorate/replica";
 import { ExitCode } from "../../base/exit-code.ts";
 import { endHelpers } from "../../sandbox/machine-process.ts";
-import type { Logger } from "../../base/log.ts";
+import type { ProcessLogger } from "../../base/log.ts";
 import { replaceProcess } from "../memory/replace-process.ts";
 
 /** How long a store that failed may take to close, and then what was started to end. */
@@ -11,7 +11,7 @@ const closeMs = 5_000;
  * Ends this process and becomes the same one anew: same pid, arguments and descriptors, so that nobody has to start it.
  * Where a process cannot be replaced it ends, for whoever looks after it to start it again.
  */
-export async function startAgain(store: Pick<AcceptorStore, "close">, log: Logger): Promise<void> {
+export async function startAgain(store: Pick<AcceptorStore, "close">, log: ProcessLogger): Promise<void> {
   // What it has open, or has started, the next process would have, too.
   await inTime(store.close());
   await inTime(endHelpers());

@@ -1,11 +1,11 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { membersOf } from "@quorate/membership";
-import type { Node } from "@quorate/services/assembly/services";
 import { writeSmallFile } from "../../base/small-file.ts";
 import { hashOf, newToken } from "@quorate/services/auth/caller";
 import { operator } from "@quorate/services/auth/change";
-import { updateUsers } from "../../grpc/auth.ts";
+import { updateUsers } from "@quorate/services/auth/update-users";
+import type { Services } from "@quorate/services/assembly/services";
 
 // A member asks others for something while it starts: whether it has moved, or that they replace its damaged store. So each has
 // a token of its own beside its store, which is good as long as that store is a member's.
@@ -24,7 +24,7 @@ export async function passIn(directory: string): Promise<string | undefined> {
 }
 
 /** Makes this node known to the others as soon as there are users, and whenever they do not know it. */
-export function introduceSelf(node: Node, directory: string): void {
+export function introduceSelf(node: Services, directory: string): void {
   const { access, clock, requestTimeoutMs, leaseExpiry, log } = node;
   let isTrying = false;
   const look = async (): Promise<void> => {
@@ -33,7 +33,7 @@ export function introduceSelf(node: Node, directory: string): void {
     isTrying = true;
     try {
       const { store, configuration, stage } = node.replica().status();
-      const pass = (await passIn(directory)) ?? (await keepPass(directory, access.pass ?? newToken()));
+      const pass = (await passIn(directory)) ?? (await keepPass(directory, access.pass ?? newToken(node.random)));
       access.pass = pass;
       const isKnown = users.nodes?.some((each) => each.store === store && each.hash === hashOf(pass)) === true;
       if (!isKnown && stage.kind === "member" && configuration !== undefined) {
@@ -50,7 +50,7 @@ export function introduceSelf(node: Node, directory: string): void {
       clock.after(againMs, () => void look());
     }
   };
-  access.pass ??= newToken();
+  access.pass ??= newToken(node.random);
   access.onChange(() => void look());
   void look();
 }

@@ -1,13 +1,13 @@
 import { levelOf } from "@quorate/membership";
 import type { ReplicaStatus } from "@quorate/replica";
 import { commonNamesOf } from "@quorate/client/tls";
-import type { Node } from "@quorate/services/assembly/services";
 import type { Certificates } from "../../net/tls/certificates.ts";
 import { operator } from "@quorate/services/auth/change";
-import { updateUsers } from "../../grpc/auth.ts";
+import { updateUsers } from "@quorate/services/auth/update-users";
 import { PeerAuthenticator, type PeerAuthenticatorOptions } from "./peer-authenticator.ts";
 import { PeerKeyFile } from "./peer-key-file.ts";
 import { withPeerKeys } from "@quorate/services/auth/peer-keys";
+import type { Services } from "@quorate/services/assembly/services";
 
 const retryMs = 1_000;
 
@@ -21,13 +21,13 @@ export interface PeerSecurityOptions extends Pick<PeerAuthenticatorOptions, "ver
 /** Connects a node's {@link PeerAuthenticator} to its transport, and creates the peer key where it is missing. */
 export class PeerSecurity {
   readonly authenticator: PeerAuthenticator;
-  readonly #node: Node;
+  readonly #node: Services;
   readonly #options: PeerSecurityOptions;
   readonly #file: PeerKeyFile;
   #isCreating = false;
   #hasWarned = false;
 
-  constructor(node: Node, options: PeerSecurityOptions) {
+  constructor(node: Services, options: PeerSecurityOptions) {
     const { access, clock, log, requestTimeoutMs } = node;
     const { directory, certificates, status, verified } = options;
     this.#node = node;

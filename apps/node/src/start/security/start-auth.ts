@@ -1,57 +1,21 @@
-import { levelOf, memberWith } from "@quorate/membership";
-import type { Clock, Replica, ReplicaStatus } from "@quorate/replica";
-import type { StoreId } from "@quorate/synod";
-import type { Logger } from "../../base/log.ts";
 import { ServiceError } from "@quorate/services/base/error";
-import type { Node } from "@quorate/services/assembly/services";
-import { Access } from "@quorate/services/auth/access";
 import { type UsersChange, operator } from "@quorate/services/auth/change";
-import { accessRegister } from "@quorate/services/auth/content";
-import { updateUsers } from "../../grpc/auth.ts";
+import { updateUsers } from "@quorate/services/auth/update-users";
 import { notesIn, removeNotes } from "./auth-recovery-file.ts";
 import { introduceSelf } from "./member-token.ts";
-import { peerKeysLevel } from "@quorate/services/auth/peer-keys";
+import type { Services } from "@quorate/services/assembly/services";
 
 /** Without a majority it is tried again. */
 const againMs = 1_000;
 
-interface AccessSurroundings {
-  readonly clock: Clock;
-  readonly log: Logger;
-  readonly askMs: number;
-  /** Undefined until the replica is open. */
-  readonly status: () => ReplicaStatus | undefined;
-  readonly hasPeerCa: boolean;
-}
-
-/** The users of a node's cluster, whose replica is opened later. */
-export function accessOf(replica: () => Replica, { clock, log, askMs, status, hasPeerCa }: AccessSurroundings): Access {
-  const isMember = (store: string): boolean => {
-    const { configuration } = replica().status();
-    return configuration !== undefined && memberWith(configuration, store as StoreId) !== undefined;
-  };
-  return new Access({
-    clock,
-    log,
-    // It throws before there is a replica.
-    read: async (deadline) => replica().read(accessRegister, deadline),
-    isMember,
-    askMs,
-    arePeersUnchecked: () => {
-      const { configuration } = status() ?? {};
-      return !hasPeerCa && configuration !== undefined && levelOf(configuration) < peerKeysLevel;
-    },
-  });
-}
-
 /** What a node has to do for its cluster's users, and for whoever has its directory. */
-export function beginAccess(node: Node, directory: string): void {
+export function beginAccess(node: Services, directory: string): void {
   introduceSelf(node, directory);
   void obeyNotes(node, directory);
 }
 
 /** Makes the changes that somebody with access to the node's directory has left there, as soon as there is a majority. */
-async function obeyNotes(node: Node, directory: string): Promise<void> {
+async function obeyNotes(node: Services, directory: string): Promise<void> {
   const { clock, leaseExpiry, log } = node;
   try {
     const { changes, tooOld } = await notesIn(directory);
@@ -71,7 +35,7 @@ async function obeyNotes(node: Node, directory: string): Promise<void> {
 }
 
 /** Resolves with false if it has to be tried again. */
-async function obey(node: Node, directory: string, change: UsersChange): Promise<boolean> {
+async function obey(node: Services, directory: string, change: UsersChange): Promise<boolean> {
   const { access, clock, log, requestTimeoutMs } = node;
   const on = "user" in change ? change.user : undefined;
   try {

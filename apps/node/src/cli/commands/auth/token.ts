@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { newToken, storedToken } from "@quorate/services/auth/caller";
+import { systemRandom } from "../../../base/random.ts";
 import { leaveNote } from "../../../start/security/auth-recovery-file.ts";
 import { writeJson, writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
@@ -52,10 +53,10 @@ function add(shell: Shell): Command {
 
 /** The token is made here, and the node is told no more of it than the cluster keeps. */
 async function addOffline(shell: Shell, user: string, directory: string, out: string | undefined): Promise<void> {
-  const token = newToken();
+  const token = newToken(systemRandom);
   await leaving(shell, directory, async () => {
     const leave = async (): Promise<string> => {
-      await leaveNote(directory, { kind: "addToken", user, token: storedToken(token) });
+      await leaveNote(directory, { kind: "addToken", user, token: storedToken(token, Date.now()) });
       return token;
     };
     if (out === undefined) shell.stdout.write(`${await leave()}\n`);

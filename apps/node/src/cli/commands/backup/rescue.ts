@@ -4,7 +4,7 @@ import { ExitCode } from "../../../base/exit-code.ts";
 import { InvalidInput } from "../../failure.ts";
 import type { Shell } from "../../shell.ts";
 import { verb } from "../../command.ts";
-import { packageVersion } from "../version.ts";
+import { packageVersion } from "../../../base/version.ts";
 import { countLine } from "./count-line.ts";
 import { type Passphrase, withPassphrase } from "./inspect.ts";
 import { offline } from "./offline.ts";

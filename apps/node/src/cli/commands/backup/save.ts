@@ -5,7 +5,7 @@ import type { Entry } from "../../../backup/format/block.ts";
 import type { BackupTarget } from "../../../backup/target.ts";
 import type { Shell } from "../../shell.ts";
 import { type VerbKind, run, verb } from "../../command.ts";
-import { packageVersion } from "../version.ts";
+import { packageVersion } from "../../../base/version.ts";
 import { countLine } from "./count-line.ts";
 import { type Passphrase, withPassphrase } from "./inspect.ts";
 import { type OutputFlags, checkOutput, withOverwrite, writeTo } from "./output-file.ts";

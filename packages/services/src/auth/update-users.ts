@@ -1,0 +1,43 @@
+import { levelOf, transactionsLevel } from "@quorate/membership";
+import { type Author, type UsersChange, changeUsers, type operator } from "./change.ts";
+import { accessRegister, decodeUsers, encodeUsers } from "./content.ts";
+import type { BaseContext } from "../base/context.ts";
+import type { AuthContext } from "./context.ts";
+import { ServiceError } from "../base/error.ts";
+import { randomId } from "../base/random.ts";
+import { withPeerKeys } from "./peer-keys.ts";
+
+/** Makes a change of the users, by one compare-and-set. */
+export async function updateUsers(
+  node: BaseContext & Pick<AuthContext, "access">,
+  change: UsersChange,
+  author: Author | typeof operator,
+  deadline: number,
+): Promise<void> {
+  const replica = node.replica();
+  const { cluster = "", configuration } = replica.status();
+  if (change.kind === "enable" && configuration !== undefined && levelOf(configuration) < transactionsLevel) {
+    const detail = "a member may run a release that asks nobody who he is; run `quorate upgrade` first";
+    throw new ServiceError("MEMBER_OUTDATED", detail);
+  }
+  const facts = { cluster, level: configuration === undefined ? 0 : levelOf(configuration) };
+  const freshKey = randomId(node.random, 32);
+  const { output } = await replica.change<ServiceError | undefined>(
+    accessRegister,
+    (current) => {
+      try {
+        const before = decodeUsers(current?.payload);
+        const after = withPeerKeys(changeUsers(before, change, author), facts, freshKey);
+        if (after === before) return { kind: "keep", output: undefined };
+        return { kind: "write", payload: encodeUsers(after), output: undefined };
+      } catch (error) {
+        if (error instanceof ServiceError) return { kind: "keep", output: error };
+        throw error;
+      }
+    },
+    deadline,
+  );
+  if (output !== undefined) throw output;
+  // Whoever made it here can count on it here.
+  await node.access.ask(deadline);
+}

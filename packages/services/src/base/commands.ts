@@ -1,0 +1,44 @@
+import { type Change, Unready } from "@quorate/replica";
+
+/**
+ * The first byte of a command, which a node sends to have another node make a change. 4 and 5 are retired: they were
+ * transitions without a code fingerprint (release 0.1.0) and without a moment (R30).
+ */
+export const commandKind = {
+  put: 1,
+  delete: 2,
+  compareAndSet: 3,
+  lock: 6,
+  transition: 7,
+  /** The steps that release 0.2.0 would misread as kind 6. It declines this kind. */
+  lockQueue: 8,
+  /** A transition that yields to due alarms. Release 0.2.0 would not yield, and declines this kind. */
+  transitionAfterAlarms: 9,
+} as const;
+
+/** By command kind: turns the content of a received command into its change, or declines it with undefined. */
+export type CommandHandlers = Readonly<Record<number, (content: Uint8Array) => Change<Uint8Array> | undefined>>;
+
+/** The same change with its output encoded for the node that sent the command. */
+export function withEncodedOutput<Output>(
+  change: Change<Output>,
+  encode: (output: Output) => Uint8Array = encodeJson,
+): Change<Uint8Array> {
+  return (current) => {
+    const decision = change(current);
+    if (decision instanceof Unready) return decision as Unready<never>;
+    return { ...decision, output: encode(decision.output) };
+  };
+}
+
+export function encodeCommand(kind: number, ...parts: readonly Uint8Array[]): Uint8Array {
+  return Buffer.concat([Uint8Array.of(kind), ...parts]);
+}
+
+export function encodeJson(content: unknown): Uint8Array {
+  return Buffer.from(JSON.stringify(content));
+}
+
+export function decodeJson<Content>(bytes: Uint8Array): Content {
+  return JSON.parse(new TextDecoder().decode(bytes)) as Content;
+}

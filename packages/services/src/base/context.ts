@@ -1,0 +1,28 @@
+import type { Clock, Random, Replica } from "@quorate/replica";
+import type { DeadlineTimer } from "./deadline-timer.ts";
+
+/** One log level: a message, optionally preceded by structured fields. */
+export interface LogMethod {
+  (message: string): void;
+  (fields: object, message: string): void;
+}
+
+/** The log of a node. A pino logger satisfies this interface. */
+export type Logger = Readonly<Record<"debug" | "info" | "warn" | "error", LogMethod>>;
+
+/** The dependencies that all services share. Each service extends this interface with its own. */
+export interface BaseContext {
+  /** The name of this node. */
+  readonly name: string;
+  /** Throws NOT_READY until the store is open. */
+  readonly replica: () => Replica;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Logger;
+  readonly deadlines: DeadlineTimer;
+  /** The maximum duration of one operation. */
+  readonly requestTimeoutMs: number;
+}
+
+/** The maximum length of a key or of a machine instance id, in UTF-8 bytes. */
+export const keyBytesMax = 1024;

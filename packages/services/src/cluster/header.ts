@@ -1,0 +1,44 @@
+import type { Configuration, Member } from "@quorate/membership";
+import type { Member as WireMember } from "@quorate/protos/contract";
+import { ServiceError } from "../base/error.ts";
+import type { BaseContext } from "../base/context.ts";
+
+/** The id of the cluster and the epoch, as every answer names them. */
+export interface Header {
+  /** Empty before the node belongs to a cluster. */
+  readonly clusterId: string;
+  readonly member: string;
+  readonly epoch: number;
+}
+
+export function headerOf(node: BaseContext): Header {
+  const { cluster, configuration } = node.replica().status();
+  return { clusterId: cluster ?? "", member: node.name, epoch: configuration?.epoch ?? 0 };
+}
+
+/** The members in force, and while a change runs those that are to be. */
+export interface Membership {
+  readonly epoch: number;
+  readonly joint: boolean;
+  readonly members: readonly Member[];
+  readonly joining: readonly Member[];
+}
+
+/** The members as this node knows them. Throws NOT_READY while it belongs to no cluster: an empty list would be a lie. */
+export function knownMembership(node: BaseContext): Membership {
+  const { configuration } = node.replica().status();
+  if (configuration === undefined) throw new ServiceError("NOT_READY", `${node.name} belongs to no cluster yet`);
+  return membershipOf(configuration);
+}
+
+export function membershipOf(configuration: Configuration | undefined): Membership {
+  if (configuration === undefined) return { epoch: 0, joint: false, members: [], joining: [] };
+  const { epoch } = configuration;
+  return configuration.kind === "stable"
+    ? { epoch, joint: false, members: configuration.members, joining: [] }
+    : { epoch, joint: true, members: configuration.old, joining: configuration.new };
+}
+
+export function wireMember({ node, store, address }: Member): WireMember {
+  return { name: node, storeId: store, peerUrl: address };
+}

@@ -1,0 +1,22 @@
+import type { ExamineResponse } from "@quorate/protos/contract";
+
+type Reported<Field extends keyof ExamineResponse> = NonNullable<ExamineResponse[Field]>;
+
+/** The disk, file descriptors and memory of a node. The sync latencies are undefined if they could not be measured. */
+export type HostReport = Readonly<
+  Record<"directory" | "problem", string> &
+    Record<"freeBytes" | "filesOpen" | "filesMax" | "memoryBytes" | "memoryBytesMax" | "memoryBytesNeeded", number> &
+    Record<"syncUs" | "syncUsMax", number | undefined>
+>;
+
+/** What `quorate doctor` asks about the machine that a node runs on. */
+export interface HostDiagnostics {
+  /** Measures the disk for up to a second. */
+  readonly host: () => Promise<HostReport>;
+  /** The addresses of the members that this node cannot reach. */
+  readonly unreached: () => readonly string[];
+  readonly certificates: () => Readonly<Reported<"certificates">>;
+  readonly trust?: () => {
+    readonly [Field in "security" | "peerChain" | "peerAuthorities"]: Readonly<Reported<Field>>;
+  };
+}

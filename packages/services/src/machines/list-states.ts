@@ -1,0 +1,30 @@
+import { decodeState } from "@quorate/machine";
+import { type Page, type PageQuery, listPage } from "../kv/list.ts";
+import { machineNamed, presentPayload } from "./execute.ts";
+import type { MachineContext } from "../transitions/context.ts";
+
+export interface StateEntry {
+  readonly id: string;
+  readonly state: unknown;
+  readonly revision: string;
+  readonly version: number;
+}
+
+/** Lists the instances of a machine that hold a state. */
+export function listStates(
+  node: MachineContext,
+  { machine: name, ...query }: PageQuery & { readonly machine: string },
+  deadline: number,
+): Promise<Page<StateEntry>> {
+  const machine = machineNamed(node, name);
+  const room = `machine/${name}/`;
+  return listPage(node, { ...query, keysOnly: false, room }, deadline, (entries) =>
+    Promise.all(
+      entries.map(async ({ key, current }) => {
+        const id = key.slice(room.length);
+        const { revision, version } = current;
+        return { id, state: decodeState(machine, await presentPayload(node, machine, id, current)), revision, version };
+      }),
+    ),
+  );
+}

@@ -1,0 +1,10 @@
+import type { KvContext } from "../kv/kv.ts";
+import type { AuthContext } from "../auth/context.ts";
+import type { Machines } from "./hosted-machine.ts";
+import type { FailureLog } from "./failure-log.ts";
+
+/** The dependencies of everything that runs transitions. */
+export interface MachineContext extends KvContext, AuthContext {
+  readonly machines: Machines;
+  readonly failureLog: FailureLog;
+}
