@@ -1,7 +1,7 @@
 import { BackupError, type BackupReason } from "../../apps/node/src/backup/format/problem.ts";
 import { ExitCode, exitCodeOf } from "../../apps/node/src/base/exit-code.ts";
 import { explain } from "../../apps/node/src/cli/failure.ts";
-import { type EdgeReason, wireStatus } from "../../apps/node/src/services/base/error.ts";
+import { type ErrorReason, wireStatus } from "../../packages/services/src/base/error.ts";
 import { statusName } from "../../packages/client/src/status.ts";
 import { code, page, table } from "./markdown.ts";
 import { backupReasons, clientReasons, httpReasons, libraryReasons, nodeReasons, storeReasons } from "./reasons.ts";
@@ -28,7 +28,7 @@ function plainRow([reason, remedy]: readonly [string, string]): readonly string[
 }
 
 function nodeRow([reason, remedy]: readonly [string, string]): readonly string[] {
-  const { code: status, http } = wireStatus[reason as EdgeReason];
+  const { code: status, http } = wireStatus[reason as ErrorReason];
   return [code(reason), statusName(status), String(http), exitCodeOfWrite(reason, status), remedy];
 }
 

@@ -1,12 +1,12 @@
 import type { BackupReason } from "../../apps/node/src/backup/format/problem.ts";
 import type { HttpError } from "../../apps/node/src/http/problem.ts";
 import type { StoreErrorCode } from "../../packages/store-level/src/index.ts";
-import type { EdgeReason } from "../../apps/node/src/services/base/error.ts";
+import type { ErrorReason } from "../../packages/services/src/base/error.ts";
 
 // The cause or remedy of each reason, as Markdown. The types make the compiler report a reason that is missing.
 
 /** Reasons that a node returns on every interface. */
-export const nodeReasons: Readonly<Record<EdgeReason, string>> = {
+export const nodeReasons: Readonly<Record<ErrorReason, string>> = {
   NO_QUORUM: "No majority responds. Retry, and check `endpoint status`",
   OUTCOME_UNKNOWN: "The write may have been applied. Read before retrying",
   NOT_READY: "The node is starting. The client tries another",
@@ -48,7 +48,7 @@ export const nodeReasons: Readonly<Record<EdgeReason, string>> = {
 };
 
 /** Reasons that only the REST API returns. */
-export const httpReasons: Readonly<Record<Exclude<HttpError["reason"], EdgeReason>, string>> = {
+export const httpReasons: Readonly<Record<Exclude<HttpError["reason"], ErrorReason>, string>> = {
   NOT_FOUND: "No route has this path",
   METHOD_NOT_ALLOWED: "The route does not accept this method; see the `Allow` header",
   HOST_NOT_ALLOWED: "The `Host` header is not a name of this node. Add it to `--allowed-hosts`",

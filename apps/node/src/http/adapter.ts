@@ -3,7 +3,7 @@ import { bounded } from "@quorate/services/base/deadline";
 import { serviceErrorOf } from "@quorate/services/base/error";
 import { connectionOf, isSafe } from "./connection.ts";
 import { checkDigest } from "./digest.ts";
-import { HttpError, sendEdgeError, sendHttpError } from "./problem.ts";
+import { HttpError, sendServiceError, sendHttpError } from "./problem.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** Runs one request under the node's time limit; whatever is thrown becomes a problem document. */
@@ -45,7 +45,7 @@ export function sendThrown(node: RequestContext, reply: FastifyReply, thrown: un
   const error = serviceErrorOf(thrown, node.random, (errorId, cause) =>
     node.log.error({ err: cause, errorId, method, url }, "internal error"),
   );
-  return sendEdgeError(reply, error);
+  return sendServiceError(reply, error);
 }
 
 /** The body as it came; empty if there was none. Throws an {@link HttpError} if its sender says that it is another. */

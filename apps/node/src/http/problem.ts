@@ -41,7 +41,7 @@ export function malformedPath(): HttpError {
 }
 
 /** Answers with an operation's error; where it tells the key's revision, that is the entity tag. */
-export function sendEdgeError(reply: FastifyReply, error: ServiceError): FastifyReply {
+export function sendServiceError(reply: FastifyReply, error: ServiceError): FastifyReply {
   const { http, retryAfterSeconds } = wireStatus[error.reason];
   const revision = error.metadata["currentRevision"];
   if (revision !== undefined) reply.header("etag", entityTag(revision));

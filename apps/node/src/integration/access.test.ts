@@ -7,7 +7,6 @@ import { services } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { fireAlarm } from "@quorate/services/alarms/fire";
-import { processClock } from "../base/clock.ts";
 import { alarmsIn } from "@quorate/services/transitions/tag";
 import { lockIn } from "@quorate/services/leases/content";
 import { Caller, hashOf } from "@quorate/services/auth/caller";
@@ -17,6 +16,7 @@ import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
 import type { Grant } from "@quorate/services/auth/rights";
 import { UserIndex } from "@quorate/services/auth/user-index";
 import { watchFor } from "@quorate/services/watch/authorized-watch";
+import { realClock } from "@quorate/services/testing/platform.test-support";
 
 const reminder = defineMachine({
   name: "reminder",
@@ -322,8 +322,8 @@ describe("whatever takes long", () => {
     const before = decodeUsers(replica.registers.get(accessRegister)?.payload);
     const payload = encodeUsers(changeUsers(before, { kind: "revokeToken", token: "ada-1" }, operator));
     await replica.change(accessRegister, () => ({ kind: "write", payload, output: undefined }), 0);
-    const now = processClock.now.bind(processClock);
-    const sleep = vi.spyOn(processClock, "now").mockImplementation(() => now() + 10_000);
+    const now = realClock.now.bind(realClock);
+    const sleep = vi.spyOn(realClock, "now").mockImplementation(() => now() + 10_000);
     onTestFinished(() => sleep.mockRestore());
     await replica.change("kv/app/1", () => ({ kind: "write", payload: Buffer.from("x"), output: undefined }), 0);
     await expect(watching).rejects.toEqual(refused("UNAUTHENTICATED"));
@@ -383,8 +383,8 @@ describe("a node that has not heard of the users for ten seconds", () => {
     const ask = async (url: string, user: string): Promise<number> => {
       return (await http.inject({ url, headers: { authorization: `Bearer ${tokenOf(user)}` } })).statusCode;
     };
-    const now = processClock.now.bind(processClock);
-    const sleep = vi.spyOn(processClock, "now").mockImplementation(() => now() + 10_000);
+    const now = realClock.now.bind(realClock);
+    const sleep = vi.spyOn(realClock, "now").mockImplementation(() => now() + 10_000);
     onTestFinished(() => sleep.mockRestore());
     replica.failure = new OperationError("NO_QUORUM", "not-applied", "nobody answers");
     // Nobody knows what became of the one or the other since.

@@ -24,7 +24,7 @@ const roles: Readonly<Record<string, readonly Grant[]>> = {
   reader: on("read"),
   writer: on("write"),
   caller: on("execute"),
-  leaseExpiry: on("admin"),
+  keeper: on("admin"),
 };
 const callers = ["nobody", ...Object.keys(roles), "root"];
 

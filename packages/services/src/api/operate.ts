@@ -7,6 +7,7 @@ import { listStates } from "../machines/list-states.ts";
 import { deleteState, execute, parseInput, readState } from "../machines/execute.ts";
 import { transact } from "../txn/txn.ts";
 import type { RequestContext } from "../assembly/services.ts";
+import { listKeysWithTtl } from "../leases/list-with-ttl.ts";
 
 type OperationOf<Kind extends SessionOperation["kind"]> = Extract<SessionOperation, { readonly kind: Kind }>;
 

@@ -2,6 +2,7 @@ import type { ListedKey } from "@quorate/protos/contract";
 import { ServiceError } from "../base/error.ts";
 import { type Page, type PageQuery, keyEntry, keyPrefix, listPage } from "../kv/list.ts";
 import { leaseIn, leasePrefix, renewalOf } from "./content.ts";
+import type { LeaseContext } from "./permissions.ts";
 
 /** Leases that are read concurrently. One lease can list 1,000 keys, so this bounds memory. */
 const readsMax = 64;
@@ -13,7 +14,9 @@ export async function listKeysWithTtl(
   deadline: number,
 ): Promise<Page<ListedKey>> {
   if (query.keysOnly || query.keys.length > 0) {
-    throw new ServiceError("INVALID_ARGUMENT", "with_ttl cannot be combined with keys or keys_only", { field: "withTtl" });
+    throw new ServiceError("INVALID_ARGUMENT", "with_ttl cannot be combined with keys or keys_only", {
+      field: "withTtl",
+    });
   }
   return await listPage(node, { ...query, room: keyPrefix }, deadline, async (entries) => {
     const ids = [...new Set(entries.flatMap(({ current }) => current.tag ?? []))];
