@@ -11,7 +11,7 @@ export const access: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/auth/caller.ts",
-        from: "if (roll === this.#seen && this.#known?.isNode !== true) return this.#known;",
+        from: "if (userIndex === this.#seen && this.#known?.isNode !== true) return this.#known;",
         to: "if (this.#seen?.users.isEnabled === true) return this.#known;",
       },
     ],
@@ -62,8 +62,8 @@ export const access: readonly Mutant[] = [
     breaks: "whoever waits for a lock gets it, or reads a backup to its end, though the right was taken away meanwhile",
     rewrites: [
       {
-        file: "packages/services/src/api/operation.ts",
-        from: "if (caller !== undefined && !access.isOff) access.check",
+        file: "packages/services/src/auth/context.ts",
+        from: "if (caller !== system && !access.isOff) access.check",
         to: "if (caller !== undefined && access.isOff) access.check",
       },
     ],

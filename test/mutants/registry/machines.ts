@@ -11,7 +11,7 @@ export const machines: readonly Mutant[] = [
     breaks: "a forwarded transition is applied by whatever code the node has for a machine of that name",
     rewrites: [
       {
-        file: "packages/services/src/assembly/commands.ts",
+        file: "packages/services/src/transitions/commands.ts",
         from: "machine?.fingerprint === fingerprint ?",
         to: "machine !== undefined && fingerprint !== undefined ?",
       },

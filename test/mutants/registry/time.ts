@@ -277,7 +277,7 @@ export const time: readonly Mutant[] = [
     breaks: "a forwarded transition runs although an alarm is due",
     rewrites: [
       {
-        file: "packages/services/src/assembly/commands.ts",
+        file: "packages/services/src/transitions/commands.ts",
         from: "unlessAlarmDue(change, dueBy)",
         to: "unlessAlarmDue(change, undefined)",
       },

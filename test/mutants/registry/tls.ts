@@ -83,7 +83,7 @@ export const tls: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/auth/caller.ts",
-        from: " && roll.restrictedAmong(this.#unlessUser) === undefined)",
+        from: " && userIndex.restrictedAmong(this.#unlessUser) === undefined)",
         to: ")",
       },
     ],
