@@ -1,4 +1,4 @@
-# Beside compose.yaml: the same nodes with TLS, and the certificate in the folder certs.
+# Overlay for compose.yaml that enables TLS, using the certificate in ./certs.
 x-tls: &tls
   environment:
     QUORATE_INSECURE: "false"
@@ -8,7 +8,7 @@ x-tls: &tls
     QUORATE_CERT_FILE: &cert /certificates/quorate.pem
     QUORATE_KEY_FILE: &key /certificates/quorate.key
     QUORATE_TRUSTED_CA_FILE: &authority /certificates/ca.pem
-    # For the command line in the containers.
+    # For the CLI inside the containers.
     QUORATE_CERT: *cert
     QUORATE_KEY: *key
     QUORATE_CACERT: *authority

@@ -1,4 +1,4 @@
-# Three nodes on one machine, to try a cluster or to develop against it: `docker compose up --detach --wait`.
+# Three nodes on one machine, for evaluation and development: `docker compose up --detach --wait`.
 name: quorate
 
 x-node: &node
@@ -12,14 +12,14 @@ x-node: &node
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   mem_limit: 512m
-  # Here, unlike in the image, it waits for the quorum: `--wait` ends when the cluster serves. It needs no token.
+  # Unlike the image's health check, this one requires a quorum, so `--wait` returns when the cluster is ready. It needs no token.
   healthcheck:
     test: [CMD, quorate-pod, healthy]
     interval: 5s
     timeout: 10s
     start_period: 30s
 
-# A node is called as its host.
+# Each node's name defaults to its host name.
 services:
   n1:
     <<: *node

@@ -1,7 +1,7 @@
-# Everything is in this folder, which `npm run pack -- --image` laid out: no base image, no network, no shell.
+# `npm run pack -- --image` prepares the build context. The build needs no base image, network or shell.
 FROM scratch
 COPY root/ /
-# A new volume takes over its owner and mode, so that any user of an image without root can write there.
+# A new volume inherits this directory's owner and mode, so that any non-root user can write to it.
 COPY --chown=65532:0 volumes/ /
 ENV PATH=/usr/local/bin \
     QUORATE_DATA_DIR=/data \
@@ -12,7 +12,7 @@ WORKDIR /data
 VOLUME /data
 EXPOSE 4270 4280
 STOPSIGNAL SIGTERM
-# The process answers, whatever became of the quorum: some platforms end what is not healthy.
+# Checks liveness, not quorum, because some platforms kill unhealthy containers.
 HEALTHCHECK --interval=10s --timeout=5s --start-period=30s CMD ["quorate-pod", "live"]
 ENTRYPOINT ["quorate"]
 CMD ["start"]

@@ -1,4 +1,4 @@
-# Use it from a kustomization of your own, whose `images` says where your nodes find the image.
+# Include this in your own kustomization, and set `images` there to the location of the image.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -24,7 +24,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} reaches no quorum and answers nothing."
+          summary: "{{ $labels.instance }} cannot reach a quorum and cannot serve requests."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratenoquorum
       - alert: QuorateMembersDown
         expr: max without (instance, pod) (quorate_network_peer_up) == 0
@@ -32,7 +32,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: No other member hears {{ $labels.peer }}.
+          summary: Member {{ $labels.peer }} is unreachable from all other members.
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratemembersdown
       - alert: QuorateNoFaultToleranceLeft
         expr: (sum without (peer) (quorate_network_peer_up) + 1) == floor(quorate_cluster_members / 2) + 1 and quorate_cluster_members > 2 unless quorate_cluster_joint == 1
@@ -40,7 +40,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} hears just a majority: one more failure stops the cluster."
+          summary: "{{ $labels.instance }} can reach only a bare majority: one more failure makes the cluster unavailable."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratenofaulttoleranceleft
       - alert: QuorateMemberBehind
         expr: max without (instance, pod) (quorate_repair_behind) == 1
@@ -48,7 +48,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.member }} still lacks what the others hold."
+          summary: Member {{ $labels.member }} is lagging behind the other members.
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratememberbehind
       - alert: QuorateOutcomeUnknown
         expr: increase(quorate_proposer_outcome_unknown_total[10m]) > 0
@@ -56,7 +56,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Clients of {{ $labels.instance }} were told that nobody can say whether their operation counts.
+          summary: "Operations on {{ $labels.instance }} ended with an unknown outcome: they may or may not have been applied."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateoutcomeunknown
       - alert: QuorateHighFsyncDurations
         expr: histogram_quantile(0.99, rate(quorate_disk_batch_fsync_duration_seconds_bucket[5m])) > 0.1
@@ -64,7 +64,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to make a write durable.
+          summary: The p99 fsync latency of {{ $labels.instance }} is {{ $value | humanizeDuration }}.
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratehighfsyncdurations
       - alert: QuorateDiskFillingUp
         expr: quorate_disk_available_bytes < quorate_disk_size_bytes / 10 or quorate_disk_available_bytes < clamp_max(quorate_disk_size_bytes / 2, 2^30)
@@ -80,7 +80,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} takes no more data: its disk is full."
+          summary: "{{ $labels.instance }} is rejecting new data because its disk is full."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratedisklowspace
       - alert: QuorateCertificateExpiresSoon
         expr: quorate_tls_certificate_expiry_timestamp_seconds - time() < clamp_max((quorate_tls_certificate_expiry_timestamp_seconds - quorate_tls_certificate_start_timestamp_seconds) * 0.2, 14 * 86400)
@@ -104,7 +104,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} found its store damaged and had it replaced."
+          summary: "{{ $labels.instance }} detected corruption in its store and replaced the store."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratecorruption
       - alert: QuorateAbsurdCounters
         expr: increase(quorate_absurd_counters_total[10m]) > 0
@@ -112,7 +112,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} was sent what no node of this project sends."
+          summary: "{{ $labels.instance }} rejected an implausibly high ballot counter, which indicates a faulty or malicious peer."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateabsurdcounters
       - alert: QuorateReconfigStuck
         expr: quorate_cluster_joint == 1
@@ -120,7 +120,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A change of the members has not ended, says {{ $labels.instance }}.
+          summary: "{{ $labels.instance }} reports a membership change that has not finished in 15 minutes."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quoratereconfigstuck
       - alert: QuorateUpgradeIncomplete
         expr: quorate_store_level > quorate_cluster_level and quorate_cluster_level > 0
@@ -128,5 +128,5 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The store of {{ $labels.instance }} has noted formats that the cluster does not use.
+          summary: "An upgrade did not finish: the store of {{ $labels.instance }} has a higher format level than the cluster."
           runbook_url: https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md#quorateupgradeincomplete

@@ -7,7 +7,7 @@ import { dashboard } from "./monitoring/dashboard.ts";
 const head = "# Generated from deploy/src: npm run -s pnpm -- --filter @quorate/deploy run generate\n";
 
 function yaml(documents: readonly object[]): string {
-  // As JSON has it: what is undefined is left out, and nothing refers to anything.
+  // The JSON round trip drops undefined fields and shared references, which YAML would write as anchors.
   const texts = documents.map((document) => stringify(JSON.parse(JSON.stringify(document)), { lineWidth: 0 }));
   return head + texts.join("---\n");
 }
@@ -17,7 +17,7 @@ function manifests(): string {
   return yaml(objects);
 }
 
-/** The generated files by their paths in this folder. */
+/** The content of each generated file, by its path relative to `deploy/`. */
 export const files: ReadonlyMap<string, string> = new Map([
   ["kubernetes/quorate.yaml", manifests()],
   ["kubernetes/tls/encrypted.yaml", yaml([encrypted])],

@@ -1,21 +1,27 @@
 import type { IContainer } from "kubernetes-models/v1/Container";
 import { httpPort, name, peerPort, peers } from "./names.ts";
 
-/** Never: only a probe that has failed so often would end a node that waits for the others. */
+/** A failure threshold that is never reached, so that a node that waits for its peers is not killed. */
 const never = 2_147_483_647;
 const namespace = "$(NAMESPACE)";
-/** By which clients reach the REST interface (R27). */
+/** The host names by which clients reach the REST API (R27). */
 const hosts = [name, `${name}.${namespace}`, `${name}.${namespace}.svc`, `${name}.${namespace}.svc.cluster.local`];
 
 const field = (fieldPath: string) => ({ valueFrom: { fieldRef: { fieldPath } } });
-/** Variables see those before them only, and kustomize puts what it adds to the front, so these are said again there. */
+/**
+ * A variable can refer only to earlier ones, and kustomize prepends the variables it adds, so the TLS patch repeats
+ * these.
+ */
 export const self: NonNullable<IContainer["env"]> = [
   { name: "NAMESPACE", ...field("metadata.namespace") },
   { name: "QUORATE_NAME", ...field("metadata.name") },
 ];
 const probe = (path: string) => ({ httpGet: { path, port: "http" } });
 
-/** With the namespace, so that clients elsewhere get there, and a certificate may name all nodes at once. */
+/**
+ * The URL includes the namespace, so that it resolves from other namespaces and one wildcard certificate covers all
+ * nodes.
+ */
 export function advertised(scheme: "http" | "https"): string {
   return `${scheme}://$(QUORATE_NAME).${peers}.${namespace}.svc:${peerPort}`;
 }
@@ -27,7 +33,7 @@ export const container: IContainer = {
   env: [
     ...self,
     { name: "QUORATE_ADVERTISE_URL", value: advertised("http") },
-    // The volume may hold a folder of its file system's own.
+    // Use a subdirectory, because the volume's root may contain `lost+found`.
     { name: "QUORATE_DATA_DIR", value: "/data/store" },
     { name: "QUORATE_ALLOWED_HOSTS", value: hosts.join(",") },
     { name: "QUORATE_INSECURE", value: "true" },
@@ -36,10 +42,10 @@ export const container: IContainer = {
     { name: "grpc", containerPort: peerPort },
     { name: "http", containerPort: httpPort },
   ],
-  // A rollout goes on when the node has copied what it missed. Until then it may wait for the others as long as it takes.
+  // A rollout continues once the node has caught up. Until then, the node may wait for its peers indefinitely.
   startupProbe: { ...probe("/healthz"), periodSeconds: 2, timeoutSeconds: 3, failureThreshold: never },
   readinessProbe: { ...probe("/readyz"), periodSeconds: 5, timeoutSeconds: 3, failureThreshold: 2 },
-  // Knows nothing of the quorum: to restart whoever lost it would only take longer.
+  // Liveness ignores the quorum: restarting a node that has lost quorum would only delay recovery.
   livenessProbe: {
     ...probe("/livez"),
     periodSeconds: 10,
@@ -48,7 +54,7 @@ export const container: IContainer = {
     terminationGracePeriodSeconds: 30,
   },
   lifecycle: { preStop: { exec: { command: ["quorate-pod", "leave"] } } },
-  // The node sizes itself by its limit.
+  // The node sizes its caches and buffers from the memory limit.
   resources: { requests: { cpu: "250m", memory: "512Mi" }, limits: { memory: "512Mi" } },
   securityContext: {
     allowPrivilegeEscalation: false,

@@ -1,11 +1,11 @@
-/** The name of everything, and of the service that clients use. */
+/** The name of the Kubernetes objects, including the Service that clients use. */
 export const name = "quorate";
-/** The service by which the nodes find each other: quorate-0.quorate-peers. */
+/** The headless Service through which nodes find each other, as in quorate-0.quorate-peers. */
 export const peers = "quorate-peers";
 export const labels = { "app.kubernetes.io/name": name };
 export const peerPort = 4270;
 export const httpPort = 4280;
-/** The user of the image. */
+/** The image's user id. */
 export const user = 65_532;
 /**
  * A restart normally takes seconds. This bounds how long a pod can wait for a member that is down before it stops and

@@ -7,7 +7,7 @@ import { gracePeriodSeconds, httpPort, labels, name, peers, peerPort, user } fro
 
 const metadata = { name, labels };
 
-/** Lets a pod see how many there are to be: whoever is scaled down leaves the cluster, whoever is restarted does not. */
+/** Lets a pod read the desired replica count, so that it leaves the cluster on a scale-down but not on a restart. */
 const access = [
   new ServiceAccount({ metadata }),
   new Role({
@@ -26,7 +26,7 @@ const ports = [
   { name: "http", port: httpPort, targetPort: "http" },
 ];
 
-/** Clients reach nodes that are ready. The nodes find each other before: nobody is ready without the others. */
+/** Clients reach only ready nodes. Peers must resolve each other earlier, because readiness requires a quorum. */
 const services = [
   new Service({ metadata, spec: { selector: labels, ports } }),
   new Service({
@@ -37,7 +37,7 @@ const services = [
 
 const budget = new PodDisruptionBudget({ metadata, spec: { maxUnavailable: 1, selector: { matchLabels: labels } } });
 
-/** Apart from each other where there is room: two of three nodes on one machine end with it. */
+/** Prefer separate hosts and zones: losing a host that runs two of three nodes loses the quorum. */
 const apart = ["kubernetes.io/hostname", "topology.kubernetes.io/zone"].map((topologyKey) => ({
   weight: 100,
   podAffinityTerm: { topologyKey, labelSelector: { matchLabels: labels } },
@@ -48,7 +48,7 @@ const set = new StatefulSet({
   spec: {
     replicas: 3,
     serviceName: peers,
-    // One after the other they would wait for ever after all have ended: the first is ready only with a quorum.
+    // Ordered startup would deadlock after a full outage, because the first pod is not ready without a quorum.
     podManagementPolicy: "Parallel",
     selector: { matchLabels: labels },
     template: {
@@ -58,7 +58,7 @@ const set = new StatefulSet({
       },
       spec: {
         serviceAccountName: name,
-        // Or else the service is told in variables like QUORATE_PORT, which look like the node's own.
+        // Service links would inject variables such as QUORATE_PORT, which look like the node's own settings.
         enableServiceLinks: false,
         terminationGracePeriodSeconds: gracePeriodSeconds,
         securityContext: {
@@ -86,5 +86,5 @@ const set = new StatefulSet({
   },
 });
 
-/** All that runs a cluster in a namespace, in the order in which it is written. */
+/** The objects that run a cluster in one namespace, in manifest order. */
 export const objects = [...access, ...services, budget, set];

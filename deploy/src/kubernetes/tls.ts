@@ -6,7 +6,7 @@ import { httpPort, name, peerPort } from "./names.ts";
 const folder = "/certificates";
 const probe = (port: string) => ({ httpGet: { port, scheme: "HTTPS" as const } });
 
-/** The node shows and asks for the same certificate in all its roles, and so does the command line beside it. */
+/** The node uses one certificate for clients and peers, and the CLI in its container uses the same one. */
 const container: IContainer = {
   name,
   env: [
@@ -28,10 +28,10 @@ const container: IContainer = {
   volumeMounts: [{ name: "certificates", mountPath: folder, readOnly: true }],
 };
 
-/** The secret has the names that cert-manager gives. */
+/** The secret uses cert-manager's file names. */
 const certificates: IVolume = { name: "certificates", secret: { secretName: "quorate-tls", defaultMode: 0o440 } };
 
-/** What kustomize changes of the StatefulSet for TLS. */
+/** The kustomize patch that enables TLS in the StatefulSet. */
 export const encrypted = {
   apiVersion: "apps/v1",
   kind: "StatefulSet",

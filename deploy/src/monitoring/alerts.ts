@@ -1,18 +1,18 @@
-/** A state of a cluster that somebody has to look at. */
+/** A Prometheus alerting rule. */
 export interface Alert {
-  /** Also the heading in the manual that says what to do. */
+  /** The alert's name, which is also the heading of its runbook. */
   readonly name: string;
-  /** `critical`: clients or data suffer now. `warning`: one more failure, or some hours, and they do. */
+  /** `critical`: clients or data are affected now. `warning`: they will be after another failure or some hours. */
   readonly severity: "critical" | "warning";
   readonly expr: string;
-  /** How long it must hold: a restart is none. */
+  /** How long the condition must hold, so that a routine restart does not fire the alert. */
   readonly for: string;
   readonly summary: string;
 }
 
-/** Members that a node hears, itself included. */
+/** The number of members that a node can reach, including itself. */
 const heard = "(sum without (peer) (quorate_network_peer_up) + 1)";
-/** A node reads once a second to see whether it can; where nothing was read for minutes it cannot. */
+/** Each node runs a health-check read every second, so minutes without a successful read mean that it has no quorum. */
 const readsNothing =
   'sum without (op, outcome) (increase(quorate_proposer_requests_total{op="read",outcome="applied"}[3m])) == 0';
 
@@ -27,7 +27,7 @@ const expiresWithin = (days: number, share: number): string =>
   `${expiry} - time() < clamp_max((${expiry} - quorate_tls_certificate_start_timestamp_seconds) * ${share}, ${days} * 86400)`;
 const certificate = "The certificate {{ $labels.subject }} ({{ $labels.source }}) of {{ $labels.instance }}";
 
-/** In the order of the manual. */
+/** The alerts, in the order of their runbooks. */
 export const alerts: readonly Alert[] = [
   {
     name: "QuorateAllTargetsDown",
@@ -48,42 +48,43 @@ export const alerts: readonly Alert[] = [
     severity: "critical",
     expr: `${heard} <= quorate_cluster_members / 2 or ${readsNothing} and quorate_cluster_epoch > 0`,
     for: "1m",
-    summary: "{{ $labels.instance }} reaches no quorum and answers nothing.",
+    summary: "{{ $labels.instance }} cannot reach a quorum and cannot serve requests.",
   },
   {
     name: "QuorateMembersDown",
     severity: "warning",
     expr: "max without (instance, pod) (quorate_network_peer_up) == 0",
     for: "5m",
-    summary: "No other member hears {{ $labels.peer }}.",
+    summary: "Member {{ $labels.peer }} is unreachable from all other members.",
   },
   {
     name: "QuorateNoFaultToleranceLeft",
     severity: "critical",
     expr: `${heard} == floor(quorate_cluster_members / 2) + 1 and quorate_cluster_members > 2 unless quorate_cluster_joint == 1`,
     for: "5m",
-    summary: "{{ $labels.instance }} hears just a majority: one more failure stops the cluster.",
+    summary: "{{ $labels.instance }} can reach only a bare majority: one more failure makes the cluster unavailable.",
   },
   {
     name: "QuorateMemberBehind",
     severity: "warning",
     expr: "max without (instance, pod) (quorate_repair_behind) == 1",
     for: "10m",
-    summary: "{{ $labels.member }} still lacks what the others hold.",
+    summary: "Member {{ $labels.member }} is lagging behind the other members.",
   },
   {
     name: "QuorateOutcomeUnknown",
     severity: "warning",
     expr: "increase(quorate_proposer_outcome_unknown_total[10m]) > 0",
     for: "0m",
-    summary: "Clients of {{ $labels.instance }} were told that nobody can say whether their operation counts.",
+    summary:
+      "Operations on {{ $labels.instance }} ended with an unknown outcome: they may or may not have been applied.",
   },
   {
     name: "QuorateHighFsyncDurations",
     severity: "warning",
     expr: "histogram_quantile(0.99, rate(quorate_disk_batch_fsync_duration_seconds_bucket[5m])) > 0.1",
     for: "10m",
-    summary: "The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to make a write durable.",
+    summary: "The p99 fsync latency of {{ $labels.instance }} is {{ $value | humanizeDuration }}.",
   },
   {
     name: "QuorateDiskFillingUp",
@@ -98,7 +99,7 @@ export const alerts: readonly Alert[] = [
     severity: "critical",
     expr: "quorate_disk_full == 1",
     for: "1m",
-    summary: "{{ $labels.instance }} takes no more data: its disk is full.",
+    summary: "{{ $labels.instance }} is rejecting new data because its disk is full.",
   },
   {
     name: "QuorateCertificateExpiresSoon",
@@ -119,34 +120,36 @@ export const alerts: readonly Alert[] = [
     severity: "warning",
     expr: "quorate_store_damaged > 0",
     for: "0m",
-    summary: "{{ $labels.instance }} found its store damaged and had it replaced.",
+    summary: "{{ $labels.instance }} detected corruption in its store and replaced the store.",
   },
   {
     name: "QuorateAbsurdCounters",
     severity: "critical",
     expr: "increase(quorate_absurd_counters_total[10m]) > 0",
     for: "0m",
-    summary: "{{ $labels.instance }} was sent what no node of this project sends.",
+    summary:
+      "{{ $labels.instance }} rejected an implausibly high ballot counter, which indicates a faulty or malicious peer.",
   },
   {
     name: "QuorateReconfigStuck",
     severity: "warning",
     expr: "quorate_cluster_joint == 1",
     for: "15m",
-    summary: "A change of the members has not ended, says {{ $labels.instance }}.",
+    summary: "{{ $labels.instance }} reports a membership change that has not finished in 15 minutes.",
   },
   {
     name: "QuorateUpgradeIncomplete",
     severity: "warning",
     expr: "quorate_store_level > quorate_cluster_level and quorate_cluster_level > 0",
     for: "10m",
-    summary: "The store of {{ $labels.instance }} has noted formats that the cluster does not use.",
+    summary:
+      "An upgrade did not finish: the store of {{ $labels.instance }} has a higher format level than the cluster.",
   },
 ];
 
 const manual = "https://github.com/quorate/quorate/blob/main/docs/operations/alerts.md";
 
-/** The file that Prometheus reads. */
+/** Returns the content of the Prometheus rule file. */
 export function ruleFile(): object {
   const rules = alerts.map(({ name, severity, expr, for: during, summary }) => ({
     alert: name,

@@ -5,7 +5,7 @@ const datasource = { type: "prometheus", uid: "${datasource}" };
 const columns = 3;
 const size = { w: 24 / columns, h: 7 };
 
-/** The dashboard as Grafana imports it. */
+/** Returns the dashboard in Grafana's import format. */
 export function dashboard(): object {
   let y = 0;
   const panels = rowsFor(told.keys()).flatMap(([title, all]) => {

@@ -1,28 +1,28 @@
-/** A pod of the StatefulSet, as its environment tells. */
+/** A pod of the StatefulSet, as described by its environment variables. */
 export interface Pod {
-  /** quorate-2, also the name of its node. */
+  /** The pod's name, such as quorate-2, which is also the node's name. */
   readonly name: string;
-  /** Where the others reach it. */
+  /** The URL at which peers reach the pod. */
   readonly url: string;
 }
 
-/** What counts of the StatefulSet. */
+/** The fields of the StatefulSet that a pod needs. */
 export interface StatefulSet {
   readonly replicas: number;
-  /** The least number of a pod. */
+  /** The lowest pod ordinal. */
   readonly first: number;
   /** How many pods exist. More than `replicas` during a scale-down. */
   readonly pods?: number;
 }
 
-/** How far another node has come, or undefined where none answers. */
+/** Another node's membership stage, or undefined if it does not answer. */
 export type Stage = "blank" | "forming" | "joining" | "member" | "retired" | undefined;
 
-/** What a pod without a membership does. */
+/** The bootstrap action of a pod that is not a member. */
 export type Beginning =
   | { readonly kind: "form" }
   | { readonly kind: "join" }
-  /** The cluster knows the name: the volume was lost. */
+  /** A cluster exists. Ask `member` whether it lists this pod, which means that the pod's volume was lost. */
   | { readonly kind: "ask"; readonly member: string }
   | { readonly kind: "wait"; readonly because: string };
 
@@ -30,12 +30,12 @@ function ordinalOf({ name }: Pick<Pod, "name">): number {
   return Number(/-(\d+)$/.exec(name)?.[1] ?? Number.NaN);
 }
 
-/** The name without the number: that of the StatefulSet. */
+/** Returns the StatefulSet's name: the pod's name without its ordinal. */
 export function setOf({ name }: Pick<Pod, "name">): string {
   return name.replace(/-\d+$/, "");
 }
 
-/** Where the other pods are that the StatefulSet is to have. */
+/** Returns the URLs of the other pods that the StatefulSet should have. */
 export function othersOf(pod: Pod, { first, replicas }: StatefulSet): readonly string[] {
   const ordinals = Array.from({ length: replicas }, (_, index) => first + index);
   return ordinals
@@ -44,8 +44,8 @@ export function othersOf(pod: Pod, { first, replicas }: StatefulSet): readonly s
 }
 
 /**
- * The first pod makes the cluster, but only when every other one has said that it belongs to none: its volume may have
- * been lost, and a second cluster of the same name would answer half of the clients. All others ask for admission.
+ * The first pod bootstraps the cluster, but only after every other pod has reported that it belongs to none. Otherwise
+ * a lost volume could create a second cluster behind the same Service. All other pods join.
  */
 export function beginningOf(pod: Pod, set: StatefulSet, stages: ReadonlyMap<string, Stage>): Beginning {
   const [member] = [...stages].find(([, stage]) => stage === "member") ?? [];
@@ -53,12 +53,12 @@ export function beginningOf(pod: Pod, set: StatefulSet, stages: ReadonlyMap<stri
   if (ordinalOf(pod) !== set.first) return { kind: "join" };
   const silent = [...stages].filter(([, stage]) => stage !== "blank").map(([url]) => url);
   if (silent.length === 0) return { kind: "form" };
-  return { kind: "wait", because: `${silent.join(", ")} may belong to a cluster, and did not say` };
+  return { kind: "wait", because: `waiting for ${silent.join(", ")} to confirm that no cluster exists yet` };
 }
 
 /**
- * Whether a pod that ends leaves the cluster: when it is scaled down, not when it is restarted. Nobody leaves a set that
- * is deleted, or scaled to nothing, which is how a cluster is stopped for a while.
+ * Returns whether a terminating pod leaves the cluster: it does on a scale-down, but not on a restart. No pod leaves
+ * when the set is deleted or scaled to zero, which is how a cluster is stopped temporarily.
  */
 export function isLeaving(pod: Pick<Pod, "name">, set: StatefulSet | undefined): boolean {
   return set !== undefined && set.replicas > 0 && ordinalOf(pod) >= set.first + set.replicas;

@@ -12,7 +12,7 @@ export interface Ended {
 export type Cli = (args: readonly string[], endpoints: readonly string[], timeoutMs?: number) => Promise<Ended>;
 
 export interface CliOptions {
-  /** The script of `quorate`. */
+  /** The path of the `quorate` script. */
   readonly program: string;
   /** The node's environment. */
   readonly env: NodeJS.ProcessEnv;

@@ -4,7 +4,7 @@ import type { Cli } from "./command.ts";
 
 const retryMs = 1_000;
 
-/** The surroundings of a pod's start and stop logic. */
+/** The dependencies of a pod's start and stop logic. */
 export interface Context {
   readonly pod: Pod;
   /** The node's data directory. */

@@ -3,18 +3,18 @@ import { request } from "node:https";
 import { join } from "node:path";
 import type { StatefulSet } from "./beginning.ts";
 
-/** Where Kubernetes puts what a pod may use to ask it. */
+/** Where Kubernetes mounts the pod's service account credentials. */
 const account = "/var/run/secrets/kubernetes.io/serviceaccount";
 const answerMs = 5_000;
 
-/** The part of the API's answer that is read. */
+/** The fields of the API response that are used. */
 interface Answer {
   readonly metadata: { readonly deletionTimestamp?: string };
   readonly spec: { readonly replicas?: number; readonly ordinals?: { readonly start?: number } };
   readonly status?: { readonly replicas?: number };
 }
 
-/** What the StatefulSet is to be by now; undefined if it is gone or being deleted. */
+/** Reads the StatefulSet's desired size. Resolves with undefined if it does not exist or is being deleted. */
 export async function readStatefulSet(name: string): Promise<StatefulSet | undefined> {
   const text = (file: string): string => readFileSync(join(account, file), "utf8").trim();
   const { status, body } = await get(`/apis/apps/v1/namespaces/${text("namespace")}/statefulsets/${name}`, {
@@ -22,7 +22,8 @@ export async function readStatefulSet(name: string): Promise<StatefulSet | undef
     headers: { authorization: `Bearer ${text("token")}` },
   });
   if (status === 404) return undefined;
-  if (status !== 200) throw new Error(`Kubernetes does not tell of the StatefulSet ${name} (${status}): ${body}`);
+  if (status !== 200)
+    throw new Error(`cannot read the StatefulSet ${name} from the Kubernetes API (HTTP ${status}): ${body}`);
   const { metadata, spec, status: observed } = JSON.parse(body) as Answer;
   if (metadata.deletionTimestamp !== undefined) return undefined;
   return { replicas: spec.replicas ?? 1, first: spec.ordinals?.start ?? 0, pods: observed?.replicas ?? 0 };

@@ -36,7 +36,7 @@ switch (verb) {
     ask("/healthz");
     break;
   case "start":
-    // The kernel keeps from process 1 what nobody listens for.
+    // The kernel does not deliver a signal to PID 1 unless it has a handler.
     for (const signal of ["SIGTERM", "SIGINT"]) process.on(signal, () => process.exit(0));
     become(await prepareStart(context));
     break;
@@ -44,15 +44,15 @@ switch (verb) {
     await prepareStop(context);
     break;
   default:
-    process.stderr.write("quorate-pod live | healthy | start [FLAGS] | leave\n");
+    process.stderr.write("usage: quorate-pod live | healthy | start [FLAGS] | leave\n");
     process.exitCode = 64;
 }
 
-/** Exits with 0 if this container's node says yes. Nobody needs a token for these paths. */
+/** Exits with 0 if this container's node answers `path` with 200. Health paths require no token. */
 function ask(path: string): void {
   const { port, protocol } = new URL(process.env["QUORATE_LISTEN_HTTP_URL"] ?? "http://127.0.0.1:4280");
   const fail = (): void => process.exit(1);
-  // Who answers here needs no certificate to be believed.
+  // The request goes to localhost, so the server's certificate need not be verified.
   const options = { port, path, timeout: askMs, rejectUnauthorized: false, ...ownCertificate() };
   const asked = (protocol === "https:" ? https : http).get(options, ({ statusCode }) =>
     process.exit(statusCode === 200 ? 0 : 1),
@@ -60,7 +60,7 @@ function ask(path: string): void {
   asked.on("timeout", fail).on("error", fail);
 }
 
-/** With `--client-cert-auth` nobody is answered without one, and the node's own is good for clients too. */
+/** With `--client-cert-auth`, every request needs a client certificate. The node's own certificate is valid as one. */
 function ownCertificate(): https.RequestOptions {
   const { QUORATE_CERT_FILE: cert, QUORATE_KEY_FILE: key } = process.env;
   return cert && key ? { cert: readFileSync(cert), key: readFileSync(key) } : {};
@@ -75,7 +75,7 @@ function become(bootstrapFlags: readonly string[]): void {
   process.execve?.(process.execPath, [process.execPath, program, "start", ...flags], env);
 }
 
-/** Into the log of the container, where nobody reads what a hook prints. */
+/** Writes to the container's log through PID 1, because Kubernetes discards a hook's output. */
 function say(text: string): void {
   const line = `${JSON.stringify({ level: 30, time: new Date().toISOString(), node: pod.name, msg: text.trim() })}\n`;
   try {

@@ -8,7 +8,7 @@ import { type Context, retry } from "./context.ts";
 export async function prepareStart(context: Context): Promise<readonly string[]> {
   const { pod, directory, quorate, log } = context;
   if (existsSync(join(directory, "quorate-removed.json"))) {
-    log("this node was removed from its cluster, and joins as a new member");
+    log("this node was removed from its cluster; rejoining as a new member");
     rmSync(directory, { recursive: true });
   }
   if (existsSync(join(directory, "quorate-member.json"))) return [];

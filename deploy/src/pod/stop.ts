@@ -33,7 +33,8 @@ export async function prepareStop(context: Context): Promise<void> {
     if (members.length > 0 && canSpareOne(members.length, down.length, set.replicas)) return;
     const isServing = members.length > 0 && !(await hasNoQuorum(quorate, pod.url));
     failedChecks = isServing ? 0 : failedChecks + 1;
-    if (failedChecks >= failedChecksMax) return log(`${pod.name} is not serving, so stopping it costs no quorum`);
+    if (failedChecks >= failedChecksMax)
+      return log(`${pod.name} is not serving, so stopping it does not affect the quorum`);
     if (!isServing) throw new Error("checking the quorum");
     throw new Error(`the quorum needs ${pod.name} until ${down.join(", ") || "a third member"} is healthy`);
   });

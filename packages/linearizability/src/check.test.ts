@@ -95,7 +95,7 @@ describe("a check", () => {
     expect(verdict.kind === "violation" && verdict.order.map(({ state }) => state)).toEqual([8, 8, 9, 9, 1, 2]);
     expect(verdict.kind === "violation" && describeViolation(model, verdict)).toBe(
       [
-        "the object is not a register: no order explains these 3 operations of the 7 until then",
+        "the object is not a linearizable register: no order explains these 3 operations of the first 7",
         "  w  [10, 20] write 1",
         "  w  [21, 30] write 2",
         "> r  [31, 40] read → 1",
@@ -143,15 +143,15 @@ describe("a check", () => {
   it("refuses a history that makes no sense, naming the operation and what is wrong", () => {
     const good = read(0, 0, 1);
     const cases: [Partial<Record<keyof Register, unknown>>, string][] = [
-      [{ return: -1 }, "it returned at -1, before its call at 0"],
-      [{ return: undefined }, "it is applied but has no return"],
-      [{ output: undefined }, "it is applied but has no output; use null if it answers nothing"],
-      [{ outcome: "unknown" }, "it is unknown but has the output 0"],
-      [{ outcome: "failed" }, 'its outcome is "failed"; it is "applied", "not-applied" or "unknown"'],
-      [{ call: Number.NaN }, "it was called at null; give a finite number"],
-      [{ return: Number.POSITIVE_INFINITY }, "it returned at null; give a finite number, or undefined"],
-      [{ key: 7 }, "its key is 7; use a text or none"],
-      [{ client: undefined }, "its client is undefined; name it by a text"],
+      [{ return: -1 }, "return (-1) must not be earlier than call (0)"],
+      [{ return: undefined }, "an applied operation must have a return time"],
+      [{ output: undefined }, "an applied operation must have an output; use null if it returns nothing"],
+      [{ outcome: "unknown" }, "an operation with an unknown outcome must have no output, got 0"],
+      [{ outcome: "failed" }, '"not-applied" or "unknown", got "failed"'],
+      [{ call: Number.NaN }, "call must be a finite number, got null"],
+      [{ return: Number.POSITIVE_INFINITY }, "return must be a finite number"],
+      [{ key: 7 }, "key must be a string or undefined, got 7"],
+      [{ client: undefined }, "client must be a string, got undefined"],
     ];
     for (const [wrong, message] of cases) {
       const bad = { ...good, ...wrong } as Register;
@@ -166,24 +166,32 @@ describe("a check", () => {
     const cas = compareAndSetRegisterModel<number>(0);
     const machine = machineModel(list, { readOnly: ["read"] });
     const cases: [Model<never, never, never>, unknown, string][] = [
-      [model, null, "operation 0 of the history is null; give an object"],
-      [model, 7, "operation 0 of the history is 7; give an object"],
-      [model, { ...at, input: null }, 'null by "c": its input is null; the kind of an input is "read" or "write"'],
-      [model, { ...at, input: { kind: "raed" } }, 'its input is {"kind":"raed"}; the kind of an input is "read" or'],
-      [model, { ...at, input: { kind: "write", value: [1] } }, "its value is [1]; a register holds texts, numbers"],
-      [model, { ...at, input: { kind: "read" }, output: {} }, "its output is {}; a register holds texts, numbers"],
-      [cas, { ...at, input: { kind: "swap" } }, 'the kind of an input is "read", "write" or "compare-and-set"'],
-      [cas, { ...at, input: { kind: "compare-and-set", value: 1 } }, "its expected value is undefined; a register"],
-      [counterModel(), { ...at, input: { kind: "increment" } }, 'the kind of an input is "read" or "add"'],
-      [counterModel(), { ...at, input: { kind: "add", amount: "1" } }, 'its amount is "1"; give an integer'],
+      [model, null, "operation 0 of the history must be an object, got null"],
+      [model, 7, "operation 0 of the history must be an object, got 7"],
+      [model, { ...at, input: null }, 'null by "c": input.kind must be "read" or "write", got the input null'],
+      [model, { ...at, input: { kind: "raed" } }, '"read" or "write", got the input {"kind":"raed"}'],
+      [
+        model,
+        { ...at, input: { kind: "write", value: [1] } },
+        "value must be a string, number, boolean or null, got [1]",
+      ],
+      [
+        model,
+        { ...at, input: { kind: "read" }, output: {} },
+        "output must be a string, number, boolean or null, got {}",
+      ],
+      [cas, { ...at, input: { kind: "swap" } }, 'input.kind must be "read", "write" or "compare-and-set"'],
+      [cas, { ...at, input: { kind: "compare-and-set", value: 1 } }, "expected value must be a string"],
+      [counterModel(), { ...at, input: { kind: "increment" } }, 'input.kind must be "read" or "add"'],
+      [counterModel(), { ...at, input: { kind: "add", amount: "1" } }, 'amount must be an integer, got "1"'],
       [machine, { ...at, input: null }, 'machine "list" has no transition undefined; it has read, append'],
-      [machine, { ...at, input: { transition: "read" }, output: 1 }, "its output is 1; the kind of an output"],
+      [machine, { ...at, input: { transition: "read" }, output: 1 }, '"rejected", got the output 1'],
     ] as never;
     for (const [of, operation, message] of cases) {
       const check = () => checkHistory(of, [operation] as never, { statesMax: 9 });
       expect(check, message).toThrow(TypeError);
       expect(check, message).toThrow(message);
     }
-    expect(() => registerModel(new Map() as never)).toThrow("its initial value is {}; a register holds");
+    expect(() => registerModel(new Map() as never)).toThrow("initial value must be a string");
   });
 });

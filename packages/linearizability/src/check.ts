@@ -27,7 +27,7 @@ export function checkHistory<State, Input, Output>(
   { statesMax }: CheckOptions,
 ): Verdict<State, Input, Output> {
   if (!Number.isSafeInteger(statesMax) || statesMax < 1) {
-    throw new TypeError(`statesMax is ${statesMax}; give a positive integer`);
+    throw new TypeError(`statesMax must be a positive integer, got ${statesMax}`);
   }
   const objects = splitHistory(model, operations);
   let undecided: Verdict<State, Input, Output> | undefined;
@@ -62,5 +62,5 @@ function checkObject<State, Input, Output>(
 
 function reasonOf(key: string | undefined, count: number, statesMax: number): string {
   const object = key === undefined ? "" : ` on ${JSON.stringify(key)}`;
-  return `the ${count} operations${object} need more than ${statesMax} states; raise statesMax, or let fewer overlap`;
+  return `checking the ${count} operations${object} needs more than ${statesMax} states; raise statesMax or reduce concurrency`;
 }

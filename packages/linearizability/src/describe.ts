@@ -16,10 +16,10 @@ export function describeViolation<State, Input, Output>(
     return `${mark} ${operation.client.padEnd(clientWidth)}  ${describeOperation(model, operation)}`;
   });
   return [
-    `${object} is not a ${model.name}: no order explains ${count} of the ${history.length} until then`,
+    `${object} is not a linearizable ${model.name}: no order explains ${count} of the first ${history.length}`,
     ...lines,
     `when ${operationText(model, stuck.input, stuck.output)} was tried, the state was ${statesText(model, states)}`,
-    ...(isMinimal ? [] : ["a smaller contradiction may exist; the search for it met its bound"]),
+    ...(isMinimal ? [] : ["a smaller counterexample may exist; shrinking reached its step limit"]),
   ].join("\n");
 }
 

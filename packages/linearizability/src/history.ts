@@ -19,7 +19,7 @@ export function splitHistory<Input, Output>(
   const objects = new Map<string | undefined, Operation<Input, Output>[]>();
   for (const [index, operation] of operations.entries()) {
     if (typeof operation !== "object" || operation === null) {
-      throw new TypeError(`operation ${index} of the history is ${textOf(operation)}; give an object`);
+      throw new TypeError(`operation ${index} of the history must be an object, got ${textOf(operation)}`);
     }
     const problem = problemOf(operation) ?? problemOfModel?.(operation.input, operation.output);
     if (problem !== undefined)
@@ -34,23 +34,28 @@ export function splitHistory<Input, Output>(
 
 function problemOf(operation: Operation): string | undefined {
   const { client, key, call, return: returned, output, outcome } = operation;
-  if (typeof client !== "string") return `its client is ${textOf(client)}; name it by a text`;
-  if (key !== undefined && typeof key !== "string") return `its key is ${textOf(key)}; use a text or none`;
-  if (!Number.isFinite(call)) return `it was called at ${textOf(call)}; give a finite number`;
+  if (typeof client !== "string") return `client must be a string, got ${textOf(client)}`;
+  if (key !== undefined && typeof key !== "string") return `key must be a string or undefined, got ${textOf(key)}`;
+  if (!Number.isFinite(call)) return `call must be a finite number, got ${textOf(call)}`;
   if (returned !== undefined && !Number.isFinite(returned)) {
-    return `it returned at ${textOf(returned)}; give a finite number, or undefined if it never did`;
+    return `return must be a finite number, or undefined if the operation never returned, got ${textOf(returned)}`;
   }
-  if (returned !== undefined && returned < call) return `it returned at ${returned}, before its call at ${call}`;
+  if (returned !== undefined && returned < call) return `return (${returned}) must not be earlier than call (${call})`;
   switch (outcome) {
     case "applied":
-      if (returned === undefined) return 'it is applied but has no return; without an answer it is "unknown"';
-      return output === undefined ? "it is applied but has no output; use null if it answers nothing" : undefined;
+      if (returned === undefined)
+        return 'an applied operation must have a return time; use the outcome "unknown" if it never returned';
+      return output === undefined
+        ? "an applied operation must have an output; use null if it returns nothing"
+        : undefined;
     case "unknown":
-      return output === undefined ? undefined : `it is unknown but has the output ${textOf(output)}`;
+      return output === undefined
+        ? undefined
+        : `an operation with an unknown outcome must have no output, got ${textOf(output)}`;
     case "not-applied":
       return undefined;
     default:
-      return `its outcome is ${textOf(outcome)}; it is "applied", "not-applied" or "unknown"`;
+      return `outcome must be "applied", "not-applied" or "unknown", got ${textOf(outcome)}`;
   }
 }
 

@@ -45,7 +45,7 @@ describe("a timeline", () => {
       "ordered part: ann [0, 10] write &quot;one&quot;, number 1, then &quot;one&quot;",
       "ordered part: bob [11, 20] write &quot;two&quot;, number 2, then &quot;two&quot;",
     ]);
-    expect(html).toContain("no order explains these 3 operations of the 4 until then");
+    expect(html).toContain("no order explains these 3 operations of the first 4");
     expect(isBalanced(html)).toBe(true);
     expect(html).not.toContain("<script");
   });
@@ -84,6 +84,6 @@ describe("a timeline", () => {
   });
 
   it("refuses a history that makes no sense", () => {
-    expect(() => renderTimeline(model, [write("ann", "one", 5, 1)])).toThrow("before its call");
+    expect(() => renderTimeline(model, [write("ann", "one", 5, 1)])).toThrow("earlier than call");
   });
 });

@@ -78,7 +78,7 @@ function violationPage<State, Input, Output>(
   const room = Math.max(0, barsMax - part.size);
   const shown = [...[...part].slice(-barsMax), ...others.slice(Math.max(0, others.length - room))];
   const of = key === undefined ? "" : ` of ${JSON.stringify(key)}`;
-  return page(`Violation${of}: not a ${model.name}`, [
+  return page(`Violation${of}: not a linearizable ${model.name}`, [
     `<pre>${escaped(describeViolation(model, violation))}</pre>`,
     legendOf(["ordered", "free", "part", "stuck"]),
     leftOut(history.length - shown.length),
@@ -140,12 +140,12 @@ function fitted(text: string, width: number): string {
 
 const meanings = {
   applied: "answered",
-  unknown: "no answer: it may take effect at any time, or never",
-  "not-applied": "certainly not applied",
-  ordered: "has its place in the longest order found (its number)",
-  free: "has no place in that order",
-  part: "belongs to the contradiction",
-  stuck: "fits nowhere",
+  unknown: "no response: may take effect at any later time, or never",
+  "not-applied": "definitely not applied",
+  ordered: "in the longest valid order found (numbered by position)",
+  free: "not in that order",
+  part: "part of the counterexample",
+  stuck: "cannot be linearized",
 } as const;
 
 function legendOf(classes: readonly (keyof typeof meanings)[]): string {

@@ -1,7 +1,7 @@
 import { defineMachine } from "@quorate/machine";
 import { z } from "zod";
 
-/** The generals who have signed off, and whether the missile is gone. */
+/** The generals who have signed off, and whether the missile has been launched. */
 interface Launch {
   readonly signed: readonly string[];
   readonly launched: boolean;
@@ -11,8 +11,8 @@ const initial: Launch = { signed: [], launched: false };
 const input = z.object({ general: z.string().min(1) });
 
 /**
- * The missile-launch machine. Two different generals have to sign off; until then a sign-off can be revoked, and
- * from then on nothing changes any more. Both transitions answer the state they lead to.
+ * The missile-launch machine. Two different generals must sign off. A sign-off can be revoked until the launch, after
+ * which the state is final. Both transitions return the new state.
  */
 export default defineMachine({
   name: "icbm",

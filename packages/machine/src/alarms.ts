@@ -1,31 +1,36 @@
 import { checkFields, warnOnce } from "./fields.ts";
 import { encodeJson } from "./json.ts";
 
-/** When a machine wants to be called, and with what. */
+/**
+ * A durable timer that calls a transition, either after `afterMs` milliseconds or at the Unix time `at` in
+ * milliseconds.
+ */
 export type Alarm = {
+  /** The name of the transition to call. */
   readonly transition: string;
-  /** What the transition is called with: JSON, checked as any other input. */
+  /** The transition's input. It must be JSON, and is validated like any other input. */
   readonly input?: unknown;
 } & ({ readonly afterMs: number } | { readonly at: number });
 
-/** Alarms by names that the machine chooses. `null` takes one back; one of the same name is replaced. */
+/** Alarms by name. An alarm replaces a pending one with the same name, and `null` cancels it. */
 export type Alarms = Readonly<Record<string, Alarm | null>>;
 
-/** An alarm as it is stored. */
+/** The stored form of an alarm. */
 export interface SetAlarm {
-  /** Milliseconds since 1970. */
+  /** When the alarm fires, as Unix time in milliseconds. */
   readonly at: number;
+  /** The name of the transition to call. */
   readonly transition: string;
-  /** A JSON text. */
+  /** The transition's input, encoded as JSON. */
   readonly input?: string;
 }
 
-/** What a transition does to the alarms of its machine. */
+/** The alarms that a transition set, by name. `null` marks a cancelled alarm. */
 export type AlarmChanges = Readonly<Record<string, SetAlarm | null>>;
 
 const alarmFields = ["transition", "input", "afterMs", "at"];
 const nameLengthMax = 512;
-/** The latest time that a Date can be. */
+/** The largest timestamp that a Date can represent. */
 const atMax = 8.64e15;
 
 /** Returns the alarm changes in a transition's result, or an error message. `owner` is "machine.transition". */
@@ -35,18 +40,21 @@ export function alarmChanges(
   now: () => number,
   isTransition: (name: string) => boolean,
 ): AlarmChanges | string {
-  if (typeof alarms !== "object" || alarms === null || Array.isArray(alarms)) return "alarms is no object of alarms";
+  if (typeof alarms !== "object" || alarms === null || Array.isArray(alarms))
+    return "alarms must be an object that maps names to alarms";
   const changes: [string, SetAlarm | null][] = [];
   for (const [name, alarm] of Object.entries(alarms) as [
     string,
     Partial<Alarm & { afterMs: number; at: number }> | null,
   ][]) {
-    if (name === "" || name.length > nameLengthMax) return `the name of an alarm has 1 to ${nameLengthMax} characters`;
+    if (name === "" || name.length > nameLengthMax)
+      return `an alarm name must be 1 to ${nameLengthMax} characters long`;
     if (alarm === null) {
       changes.push([name, null]);
       continue;
     }
-    if (typeof alarm !== "object") return `the alarm ${JSON.stringify(name)} is no object`;
+    if (typeof alarm !== "object")
+      return `the alarm ${JSON.stringify(name)} must be an object or null, got ${typeof alarm}`;
     const misspelt = checkFields(alarm, alarmFields, () => `an alarm of ${owner}`);
     if (misspelt !== undefined) return misspelt;
     if (alarm.at !== undefined && alarm.afterMs !== undefined) {
@@ -54,17 +62,17 @@ export function alarmChanges(
     }
     const { transition, input, afterMs, at = now() + millisecondsOf(afterMs) } = alarm;
     if (typeof transition !== "string" || !isTransition(transition)) {
-      return `the alarm ${JSON.stringify(name)} calls ${String(transition)}, which is no transition of the machine`;
+      return `the alarm ${JSON.stringify(name)} must name a transition of the machine, got ${String(transition)}`;
     }
     if (typeof at !== "number" || !(Math.abs(at) <= atMax)) {
-      return `the alarm ${JSON.stringify(name)} has no time; give it afterMs, or at in milliseconds since 1970`;
+      return `the alarm ${JSON.stringify(name)} must have a valid time: set afterMs to a delay, or at to Unix time in milliseconds`;
     }
     const encoded = input === undefined ? undefined : encodeJson(input, `the input of the alarm ${name}`);
     if (encoded?.kind === "not-json") return encoded.message;
     const given = encoded === undefined ? {} : { input: encoded.text };
     changes.push([name, { at: Math.round(at), transition, ...given }]);
   }
-  // An assignment to "__proto__" would lose that one.
+  // Plain assignment would drop an alarm named "__proto__".
   return Object.fromEntries(changes);
 }
 

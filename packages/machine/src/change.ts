@@ -1,20 +1,24 @@
-/** What a register holds when a change looks at it. */
+/** The current content of a register, as passed to a {@link Change}. */
 export interface Current {
+  /** The stored value. */
   readonly payload: Uint8Array;
-  /** Opaque, printable, strictly growing over the life of the register. */
+  /** An opaque, printable revision that strictly increases over the lifetime of the register. */
   readonly revision: string;
-  /** Changes since creation. */
+  /** The number of writes since the key was created. */
   readonly version: number;
 }
 
-/** What a change wants done with the register. `output` goes to the caller and is not stored. */
+/**
+ * The result of a {@link Change}: keep, overwrite or delete the value. `output` is returned to the caller and not
+ * stored.
+ */
 export type Decision<Output> =
   | { readonly kind: "keep"; readonly output: Output }
   | { readonly kind: "write"; readonly payload: Uint8Array; readonly output: Output }
   | { readonly kind: "delete"; readonly output: Output };
 
 /**
- * A pure, synchronous and total function of a register's content; `undefined` stands for an absent register.
- * It may run several times for one operation, each time on a later content, and never throws.
+ * A function that updates a register atomically. It receives the current content, or `undefined` if the register is
+ * absent. It must be pure and synchronous and must not throw, because a retry runs it again on newer content.
  */
 export type Change<Output> = (current: Current | undefined) => Decision<Output>;

@@ -1,29 +1,30 @@
 /**
- * What a transition gets beside its state and its input. Both are chosen once for the operation: a pure function stays pure,
- * and an attempt that has to be repeated sees the same.
+ * The time and random numbers available to a transition. Both are fixed once per operation, so the transition stays
+ * deterministic and a retry sees the same values.
  */
 export interface TransitionContext {
-  /** Milliseconds since 1970 that a majority of the nodes' clocks have passed. */
+  /** Unix time in milliseconds. The clocks of a majority of the nodes have reached this time. */
   readonly now: number;
-  /** The next random number, from 0 up to 1. */
+  /** Returns the next pseudorandom number in [0, 1). Not cryptographically secure. */
   readonly random: () => number;
 }
 
-/** A context as it is stored and sent. */
+/** The timestamp and random seed from which a {@link TransitionContext} is built. */
 export interface Moment {
+  /** Unix time in milliseconds. */
   readonly now: number;
-  /** 0 to 2^32 - 1. */
+  /** The random seed, from 0 to 2^32 - 1. */
   readonly seed: number;
 }
 
-/** Where there is no moment, as in a log whose events are applied again later, a machine cannot ask for one. */
+/** Builds a transition's context. Without a moment, as when a log is replayed, `now` and `random` throw. */
 export function contextOf(moment: Moment | undefined): TransitionContext {
   if (moment === undefined) return timeless;
   let state = moment.seed;
   return {
     now: moment.now,
     random: () => {
-      // Mulberry32: the same on every node, and good enough to draw lots.
+      // Mulberry32: deterministic on every node, and sufficient for non-cryptographic use.
       state = (state + 0x6d2b79f5) | 0;
       let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
       mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
@@ -43,6 +44,6 @@ const timeless: TransitionContext = {
 
 function noMoment(): TypeError {
   return new TypeError(
-    "this transition runs without a moment, so it has no time and no random numbers: now, random and afterMs need one",
+    "now, random and afterMs are unavailable, because this transition runs without a moment (a timestamp and random seed)",
   );
 }

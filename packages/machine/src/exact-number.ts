@@ -1,14 +1,14 @@
-/** Fifteen digits always survive, if no exponent moves them out of range; so mostly there is nothing to look at. */
+/** Numbers of up to 15 digits without an exponent are always exact, so most documents need no further check. */
 const doubtful = /[\d.]{16}|\d[eE]/;
-/** Texts and numbers of valid JSON. */
+/** Matches the strings and numbers in valid JSON. */
 const token = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-/** More than any way to write a number that survives. */
+/** Longer literals are treated as inexact. */
 const lengthMax = 400;
 const precisionMax = 100;
 
 /**
- * The first number in a JSON text that would come out as another one, because JavaScript holds only 53 bits of it;
- * undefined if there is none. A fraction may have more digits than it needs, as other languages print them.
+ * Returns the first number in a JSON string that would change when parsed as a 64-bit float, or undefined if there is
+ * none. A fraction may have more digits than necessary, as some languages print them.
  */
 export function inexactNumber(json: string): string | undefined {
   if (!doubtful.test(json)) return undefined;
@@ -28,7 +28,7 @@ function survives(written: string): boolean {
   return digitsOf(value.toPrecision(precision)) === digits;
 }
 
-/** The same text for every way to write one number: its digits without outer zeros, and where they stand. */
+/** Normalizes a number literal to its significant digits and exponent. */
 function digitsOf(written: string): string {
   const [, whole = "", fraction = "", exponent = "0"] = /^-?(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?$/.exec(written) ?? [];
   const digits = `${whole}${fraction}`.replace(/^0+/, "");

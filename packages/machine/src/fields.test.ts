@@ -72,9 +72,9 @@ describe("an alarm", () => {
   it.each([
     [{ afterMs: 5, inputs: 1 }, 'did you mean "input"?'],
     [{ after_ms: 5 }, 'did you mean "afterMs"?'],
-    [{ afterMs: null }, "has no time"],
-    [{ afterMs: "" }, "has no time"],
-    [{ afterMs: true }, "has no time"],
+    [{ afterMs: null }, "must have a valid time"],
+    [{ afterMs: "" }, "must have a valid time"],
+    [{ afterMs: true }, "must have a valid time"],
   ])("fails with %j", (alarm, message) => {
     expect(setting(alarm)).toEqual(mistake(message));
   });

@@ -25,7 +25,10 @@ export function checkFields(value: object, known: readonly string[], where: () =
   return undefined;
 }
 
-/** Like {@link checkFields}, but throws a TypeError for a misspelt field. For options, also those of adapters. */
+/**
+ * Checks an options object for unknown fields. Throws a TypeError for a field that looks like a misspelling of one in
+ * `known`, and logs any other unknown field once. `where` names the object in messages.
+ */
 export function checkOptions(options: object, known: readonly string[], where: string): void {
   const problem = checkFields(options, known, () => where);
   if (problem !== undefined) throw new TypeError(problem);

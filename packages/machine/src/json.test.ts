@@ -78,7 +78,7 @@ describe(`encodeJson (seed ${seed})`, () => {
   it("refuses a value that is nested too deeply instead of overflowing the stack", () => {
     let deep: unknown = 1;
     for (let level = 0; level < 100_000; level++) deep = [deep];
-    expect(messageOf(deep)).toMatch(/nested more than 200 deep$/);
+    expect(messageOf(deep)).toMatch(/nested more than 200 levels deep$/);
   });
 
   it("refuses a value whose getter throws", () => {

@@ -1,6 +1,6 @@
 import { describeThrown } from "./text.ts";
 
-/** A value that survives a trip through JSON unchanged. */
+/** A value that JSON represents without loss. */
 export type Json =
   | null
   | boolean
@@ -11,34 +11,34 @@ export type Json =
       readonly [key: string]: Json;
     };
 
-/** A text, or why the value has none. */
+/** The result of {@link encodeJson}: the JSON string, or the reason why the value cannot be encoded. */
 export type Encoded =
   | { readonly kind: "ok"; readonly text: string }
   | {
       readonly kind: "not-json";
-      /** What is wrong and where, such as "undefined at state.signed[1] is not JSON". */
+      /** The problem and its location, such as "undefined at state.signed[1] is not JSON". */
       readonly message: string;
     };
 
-// A text deeper than this is a mistake or an attack; the recursion below must end before the stack does.
+// Bounds the recursion below, so that deeply nested input cannot overflow the stack.
 const depthMax = 200;
 
 /**
- * The JSON text of a value, keys in insertion order. Strict: whatever JSON would drop or turn into something else
- * (undefined, NaN, bigint, functions, symbols, class instances, cycles) is refused with its path, `name` first. Only a
- * property that is undefined is left out, as everybody who writes one expects.
+ * Encodes a value as JSON, with keys in insertion order. Anything that `JSON.stringify` would drop or convert
+ * (undefined, NaN, bigint, functions, symbols, class instances) and cycles are reported with their path, which starts
+ * with `name`. The one exception is a property set to undefined, which is omitted.
  */
 export function encodeJson(value: unknown, name: string): Encoded {
   try {
     return { kind: "ok", text: encodeValue(value, { name, parent: undefined, value: undefined, depth: 0 }) };
   } catch (thrown) {
-    // Besides refusals this is whatever a getter or a proxy inside the value throws.
+    // A getter or a proxy inside the value can also throw.
     const message = thrown instanceof Refusal ? thrown.message : `${name} cannot be read: ${describeThrown(thrown)}`;
     return { kind: "not-json", message };
   }
 }
 
-/** Where a value was found. `value` is the container, so that a cycle is recognized. */
+/** The location of a value. `value` is its container, which is used to detect cycles. */
 interface Place {
   readonly name: string | number;
   readonly parent: Place | undefined;
@@ -66,7 +66,8 @@ function encodeValue(value: unknown, place: Place): string {
 }
 
 function encodeContainer(value: object, place: Place): string {
-  if (place.depth > depthMax) throw new Refusal(`${nameOf(place).slice(0, 100)}… is nested more than ${depthMax} deep`);
+  if (place.depth > depthMax)
+    throw new Refusal(`${nameOf(place).slice(0, 100)}… is nested more than ${depthMax} levels deep`);
   for (let outer: Place | undefined = place; outer !== undefined; outer = outer.parent) {
     if (outer.value === value) throw refusal("a cycle", place);
   }
@@ -97,7 +98,7 @@ function inside(value: object, name: string | number, parent: Place): Place {
   return { name, parent, value, depth: parent.depth + 1 };
 }
 
-/** Objects of another realm count as plain too, so their prototype is judged by its shape. */
+/** Checks the shape of the prototype chain, so that plain objects from another realm are accepted. */
 function isPlain(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;

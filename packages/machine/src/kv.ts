@@ -1,25 +1,30 @@
 import type { Change } from "./change.ts";
 
-/** Which content a compare-and-set wants to find. */
+/** The precondition of a compare-and-set: the key has a given revision, or is absent. */
 export type Expected = { readonly kind: "revision"; readonly revision: string } | { readonly kind: "absent" };
 
-/** What became of a delete. `current` is undefined for an absent key. */
+/** The result of a delete. On a mismatch, `current` is the key's revision, or undefined if the key is absent. */
 export type DeleteResult =
   | { readonly kind: "deleted"; readonly count: 0 | 1 }
   | { readonly kind: "revision-mismatch"; readonly current: string | undefined };
 
-/** What became of a compare-and-set. `current` is the revision found; undefined for an absent key. */
+/**
+ * The result of a compare-and-set. On a mismatch, `current` is the key's revision, or undefined if the key is absent.
+ */
 export type CompareAndSetResult =
   | { readonly kind: "set"; readonly created: boolean }
   | { readonly kind: "revision-mismatch"; readonly current: string | undefined }
   | { readonly kind: "key-exists"; readonly current: string };
 
-/** Writes a value, whatever is there. The bytes are not copied: leave them alone afterwards. */
+/** Returns a change that writes `value` unconditionally. The bytes are not copied, so do not modify them afterwards. */
 export function putChange(value: Uint8Array): Change<{ readonly created: boolean }> {
   return (current) => ({ kind: "write", payload: value, output: { created: current === undefined } });
 }
 
-/** Deletes a key; with a revision, only that one. Deleting a missing key changes nothing. */
+/**
+ * Returns a change that deletes a key, optionally only if its revision is `ifRevision`. Deleting an absent key is a
+ * no-op.
+ */
 export function deleteChange(ifRevision?: string): Change<DeleteResult> {
   return (current) => {
     if (ifRevision !== undefined && current?.revision !== ifRevision) {
@@ -30,7 +35,7 @@ export function deleteChange(ifRevision?: string): Change<DeleteResult> {
   };
 }
 
-/** Writes a value if the key holds what is expected, else changes nothing and says what is there. */
+/** Returns a change that writes `value` if the key matches `expected`, and otherwise reports the current revision. */
 export function compareAndSetChange(expected: Expected, value: Uint8Array): Change<CompareAndSetResult> {
   return (current) => {
     if (expected.kind === "absent" && current !== undefined) {

@@ -123,14 +123,14 @@ describe("defineMachine", () => {
   });
 
   it.each([
-    ["empty", "", "is not a text that is not empty"],
-    ["not a text", 3, "is not a text that is not empty"],
-    ["too long", "x".repeat(129), "is longer than 128"],
-    ["not printable", "a\u0007b", 'is not printable, or begins or ends with a space: "a\\u0007b"'],
-    ["a line break", "a\u2028b", "is not printable"],
-    ["half a surrogate pair", "a\ud800", "is not printable"],
-    ["with a space at its end", "a ", "begins or ends with a space"],
-    ["with a slash", "a/b", 'contains "/"'],
+    ["empty", "", "must be a non-empty string"],
+    ["not a text", 3, "must be a non-empty string"],
+    ["too long", "x".repeat(129), "at most 128"],
+    ["not printable", "a\u0007b", 'with a space, got "a\\u0007b"'],
+    ["a line break", "a\u2028b", "must be printable"],
+    ["half a surrogate pair", "a\ud800", "must be printable"],
+    ["with a space at its end", "a ", "start or end with a space"],
+    ["with a slash", "a/b", 'must not contain "/"'],
   ])("refuses a name that is %s, for machines and for transitions", (_name, name, message) => {
     const nameless = { name: name as string, initial: 0, transitions: { t: { apply } } };
     expect(() => defineMachine(nameless)).toThrow(TypeError);
@@ -152,7 +152,7 @@ describe("defineMachine", () => {
     const initial = { at: [new Date(0)] };
     const define = () => defineMachine({ name: "m", initial, transitions: { t: { apply: (state) => ({ state }) } } });
     expect(define).toThrow(
-      new TypeError('the initial state of machine "m": an instance of Date at initial.at[0] is not JSON'),
+      new TypeError('invalid initial state of machine "m": an instance of Date at initial.at[0] is not JSON'),
     );
   });
 

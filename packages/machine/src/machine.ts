@@ -4,18 +4,24 @@ import { checkOptions } from "./fields.ts";
 import { encodeJson } from "./json.ts";
 import type { StandardSchema } from "./schema.ts";
 
-/** What a transition makes of a state. Without an `output` the caller gets `null`. */
+/** The result of a transition's `apply` function. */
 export interface TransitionStep<State = unknown> {
+  /** The next state. */
   readonly state: State;
+  /** The value returned to the caller. Default: `null`. */
   readonly output?: unknown;
-  /** When the machine wants to be called again. Those that are not named stay as they are. */
+  /** Alarms to set or cancel. Pending alarms that are not listed are unchanged. */
   readonly alarms?: Alarms;
 }
 
-/** A transition of any machine. */
+/** A transition with any state, input and output types. */
 export interface AnyTransition {
+  /** The schema that validates the input. Absent if the transition takes no input. */
   readonly input?: StandardSchema<unknown, unknown>;
-  /** After the input comes a {@link TransitionContext}; whoever runs a machine by itself may leave it out. */
+  /**
+   * Computes the next state. The third argument is a {@link TransitionContext}; code that calls `apply` directly may
+   * omit it.
+   */
   readonly apply: (state: never, input: never, ...context: readonly never[]) => TransitionStep;
 }
 
@@ -23,33 +29,40 @@ export interface AnyTransition {
 export type AnyTransitions = Readonly<Record<string, AnyTransition>>;
 
 /**
- * A finite-state machine as pure functions. State, input and output are JSON. The same definition runs on every
- * node and types the client; it holds no state itself.
+ * A state machine defined by pure functions, as returned by {@link defineMachine}. State, input and output are JSON.
+ * The same definition runs on every node and provides the client's types; it holds no state itself.
  */
 export interface MachineDefinition<State = unknown, Transitions extends AnyTransitions = AnyTransitions> {
+  /** Identifies the object as a machine definition. */
   readonly kind: "quorate-machine";
+  /** The name by which clients address the machine. */
   readonly name: string;
-  /** Frozen; what a machine is before its first transition. */
+  /** The state of an instance before its first transition. Deeply frozen. */
   readonly initial: State;
+  /** The machine's transitions, by name. */
   readonly transitions: Transitions;
-  /** 1 where it is left out. */
+  /** The version of the state format. Default: 1. */
   readonly version?: number;
+  /** Converts states written by earlier versions. */
   readonly migrate?: Migrate;
 }
 
-/** Makes the state of an earlier version one of the present version. It gets a copy of its own, and is as pure as `apply`. */
+/**
+ * Converts a state written by an earlier `version` of the machine to the current version. It receives its own copy of
+ * the state and must be pure.
+ */
 export type Migrate<State = unknown> = (state: never, version: number) => State;
 
-/** A machine whose types do not matter. */
+/** A machine with any state and transition types. */
 export type AnyMachine = MachineDefinition;
 
-/** The state of a machine. */
+/** The state type of a machine. */
 export type StateOf<Machine extends AnyMachine> = Machine extends MachineDefinition<infer State> ? State : never;
 
 /** The names of a machine's transitions. */
 export type TransitionName<Machine extends AnyMachine> = keyof Machine["transitions"] & string;
 
-/** What a caller passes to a transition: its schema's input, or undefined for one without a schema. */
+/** The input type of a transition: its schema's input type, or undefined if it has no schema. */
 export type InputOf<
   Machine extends AnyMachine,
   Name extends TransitionName<Machine>,
@@ -57,7 +70,7 @@ export type InputOf<
   ? Input
   : undefined;
 
-/** What a transition answers; null for one without an output. */
+/** The output type of a transition, or null if it returns no output. */
 export type OutputOf<Machine extends AnyMachine, Name extends TransitionName<Machine>> =
   ReturnType<Machine["transitions"][Name]["apply"]> extends infer Step
     ? Step extends { readonly output: infer Output }
@@ -65,6 +78,7 @@ export type OutputOf<Machine extends AnyMachine, Name extends TransitionName<Mac
       : null
     : never;
 
+/** The type that a schema produces after validation, or undefined without a schema. */
 type Validated<Schema> = Schema extends StandardSchema<infer _Input, infer Output> ? Output : undefined;
 
 /**
@@ -78,20 +92,28 @@ declare const impossible: unique symbol;
 /** Accepts the same values as `State`: the second member has none, and only guides inference. */
 type KeepingLiterals<State> = State | (State & Literal & { readonly [impossible]: never });
 
-/** What {@link defineMachine} takes. `Schemas` and `Transitions` are two views of the same object, both inferred. */
+/** Options for {@link defineMachine}. `Schemas` and `Transitions` are both inferred from the `transitions` object. */
 export interface MachineOptions<State, Schemas, Transitions> {
+  /**
+   * The name by which clients address the machine: 1 to 128 printable characters, without "/" or surrounding spaces.
+   */
   readonly name: string;
+  /** The state of an instance before its first transition. It must be JSON. */
   readonly initial: State;
-  /** Counts up when the code would read an earlier state wrongly; 1 unless given. */
+  /** The version of the state format. Increase it when the code can no longer read older states. Default: 1. */
   readonly version?: number;
-  /** Needed from version 2 on: makes an earlier state, with the version that wrote it, one of this version. */
+  /** Converts a state written by an earlier `version` to the current one. Required if `version` is 2 or higher. */
   // oxlint-disable-next-line typescript/no-explicit-any -- what an earlier version wrote has a type that is gone
   readonly migrate?: (state: any, version: number) => KeepingLiterals<NoInfer<State>>;
+  /** The machine's transitions, by name. At least one is required. */
   readonly transitions: {
     readonly [Name in keyof Schemas]: {
-      /** Any synchronous Standard Schema; leave it out for a transition without input. */
+      /** A synchronous Standard Schema that validates the input. Omit it if the transition takes no input. */
       readonly input?: Schemas[Name] & StandardSchema<unknown, unknown>;
-      /** Pure and synchronous. It gets copies of its own. A throw rejects the transition and changes nothing. */
+      /**
+       * Computes the next state from copies of the state and input. It must be pure and synchronous. If it throws, the
+       * transition is rejected and nothing changes.
+       */
       readonly apply: (
         state: NoInfer<State>,
         input: Validated<Schemas[Name]>,
@@ -105,16 +127,15 @@ const nameLengthMax = 128;
 const optionNames = ["name", "initial", "transitions", "version", "migrate"];
 
 /**
- * Defines a machine. Throws a TypeError for a name that is empty, longer than 128, not printable or with a "/", for
- * an initial state that is not JSON, for transitions of the wrong shape, and for a misspelt option. Logs a warning for
- * any other unknown option.
+ * Defines a state machine. Throws a TypeError for an invalid name, an initial state that is not JSON, a malformed
+ * transition or a misspelt option. Logs a warning for any other unknown option.
  */
 export function defineMachine<State, Schemas, Transitions>(
   options: MachineOptions<State, Schemas, Transitions>,
 ): Transitions extends AnyTransitions ? MachineDefinition<State, Transitions> : never {
   const given: unknown = options;
-  if (!isRecord(given)) throw new TypeError("defineMachine takes { name, initial, transitions }");
-  const name = checkName("a machine's name", given["name"]);
+  if (!isRecord(given)) throw new TypeError("defineMachine requires an options object: { name, initial, transitions }");
+  const name = checkName("a machine name", given["name"]);
   // A definition may be spread into the options of another, which brings its `kind` along.
   const fields = given["kind"] === "quorate-machine" ? { ...given, kind: undefined } : given;
   checkOptions(fields, optionNames, `machine ${JSON.stringify(name)}`);
@@ -128,30 +149,30 @@ export function defineMachine<State, Schemas, Transitions>(
   return Object.freeze(machine) as ReturnType<typeof defineMachine<State, Schemas, Transitions>>;
 }
 
-/** Whether a value, such as the export of a module, is a machine. */
+/** Returns whether a value, such as a module's export, is a machine definition. */
 export function isMachineDefinition(value: unknown): value is AnyMachine {
   if (!isRecord(value) || value["kind"] !== "quorate-machine" || typeof value["name"] !== "string") return false;
   const transitions = value["transitions"];
   return isRecord(transitions) && Object.values(transitions).every(isTransition) && value["initial"] !== undefined;
 }
 
-/** The transition of that name, never one of the names every object inherits. */
+/** Looks up a transition by name, ignoring inherited properties such as `toString`. */
 export function findTransition(machine: AnyMachine, name: string): AnyTransition | undefined {
   return Object.hasOwn(machine.transitions, name) ? machine.transitions[name] : undefined;
 }
 
 function checkVersion(version: unknown, migrate: unknown, owner: string): Pick<AnyMachine, "version" | "migrate"> {
   if (migrate !== undefined && typeof migrate !== "function") {
-    throw new TypeError(`migrate of ${owner} is no function (state, version) => state`);
+    throw new TypeError(`migrate of ${owner} must be a function (state, version) => state, got ${typeof migrate}`);
   }
   const given = migrate === undefined ? {} : { migrate: migrate as Migrate };
   if (version === undefined) return given;
   if (!Number.isSafeInteger(version) || Number(version) < 1) {
-    throw new TypeError(`the version of ${owner} is a whole number from 1 on, not ${JSON.stringify(version)}`);
+    throw new TypeError(`the version of ${owner} must be a positive integer, got ${JSON.stringify(version)}`);
   }
   if (version !== 1 && migrate === undefined) {
     throw new TypeError(
-      `${owner} has version ${Number(version)}, and no migrate that reads the states of earlier ones`,
+      `${owner} has version ${Number(version)}, so it must have a migrate function for states of earlier versions`,
     );
   }
   return { ...given, version: Number(version) };
@@ -159,15 +180,15 @@ function checkVersion(version: unknown, migrate: unknown, owner: string): Pick<A
 
 function checkTransitions(transitions: unknown, owner: string): AnyTransitions {
   if (!isRecord(transitions) || !isPlain(transitions) || Object.keys(transitions).length === 0) {
-    throw new TypeError(`the transitions of ${owner} are not a plain object of at least one { input, apply }`);
+    throw new TypeError(`the transitions of ${owner} must be a plain object with at least one { input, apply } entry`);
   }
-  // Without a prototype, no name means anything but the transition of that name.
+  // A null prototype keeps names such as "constructor" from resolving to inherited properties.
   const copy: Record<string, AnyTransition> = Object.create(null) as Record<string, AnyTransition>;
   for (const [key, transition] of Object.entries(transitions)) {
-    const name = checkName(`a transition's name in ${owner}`, key);
+    const name = checkName(`a transition name in ${owner}`, key);
     if (!isTransition(transition)) {
       const shape = "{ apply: (state, input) => ({ state, output }), input?: a Standard Schema v1 }";
-      throw new TypeError(`transition ${JSON.stringify(name)} of ${owner} is not ${shape}`);
+      throw new TypeError(`transition ${JSON.stringify(name)} of ${owner} must have the form ${shape}`);
     }
     checkOptions(transition, ["input", "apply"], `transition ${JSON.stringify(name)} of ${owner}`);
     copy[name] = transition;
@@ -188,19 +209,20 @@ function isSchema(value: unknown): boolean {
 }
 
 function checkName(what: string, name: unknown): string {
-  if (typeof name !== "string" || name === "") throw new TypeError(`${what} is not a text that is not empty`);
+  if (typeof name !== "string" || name === "") throw new TypeError(`${what} must be a non-empty string`);
   const shown = JSON.stringify(name.slice(0, nameLengthMax));
-  if (name.length > nameLengthMax) throw new TypeError(`${what} is longer than ${nameLengthMax}: ${shown}…`);
+  if (name.length > nameLengthMax)
+    throw new TypeError(`${what} must be at most ${nameLengthMax} characters long, got ${shown}…`);
   if (/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u.test(name) || name.trim() !== name) {
-    throw new TypeError(`${what} is not printable, or begins or ends with a space: ${shown}`);
+    throw new TypeError(`${what} must be printable and must not start or end with a space, got ${shown}`);
   }
-  if (name.includes("/")) throw new TypeError(`${what} contains "/", which separates names in paths: ${shown}`);
+  if (name.includes("/")) throw new TypeError(`${what} must not contain "/", got ${shown}`);
   return name;
 }
 
 function frozenCopy(initial: unknown, owner: string): unknown {
   const encoded = encodeJson(initial, "initial");
-  if (encoded.kind === "not-json") throw new TypeError(`the initial state of ${owner}: ${encoded.message}`);
+  if (encoded.kind === "not-json") throw new TypeError(`invalid initial state of ${owner}: ${encoded.message}`);
   return JSON.parse(encoded.text, (_key, value: unknown) => Object.freeze(value));
 }
 
@@ -208,7 +230,7 @@ function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null;
 }
 
-/** `{ __proto__: … }` in a literal sets the prototype; the transition meant by it would be lost silently. */
+/** `{ __proto__: … }` in a literal sets the prototype, which would silently drop a transition of that name. */
 function isPlain(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;

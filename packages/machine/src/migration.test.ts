@@ -49,7 +49,7 @@ it.each([
   const mistake = {
     kind: "rejected",
     isMistake: true,
-    message: expect.stringContaining("migrate of a state of version 1"),
+    message: expect.stringContaining("migrate from version 1"),
   };
   expect(migrated(broken, "7", 1)).toMatchObject(mistake);
   const run = runTransition(broken, "add", "7", undefined, undefined, 1);
@@ -60,7 +60,7 @@ it.each([
 it("a machine without a version has the first, and one with a later one needs migrate", () => {
   const given = { name: "m", initial: 0, transitions: { set: { apply: (state: number) => ({ state }) } } };
   expect(versionOf(defineMachine(given))).toBe(1);
-  expect(() => defineMachine({ ...given, version: 2 })).toThrow("no migrate");
-  expect(() => defineMachine({ ...given, version: 1.5 })).toThrow("whole number");
-  expect(() => defineMachine({ ...given, migrate: "x" as never })).toThrow("no function");
+  expect(() => defineMachine({ ...given, version: 2 })).toThrow("must have a migrate");
+  expect(() => defineMachine({ ...given, version: 1.5 })).toThrow("positive integer, got 1.5");
+  expect(() => defineMachine({ ...given, migrate: "x" as never })).toThrow("must be a function");
 });

@@ -3,10 +3,10 @@ import { type MachineDefinition, type MachineOptions, type TransitionStep, defin
 import type { StandardSchema } from "./schema.ts";
 import { typed } from "./typed.ts";
 
-/** A reducer as Redux has them. */
+/** A Redux reducer. */
 type Reducer<State, Action> = (state: State | undefined, action: Action) => State;
 
-/** A machine whose only transition is `dispatch`, which answers the new state. */
+/** The machine that {@link fromReducer} returns. Its only transition, `dispatch`, returns the new state. */
 export type FromReducer<State, Action> = MachineDefinition<
   State,
   {
@@ -17,15 +17,16 @@ export type FromReducer<State, Action> = MachineDefinition<
   }
 >;
 
+/** Options for {@link fromReducer}. */
 export interface FromReducerOptions<State>
   extends Pick<MachineOptions<State, unknown, unknown>, "version" | "migrate"> {
-  /** "reducer" unless given. */
+  /** The machine's name. Default: "reducer". */
   readonly name?: string;
 }
 
 /**
- * A reducer of Redux, or of a slice of Redux Toolkit, as a machine. Its state begins as `initial`, or as the reducer says, and
- * has to be JSON.
+ * Adapts a Redux reducer, or the reducer of a Redux Toolkit slice, to a machine. `initial` defaults to the reducer's
+ * own initial state. The state must be JSON.
  */
 export function fromReducer<State, Action extends { readonly type: string }>(
   reducer: Reducer<State, Action>,

@@ -2,38 +2,41 @@ import { encodeJson } from "./json.ts";
 import type { Json } from "./json.ts";
 import { describeThrown } from "./text.ts";
 
-/** Why a transition changed nothing. */
+/** The result of a transition that was rejected and changed nothing. */
 export interface Rejection {
+  /** Identifies the result as a rejection. */
   readonly kind: "rejected";
-  /** The machine's own words, fit for whoever asked, unless it is a mistake. */
+  /** The error message. It is meant for the caller unless `isMistake` is set. */
   readonly message: string;
-  /** What the machine calls its refusal; only from {@link reject}. */
+  /** The application's error code, if the transition called {@link reject}. */
   readonly code?: string;
+  /** The details passed to {@link reject}, if any. */
   readonly details?: Json;
-  /** The code of the machine is wrong, and did not mean to say no. */
+  /** Set if the rejection comes from a bug in the machine, such as a TypeError, rather than a deliberate decision. */
   readonly isMistake?: true;
-  /** Where something was thrown other than by {@link reject}, for a log. */
+  /** The stack trace of an error that did not come from {@link reject}, for logging. */
   readonly stack?: string;
 }
 
 const codeLengthMax = 64;
-/** Details travel in headers, where there is little room, and with every character beyond ASCII escaped. */
+/** Details are sent in size-limited headers, with non-ASCII characters escaped. */
 const detailsLengthMax = 1024;
 const stackLengthMax = 4000;
 
 /**
- * Says no: ends `apply`, changes nothing, and tells the caller the machine's own code for it, with details that are JSON.
- * Throws a TypeError for a code that is not 1 to 64 printable ASCII characters, and for more than 1 KiB of details.
+ * Rejects the current transition by throwing. The state does not change, and the caller receives `code`, the JSON
+ * `details` and `message`. Throws a TypeError instead if `code` is not 1 to 64 printable ASCII characters without
+ * spaces, or if `details` exceeds 1 KiB.
  */
 export function reject(code: string, details?: unknown, message: string = code): never {
   if (typeof code !== "string" || !/^[\x21-\x7e]+$/.test(code) || code.length > codeLengthMax) {
-    throw new TypeError(`the code of a refusal is 1 to ${codeLengthMax} printable ASCII characters without spaces`);
+    throw new TypeError(`a rejection code must be 1 to ${codeLengthMax} printable ASCII characters without spaces`);
   }
   throw new Refusal(code, details === undefined ? undefined : checkedDetails(details), message);
 }
 
 class Refusal extends Error {
-  /** By which refusals of another copy of this package are known too. */
+  /** Identifies rejections thrown by another copy of this package, for which `instanceof` fails. */
   readonly kind = "quorate-refusal";
   readonly code: string;
   readonly details: Json | undefined;
@@ -51,14 +54,14 @@ function checkedDetails(details: unknown): Json {
   if (encoded.kind === "not-json") throw new TypeError(encoded.message);
   const length = encoded.text.replaceAll(/[^\x20-\x7e]/g, "\\uffff").length;
   if (length > detailsLengthMax) {
-    throw new TypeError(`the details of a refusal take ${length} characters; at most ${detailsLengthMax} are allowed`);
+    throw new TypeError(`rejection details must be at most ${detailsLengthMax} characters of JSON, got ${length}`);
   }
   return JSON.parse(encoded.text) as Json;
 }
 
 /**
- * What the language throws by itself where code is wrong. Errors of other classes are thrown on purpose: before there was
- * {@link reject}, that was how a machine said no.
+ * The error classes that JavaScript itself throws for bugs. Any other error counts as a deliberate rejection, so that a
+ * machine can reject with a plain `throw` as well as with {@link reject}.
  */
 const mistakes: ReadonlySet<unknown> = new Set([
   TypeError,
@@ -69,7 +72,7 @@ const mistakes: ReadonlySet<unknown> = new Set([
   URIError,
 ]);
 
-/** What was thrown by `apply`, or by what was made of its result, as the rejection it stands for. */
+/** Converts an error thrown by `apply`, or while processing its result, to a rejection. */
 export function rejectionOf(thrown: unknown): Rejection {
   const message = describeThrown(thrown);
   if (isRefusal(thrown)) {
@@ -80,12 +83,12 @@ export function rejectionOf(thrown: unknown): Rejection {
   return isMistake(thrown) ? { ...rejection, isMistake: true } : rejection;
 }
 
-/** The same of code that has nobody to refuse: whatever it throws is a mistake. */
+/** Converts an error to a rejection that is always marked as a bug, for code such as `migrate` that may not reject. */
 export function mistakeOf(thrown: unknown, where: string): Rejection {
   return { ...mistaken(`${where}: ${describeThrown(thrown)}`), stack: stackOf(thrown) };
 }
 
-/** The rejection of what is not as a machine has to be. */
+/** Returns a rejection that reports a bug in the machine. */
 export function mistaken(message: string): Rejection {
   return { kind: "rejected", message, isMistake: true };
 }

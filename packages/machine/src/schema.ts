@@ -2,8 +2,12 @@ import { encodeJson } from "./json.ts";
 import type { Json } from "./json.ts";
 import { bounded, describeThrown } from "./text.ts";
 
-/** The part of Standard Schema v1 (https://standardschema.dev) that a machine needs; zod, valibot and others have it. */
+/**
+ * The subset of Standard Schema v1 (https://standardschema.dev) that machines use. Zod, Valibot and other libraries
+ * implement it.
+ */
 export interface StandardSchema<Input = unknown, Output = Input> {
+  /** The schema's Standard Schema properties, including its `validate` function. */
   readonly "~standard": {
     readonly version: 1;
     readonly vendor: string;
@@ -12,18 +16,20 @@ export interface StandardSchema<Input = unknown, Output = Input> {
   };
 }
 
-/** What a schema's `validate` answers: a value, or issues. */
+/** The result of a schema's `validate` function: the validated value, or a list of issues. */
 export type StandardResult<Output> =
   | { readonly value: Output; readonly issues?: undefined }
   | { readonly issues: readonly StandardIssue[] };
 
-/** One thing that is wrong with a value, and where. */
+/** A validation error reported by a schema. */
 export interface StandardIssue {
+  /** A description of the problem. */
   readonly message: string;
+  /** The path to the invalid part of the value. */
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
 }
 
-/** An input as `apply` shall see it, or why there is none. `undefined` stands for no input. */
+/** The validated input for `apply`, or the validation error. `undefined` means no input. */
 export type CheckedInput =
   | { readonly kind: "ok"; readonly input: Json | undefined }
   | { readonly kind: "invalid-input"; readonly message: string };
@@ -31,8 +37,8 @@ export type CheckedInput =
 const issuesMax = 5;
 
 /**
- * Validates an input. The value the schema makes of it has to be JSON again, because an operation may travel to
- * another node and run more than once. Without a schema the only input is none.
+ * Validates an input. The schema's output must also be JSON, because an operation may be forwarded to another node and
+ * run more than once. A transition without a schema accepts only undefined and null.
  */
 export function checkInput(schema: StandardSchema<unknown, unknown> | undefined, input: unknown): CheckedInput {
   if (schema === undefined) {
@@ -43,20 +49,20 @@ export function checkInput(schema: StandardSchema<unknown, unknown> | undefined,
   try {
     result = schema["~standard"].validate(input);
   } catch (thrown) {
-    return invalid(`the input's schema threw: ${describeThrown(thrown)}`);
+    return invalid(`the input schema threw: ${describeThrown(thrown)}`);
   }
   if (result instanceof Promise) {
     result.catch(() => {
-      // Nobody waits for this promise, and an unhandled rejection would end the process.
+      // Nothing awaits this promise, and an unhandled rejection would terminate the process.
     });
-    return invalid("the input's schema is asynchronous; a transition needs one that answers at once");
+    return invalid("the input schema must be synchronous, but it returned a promise");
   }
   try {
     const { issues, value } = result as { readonly issues?: readonly StandardIssue[]; readonly value?: unknown };
     if (issues !== undefined) return invalid(describeIssues(issues));
     return value === undefined ? { kind: "ok", input: undefined } : freshInput(value);
   } catch (thrown) {
-    return invalid(`the input's schema answered neither a value nor issues: ${describeThrown(thrown)}`);
+    return invalid(`the input schema returned neither a value nor issues: ${describeThrown(thrown)}`);
   }
 }
 

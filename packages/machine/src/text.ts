@@ -1,4 +1,4 @@
-// Every host of this package, browsers included, has these; its library setting names no host and so not them either.
+// Every JavaScript host has these classes, but this package compiles without the types of any host.
 declare class TextEncoder {
   encode(text: string): Uint8Array;
 }
@@ -12,30 +12,30 @@ const decoder = new TextDecoder("utf-8", { fatal: true });
 
 const messageLengthMax = 1000;
 
-/** The UTF-8 bytes of a text. */
+/** Encodes a string as UTF-8. */
 export function encodeText(text: string): Uint8Array {
   return encoder.encode(text);
 }
 
-/** The text of UTF-8 bytes; throws on anything else. */
+/** Decodes UTF-8, and throws if it is invalid. */
 export function decodeText(bytes: Uint8Array): string {
   return decoder.decode(bytes);
 }
 
-/** Cuts a message that others wrote, so that it fits into an answer. */
+/** Truncates a message from user code so that it fits in a response. */
 export function bounded(message: string): string {
   if (message.length <= messageLengthMax) return message;
-  // Not between the halves of one character.
+  // Do not split a surrogate pair.
   return `${message.slice(0, messageLengthMax).replace(/[\ud800-\udbff]$/, "")}…`;
 }
 
-/** The words of whatever was thrown; never throws itself. */
+/** Returns the message of any thrown value. Never throws. */
 export function describeThrown(thrown: unknown): string {
   try {
     const message: unknown = thrown instanceof Error ? thrown.message : thrown;
     const words = String(message);
     return bounded(words === "" ? "an error without a message" : words);
   } catch {
-    return "a value that cannot be described";
+    return "a thrown value that cannot be converted to a string";
   }
 }

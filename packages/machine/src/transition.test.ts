@@ -103,15 +103,15 @@ describe("checkTransition", () => {
     expect(messages).toEqual([
       {
         kind: "invalid-input",
-        message: "the input's schema is asynchronous; a transition needs one that answers at once",
+        message: "the input schema must be synchronous, but it returned a promise",
       },
       {
         kind: "invalid-input",
-        message: "the input's schema is asynchronous; a transition needs one that answers at once",
+        message: "the input schema must be synchronous, but it returned a promise",
       },
-      { kind: "invalid-input", message: "the input's schema threw: broken schema" },
+      { kind: "invalid-input", message: "the input schema threw: broken schema" },
       { kind: "invalid-input", message: "an instance of Date at input is not JSON" },
-      { kind: "invalid-input", message: expect.stringContaining("answered neither a value nor issues") },
+      { kind: "invalid-input", message: expect.stringContaining("returned neither a value nor issues") },
     ]);
   });
 });
@@ -150,7 +150,7 @@ describe("transitionChange", () => {
       () => {
         throw Object.create(null);
       },
-      "a value that cannot be described",
+      "a thrown value that cannot be converted to a string",
     ],
     [
       "throws at great length",
@@ -166,12 +166,12 @@ describe("transitionChange", () => {
       },
       "Maximum call stack size exceeded",
     ],
-    ["returns nothing", () => undefined, "apply did not return an object { state, output }"],
-    ["returns no state", () => ({ output: 1 }), "apply did not return an object { state, output }"],
+    ["returns nothing", () => undefined, "apply must return an object { state, output }"],
+    ["returns no state", () => ({ output: 1 }), "apply must return an object { state, output }"],
     [
       "returns a promise",
       async () => Promise.reject(new Error("late")),
-      "apply returned a promise; it has to return { state, output } at once",
+      "apply must return { state, output } synchronously, but it returned a promise",
     ],
     ["returns undefined as state", () => ({ state: undefined }), "undefined at state is not JSON"],
     ["returns a state that is not JSON", () => ({ state: { n: Number.NaN } }), "NaN at state.n is not JSON"],
@@ -238,7 +238,9 @@ describe("transitionChange", () => {
     const machine = machineOf({ n: 1 }, ({ n }: { n: number }, by: number) => ({ state: { n: n + by } }), z.number());
     expect(runTransition(machine, "t", undefined, "2")).toEqual({ kind: "applied", state: '{"n":3}', output: "null" });
     expect(runTransition(machine, "t", '{"n":5}', "0")).toEqual({ kind: "applied", state: undefined, output: "null" });
-    expect(runTransition(machine, "t", "{", "0")).toMatchObject({ message: expect.stringContaining("is not a state") });
+    expect(runTransition(machine, "t", "{", "0")).toMatchObject({
+      message: expect.stringContaining("is not a valid state"),
+    });
     expect(() => runTransition(machine, "u", undefined, undefined)).toThrow("has no transition");
   });
 
@@ -246,7 +248,7 @@ describe("transitionChange", () => {
     const machine = machineOf({ n: 1 }, (state) => ({ state }));
     for (const payload of [Uint8Array.of(0xff), new TextEncoder().encode("{")]) {
       expect(run(machine, holding(payload))).toMatchObject({ kind: "keep", output: { kind: "rejected" } });
-      expect(() => decodeState(machine, payload)).toThrow(/^what is stored for machine "m" is not a state/);
+      expect(() => decodeState(machine, payload)).toThrow(/machine "m" is not a valid state/);
     }
   });
 

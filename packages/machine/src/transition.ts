@@ -10,32 +10,38 @@ import { type Rejection, mistakeOf, mistaken, rejectionOf } from "./refusal.ts";
 import { checkInput } from "./schema.ts";
 import { decodeText, describeThrown, encodeText } from "./text.ts";
 
-/** What became of a transition. A rejected one changed nothing. */
+/** The result of a transition: its output, or a rejection. A rejected transition changes nothing. */
 export type TransitionResult = { readonly kind: "applied"; readonly output: Json } | Rejection;
 
-/** What a transition makes of a state, all as JSON texts. `state` is undefined where it stays as it was. */
+/**
+ * The result of {@link runTransition}, with `state` and `output` encoded as JSON. `state` is undefined if it did not
+ * change.
+ */
 export type TransitionRun =
   | {
       readonly kind: "applied";
       readonly state: string | undefined;
       readonly output: string;
-      /** Left out where the machine wants none changed. With them there is always a state. */
+      /** The alarms that were set or cancelled, if any. If present, `state` is always defined. */
       readonly alarms?: AlarmChanges;
     }
   | Rejection;
 
 const resultFields = ["state", "output", "alarms"];
 
-/** As much of a machine as its states need. */
+/** The parts of a machine that are needed to decode its states. */
 type Stateful = Pick<AnyMachine, "name" | "initial">;
 
-/** Whether a transition can be tried at all. `input` is what its `apply` will see; undefined is no input. */
+/**
+ * The result of {@link checkTransition}. `input` is the validated value that `apply` will receive, or undefined for no
+ * input.
+ */
 export type CheckedTransition =
   | { readonly kind: "ok"; readonly input: Json | undefined }
   | { readonly kind: "unknown-transition"; readonly known: readonly string[] }
   | { readonly kind: "invalid-input"; readonly message: string };
 
-/** Checks the name and the input of a transition, before anything is sent or stored. Never throws. */
+/** Validates a transition's name and input without running it. Never throws. */
 export function checkTransition(machine: AnyMachine, transition: string, input: unknown): CheckedTransition {
   const found = findTransition(machine, transition);
   if (found === undefined) return { kind: "unknown-transition", known: Object.keys(machine.transitions) };
@@ -43,10 +49,11 @@ export function checkTransition(machine: AnyMachine, transition: string, input: 
 }
 
 /**
- * A transition as a pure change of a register's payload. `input` is what {@link checkTransition} answered; the change
- * rejects whatever `apply` throws or returns that is not JSON. Throws a TypeError for an unknown transition and for an
- * input that is not JSON, both of which the check finds first. `now`, `random` and `afterMs` need a moment. Alarms are
- * not stored, which is logged once; {@link runTransition} returns them.
+ * Wraps a transition as a {@link Change} of a register. `input` must be the value returned by {@link checkTransition}.
+ * The change reports a rejection if `apply` throws or returns a value that is not JSON.
+ *
+ * `now`, `random` and `afterMs` require `moment`. Alarms are ignored, with one warning; use {@link runTransition} to
+ * get them. Throws a TypeError for an unknown transition or an input that is not JSON.
  */
 export function transitionChange(
   machine: AnyMachine,
@@ -67,10 +74,10 @@ export function transitionChange(
 }
 
 /**
- * Runs a transition on a state, both JSON texts, for a process that does nothing else; `input` is the text of what
- * {@link checkTransition} answered, and without a state it is the initial one. Without a moment the machine cannot ask for the
- * time. `version` is that of the machine which wrote the state; of an earlier one it is migrated first. Throws a TypeError for
- * an unknown transition.
+ * Runs a transition on a JSON-encoded state, or on the initial state if `state` is undefined. `input` is the JSON
+ * encoding of the value returned by {@link checkTransition}. `now`, `random` and `afterMs` require `moment`. `version`
+ * is the machine version that wrote the state; an older state is migrated first. Throws a TypeError for an unknown
+ * transition.
  */
 export function runTransition(
   machine: AnyMachine,
@@ -117,7 +124,7 @@ function run(
     if (start?.kind === "rejected") return start;
     const before = start?.state ?? textOf(machine.initial, "initial");
     const made = step(found, before, input, moment);
-    // What was migrated is stored, whether or not the transition changes it.
+    // A migrated state is stored even if the transition does not change it.
     const isNew = state !== undefined && version !== versionOf(machine);
     return made.kind === "applied" && isNew ? { ...made, state: made.state ?? before } : made;
   } catch (thrown) {
@@ -125,25 +132,25 @@ function run(
   }
 }
 
-/** The version that a machine writes with its states. */
+/** Returns a machine's version, which is stored with each of its states. Default: 1. */
 export function versionOf({ version = 1 }: Pick<AnyMachine, "version">): number {
   return version;
 }
 
-/** A state that was migrated, or what is wrong with the code for it. */
+/** The result of {@link migrated}: the JSON-encoded state, or a rejection if `migrate` failed. */
 export type Migrated = { readonly kind: "applied"; readonly state: string; readonly output: "null" } | Rejection;
 
 /**
- * A state of an earlier version of the machine as one of the present version, both JSON texts. Never throws: what `migrate`
- * throws is a mistake and no refusal, since nobody has asked it for anything.
+ * Migrates a JSON-encoded state from an earlier `version` to the machine's current version. Never throws: an error in
+ * `migrate` is returned as a rejection with `isMistake` set.
  */
 export function migrated(machine: AnyMachine, state: string, version: number): Migrated {
   if (version >= versionOf(machine) || machine.migrate === undefined) return { kind: "applied", state, output: "null" };
-  const where = `migrate of a state of version ${version}`;
+  const where = `migrate from version ${version}`;
   try {
     const made: unknown = machine.migrate(parsed(machine, state) as never, version);
     if (made instanceof Promise)
-      return promised(made, `${where} returned a promise; it has to return the state at once`);
+      return promised(made, `${where} must return the state synchronously, but it returned a promise`);
     const encoded = encodeJson(made, "state");
     if (encoded.kind === "not-json") return mistaken(`${where}: ${encoded.message}`);
     return { kind: "applied", state: encoded.text, output: "null" };
@@ -153,8 +160,8 @@ export function migrated(machine: AnyMachine, state: string, version: number): M
 }
 
 /**
- * The state in a payload, the initial one for none; a copy of its own each time. Throws if the payload is not a JSON
- * text, which means that something other than this machine wrote it.
+ * Decodes a stored state into a new object, or returns a copy of the initial state if `payload` is undefined. Throws a
+ * TypeError if the payload is not JSON, which means that this machine did not write it.
  */
 export function decodeState<State>(
   machine: { readonly initial: State } & Stateful,
@@ -184,7 +191,7 @@ function decide(make: () => TransitionRun): Decision<TransitionResult> {
     : { kind: "write", payload: encodeText(made.state), output };
 }
 
-/** Decoded afresh in every run: `apply` may keep or mutate what it gets, and a change may run more than once. */
+/** Decodes the state and input on every run, because `apply` may keep or mutate them and a change may be retried. */
 function step(
   { machine, name, transition, isReplay }: Found,
   before: string,
@@ -195,10 +202,10 @@ function step(
   const context = contextOf(moment);
   const made = apply(parsed(machine, before), input === undefined ? undefined : JSON.parse(input), context);
   if (made instanceof Promise) {
-    return promised(made, "apply returned a promise; it has to return { state, output } at once");
+    return promised(made, "apply must return { state, output } synchronously, but it returned a promise");
   }
   if (typeof made !== "object" || made === null || !("state" in made)) {
-    return mistaken("apply did not return an object { state, output }");
+    return mistaken("apply must return an object { state, output }");
   }
   const misspelt = checkFields(made, resultFields, () => `the result of ${machine.name}.${name}`);
   if (misspelt !== undefined) {
@@ -224,7 +231,7 @@ function step(
 
 function promised(made: Promise<unknown>, message: string): Rejection {
   made.catch(() => {
-    // Nobody waits for this promise, and an unhandled rejection would end the process.
+    // Nothing awaits this promise, and an unhandled rejection would terminate the process.
   });
   return mistaken(message);
 }
@@ -246,9 +253,9 @@ function parsed(machine: Stateful, state: string): unknown {
   }
 }
 
-/** Something other than this machine wrote it. */
+/** The error for a stored value that this machine did not write. */
 function notAState({ name }: Stateful, cause: unknown): TypeError {
-  const what = `what is stored for machine ${JSON.stringify(name)} is not a state`;
+  const what = `the value stored for machine ${JSON.stringify(name)} is not a valid state`;
   return new TypeError(`${what}: ${describeThrown(cause)}`, { cause });
 }
 

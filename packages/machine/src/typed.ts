@@ -1,6 +1,9 @@
 import type { StandardSchema } from "./schema.ts";
 
-/** Takes whatever has a `type`, as events and actions do: the machine or the reducer knows the rest. */
+/**
+ * Returns a schema that accepts any object with a string `type`, such as a Redux action or an XState event. `what`
+ * names the object in the validation error.
+ */
 export function typed<Message extends { readonly type: string }>(what: string): StandardSchema<Message, Message> {
   return {
     "~standard": {
@@ -8,7 +11,9 @@ export function typed<Message extends { readonly type: string }>(what: string): 
       vendor: "quorate",
       validate: (value) => {
         const isTyped = typeof value === "object" && value !== null && typeof (value as Message).type === "string";
-        return isTyped ? { value: value as Message } : { issues: [{ message: `is no ${what} with a type` }] };
+        return isTyped
+          ? { value: value as Message }
+          : { issues: [{ message: `${what} must be an object with a string "type"` }] };
       },
     },
   };

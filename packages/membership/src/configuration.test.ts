@@ -61,9 +61,9 @@ describe("the configurations of a change", () => {
   });
 
   it("are not entered while joint nor left while stable", () => {
-    expect(() => enterJoint(joint, members("1"), id("x"))).toThrow("starts from a stable configuration");
-    expect(() => leaveJoint(base, id("x"))).toThrow("only a joint configuration can be left");
-    expect(() => abortJoint(base, id("x"))).toThrow("only a joint configuration can be left");
+    expect(() => enterJoint(joint, members("1"), id("x"))).toThrow("must start from a stable configuration");
+    expect(() => leaveJoint(base, id("x"))).toThrow("must be a joint configuration");
+    expect(() => abortJoint(base, id("x"))).toThrow("must be a joint configuration");
   });
 });
 
@@ -110,11 +110,11 @@ describe("members", () => {
   });
 
   it.each([
-    [[], "a configuration needs at least one member"],
-    [members("1 1b"), "two members have the node n1"],
-    [[member("1"), { ...member("2"), store: member("1").store }], "two members have the store s1"],
-    [[member("1"), { ...member("2"), address: "http://n1" }], "two members have the address http://n1"],
-    [[{ ...member("1"), address: "" }], "a member has an empty address"],
+    [[], "a configuration must have at least one member"],
+    [members("1 1b"), "two members have the same node: n1"],
+    [[member("1"), { ...member("2"), store: member("1").store }], "two members have the same store: s1"],
+    [[member("1"), { ...member("2"), address: "http://n1" }], "two members have the same address: http://n1"],
+    [[{ ...member("1"), address: "" }], "a member must not have an empty address"],
     [members("1 2"), undefined],
   ])("are judged as a list: %#", (list, problem) => {
     expect(membersProblem(list)).toBe(problem);
@@ -123,14 +123,14 @@ describe("members", () => {
 
 describe("the invariants of a configuration", () => {
   const broken: readonly (readonly [Partial<Configuration>, string])[] = [
-    [{ epoch: 0 }, "an epoch is a positive integer, not 0"],
-    [{ epoch: 1.5 }, "an epoch is a positive integer, not 1.5"],
-    [{ epoch: 2 ** 53 }, "an epoch is a positive integer, not 9007199254740992"],
-    [{ id: id("") }, "a configuration has an id"],
-    [{ epoch: 1 }, "exactly the first configuration has no parent"],
-    [{ parent: undefined }, "exactly the first configuration has no parent"],
-    [{ parent: id("c7") }, "a configuration is not its own parent"],
-    [{ members: [] }, "a configuration needs at least one member"],
+    [{ epoch: 0 }, "epoch must be a positive integer, got 0"],
+    [{ epoch: 1.5 }, "epoch must be a positive integer, got 1.5"],
+    [{ epoch: 2 ** 53 }, "epoch must be a positive integer, got 9007199254740992"],
+    [{ id: id("") }, "a configuration must have an id"],
+    [{ epoch: 1 }, "the configuration of epoch 1 must have no parent, and every later one must have a parent"],
+    [{ parent: undefined }, "the configuration of epoch 1 must have no parent, and every later one must have a parent"],
+    [{ parent: id("c7") }, "a configuration must not be its own parent"],
+    [{ members: [] }, "a configuration must have at least one member"],
   ];
 
   it.each(broken)("are checked: %j", (change, problem) => {
@@ -141,7 +141,7 @@ describe("the invariants of a configuration", () => {
 
   it("hold for both sets of a joint configuration", () => {
     expect(checked(joint)).toBe(joint);
-    expect(configurationProblem({ ...joint, old: [] })).toBe("a configuration needs at least one member");
-    expect(configurationProblem({ ...joint, new: [] })).toBe("a configuration needs at least one member");
+    expect(configurationProblem({ ...joint, old: [] })).toBe("a configuration must have at least one member");
+    expect(configurationProblem({ ...joint, new: [] })).toBe("a configuration must have at least one member");
   });
 });

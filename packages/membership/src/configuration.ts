@@ -82,7 +82,7 @@ export function levelOf({ level = 1 }: Configuration): number {
  */
 export function withLevel(from: Configuration, level: number, id: ConfigurationId, since?: number): Stable {
   checked(from);
-  assert(from.kind === "stable", "the level changes from a stable configuration");
+  assert(from.kind === "stable", "the format level can only change from a stable configuration");
   const { epoch, members } = from;
   const next: Stable = { kind: "stable", epoch: epoch + 1, id, parent: from.id, ...levelFields(level), members };
   return withLineage(from, next, since);
@@ -91,7 +91,7 @@ export function withLevel(from: Configuration, level: number, id: ConfigurationI
 /** `stable(O)@k → joint(O, N)@k+1`. */
 export function enterJoint(from: Configuration, members: readonly Member[], id: ConfigurationId): Joint {
   checked(from);
-  assert(from.kind === "stable", "a change starts from a stable configuration");
+  assert(from.kind === "stable", "a membership change must start from a stable configuration");
   const common = { epoch: from.epoch + 1, id, parent: from.id, ...levelFields(from.level) };
   return withLineage(from, { kind: "joint", ...common, old: from.members, new: members });
 }
@@ -181,7 +181,7 @@ export function sameMembers(a: readonly Member[], b: readonly Member[]): boolean
 
 /** What is wrong with a list of members, in words; undefined if nothing is. */
 export function membersProblem(members: readonly Member[]): string | undefined {
-  if (members.length === 0) return "a configuration needs at least one member";
+  if (members.length === 0) return "a configuration must have at least one member";
   return (
     namesProblem(members, "node", ({ node }) => node) ??
     namesProblem(members, "store", ({ store }) => store) ??
@@ -197,9 +197,9 @@ function namesProblem(
 ): string | undefined {
   for (let index = 0; index < members.length; index++) {
     const name = nameOf(members[index] as Member);
-    if (name === "") return `a member has an empty ${what}`;
+    if (name === "") return `a member must not have an empty ${what}`;
     for (let other = 0; other < index; other++) {
-      if (nameOf(members[other] as Member) === name) return `two members have the ${what} ${name}`;
+      if (nameOf(members[other] as Member) === name) return `two members have the same ${what}: ${name}`;
     }
   }
   return undefined;
@@ -208,13 +208,14 @@ function namesProblem(
 /** What is wrong with a configuration, in words; undefined if it keeps every invariant. */
 export function configurationProblem(configuration: Configuration): string | undefined {
   const { epoch, id, parent, level } = configuration;
-  if (!Number.isSafeInteger(epoch) || epoch < 1) return `an epoch is a positive integer, not ${epoch}`;
+  if (!Number.isSafeInteger(epoch) || epoch < 1) return `epoch must be a positive integer, got ${epoch}`;
   if (level !== undefined && !(Number.isSafeInteger(level) && level > 1)) {
-    return `a level of formats is left out or an integer above 1, not ${level}`;
+    return `format level must be omitted or an integer above 1, got ${level}`;
   }
-  if (id.length === 0) return "a configuration has an id";
-  if ((parent === undefined) !== (epoch === 1)) return "exactly the first configuration has no parent";
-  if (parent === id) return "a configuration is not its own parent";
+  if (id.length === 0) return "a configuration must have an id";
+  if ((parent === undefined) !== (epoch === 1))
+    return "the configuration of epoch 1 must have no parent, and every later one must have a parent";
+  if (parent === id) return "a configuration must not be its own parent";
   const problem =
     configuration.kind === "stable"
       ? (membersProblem(configuration.members) ?? cutProblem(configuration))
@@ -226,7 +227,7 @@ function lineageProblem(configuration: Configuration): string | undefined {
   const { epoch, since, joined } = configuration;
   if (levelOf(configuration) < truncationLevel) {
     const isAbsent = since === undefined && joined === undefined;
-    return isAbsent ? undefined : `since and joined need format level ${truncationLevel}`;
+    return isAbsent ? undefined : `the fields since and joined require format level ${truncationLevel}`;
   }
   const isEpoch = (value = 0): boolean => Number.isSafeInteger(value) && value >= 1 && value <= epoch;
   if (!isEpoch(since)) return `since must be an epoch from 1 to ${epoch}, got ${since}`;
@@ -236,10 +237,10 @@ function lineageProblem(configuration: Configuration): string | undefined {
 
 function cutProblem({ members, cut, level = 1 }: Stable): string | undefined {
   if (cut === undefined) return undefined;
-  if (level < cutLevel) return `a cut needs formats of level ${cutLevel}, not ${level}`;
+  if (level < cutLevel) return `a cut (backup snapshot) requires format level ${cutLevel}, got ${level}`;
   const isOfMembers = cut.every((store, index) => memberIn(members, store) && cut.indexOf(store) === index);
   const isMajority = isOfMembers && isQuorum(quorumOf(storesIn(members)), cut);
-  return isMajority ? undefined : "a cut names a majority of the members, each once";
+  return isMajority ? undefined : "a cut (backup snapshot) must list a majority of the members, without duplicates";
 }
 
 /** Throws if the configuration breaks an invariant; called on entry and exit of every membership step. */
@@ -251,7 +252,7 @@ export function checked<C extends Configuration>(configuration: C): C {
 
 function leave(from: Configuration, side: (joint: Joint) => readonly Member[], id: ConfigurationId): Stable {
   checked(from);
-  assert(from.kind === "joint", "only a joint configuration can be left");
+  assert(from.kind === "joint", "the configuration to commit or abort must be a joint configuration");
   const common = { epoch: from.epoch + 1, id, parent: from.id, ...levelFields(from.level) };
   return withLineage(from, { kind: "stable", ...common, members: side(from) });
 }

@@ -31,8 +31,8 @@ describe("a cut (R25)", () => {
       );
     expect(taken([a, c])).not.toThrow();
     expect(taken([a])).toThrow("a majority of the members");
-    expect(taken([a, a])).toThrow("each once");
-    expect(() => withCut({ ...grown, level: 2 }, [a.store, b.store], id())).toThrow("needs formats of level 3");
+    expect(taken([a, a])).toThrow("without duplicates");
+    expect(() => withCut({ ...grown, level: 2 }, [a.store, b.store], id())).toThrow("requires format level 3");
   });
 
   it("ends with an epoch that names nobody", () => {

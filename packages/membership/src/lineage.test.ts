@@ -49,7 +49,7 @@ describe("T1: since and joined", () => {
   });
 
   it.each<readonly [Configuration, string]>([
-    [{ ...old, since: 7 }, "since and joined need format level 4"],
+    [{ ...old, since: 7 }, "the fields since and joined require format level 4"],
     [{ ...old, level: 4 }, "since must be an epoch from 1 to 7, got undefined"],
     [{ ...cut, since: 12 }, "since must be an epoch from 1 to 11, got 12"],
     [{ ...cut, joined: [7, 7] }, "joined must hold an epoch from 1 to 11 for each member"],

@@ -9,15 +9,15 @@ const n = (name: string): NodeId => name as NodeId;
 
 describe("what can be said of a request without asking anybody", () => {
   const refused: readonly (readonly [ChangeRequest, Refusal["reason"], string])[] = [
-    [{ ...request("1"), target: [] }, "INVALID_ARGUMENT", "the target names no member; a cluster keeps at least one"],
-    [request("1 2 2b@http://other"), "INVALID_ARGUMENT", "the target names the node n2 twice"],
-    [request("1 4@http://n1"), "INVALID_ARGUMENT", "the target names the address http://n1 twice"],
+    [{ ...request("1"), target: [] }, "INVALID_ARGUMENT", "the member list must contain at least one member"],
+    [request("1 2 2b@http://other"), "INVALID_ARGUMENT", "the member list contains the node n2 twice"],
+    [request("1 4@http://n1"), "INVALID_ARGUMENT", "the member list contains the address http://n1 twice"],
     [
       { ...request("1"), target: [{ node: n(""), address: "x" }] },
       "INVALID_ARGUMENT",
-      "an entry of the target has an empty node",
+      "an entry in the member list has an empty node",
     ],
-    [request("1 2", { expectedEpoch: 6 }), "EPOCH_MISMATCH", "the configuration in force has epoch 7, not 6"],
+    [request("1 2", { expectedEpoch: 6 }), "EPOCH_MISMATCH", "expected epoch 6, but the current epoch is 7"],
   ];
 
   it.each(refused)("%j is refused as %s", (asked, reason, detail) => {
@@ -28,7 +28,10 @@ describe("what can be said of a request without asking anybody", () => {
     const joint = enterJoint(current, members("4 5"), "j" as ConfigurationId);
     expect(planChange(joint, request("1 2"))).toEqual({
       kind: "refused",
-      refusal: { reason: "RECONFIG_IN_PROGRESS", detail: "a change to n4, n5 is in progress since epoch 8" },
+      refusal: {
+        reason: "RECONFIG_IN_PROGRESS",
+        detail: "a membership change to n4, n5 has been in progress since epoch 8",
+      },
     });
   });
 

@@ -26,11 +26,14 @@ export type Plan =
 export function planChange(current: Configuration, request: ChangeRequest): Plan {
   if (current.kind === "joint") {
     const target = current.new.map(({ node }) => node).join(", ");
-    return refused("RECONFIG_IN_PROGRESS", `a change to ${target} is in progress since epoch ${current.epoch}`);
+    return refused(
+      "RECONFIG_IN_PROGRESS",
+      `a membership change to ${target} has been in progress since epoch ${current.epoch}`,
+    );
   }
   const { expectedEpoch } = request;
   if (expectedEpoch !== undefined && expectedEpoch !== current.epoch) {
-    return refused("EPOCH_MISMATCH", `the configuration in force has epoch ${current.epoch}, not ${expectedEpoch}`);
+    return refused("EPOCH_MISMATCH", `expected epoch ${expectedEpoch}, but the current epoch is ${current.epoch}`);
   }
   const problem = targetProblem(request);
   if (problem !== undefined) return refused("INVALID_ARGUMENT", problem);
@@ -58,7 +61,10 @@ export function judgeProbe(
     return refused("CLUSTER_ID_MISMATCH", `${who} belongs to cluster ${answer.cluster}, not ${cluster}`);
   }
   if (answer.version !== version) {
-    return refused("STORE_MISMATCH", `${who} speaks version ${answer.version}, this cluster version ${version}`);
+    return refused(
+      "STORE_MISMATCH",
+      `${who} uses peer protocol version ${answer.version}, but this cluster uses version ${version}`,
+    );
   }
   const { level: known = 1 } = answer;
   if (known < levelOf(current)) {
@@ -68,13 +74,16 @@ export function judgeProbe(
   const owner = memberWith(current, answer.store);
   if (owner !== undefined) {
     if (present?.store === owner.store && !replaced && answer.node === target.node) return { kind: "member", member };
-    return refused("MEMBER_EXISTS", `${who} keeps store ${answer.store}, which is in force as member ${owner.node}`);
+    return refused("MEMBER_EXISTS", `${who} has store ${answer.store}, which already belongs to member ${owner.node}`);
   }
   if (answer.node !== target.node) {
-    return refused("STORE_MISMATCH", `${target.address} is node ${answer.node}, not ${target.node}`);
+    return refused("STORE_MISMATCH", `the node at ${target.address} is named ${answer.node}, not ${target.node}`);
   }
   if (answer.stage !== "blank" || answer.cluster !== undefined) {
-    return refused("STORE_MISMATCH", `store ${answer.store} of ${who} is ${answer.stage}; only a blank one may join`);
+    return refused(
+      "STORE_MISMATCH",
+      `${who} must have a blank (empty) store to join, but the stage of its store ${answer.store} is "${answer.stage}"`,
+    );
   }
   if (present !== undefined && !replaced) {
     const detail =
@@ -87,7 +96,7 @@ export function judgeProbe(
 
 /** What is to be said of a node whose build does not know a level of formats (R26). */
 export function outdated(known: number, level: number): string {
-  return `runs a release that knows formats up to level ${known}, and level ${level} is needed`;
+  return `runs a release that supports format levels up to ${known}, but level ${level} is required`;
 }
 
 /** The names of the nodes that a change leads to. */
@@ -105,12 +114,12 @@ function planEntry(members: readonly Member[], target: Target, replace: readonly
 }
 
 function targetProblem({ target }: ChangeRequest): string | undefined {
-  if (target.length === 0) return "the target names no member; a cluster keeps at least one";
+  if (target.length === 0) return "the member list must contain at least one member";
   for (const part of ["node", "address"] as const) {
     const seen = new Set<string>();
     for (const entry of target) {
-      if (entry[part] === "") return `an entry of the target has an empty ${part}`;
-      if (seen.has(entry[part])) return `the target names the ${part} ${entry[part]} twice`;
+      if (entry[part] === "") return `an entry in the member list has an empty ${part}`;
+      if (seen.has(entry[part])) return `the member list contains the ${part} ${entry[part]} twice`;
       seen.add(entry[part]);
     }
   }

@@ -57,7 +57,7 @@ export class Founder {
     const { forming } = core().host.state.identity;
     if (forming === undefined) return;
     this.#commit(initialFrom(forming)).catch((error: unknown) => {
-      observe({ kind: "change", detail: `the initial cluster is not committed: ${String(error)}` });
+      observe({ kind: "change", detail: `failed to commit the initial cluster configuration: ${String(error)}` });
     });
   }
 
@@ -75,10 +75,14 @@ export class Founder {
   #checkForming(initial: InitialCluster): void {
     const { forming } = this.#options.core().host.state.identity;
     if (forming === undefined) {
-      throw new OperationError("STORE_MISMATCH", "not-applied", "no cluster was formed: the store is not blank");
+      throw new OperationError(
+        "STORE_MISMATCH",
+        "not-applied",
+        "cannot bootstrap a cluster: the store is already in use",
+      );
     }
     if (forming.token === initial.token && forming.list.join() === listOf(initial).join()) return;
-    const detail = `this node is forming ${forming.list.join(", ")} with token ${forming.token}, not another list`;
+    const detail = `this node is already bootstrapping a different cluster: ${forming.list.join(", ")} with token ${forming.token}`;
     throw new OperationError("STORE_MISMATCH", "not-applied", detail);
   }
 
@@ -99,15 +103,14 @@ export class Founder {
       }
       await change({ target: initial.members, replace: [], expectedEpoch: undefined, dryRun: false }).catch(
         (error: unknown) => {
-          observe({ kind: "change", detail: `the initial change failed and is tried again: ${String(error)}` });
+          observe({ kind: "change", detail: `failed to add the initial members, retrying: ${String(error)}` });
         },
       );
       await new Promise<void>((resolve) => {
         clock.after(retryMs, resolve);
       });
     }
-    const detail =
-      "this node stopped before its initial cluster was committed; it goes on with it when it starts again";
+    const detail = "this node stopped before the cluster bootstrap finished; the bootstrap resumes at the next start";
     throw new OperationError("NOT_READY", "unknown", detail);
   }
 }
@@ -117,10 +120,10 @@ function listProblem(members: readonly Target[], self: Target): string | undefin
   for (const part of ["node", "address"] as const) {
     const names = members.map((member) => member[part]);
     const twice = names.find((name, index) => names.indexOf(name) < index);
-    if (twice !== undefined) return `the initial list names the ${part} ${twice} twice`;
+    if (twice !== undefined) return `the initial member list contains the ${part} ${twice} twice`;
   }
   const isListed = members.some(({ node, address }) => node === self.node && address === self.address);
-  return isListed ? undefined : `the initial list does not name this node, ${self.node} at ${self.address}`;
+  return isListed ? undefined : `the initial member list must include this node, ${self.node} at ${self.address}`;
 }
 
 /** Writes the first configuration of a new cluster of one (Birth). */
@@ -138,7 +141,7 @@ async function form(options: {
   const answer = await host.form(cluster, link, forming);
   if (answer.kind === "adopted") return;
   const detail = answer.kind === "refused" && "detail" in answer ? answer.detail : answer.kind;
-  throw new OperationError("STORE_MISMATCH", "not-applied", `no cluster was formed: ${detail}`);
+  throw new OperationError("STORE_MISMATCH", "not-applied", `cannot bootstrap a cluster: ${detail}`);
 }
 
 /** The canonical form of an initial list: what the probe compares on all nodes (Birth). */
@@ -180,7 +183,11 @@ async function reserveAll(options: {
     missing = missing.filter((_, index) => answers[index]?.kind !== "reserved");
   }
   if (missing.length > 0) {
-    throw new OperationError("NOT_READY", "not-applied", "this node stopped before every listed node was reserved");
+    throw new OperationError(
+      "NOT_READY",
+      "not-applied",
+      "this node stopped before all initial members had agreed to join",
+    );
   }
 }
 

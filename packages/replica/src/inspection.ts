@@ -10,12 +10,16 @@ import { encodeText } from "./content/text.ts";
 export function checkQuery({ prefix, after, entriesMax }: RegistersQuery, keyBytesMax: number): void {
   const refuse = (detail: string) => new OperationError("INVALID_ARGUMENT", "not-applied", detail);
   for (const text of [prefix, after ?? ""]) {
-    if (!text.isWellFormed()) throw refuse(`${JSON.stringify(text)} has an unpaired surrogate: it is no Unicode text`);
+    if (!text.isWellFormed())
+      throw refuse(
+        `prefix and after must be well-formed Unicode, but ${JSON.stringify(text)} has an unpaired surrogate`,
+      );
     const bytes = encodeText(text).length;
-    if (bytes > keyBytesMax) throw refuse(`a register's key has at most ${keyBytesMax} bytes of UTF-8, not ${bytes}`);
+    if (bytes > keyBytesMax)
+      throw refuse(`prefix and after must be at most ${keyBytesMax} bytes of UTF-8, got ${bytes}`);
   }
   if (!Number.isSafeInteger(entriesMax) || entriesMax < 1)
-    throw refuse(`a page has 1 entry or more, not ${entriesMax}`);
+    throw refuse(`page size must be a positive integer, got ${entriesMax}`);
 }
 
 /** A page of the registers that match the query, in the order of `compareKeys`. Rejects if the store does. */

@@ -211,7 +211,7 @@ class OpenReplica implements Replica {
 
   async cut(deadline: number, isWanted = (): boolean => true): Promise<Cut> {
     this.#checkServing();
-    this.#checkTime(deadline, "the cut");
+    this.#checkTime(deadline, "the backup snapshot");
     return await this.#core.cutter.take(deadline, () => !this.#stopped && isWanted());
   }
 
@@ -276,7 +276,11 @@ class OpenReplica implements Replica {
   async reformat(): Promise<void> {
     this.#checkRunning();
     if (this.#reformatting || stageOf(this.#core.host.state).kind !== "retired") {
-      throw new OperationError("STORE_MISMATCH", "not-applied", "only a retired store is reformatted, once (R12)");
+      throw new OperationError(
+        "STORE_MISMATCH",
+        "not-applied",
+        "a store can be reformatted only once, and only after its removal from the cluster (R12)",
+      );
     }
     this.#reformatting = true;
     this.#core.stop();
@@ -327,7 +331,7 @@ class OpenReplica implements Replica {
     this.#checkRunning();
     const { adopted } = inForce;
     const progress = progressKnown(this.#core);
-    if (adopted === undefined) throw notReady("this node belongs to no cluster yet");
+    if (adopted === undefined) throw notReady("this node has not joined a cluster yet");
     if (progress !== undefined || adopted.configuration.kind === "joint") {
       const { configuration } = adopted;
       const members = configuration.kind === "joint" ? configuration.new : configuration.members;
@@ -335,10 +339,10 @@ class OpenReplica implements Replica {
       const keys = progress && { keysDone: String(progress.keysDone), keysTotal: String(progress.keysTotal) };
       const metadata = { epoch: String(configuration.epoch), target, phase: progress?.phase ?? "JOINT", ...keys };
       const copied = keys === undefined ? "" : `, ${keys.keysDone} of about ${keys.keysTotal} keys`;
-      const detail = `a change to ${target} is in progress (${metadata.phase}${copied})`;
+      const detail = `a membership change to ${target} is in progress (${metadata.phase}${copied})`;
       throw new OperationError("RECONFIG_IN_PROGRESS", "not-applied", `${detail}; wait for it or abort it`, metadata);
     }
-    this.#checkTime(deadline, "the change");
+    this.#checkTime(deadline, "the membership change");
     const result = reconfigurations.begin(request, adopted, inForce.context().cluster, onProgress);
     // A change goes on after the deadline (R9, R16).
     const late = request.dryRun ? changesNothing : goesOn;
@@ -374,7 +378,7 @@ class OpenReplica implements Replica {
   /** Refuses to begin after the deadline: the change would go on with nobody waiting for it. */
   #checkTime(deadline: number, what: string): void {
     if (this.#options.clock.now() < deadline) return;
-    throw new OperationError("NO_QUORUM", "not-applied", `the deadline passed before ${what} was begun`);
+    throw new OperationError("NO_QUORUM", "not-applied", `the deadline expired before ${what} started`);
   }
 
   #checkRunning(): void {

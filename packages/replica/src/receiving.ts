@@ -33,7 +33,7 @@ export interface ReceivingParts {
   readonly onFatal: (error: Error) => void;
 }
 
-const unknownMessage = `this node speaks up to version ${peerProtocol} of the peer protocol`;
+const unknownMessage = `unsupported message: this node supports peer protocol versions up to ${peerProtocol}`;
 
 /** Hands a frame's messages to the acceptor and to the questions that wait for answers. */
 export function receive(parts: ReceivingParts, frame: Frame, link: Link): void {
@@ -44,7 +44,7 @@ export function receive(parts: ReceivingParts, frame: Frame, link: Link): void {
   const lost = frame.to === self && frame.seen.find(({ process, durable }) => durable > opening.limitOf(process));
   if (lost) {
     const limit = opening.limitOf(lost.process);
-    const detail = `${frame.from.node} saw batch ${lost.durable} of this store, which ended at ${limit} when it was opened`;
+    const detail = `${frame.from.node} saw batch ${lost.durable} of this store reported as durable, but the store's last batch at startup was ${limit}`;
     onFatal(new LostDataError(detail));
     return;
   }

@@ -88,7 +88,9 @@ describe("the disks that are left of a cluster", () => {
     const survey = found([removed, await read("n1"), await read("n2")]);
     expect(survey).toMatchObject({ isMajority: true, missing: [], strangers: [{ node: "n3" }] });
     expect(await contentsOf(survey)).toEqual({ more: "2" });
-    expect(surveyOf([await read("n3")])).toBe("none of these stores is that of a member any more: n1, n2 are");
+    expect(surveyOf([await read("n3")])).toBe(
+      "none of these stores belongs to a current member; the members are n1, n2",
+    );
     const aged = found([await read("n1"), old]);
     expect(aged.isMajority).toBe(false);
     expect(aged.members.map(({ lostBatches }) => lostBatches > 0)).toEqual([false, true]);
@@ -104,7 +106,7 @@ describe("the disks that are left of a cluster", () => {
       list: () => Promise.reject(new Error("it is not read")),
     };
     expect(surveyOf([remains])).toMatch("none of these stores belongs to a cluster");
-    expect(surveyOf([await read("n1"), await read("n1")])).toMatch("copies of the same, that of n1");
+    expect(surveyOf([await read("n1"), await read("n1")])).toMatch("copies of the store of member n1");
     expect(surveyOf([await read("n1"), await other.read("n2")])).toMatch("different clusters");
   });
 });

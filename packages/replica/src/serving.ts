@@ -20,10 +20,10 @@ export function checkServing({ host, inForce }: Servant): void {
   const stage = stageOf(host.state);
   const { configuration } = inForce;
   // While the birth of a cluster is not durable yet, no configuration is in force.
-  if (stage.kind === "blank" || configuration === undefined) throw notReady("this node belongs to no cluster yet");
-  if (stage.kind === "forming") throw notReady("the initial cluster is not committed yet");
+  if (stage.kind === "blank" || configuration === undefined) throw notReady("this node has not joined a cluster yet");
+  if (stage.kind === "forming") throw notReady("the cluster bootstrap has not finished yet");
   if (stage.kind !== "retired") return;
   const members = membersOf(configuration).map(({ address }) => address);
-  const detail = "this node is not a member of the cluster any more; use another member";
+  const detail = "this node is no longer a member of the cluster; use another member";
   throw new OperationError("NOT_A_MEMBER", "not-applied", detail, { members: members.join(",") });
 }

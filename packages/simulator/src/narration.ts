@@ -60,10 +60,10 @@ const forwardEnds = {
 
 function spotChange(detail: string, watch: { reach(situation: Situation): void }): void {
   if ([...stepNames, ...upgradeStepNames].includes(detail as StepName)) return;
-  if (detail.startsWith("gives up the cut")) watch.reach("a cut was given up");
-  if (detail.startsWith("takes over")) watch.reach("a watcher took a change over");
+  if (detail.startsWith("abandoning the backup snapshot")) watch.reach("a cut was given up");
+  if (detail.startsWith("taking over")) watch.reach("a watcher took a change over");
   if (detail === "finished the change") watch.reach("a watcher finished a change");
-  if (detail.startsWith("ended the change: the change was aborted")) {
+  if (detail.startsWith("takeover ended: the membership change was aborted")) {
     watch.reach("a joint phase was aborted by a watcher");
   }
 }

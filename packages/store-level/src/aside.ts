@@ -16,7 +16,7 @@ const ours = /^(CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d{6,}|\d{6,}\.(log|ldb|sst|d
  * write to. What a crash left undone is done by another call. Rejects with a {@link StoreError}.
  */
 export async function setAsideStore(directory: string, folder: string): Promise<void> {
-  if (!folder.startsWith(asidePrefix)) throw new TypeError(`${folder} does not begin with ${asidePrefix}`);
+  if (!folder.startsWith(asidePrefix)) throw new TypeError(`folder name must start with ${asidePrefix}, got ${folder}`);
   const claim = await claimDirectory(directory, await createDirectory(directory));
   try {
     const { path } = claim;
@@ -28,7 +28,7 @@ export async function setAsideStore(directory: string, folder: string): Promise<
     await syncDirectory(path);
   } catch (error) {
     if (error instanceof StoreError) throw error;
-    const what = `The store could not be put aside: ${error instanceof Error ? error.message : String(error)}`;
+    const what = `Cannot move the store aside: ${error instanceof Error ? error.message : String(error)}`;
     throw new StoreError(directory, { code: "FAILED", what, cause: error });
   } finally {
     claim.release();

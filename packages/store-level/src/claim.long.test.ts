@@ -91,7 +91,7 @@ describe("a store that this process has open", () => {
     const { claimDirectory: claimAnew } = await import("./claim.ts");
     expect(claimAnew).not.toBe(claimDirectory);
     await expect(claimAnew(directory, directory)).rejects.toThrow(
-      /^This process has the store open already\..*\nNext: use the store that is open, or wait until it is closed\.$/s,
+      /^The store is already open in this process\..*\nNext: use the open store, or close it first\.$/s,
     );
     claim.release();
     (await claimAnew(directory, directory)).release();

@@ -33,8 +33,8 @@ export async function claimDirectory(directory: string, path: string): Promise<C
   const { dev, ino } = statSync(path, { bigint: true });
   const identity = `${dev}:${ino}`;
   if (openDirectories.has(identity)) {
-    const next = "use the store that is open, or wait until it is closed.";
-    throw new StoreError(directory, { code: "LOCKED", what: "This process has the store open already", next });
+    const next = "use the open store, or close it first.";
+    throw new StoreError(directory, { code: "LOCKED", what: "The store is already open in this process", next });
   }
   openDirectories.add(identity);
   let descriptor: number | undefined;

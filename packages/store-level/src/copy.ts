@@ -52,7 +52,7 @@ interface Opened extends OpenedStore {
 export async function openStoreCopy(directory: string, scratch: string): Promise<StoreCopy> {
   const found = await stat(directory).catch(() => undefined);
   if (found?.isDirectory() !== true) {
-    const what = found === undefined ? "There is no such directory" : "The path leads to a file";
+    const what = found === undefined ? "The directory does not exist" : "The path is a file, not a directory";
     throw new StoreError(directory, { code: "FOREIGN", what });
   }
   const claim = await claimDirectory(directory, await realpath(directory));
@@ -62,7 +62,7 @@ export async function openStoreCopy(directory: string, scratch: string): Promise
   try {
     if (await isOpen(claim.path)) throw lockedError(directory, undefined);
     if (!(await readdir(claim.path)).some((name) => /^(CURRENT|MANIFEST-\d{6,}|\d{6,}\.(log|ldb|sst))$/.test(name))) {
-      throw new StoreError(directory, { code: "FOREIGN", what: "There is no store in the directory" });
+      throw new StoreError(directory, { code: "FOREIGN", what: "The directory does not contain a store" });
     }
     const source = { directory, path: claim.path, scratch };
     const opened = await openWhole(source).catch(async (error: unknown) => {

@@ -43,7 +43,7 @@ export async function inspectDirectory(path: string, whole?: ReadonlySet<string>
 export function unsoundError(path: string, error: unknown): unknown {
   if (error instanceof FileDamage) return damagedError(path, error);
   if (!(error instanceof ForeignDatabase)) return error;
-  const what = `The directory holds another program's database: ${error.message}`;
+  const what = `The directory contains another program's database: ${error.message}`;
   return new StoreError(path, { code: "FOREIGN", what, cause: error });
 }
 
@@ -95,7 +95,7 @@ export function saysLocked(error: unknown): boolean {
 export async function createDirectory(directory: string): Promise<string> {
   const present = await stat(directory).catch(() => undefined);
   if (present !== undefined && !present.isDirectory()) {
-    throw new StoreError(directory, { code: "FOREIGN", what: "The path leads to a file" });
+    throw new StoreError(directory, { code: "FOREIGN", what: "The path is a file, not a directory" });
   }
   const created = await makeDirectory(directory);
   const path = await realpath(directory);
@@ -136,11 +136,11 @@ export function refuseLeftovers(path: string, names: readonly string[]): void {
   const leftovers = names.filter((name) => !unfinished.test(name) && !beside.test(name)).toSorted();
   const data = leftovers.find((name) => /^(\d{6,}\.(log|ldb|sst)|MANIFEST-\d{6,})$/.test(name));
   if (data !== undefined) {
-    const what = `The file CURRENT is missing, though there is ${data}`;
+    const what = `The file CURRENT is missing, but the data file ${data} exists`;
     throw new StoreError(path, { code: "INCOMPLETE", what, item: "file CURRENT" });
   }
   if (leftovers.length > 0) {
-    const what = `The directory is not empty, and not a store: it holds ${JSON.stringify(leftovers[0])}`;
+    const what = `The directory is neither empty nor a store: it contains ${JSON.stringify(leftovers[0])}`;
     throw new StoreError(path, { code: "FOREIGN", what });
   }
 }

@@ -57,20 +57,19 @@ export class StoreError extends Error {
 }
 
 const replace =
-  "replace this member by one with an empty directory; the other members hold its data. " +
-  "Do not repair, edit or restore this directory: what it forgot it would deny.";
+  "replace this member with one that has an empty data directory; the other members have its data. " +
+  "Do not repair, edit or restore this directory: a member that has forgotten writes can make the cluster lose them.";
 
 const next: Readonly<Record<StoreErrorCode, string>> = {
-  LOCKED:
-    "stop the other process, or give this one another directory. Never delete the LOCK file: it protects the data.",
-  FOREIGN: "give the store a directory of its own, empty or absent. Nothing was changed in this one.",
+  LOCKED: "stop the other process, or use a different directory. Never delete the LOCK file: it protects the data.",
+  FOREIGN: "use a dedicated directory that is empty or does not exist yet. This directory was not modified.",
   CORRUPT: replace,
   INCOMPLETE: replace,
-  UNSUPPORTED: "start the version that wrote it, or a later one.",
+  UNSUPPORTED: "run the release that wrote this store, or a later one.",
   DISPLACED:
-    "if the directory was moved or covered, put it back and start the process again; nothing acknowledged is lost. " +
+    "if the directory was moved or mounted over, put it back and restart the process; no acknowledged write is lost. " +
     `If it was deleted, ${replace}`,
-  NOSPACE: "make room on the disk, then start the process again; nothing acknowledged is lost.",
-  FAILED: "look at the cause, the free space, the permissions and the disk, then start the process again.",
-  CLOSED: "open a new store; a store is opened once and not used after it was closed.",
+  NOSPACE: "free disk space, then restart the process; no acknowledged write is lost.",
+  FAILED: "check the reported cause, free disk space, file permissions and disk health, then restart the process.",
+  CLOSED: "create a new store object; each can be opened only once, and used only while it is open.",
 };

@@ -24,17 +24,26 @@ export async function withDescriptors<Result>(read: () => Promise<Result>): Prom
 export function failedError(directory: string, cause: unknown): StoreError {
   const codes = causesOf(cause);
   if (codes.includes("LEVEL_CORRUPTION")) {
-    return new StoreError(directory, { code: "CORRUPT", what: `LevelDB found damage: ${reasonOf(cause)}`, cause });
+    return new StoreError(directory, {
+      code: "CORRUPT",
+      what: `LevelDB reported corruption: ${reasonOf(cause)}`,
+      cause,
+    });
   }
   const table = /(\d{6,}\.(ldb|sst)): No such file or directory/.exec(reasonOf(cause))?.[1];
   if (table !== undefined) {
-    return new StoreError(directory, { code: "INCOMPLETE", what: "A table is missing", item: `file ${table}`, cause });
+    return new StoreError(directory, {
+      code: "INCOMPLETE",
+      what: "A LevelDB table file is missing",
+      item: `file ${table}`,
+      cause,
+    });
   }
   if (saysFull(cause)) return fullError(directory, cause);
   const isReadOnly = codes.includes("EROFS") || /Read-only file system/.test(reasonOf(cause));
   const what = isReadOnly
-    ? "The file system is mounted read-only; mount it writable, or name another directory"
-    : `The storage failed: ${reasonOf(cause)}`;
+    ? "The file system is mounted read-only; mount it writable, or use another directory"
+    : `A storage operation failed: ${reasonOf(cause)}`;
   return new StoreError(directory, { code: "FAILED", what, cause });
 }
 

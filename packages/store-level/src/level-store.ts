@@ -81,7 +81,7 @@ class LevelStore implements AcceptorStore {
   }
 
   async open(): Promise<StoreHead> {
-    if (this.#opening !== undefined || this.#closing !== undefined) throw this.#closed("was opened before");
+    if (this.#opening !== undefined || this.#closing !== undefined) throw this.#closed("has already been opened");
     this.#opening = this.#openOnce();
     return await this.#opening;
   }
@@ -233,7 +233,7 @@ class LevelStore implements AcceptorStore {
       opened.engine = await this.#openEngine(claim, reserve);
       const found = opened.engine.head.sequence;
       if (found >= written) return;
-      const what = `Batch ${written} is missing, though it was synced: the last one there is ${found}`;
+      const what = `Write batch ${written} was synced but is missing: the last batch on disk is ${found}`;
       throw new StoreError(this.#directory, { code: "CORRUPT", what });
     };
     const isOpen = opening().catch((error: unknown) => {

@@ -192,7 +192,7 @@ describe("the records a store needs to open", () => {
     const error = await storeErrorOf(storeOn(directory).open());
     expect([error.code, error.message]).toEqual([
       "UNSUPPORTED",
-      expect.stringContaining(`formats of level ${newestLevel + 1}, and this release knows up to level ${newestLevel}`),
+      expect.stringContaining(`format level ${newestLevel + 1}, but this release supports levels up to ${newestLevel}`),
     ]);
   });
 

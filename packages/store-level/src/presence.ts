@@ -62,7 +62,7 @@ export class Presence {
     const name = place?.split("/").at(-1);
     const isFile = fixedFiles.some((file) => file === name);
     const what = `${isFile ? `The file ${name}` : "The directory"} of the open store`;
-    const how = isGone ? "was taken away" : "is not the one that was opened: something else was put in its place";
+    const how = isGone ? "was moved or deleted" : "was replaced by a different one";
     return new StoreError(this.#directory, { code: "DISPLACED", what: `${what} ${how}` });
   }
 }

@@ -83,7 +83,7 @@ describe("R1, ballots", () => {
 
   it("knows the birth that every round of an operation is above", () => {
     expect(ballotBefore(b("3.14"))).toEqual(b("3.13"));
-    expect(() => ballotBefore(b("3.0"))).toThrow("positive counter");
+    expect(() => ballotBefore(b("3.0"))).toThrow("must be positive");
   });
 });
 

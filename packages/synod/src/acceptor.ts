@@ -1,67 +1,82 @@
 import { assert } from "./assert.ts";
 import { type Ballot, compareBallots, isZeroBallot, maxBallot, sameBallot, zeroBallot } from "./ballot.ts";
 
-/**
- * What an acceptor keeps of one register. `promised` never falls. `value` is there exactly when
- * `accepted` is above zero; a register with neither promise nor value need not be stored.
- */
+/** An acceptor's durable state for one register. A register with neither a promise nor a value need not be stored. */
 export interface Register {
+  /** The highest ballot promised. It never decreases. */
   readonly promised: Ballot;
+  /** The ballot of the accepted value, or the zero ballot if there is none. */
   readonly accepted: Ballot;
+  /** The accepted value. Undefined if and only if `accepted` is the zero ballot. */
   readonly value: Uint8Array | undefined;
 }
 
-/**
- * What the acceptor's rules look at: the register, if there is one, and the store's floor, which stands
- * in for the promises of registers that were removed (R14).
- */
+/** The input to the acceptor's rules: a register and the store's promise floor. */
 export interface Slot {
+  /** The stored register, or undefined if there is none. */
   readonly register: Register | undefined;
+  /** The implied promise of every absent register. It preserves the promises of removed registers (R14). */
   readonly floor: Ballot;
 }
 
+/** The reply to a successful prepare. */
 export interface Promised {
   readonly kind: "promised";
-  /** Zero when nothing was accepted. */
+  /** The ballot of the last accepted value, or the zero ballot if there is none. */
   readonly accepted: Ballot;
+  /** The last accepted value, if any. */
   readonly value: Uint8Array | undefined;
-  /** The store's floor; R17's test needs it for absent registers. */
+  /** The store's promise floor. The proposer needs it to detect duplicate operations on absent registers (R17). */
   readonly floor: Ballot;
 }
 
+/** The reply to a successful accept. */
 export interface Accepted {
   readonly kind: "accepted";
-  /** Whether the piggybacked `next` is the promise now. Only a quorum of these may be cached. */
+  /**
+   * Whether the acceptor also promised the piggybacked `next` ballot. The proposer may rely on that promise only if a
+   * quorum confirms it.
+   */
   readonly nextPromised: boolean;
 }
 
-/** The acceptor promised or accepted `highest`, which forbids the ballot asked for. */
+/** The reply to a prepare or accept whose ballot is too low. */
 export interface Conflict {
   readonly kind: "conflict";
+  /** The highest ballot that the acceptor has promised or accepted. */
   readonly highest: Ballot;
 }
 
-/** The register is gone, now or since an earlier copy of the question, and the floor forbids its ballots. */
+/** The reply to {@link collect} when the register has been removed, by this request or an earlier duplicate. */
 export interface Collected {
   readonly kind: "collected";
 }
 
-/** The register is not the one that was to be collected, or a later promise needs it. */
+/**
+ * The reply to {@link collect} when the register was not removed, because it has a different accepted ballot or a later
+ * promise.
+ */
 export interface Kept {
   readonly kind: "kept";
 }
 
-/** A register's new state and the answer. The caller makes `register` durable before it sends `reply` (R18). */
+/** The result of an acceptor step. The caller must make `register` durable before it sends `reply` (R18). */
 export interface AcceptorStep<Reply> {
+  /** The register after the step. */
   readonly register: Register | undefined;
+  /** Whether the register changed and must be written. */
   readonly changed: boolean;
+  /** The reply to send to the proposer. */
   readonly reply: Reply;
 }
 
-/** Decides a prepare (CASPaxos 2.2, phase one). */
+/**
+ * Handles a prepare request (CASPaxos section 2.2, phase one): promises `ballot` if it is higher than every ballot
+ * seen.
+ */
 export function prepare(slot: Slot, ballot: Ballot): AcceptorStep<Promised | Conflict> {
   const highest = highestOf(slot);
-  // Equal is refused too: a promise is given once, so that a ballot never has two owners.
+  // An equal ballot is rejected too: each promise is given once, so a ballot never has two owners.
   if (compareBallots(ballot, highest) <= 0) return refuse(slot, highest);
   const { accepted, value } = slot.register ?? blank;
   return {
@@ -72,20 +87,20 @@ export function prepare(slot: Slot, ballot: Ballot): AcceptorStep<Promised | Con
 }
 
 /**
- * Decides an accept (CASPaxos 2.2, phase two), with the next round's promise piggybacked.
- * `next` has the ballot's epoch and proposer and is greater.
+ * Handles an accept request (CASPaxos section 2.2, phase two). `next` piggybacks the prepare for the next round; it
+ * must be greater than `ballot` and have the same epoch and proposer.
  */
 export function accept(
   slot: Slot,
   { ballot, value, next }: { readonly ballot: Ballot; readonly value: Uint8Array; readonly next: Ballot | undefined },
 ): AcceptorStep<Accepted | Conflict> {
   const { register } = slot;
-  // The same (ballot, value) again is the same acceptance: the first answer may have been lost.
+  // Accepting the same ballot and value again is idempotent, because the first reply may have been lost.
   const repetition =
     register !== undefined && sameBallot(register.accepted, ballot) && sameBytes(register.value, value);
   if (!repetition && !admits(slot, ballot)) return refuse(slot, highestOf(slot));
   const promised = maxBallot(register?.promised ?? zeroBallot, ballot);
-  // A repetition promises `next` like the first delivery did, but never lowers a later promise.
+  // A duplicate promises `next` as the first delivery did, but never lowers a later promise.
   const nextPromised = next !== undefined && compareBallots(next, promised) >= 0;
   const after: Register = { promised: nextPromised ? next : promised, accepted: ballot, value };
   const changed = !repetition || !sameBallot(after.promised, register.promised);
@@ -93,55 +108,64 @@ export function accept(
 }
 
 /**
- * Writes a value that no round of its epoch can outbid any more, unless a higher one was accepted; promises do not
- * refuse it, and none falls. For the configuration register it is one known to be chosen at `ballot` (R3).
+ * Stores a value regardless of promises, unless the register has already accepted this ballot or a higher one. It never
+ * lowers a promise. Use it only for a value that no round of its epoch can supersede, such as a configuration known to
+ * be chosen at `ballot` (R3).
  */
 export function installChosen(
   slot: Slot,
   { ballot, value }: { readonly ballot: Ballot; readonly value: Uint8Array },
 ): { readonly register: Register; readonly changed: boolean } {
-  // The floor stands for the promises of a register that is not there.
+  // An absent register inherits the promise floor.
   const register = slot.register ?? { ...blank, promised: slot.floor };
   if (compareBallots(ballot, register.accepted) <= 0) return { register, changed: false };
   return { register: { promised: maxBallot(register.promised, ballot), accepted: ballot, value }, changed: true };
 }
 
-/** A register after a copy was offered to it. */
+/** The result of {@link fill}. */
 export interface FillStep {
+  /** The register after the step. */
   readonly register: Register | undefined;
+  /** Whether the register changed and must be written. */
   readonly changed: boolean;
   /** Whether the register now holds the copied ballot or a higher one. */
   readonly filled: boolean;
 }
 
 /**
- * Takes over what another store accepted at `ballot`, while the configuration of `epoch` is adopted (R7). Of an older
- * epoch it goes in past promises and floor, for nothing of that epoch can be chosen any more; of the epoch itself it is
- * an accept like any other, since a promise may stand for a round that never saw it (C6). No promise falls.
+ * Copies a value that another store accepted at `ballot` into a store whose current epoch is `epoch` (R7). A value from
+ * an older epoch bypasses promises and the floor, because nothing can be chosen in that epoch any more. A value from
+ * the current epoch is handled as a normal accept, because a promise may belong to a round that never saw it (C6). No
+ * promise is lowered.
  */
 export function fill(
   slot: Slot,
   { ballot, value }: { readonly ballot: Ballot; readonly value: Uint8Array },
   epoch: number,
 ): FillStep {
-  assert(ballot.epoch <= epoch, "nothing of a later epoch is copied");
+  assert(ballot.epoch <= epoch, "a copied ballot must not be from a later epoch");
   if (ballot.epoch < epoch) return { ...installChosen(slot, { ballot, value }), filled: true };
   const { register, changed, reply } = accept(slot, { ballot, value, next: undefined });
   return { register, changed, filled: reply.kind === "accepted" };
 }
 
-/** What an acceptor keeps of a slot after a register was removed, or was not. */
+/** The result of an attempt to remove a register. */
 export interface RemovalStep {
+  /** The register after the step, or undefined if it is absent. */
   readonly register: Register | undefined;
-  /** Raised over every promise that went with the register; made durable in the batch that removes it. */
+  /**
+   * The new promise floor, which covers the removed register's promise. It must be written in the same batch as the
+   * removal.
+   */
   readonly floor: Ballot;
+  /** Whether this step removed the register. */
   readonly removed: boolean;
 }
 
 /**
- * Step (b) of a collection (R14): removes a register that every member accepted at `ballot`, unless anything later
- * was accepted or promised. The caller vouches that the value of that ballot is a tombstone. A repetition finds the
- * register gone and the floor raised: collected once, it stays answered so.
+ * Garbage-collects a tombstone (R14, step b): removes a register that every member accepted at `ballot`, unless a later
+ * ballot was accepted or promised. The caller must ensure that the value is a tombstone. Idempotent: a duplicate
+ * request also gets the reply `collected`.
  */
 export function collect(slot: Slot, ballot: Ballot): RemovalStep & { readonly reply: Collected | Kept } {
   const { register, floor } = slot;
@@ -149,20 +173,22 @@ export function collect(slot: Slot, ballot: Ballot): RemovalStep & { readonly re
     const done = compareBallots(floor, ballot) >= 0;
     return { register, floor, removed: false, reply: { kind: done ? "collected" : "kept" } };
   }
-  // The ballot, never the value: a newer tombstone may look alike and not be on every store yet. And a later promise
-  // would be forgotten with the register (C4).
+  // Compare ballots, never values: a newer tombstone may look identical but not be on every store yet. Removing the
+  // register would also lose a later promise (C4).
   const settled = sameBallot(register.accepted, ballot) && compareBallots(register.promised, ballot) <= 0;
   if (!settled) return { register, floor, removed: false, reply: { kind: "kept" } };
   return { register: undefined, floor: maxBallot(floor, ballot), removed: true, reply: { kind: "collected" } };
 }
 
-/** Drops a register that holds only a promise, which the floor keeps from now on (R14). Others stay as they are. */
+/**
+ * Removes a register that holds only a promise, and raises the floor to cover it (R14). Other registers are unchanged.
+ */
 export function dropPromise({ register, floor }: Slot): RemovalStep {
   if (register === undefined || !isAbsent(register)) return { register, floor, removed: false };
   return { register: undefined, floor: maxBallot(floor, register.promised), removed: true };
 }
 
-/** Whether a register holds nothing but, at most, a promise. */
+/** Returns whether a register has no accepted value. It may still hold a promise. */
 export function isAbsent(register: Register | undefined): boolean {
   return register === undefined || isZeroBallot(register.accepted);
 }
@@ -170,7 +196,7 @@ export function isAbsent(register: Register | undefined): boolean {
 const blank: Register = { promised: zeroBallot, accepted: zeroBallot, value: undefined };
 
 function highestOf({ register, floor }: Slot): Ballot {
-  // The floor speaks for registers that are not there; a present one carries its own promise.
+  // The floor applies only to absent registers; an existing register has its own promise.
   return register === undefined ? floor : maxBallot(register.promised, register.accepted);
 }
 

@@ -1,19 +1,20 @@
 import { type Ballot, absurdJump, counterLimit } from "./ballot.ts";
 import type { ProposerId } from "./ids.ts";
 
-/**
- * Where one process draws every ballot it ever uses (R15): client rounds, configuration rounds and
- * catch-up alike. `counter` is the highest counter drawn or seen anywhere; it only grows.
- */
+/** The ballot generator of one process. Client rounds, configuration rounds and catch-up must all share it (R15). */
 export interface BallotSource {
+  /** The id of this process. */
   readonly proposer: ProposerId;
+  /** The highest counter generated or observed so far. */
   readonly counter: number;
 }
 
-/** Draws a ballot no one has used. The caller keeps the returned source and forgets the old one. */
+/**
+ * Returns the updated source and a new, unique ballot. The caller must replace the old source with the returned one.
+ */
 export function drawBallot(source: BallotSource, epoch: number): readonly [BallotSource, Ballot] {
   const counter = source.counter + 1;
-  if (counter > counterLimit) throw new Error(`ballot counter ${counter} exceeds ${counterLimit} (R20)`);
+  if (counter > counterLimit) throw new Error(`ballot counter ${counter} exceeds the limit of ${counterLimit} (R20)`);
   return [
     { proposer: source.proposer, counter },
     { epoch, counter, proposer: source.proposer },
@@ -21,14 +22,14 @@ export function drawBallot(source: BallotSource, epoch: number): readonly [Ballo
 }
 
 /**
- * Whether a counter met in a message may be believed, judged against the highest counter seen in any
- * register, floor or refusal (R20). An absurd one is refused and reported, never followed.
+ * Returns whether a received ballot counter is implausibly high, compared with the `highest` counter seen in any
+ * register, floor or conflict (R20). The caller must reject and report such a counter instead of adopting it.
  */
 export function isAbsurdCounter(highest: number, counter: number): boolean {
   return counter > counterLimit - absurdJump || counter > highest + absurdJump;
 }
 
-/** Moves the source past a counter that was seen, so that the next ballot outranks it. Always a maximum. */
+/** Returns a source whose next ballot has a counter above `counter`. The source's counter never decreases. */
 export function observeCounter(source: BallotSource, counter: number): BallotSource {
   return counter > source.counter ? { proposer: source.proposer, counter } : source;
 }

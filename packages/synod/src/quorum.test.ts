@@ -59,9 +59,9 @@ describe("a majority", () => {
 describe("a quorum", () => {
   it("has a group, and each group a store, named once", () => {
     expect(() => quorumOf()).toThrow("at least one group");
-    expect(() => quorumOf([])).toThrow("not empty");
-    expect(() => quorumOf(pick(3), [])).toThrow("not empty");
-    expect(() => quorumOf([...pick(1), ...pick(1)])).toThrow("names a store once");
+    expect(() => quorumOf([])).toThrow("not be empty");
+    expect(() => quorumOf(pick(3), [])).toThrow("not be empty");
+    expect(() => quorumOf([...pick(1), ...pick(1)])).toThrow("a store twice");
   });
 
   it("lists every store of its groups once", () => {

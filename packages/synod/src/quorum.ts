@@ -2,47 +2,51 @@ import { assert } from "./assert.ts";
 import type { StoreId } from "./ids.ts";
 
 /**
- * Who must agree: a majority of every group. A stable configuration has one group, a joint one has two.
- * Groups are sets of store ids (R12), never of node names or answers.
+ * A quorum system that requires a majority of every group. A stable configuration has one group, and a joint
+ * configuration has two.
  */
 export interface Quorum {
+  /** The voting groups. Voters are identified by store id, never by node name (R12). */
   readonly groups: readonly (readonly StoreId[])[];
 }
 
-/** A vote is won, cannot be won any more, or may still go either way. */
+/** The state of a vote: a quorum agreed, a quorum is no longer possible, or more replies are needed. */
 export type Tally = "won" | "lost" | "pending";
 
-/** A quorum system over groups; refuses none at all, an empty group and a repeated store. */
+/** Creates a quorum system. Throws if there are no groups, or if a group is empty or contains a store twice. */
 export function quorumOf(...groups: readonly (readonly StoreId[])[]): Quorum {
-  assert(groups.length > 0, "a quorum has at least one group");
+  assert(groups.length > 0, "a quorum must have at least one group");
   for (const group of groups) {
-    assert(group.length > 0, "a group of a quorum is not empty");
-    assert(!hasRepeated(group), "a group of a quorum names a store once");
+    assert(group.length > 0, "a quorum group must not be empty");
+    assert(!hasRepeated(group), "a quorum group must not contain a store twice");
   }
   return { groups };
 }
 
-/** Every one of these stores must agree: each is a group of its own, whose majority it is. Collection needs it (R14). */
+/** Creates a quorum system that requires all of the given stores, as garbage collection does (R14). */
 export function unanimityOf(stores: readonly StoreId[]): Quorum {
   return quorumOf(...stores.map((store) => [store]));
 }
 
-/** The least number of stores that any two majorities of `size` stores share at least one of. */
+/** Returns the size of the smallest majority of `size` stores. */
 export function majority(size: number): number {
   const needed = Math.floor(size / 2) + 1;
-  assert(2 * needed > size && needed <= size, "two majorities intersect");
+  assert(2 * needed > size && needed <= size, "any two majorities must intersect");
   return needed;
 }
 
-/** What a store said: yes, no, or nothing yet. */
+/** Returns a store's vote, or undefined if it has not replied. */
 export type Opinion = (store: StoreId) => boolean | undefined;
 
-/** Counts votes: the meet over all groups. Stores outside the groups do not count. */
+/**
+ * Counts votes. The vote is won if every group has a majority, and lost if any group can no longer reach one. Stores
+ * outside the groups are ignored.
+ */
 export function tally(quorum: Quorum, yes: readonly StoreId[], no: readonly StoreId[]): Tally {
   return tallyOf(quorum, (store) => (yes.includes(store) ? true : no.includes(store) ? false : undefined));
 }
 
-/** Counts the votes of those that the groups name: the same as {@link tally}. */
+/** Like {@link tally}, but looks up each store's vote with a function. */
 export function tallyOf(quorum: Quorum, opinion: Opinion): Tally {
   let verdict: Tally = "won";
   for (const group of quorum.groups) {
@@ -53,17 +57,17 @@ export function tallyOf(quorum: Quorum, opinion: Opinion): Tally {
   return verdict;
 }
 
-/** Whether these stores alone form a quorum. */
+/** Returns whether the given stores form a quorum. */
 export function isQuorum(quorum: Quorum, stores: readonly StoreId[]): boolean {
   return tally(quorum, stores, []) === "won";
 }
 
-/** Every store of any group, once. */
+/** Returns the stores of all groups, without duplicates. */
 export function storesOf(quorum: Quorum): readonly StoreId[] {
   return [...new Set(quorum.groups.flat())];
 }
 
-/** Groups are small: comparing each with those before it is cheaper than a set. */
+/** Groups are small, so a quadratic scan is cheaper than a Set. */
 function hasRepeated(group: readonly StoreId[]): boolean {
   return group.some((store, index) => group.indexOf(store) !== index);
 }

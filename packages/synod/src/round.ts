@@ -3,53 +3,68 @@ import { type Ballot, compareBallots, isZeroBallot, maxBallot, sameBallot, zeroB
 import type { StoreId } from "./ids.ts";
 import { type Quorum, type Tally, tallyOf } from "./quorum.ts";
 
-/** One store's answer to one attempt. The caller drops answers of other attempts and repeated stores. */
+/** One store's reply in one attempt of a round. The caller must discard duplicates and replies to other attempts. */
 export interface Answer<Reply> {
+  /** The store that replied. */
   readonly from: StoreId;
+  /** The store's reply. */
   readonly reply: Reply;
 }
 
-/** The store did not step the message: fenced, not voting, not a member (R2, R12). */
+/**
+ * The reply of a store that did not process the request because it is in another epoch, is not voting or is not a
+ * member (R2, R12).
+ */
 export interface Refused {
   readonly kind: "refused";
 }
 
-/** What a quorum of promises found. */
+/** The register state that a successful prepare phase found. */
 export interface Found {
-  /** The highest accepted ballot among the promises; zero when every one of them is absent. */
+  /** The highest accepted ballot among the promises, or the zero ballot if none has a value. */
   readonly accepted: Ballot;
+  /** The value accepted at that ballot, if any. */
   readonly value: Uint8Array | undefined;
-  /** The highest floor among the promises (R17). */
+  /** The highest promise floor among the promises (R17). */
   readonly floor: Ballot;
 }
 
+/** The state of a prepare phase. If it is lost, `highest` is the highest conflicting ballot reported. */
 export type PrepareVerdict =
   | { readonly kind: "pending" }
   | { readonly kind: "won"; readonly found: Found }
   | { readonly kind: "lost"; readonly highest: Ballot };
 
+/** The state of an accept phase. If it is lost, `highest` is the highest conflicting ballot reported. */
 export type AcceptVerdict =
   | { readonly kind: "pending" }
-  /** The value is chosen. `nextPromised`: a quorum confirmed the piggybacked promise. */
+  /** The value is chosen. `nextPromised` is true if a quorum also confirmed the piggybacked promise. */
   | { readonly kind: "won"; readonly nextPromised: boolean }
-  /** No quorum will form now. The outcome is *unknown*: refusals prove nothing about late copies (R16). */
+  /**
+   * This attempt cannot reach a quorum. The outcome is unknown, because delayed messages may still be accepted (R16).
+   */
   | { readonly kind: "lost"; readonly highest: Ballot };
 
-/** What a store knows of a register without promising anything. */
+/** A store's reply to a quorum read. It makes no promise. */
 export interface Observed {
   readonly kind: "observed";
+  /** The ballot of the store's accepted value, or the zero ballot if there is none. */
   readonly accepted: Ballot;
+  /** The store's accepted value, if any. */
   readonly value: Uint8Array | undefined;
 }
 
+/** The state of a quorum read. */
 export type ReadVerdict =
   | { readonly kind: "pending" }
   | { readonly kind: "value"; readonly accepted: Ballot; readonly value: Uint8Array }
   | { readonly kind: "absent" }
-  /** The answers do not settle it, or cannot: an identity change must. */
+  /** The replies are inconclusive. The reader must run a full round that rewrites the current value. */
   | { readonly kind: "unsettled" };
 
-/** Judges the answers to a prepare: the value to continue from is the one with the highest ballot. */
+/**
+ * Evaluates the replies to a prepare. With a quorum of promises, it returns the value with the highest accepted ballot.
+ */
 export function prepareVerdict(
   quorum: Quorum,
   answers: readonly Answer<Promised | Conflict | Refused>[],
@@ -66,7 +81,7 @@ export function prepareVerdict(
   return { kind: "won", found };
 }
 
-/** Judges the answers to an accept. */
+/** Evaluates the replies to an accept. The value is chosen once a quorum has accepted it. */
 export function acceptVerdict(
   quorum: Quorum,
   answers: readonly Answer<Accepted | Conflict | Refused>[],
@@ -79,9 +94,10 @@ export function acceptVerdict(
 }
 
 /**
- * Judges the answers to a quorum read in `epoch` (R8): settled only if a quorum reports one accepted ballot, the highest
- * seen and of an epoch with the present members, the first of which is `since`, or if a quorum answered and all of it
- * reports absence. An older value may have been copied there without ever being chosen.
+ * Evaluates the replies to a quorum read in `epoch` (R8). The register is absent if a quorum replied and no reply has a
+ * value. A value is returned only if a quorum reports the highest accepted ballot seen, and that ballot's epoch is
+ * between `since`, the first epoch with the current members, and `epoch`. An older value may have been copied to the
+ * members without ever being chosen.
  */
 export function readVerdict(
   quorum: Quorum,
@@ -107,7 +123,7 @@ export function readVerdict(
 
 type Kinded = { readonly kind: string };
 
-/** How a vote stands in which answers of one kind agree and all others refuse. */
+/** Tallies replies of the given kind as votes in favour, and all others as votes against. */
 function verdictOf(quorum: Quorum, answers: readonly Answer<Kinded>[], kind: string): Tally {
   return tallyOf(quorum, (store) => {
     for (const { from, reply } of answers) if (from === store) return reply.kind === kind;
@@ -115,7 +131,7 @@ function verdictOf(quorum: Quorum, answers: readonly Answer<Kinded>[], kind: str
   });
 }
 
-/** Whether the stores of these answers alone form a quorum. */
+/** Returns whether the stores whose replies satisfy `agrees` form a quorum. */
 function isAgreed<Reply>(
   quorum: Quorum,
   answers: readonly Answer<Reply>[],

@@ -190,7 +190,7 @@ export class Approach {
     }
     if (eldest !== undefined && other !== undefined) {
       this.#attempts = [eldest];
-      other.end({ kind: "peer-down", reason: "a new connection may get further" });
+      other.end({ kind: "peer-down", reason: "the connection attempt was replaced by a new one" });
     }
     this.#open();
   }
@@ -206,7 +206,7 @@ export class Approach {
           this.#silences = 0;
           this.#rest();
           hooks.greeted(stream, hello);
-          this.#endAttempts("another one was greeted");
+          this.#endAttempts("another connection attempt succeeded");
           this.#turn(false);
         },
         received: (stream, bytes) => hooks.received(stream, bytes),
@@ -238,6 +238,6 @@ export class Approach {
   /** The address is none. */
   #giveUp(error: unknown): void {
     this.#hooks.failed({ kind: "peer-down", reason: reasonOf(error) });
-    this.stop("the address is none");
+    this.stop("the peer address is invalid");
   }
 }

@@ -56,10 +56,10 @@ export function storeIn({ store }: Hello): StoreId | null {
 export function readHello(metadata: Metadata): Greeting {
   const hello = helloIn(metadata);
   if (hello === undefined) {
-    return { kind: "refused", reason: `the other end did not introduce itself with a valid ${helloKey}` };
+    return { kind: "refused", reason: `the peer did not send a valid ${helloKey} header` };
   }
   if (hello.protocol === leastPeerProtocol) return { kind: "greeted", hello };
-  const versions = `this node speaks version ${leastPeerProtocol} of the peer protocol, ${hello.node} version ${hello.protocol}`;
+  const versions = `this node uses peer protocol version ${leastPeerProtocol}, but ${hello.node} uses version ${hello.protocol}`;
   return { kind: "refused", reason: `${versions}: run the same release of quorate on both` };
 }
 

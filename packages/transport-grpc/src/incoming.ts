@@ -31,7 +31,7 @@ export class IncomingLink implements Link {
     this.#call = call;
     this.#options = options;
     this.#onEnded = onEnded;
-    const onDropped = (frames: number): void => this.#dropped(frames, "the peer is gone, or takes them too slowly");
+    const onDropped = (frames: number): void => this.#dropped(frames, "the peer is disconnected or reads too slowly");
     const { clock, limits } = options;
     this.#queue = new SendQueue({ bytesMax: limits.queueBytesMax, clock, onDropped, repeats: false });
     this.#queue.attach(call);
@@ -52,7 +52,7 @@ export class IncomingLink implements Link {
 
   /** Ends the stream from this end, after what was handed to gRPC. */
   close(): void {
-    this.#end("this node closes its streams");
+    this.#end("this node is closing its peer streams");
   }
 
   /** Ends the stream of a peer that is no longer trusted. Frames that still arrive are dropped. */

@@ -56,8 +56,7 @@ export class OutgoingLink implements Link {
     this.#options = options;
     this.#hooks = hooks;
     const { clock, limits } = options;
-    const onDropped = (frames: number): void =>
-      this.#dropped(frames, "the peer is not there, or takes them too slowly");
+    const onDropped = (frames: number): void => this.#dropped(frames, "the peer is unreachable or reads too slowly");
     this.#queue = new SendQueue({ bytesMax: limits.queueBytesMax, clock, onDropped, repeats: true });
     this.#silence = new Silence(clock, () => this.#doubt());
     this.#approach = new Approach(wayTo(address, options), options, {
@@ -189,7 +188,7 @@ export class OutgoingLink implements Link {
     if (stream === undefined || this.#cancelDoubt !== undefined || this.#isClosed) return;
     const { clock, limits } = this.#options;
     this.#cancelDoubt = clock.after(limits.handshakeMs, () => {
-      stream.end({ kind: "peer-down", reason: `no sign of life within ${limits.handshakeMs} ms` });
+      stream.end({ kind: "peer-down", reason: `no response from the peer within ${limits.handshakeMs} ms` });
     });
     stream.askForLife(() => {
       if (stream !== this.#stream || this.#cancelDoubt === undefined) return;
@@ -207,7 +206,7 @@ export class OutgoingLink implements Link {
     this.#rival = undefined;
     rival?.cancel();
     rival?.stream.end(leaving);
-    if (this.#stream !== undefined) this.#approach.stop("the stream that there was goes on");
+    if (this.#stream !== undefined) this.#approach.stop("the existing stream is still working");
   }
 
   #ended(stream: PeerStream, end: End): void {
@@ -247,8 +246,8 @@ export class OutgoingLink implements Link {
   }
 }
 
-const leaving: End = { kind: "peer-down", reason: "it is not needed any more" };
-const outdated: End = { kind: "peer-down", reason: "the credential of this node has changed" };
+const leaving: End = { kind: "peer-down", reason: "the stream is no longer needed" };
+const outdated: End = { kind: "peer-down", reason: "this node's credentials have changed" };
 
 /** Whether an answer comes by the same stream. */
 function isAnswered({ kind, body }: Message): boolean {

@@ -37,7 +37,7 @@ export class PeerCredentials extends ChannelCredentials {
   }
 
   override compose(): ChannelCredentials {
-    throw new Error("a connection to a peer carries no call credentials");
+    throw new Error("peer connections do not support call credentials");
   }
 
   override _isSecure(): boolean {
@@ -55,7 +55,7 @@ export class PeerCredentials extends ChannelCredentials {
         socket.once("close", () => this.#sockets.delete(socket));
         if (this.#isBroken) socket.destroy();
         if (!this.#place.secure) return { socket, secure: false };
-        if (this.#encrypt === undefined) throw new Error("this node speaks no TLS, and the address asks for it");
+        if (this.#encrypt === undefined) throw new Error("the peer address uses https, but this node speaks no TLS");
         return { socket: await this.#encrypt(socket, this.#place), secure: true };
       },
       waitForReady: () => Promise.resolve(),

@@ -15,7 +15,7 @@ export function placeOf(address: string): Place {
     const port = Number(url.port || (secure ? 443 : 80));
     return { host: url.hostname.replace(/^\[(.*)\]$/, "$1"), port, secure };
   }
-  throw new Error(`a peer's address is a URL like http://127.0.0.1:4270, not ${JSON.stringify(address)}`);
+  throw new Error(`peer address must be a URL such as http://127.0.0.1:4270, got ${JSON.stringify(address)}`);
 }
 
 /** The gRPC target of a peer's URL. */

@@ -85,7 +85,7 @@ describe("the handshake", () => {
     const stream = openRaw(peer, helloMetadata({ ...hello, protocol: 99 }));
     const error = await new Promise<ServiceError>((resolve) => stream.on("error", resolve));
     expect(error.code).toBe(status.FAILED_PRECONDITION);
-    expect(error.details).toContain("raw version 99");
+    expect(error.details).toContain("raw uses version 99");
     expect(error.metadata.get("quorate-reason")).toEqual(["PROTOCOL_MISMATCH"]);
     expect(peer.events).toMatchObject([{ kind: "refused", direction: "incoming", reason: error.details }]);
   });
@@ -97,7 +97,7 @@ describe("the handshake", () => {
     for (const metadata of [new Metadata(), broken]) {
       const stream = openRaw(peer, metadata);
       const error = await new Promise<ServiceError>((resolve) => stream.on("error", resolve));
-      expect(error.details).toContain("did not introduce itself");
+      expect(error.details).toContain("did not send a valid");
     }
     expect(peer.events.map(({ kind }) => kind)).toEqual(["refused", "refused"]);
   });

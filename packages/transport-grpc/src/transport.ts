@@ -28,7 +28,7 @@ export interface GrpcTransport extends Transport {
 
 // Addresses come from administrators: a long row of mistaken ones must not pile up.
 const linksMax = 256;
-const closing = "this node closes its streams";
+const closing = "this node is closing its peer streams";
 
 /**
  * The peer transport: one bidirectional stream to every address that is written to; what arrives is answered on
@@ -115,7 +115,7 @@ class PeerTransport implements GrpcTransport {
 
   #accept(call: ServerDuplexStream<Buffer, Buffer>): void {
     if (this.#isClosed || this.#receiver === undefined) {
-      refuse(call, status.UNAVAILABLE, "NOT_READY", "this node takes no peers now");
+      refuse(call, status.UNAVAILABLE, "NOT_READY", "this node is not accepting peer connections");
       return;
     }
     const { authentication } = this.#options;

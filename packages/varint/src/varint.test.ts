@@ -55,6 +55,6 @@ describe("a varint", () => {
   });
 
   it.each([-1, 0.5, 2 ** 53, Number.NaN, Number.POSITIVE_INFINITY])("is not made of %d", (value) => {
-    expect(() => bytesOf(value)).toThrow(new RangeError(`${value} is no whole number from 0 to 2^53 - 1`));
+    expect(() => bytesOf(value)).toThrow(new RangeError(`value must be an integer from 0 to 2^53 - 1, got ${value}`));
   });
 });

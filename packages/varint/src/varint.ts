@@ -1,7 +1,7 @@
-/** A uint64 has no more digits. */
+/** The maximum length of a uint64 varint, in bytes. */
 const digitsMax = 10;
 
-/** The bytes that {@link writeVarint} needs for a number. */
+/** Returns the number of bytes that {@link writeVarint} writes for `value`. */
 export function varintLength(value: number): number {
   if (value < 0x80) return 1;
   if (value < 0x4000) return 2;
@@ -12,14 +12,17 @@ export function varintLength(value: number): number {
   return length;
 }
 
-/** Writes a number in its shortest form and answers the offset behind it. Throws a RangeError on what is none. */
+/**
+ * Writes `value` at `offset` as a varint in its shortest form, and returns the offset after it. Throws a RangeError
+ * unless `value` is an integer from 0 to 2^53 - 1.
+ */
 export function writeVarint(target: Uint8Array, value: number, offset: number): number {
   let at = offset;
   let rest = value;
   // Bit operations work on 32 bits only.
   if (value >>> 0 !== value) {
     if (!Number.isSafeInteger(value) || value < 0) {
-      throw new RangeError(`${value} is no whole number from 0 to 2^53 - 1`);
+      throw new RangeError(`value must be an integer from 0 to 2^53 - 1, got ${value}`);
     }
     while (rest >= 2 ** 31) {
       target[at++] = (rest % 0x80) | 0x80;
@@ -35,11 +38,12 @@ export function writeVarint(target: Uint8Array, value: number, offset: number): 
 }
 
 /**
- * The number at an offset, in any form, the shortest or one with zeros behind it; -1 if it does not end before `end` or
- * within ten bytes, -2 if it is above 2^53 - 1.
+ * Reads the varint at `offset`; zero-padded encodings are accepted. Returns -1 if the varint does not end before `end`
+ * or within ten bytes, and -2 if its value exceeds 2^53 - 1.
  */
 export function readVarint(bytes: Uint8Array, offset: number, end: number): number {
-  // Most have up to four digits, and fit into the integers of the processor. One less of a byte takes away the mark before it.
+  // Fast path: up to four bytes fit in a 32-bit integer. Subtracting 1 from a byte cancels the continuation bit of the
+  // previous byte.
   if (offset + 4 <= end) {
     let value = bytes[offset] as number;
     if (value < 0x80) return value;
@@ -69,7 +73,10 @@ function readDigits(bytes: Uint8Array, offset: number, end: number): number {
   return -1;
 }
 
-/** The offset behind the number at an offset, however large it is; -1 if it does not end before `end` or within ten bytes. */
+/**
+ * Returns the offset after the varint at `offset`, whatever its value, or -1 if it does not end before `end` or within
+ * ten bytes.
+ */
 export function varintEnd(bytes: Uint8Array, offset: number, end: number): number {
   const last = Math.min(end, offset + digitsMax);
   for (let at = offset; at < last; at++) if ((bytes[at] as number) < 0x80) return at + 1;

@@ -4,8 +4,11 @@ import type { AnyEventObject } from "xstate";
 /** Per id: how many delayed events are pending, and the name of the alarm that `cancel(id)` removes, if any. */
 export type PendingTimers = Readonly<Record<string, Timer>>;
 
+/** The pending delayed events that share an id. */
 interface Timer {
+  /** The number of pending events. */
   readonly count: number;
+  /** The name of the alarm that `cancel(id)` removes, if any. */
   readonly latest?: string;
 }
 

@@ -23,32 +23,42 @@ import {
 import { type PendingTimers, Timers } from "./timers.ts";
 import { type Action, checkAction, checkMachine, nodesFrom, unsupported } from "./unsupported.ts";
 
-/** What is stored of an instance: a persisted snapshot of XState, and whether its delays run yet. */
+/** The stored state of an instance: an XState persisted snapshot, plus the adapter's bookkeeping. */
 export interface StoredSnapshot<Machine extends AnyStateMachine> {
+  /** The XState state value. */
   readonly value: SnapshotFrom<Machine>["value"];
+  /** The XState context. */
   readonly context: SnapshotFrom<Machine>["context"];
+  /** The XState snapshot status. */
   readonly status: "active" | "done" | "error" | "stopped";
+  /** The machine's output, once it has reached a final state. */
   readonly output?: unknown;
-  /** False until the first event, with which the instance starts. */
+  /** False until the first event or the `start` transition starts the instance and its timers. */
   readonly isStarted: boolean;
   /** Bookkeeping for pending delayed events that have an id; absent if there are none. */
   readonly timers?: PendingTimers;
 }
 
-/** An action of the machine, which the sender of the event must carry out. */
+/** An action that the machine emitted. The sender of the event is responsible for executing it. */
 export interface SentAction {
+  /** The action's name. */
   readonly type: string;
+  /** The action's parameters, if any. */
   readonly params?: Json;
 }
 
-/** What an event answers. */
+/** The output of an event: the new snapshot and the actions to execute. */
 export interface XStateOutput<Machine extends AnyStateMachine>
   extends Omit<StoredSnapshot<Machine>, "isStarted" | "timers"> {
+  /** The actions that the event triggered, in order. */
   readonly actions: readonly SentAction[];
 }
 
+/** A transition that delivers an event to the XState machine. */
 interface Sending<Machine extends AnyStateMachine, Event> {
+  /** Checks that the event is an object with a string `type`. */
   readonly input: StandardSchema<Event, Event>;
+  /** Processes the event, and returns the new snapshot and the triggered actions. */
   readonly apply: (
     state: StoredSnapshot<Machine>,
     event: Event,
@@ -56,7 +66,9 @@ interface Sending<Machine extends AnyStateMachine, Event> {
   ) => TransitionStep<StoredSnapshot<Machine>> & { readonly output: XStateOutput<Machine> };
 }
 
-/** A machine with one transition for all events: `send`. By `start` an instance starts without one. */
+/**
+ * The machine that {@link fromXState} returns. `send` delivers an event, and `start` starts an instance without one.
+ */
 export type FromXState<Machine extends AnyStateMachine> = MachineDefinition<
   StoredSnapshot<Machine>,
   {
@@ -65,10 +77,12 @@ export type FromXState<Machine extends AnyStateMachine> = MachineDefinition<
   }
 >;
 
+/** Options for {@link fromXState}. */
 export interface FromXStateOptions<Machine extends AnyStateMachine>
   extends Pick<MachineOptions<StoredSnapshot<Machine>, unknown, unknown>, "version" | "migrate"> {
-  /** The machine's id unless given. */
+  /** The machine's name. Default: the id of the XState machine. */
   readonly name?: string | undefined;
+  /** The XState input from which every instance's initial context is computed. */
   readonly input?: InputFrom<Machine> | undefined;
 }
 

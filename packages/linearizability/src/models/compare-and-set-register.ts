@@ -11,12 +11,14 @@ import {
   valueProblem,
 } from "./register.ts";
 
-/** What such a register can be asked. A compare-and-set answers whether the register held what was expected. */
+/**
+ * An operation on a compare-and-set register. A compare-and-set returns whether the register held the expected value.
+ */
 export type CompareAndSetInput<Value extends RegisterValue> =
   | RegisterInput<Value>
   | { readonly kind: "compare-and-set"; readonly expected: Value; readonly value: Value };
 
-/** A register whose value can also be replaced on the condition that it is a certain one. */
+/** Returns the model of a register that supports read, write and compare-and-set. */
 export function compareAndSetRegisterModel<Value extends RegisterValue>(
   initial: Value,
 ): Model<Value, CompareAndSetInput<Value>, Value | boolean | null> {
@@ -36,7 +38,7 @@ export function compareAndSetRegisterModel<Value extends RegisterValue>(
       const { kind, value, expected } = fieldsOf(input);
       if (kind === "read" || kind === "write") return registerProblem(input, output);
       if (kind === "compare-and-set") return valueProblem("expected value", expected) ?? valueProblem("value", value);
-      return `its input is ${textOf(input)}; the kind of an input is "read", "write" or "compare-and-set"`;
+      return `input.kind must be "read", "write" or "compare-and-set", got the input ${textOf(input)}`;
     },
     isReadOnly: ({ kind }, output) => kind === "read" || (kind === "compare-and-set" && output === false),
     describeOperation: (input, output) => {

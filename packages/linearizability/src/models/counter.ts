@@ -19,8 +19,8 @@ export function counterModel(initial = 0): Model<number, CounterInput, number | 
     problem: (input) => {
       const { kind, amount } = fieldsOf(input);
       if (kind === "read") return undefined;
-      if (kind !== "add") return `its input is ${textOf(input)}; the kind of an input is "read" or "add"`;
-      return Number.isSafeInteger(amount) ? undefined : `its amount is ${textOf(amount)}; give an integer`;
+      if (kind !== "add") return `input.kind must be "read" or "add", got the input ${textOf(input)}`;
+      return Number.isSafeInteger(amount) ? undefined : `amount must be an integer, got ${textOf(amount)}`;
     },
     isReadOnly: ({ kind }) => kind === "read",
     describeOperation: (input, output) => {

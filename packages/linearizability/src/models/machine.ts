@@ -56,7 +56,7 @@ export function machineModel(
       const isKnown = typeof transition === "string" && Object.hasOwn(machine.transitions, transition);
       if (!isKnown) return unknownTransition(machine, transition);
       const isAnswer = output === undefined || ["applied", "rejected"].includes(String(fieldsOf(output)["kind"]));
-      return isAnswer ? undefined : `its output is ${textOf(output)}; the kind of an output is "applied" or "rejected"`;
+      return isAnswer ? undefined : `output.kind must be "applied" or "rejected", got the output ${textOf(output)}`;
     },
     isReadOnly: ({ transition }, output) => output?.kind === "rejected" || readOnly.includes(transition),
     describeOperation: ({ transition, input }, output) => {

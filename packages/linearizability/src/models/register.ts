@@ -3,17 +3,17 @@ import { textOf } from "../text.ts";
 import { fieldsOf } from "./fields.ts";
 
 /**
- * What a register holds: a primitive, compared by value and type. A register without a value may hold null. Data is not
- * compared: write its JSON, or use `machineModel`.
+ * The value of a register: a primitive, compared by value and type. Use null for an empty register. For objects, use
+ * JSON strings or `machineModel`.
  */
 export type RegisterValue = string | number | boolean | null;
 
-/** What a register can be asked. A read answers the value, a write null. */
+/** An operation on a register. A read returns the value, and a write returns null. */
 export type RegisterInput<Value extends RegisterValue> =
   | { readonly kind: "read" }
   | { readonly kind: "write"; readonly value: Value };
 
-/** A register: a read answers what was written last. */
+/** Returns the model of a read/write register. */
 export function registerModel<Value extends RegisterValue>(
   initial: Value,
 ): Model<Value, RegisterInput<Value>, Value | null> {
@@ -49,7 +49,7 @@ export function primitive<Value extends RegisterValue>(value: Value): Value {
 /** What is wrong with a value of a register, which is called `what`. */
 export function valueProblem(what: string, value: unknown): string | undefined {
   if (value === null || ["string", "number", "boolean"].includes(typeof value)) return undefined;
-  return `its ${what} is ${textOf(value)}; a register holds texts, numbers, booleans and null, other data as JSON`;
+  return `${what} must be a string, number, boolean or null, got ${textOf(value)}; encode other data as a JSON string`;
 }
 
 /** What is wrong with an operation on a register. */
@@ -57,5 +57,5 @@ export function registerProblem(input: unknown, output: unknown): string | undef
   const { kind, value } = fieldsOf(input);
   if (kind === "write") return valueProblem("value", value);
   if (kind === "read") return output === undefined ? undefined : valueProblem("output", output);
-  return `its input is ${textOf(input)}; the kind of an input is "read" or "write"`;
+  return `input.kind must be "read" or "write", got the input ${textOf(input)}`;
 }

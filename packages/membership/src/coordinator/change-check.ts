@@ -7,7 +7,7 @@ import { checkUpgrading } from "./upgrading.ts";
 
 /** Throws if a change breaks an invariant, or if `after` cannot come from `before`; run at every step. */
 export function checkState(before: ChangeState, after: ChangeState): void {
-  assert(after.nowMs >= before.nowMs, "time does not go back");
+  assert(after.nowMs >= before.nowMs, "time must not go backwards");
   checkStage(after.stage);
   if (before.stage.kind === "joint" && after.stage.kind === "joint") checkCatchUp(before.stage, after.stage);
   if (before.stage.kind === "upgrading" && after.stage.kind === "upgrading") checkUpgrading(before.stage, after.stage);
@@ -17,39 +17,48 @@ function checkStage(stage: ChangeStage): void {
   switch (stage.kind) {
     case "probing":
       checked(stage.current.configuration);
-      return checkNamed(stage.current.configuration, stage.reached, "a store that was reached");
+      return checkNamed(stage.current.configuration, stage.reached, "a store that answered a probe");
     case "entering":
       checked(stage.joint);
-      return assert(follows(checked(stage.current.configuration), stage.joint), "the joint configuration follows");
+      return assert(
+        follows(checked(stage.current.configuration), stage.joint),
+        "the joint configuration must follow the current one",
+      );
     case "joint": {
       const { configuration } = stage.link;
       checked(configuration);
-      checkNamed(configuration, stage.adopted, "a store that adopted");
-      checkNamed(configuration, stage.heardMs.keys(), "a store that was heard");
-      return assert(stage.keysDone <= stage.keysTotal || stage.keysTotal === 0, "no more keys are done than there are");
+      checkNamed(configuration, stage.adopted, "a store that adopted the configuration");
+      checkNamed(configuration, stage.heardMs.keys(), "a store that responded");
+      return assert(stage.keysDone <= stage.keysTotal || stage.keysTotal === 0, "keysDone must not exceed keysTotal");
     }
     case "leaving": {
       checked(stage.joint);
-      assert(follows(stage.joint, checked(stage.link.configuration)), "the successor follows");
-      checkNamed(stage.joint, stage.installed, "a store that installed");
-      return checkNamed(stage.joint, stage.adopted, "a store that adopted");
+      assert(
+        follows(stage.joint, checked(stage.link.configuration)),
+        "the final configuration must follow the joint one",
+      );
+      checkNamed(stage.joint, stage.installed, "a store that installed the configuration");
+      return checkNamed(stage.joint, stage.adopted, "a store that adopted the configuration");
     }
     case "upgrading":
       checked(stage.current.configuration);
-      return assert(follows(stage.current.configuration, stage.next), "the next level follows");
+      return assert(
+        follows(stage.current.configuration, stage.next),
+        "the upgraded configuration must follow the current one",
+      );
     case "finished":
       return;
   }
 }
 
 function checkCatchUp(before: InJoint, after: InJoint): void {
-  assert(before.link === after.link, "one joint configuration to a change");
+  assert(before.link === after.link, "a membership change must keep the same joint configuration");
   const commits = after.task.kind === "commit" && before.task.kind !== "commit";
-  assert(!commits || isComplete(before.task), "only a complete catch-up is committed (R9)");
+  assert(!commits || isComplete(before.task), "catch-up must be complete before the commit (R9)");
   const from = rangeOf(before.task);
   const to = rangeOf(after.task);
   if (from === undefined || to === undefined) return;
-  assert(!isBelow(to.cursor, from.cursor), "the cursor of the catch-up never falls (R5)");
+  assert(!isBelow(to.cursor, from.cursor), "the catch-up cursor must not move backwards (R5)");
 }
 
 function isComplete(task: JointTask): boolean {
@@ -68,5 +77,5 @@ function isBelow(a: string | undefined, b: string | undefined): boolean {
 }
 
 function checkNamed(configuration: Configuration, stores: Iterable<StoreId>, what: string): void {
-  for (const store of stores) assert(memberWith(configuration, store) !== undefined, `${what} is a member`);
+  for (const store of stores) assert(memberWith(configuration, store) !== undefined, `${what} must be a member`);
 }

@@ -87,7 +87,7 @@ export function beginChange(options: BeginChange): ChangeStep {
       const current: StableLink = { configuration, ballot: link.ballot };
       return started(options, beginUpgrading(options, current, request.dryRun));
     }
-    const detail = "the level of formats is raised with the members that are in force, not along with a change of them";
+    const detail = "the format level and the members cannot change in the same request; change one, then the other";
     return started(options, finished({ kind: "refused", refusal: { reason: "INVALID_ARGUMENT", detail } }, progress));
   }
   if ((isInForce && request.dryRun) || configuration.kind !== "stable") {
@@ -111,7 +111,7 @@ export function beginChange(options: BeginChange): ChangeStep {
 /** Takes over a joint phase that another coordinator left, or abandons it (R9). */
 export function resumeChange(options: ResumeChange): ChangeStep {
   const { configuration } = checkedLink(options.joint);
-  assert(configuration.kind === "joint", "only a joint phase can be resumed");
+  assert(configuration.kind === "joint", "only a change in a joint configuration can be resumed");
   const link: JointLink = { configuration, ballot: options.joint.ballot };
   const abort = options.abort ? "on request" : undefined;
   return started(options, beginJoint(options.now, link, { kind: "consult", abort }));

@@ -24,8 +24,8 @@ export function stepEntering(state: ChangeState, stage: Entering, event: ChangeE
 export function advanceEntering(state: ChangeState, stage: Entering): ChangeStage {
   if (state.nowMs - stage.sinceMs < state.limits.reachMs) return stage;
   const detail =
-    `no majority of the members in force decided within ${state.limits.reachMs} ms; ` +
-    `if configuration ${stage.joint.id} was chosen, a member finishes or aborts the change`;
+    `no majority of the current members accepted the membership change within ${state.limits.reachMs} ms; ` +
+    `if configuration ${stage.joint.id} was chosen, another member will finish or abort the change`;
   return end(state, { kind: "unknown", detail });
 }
 
@@ -54,7 +54,7 @@ function decided(state: ChangeState, stage: Entering, { configuration, ballot }:
   // If the members have not changed since `current`, no joint configuration was chosen, however many epochs have passed.
   const hasSameMembers = configuration.since !== undefined && configuration.since <= current.configuration.epoch;
   if (configuration.epoch > joint.epoch + 1 && !hasSameMembers) {
-    return end(state, { kind: "unknown", detail: `the cluster has moved on to epoch ${configuration.epoch}` });
+    return end(state, { kind: "unknown", detail: `the cluster has already advanced to epoch ${configuration.epoch}` });
   }
   return refuse(state, lostTo(configuration));
 }
@@ -63,10 +63,10 @@ function decided(state: ChangeState, stage: Entering, { configuration, ballot }:
 export function lostTo(configuration: Link["configuration"]): Refusal {
   if (configuration.kind === "joint") {
     const target = configuration.new.map(({ node }) => node).join(", ");
-    const detail = `another change, to ${target}, was decided first at epoch ${configuration.epoch}`;
+    const detail = `a concurrent membership change to ${target} started first, at epoch ${configuration.epoch}`;
     return { reason: "RECONFIG_IN_PROGRESS", detail };
   }
-  const detail = `another change was decided first; the configuration in force has epoch ${configuration.epoch}`;
+  const detail = `a concurrent configuration change was committed first; the current epoch is ${configuration.epoch}`;
   return { reason: "EPOCH_MISMATCH", detail };
 }
 

@@ -121,7 +121,7 @@ function decided(state: ChangeState, stage: InJoint, link: Link): ChangeStage {
     return beginLeaving(configuration, successor, reason ?? "by another coordinator", stage);
   }
   if (link.configuration.epoch > configuration.epoch + 1) {
-    const detail = `the cluster has moved on to epoch ${link.configuration.epoch}`;
+    const detail = `the cluster has already advanced to epoch ${link.configuration.epoch}`;
     return finished({ kind: "unknown", detail }, progressOf(state));
   }
   if (stage.task.kind !== "consult" || link.configuration.id !== configuration.id) return stage;

@@ -117,7 +117,7 @@ function end(state: ChangeState, stage: Leaving): ChangeStage {
     const silent = late.length === 0 ? {} : { silent: late.map(({ node }) => node) };
     return finished({ kind: "done", link }, { ...progress, ...silent, phase: "DONE" }, farewell);
   }
-  const detail = `the change was aborted ${aborted}; the old members are in force`;
+  const detail = `the membership change was aborted ${aborted}; the cluster keeps its previous members`;
   return finished({ kind: "aborted", link, detail }, { ...progress, phase: "ABORTED" }, farewell);
 }
 

@@ -33,7 +33,7 @@ export function reasonToAbandon(state: ChangeState, stage: InJoint): string | un
   const silentMs = state.nowMs - majorityHeardMs(stage);
   const silent = members.filter(({ store }) => state.nowMs - heardAtMs(stage, store) >= reachMs);
   if (silentMs >= reachMs) {
-    return `because no majority of the new members answered for ${silentMs} ms; silent: ${named(silent)}`;
+    return `because no majority of the new members answered for ${silentMs} ms; unreachable: ${named(silent)}`;
   }
   const owed = owedIn(state, stage);
   const lost = owed.filter((member) => silent.includes(member));
@@ -49,7 +49,7 @@ function stalled({ nowMs, limits }: ChangeState, { task }: InJoint, owed: readon
   const without = owed.filter(({ store }) => late?.holders.has(store) === false);
   return without.length === 0
     ? undefined
-    : `because ${named(without)} answered, but took no copies over for ${waitMs} ms; see the log there`;
+    : `because ${named(without)} answered but stored no copied keys for ${waitMs} ms (check the log there)`;
 }
 
 /** The reason to abort if members that the commit needs have not answered for `reachMs`. */
@@ -61,7 +61,7 @@ function thinned(state: ChangeState, stage: InJoint): string | undefined {
 }
 
 /** What a change must not do unasked (R31), in words. */
-export const lastSpare = "the change would leave the cluster one failure from standing still";
+export const lastSpare = "after the change, one more failure would cost the cluster its quorum";
 
 function named(members: readonly Member[]): string {
   return members.map(({ node, address }) => `${node} at ${address}`).join(", ");

@@ -33,7 +33,8 @@ export function advanceProbing(state: ChangeState, stage: Probing): ChangeStage 
   if (missing !== undefined) return isOver ? refuse(state, missing) : stage;
   const members = targetMembers(stage);
   const problem = membersProblem(members);
-  if (problem !== undefined) return refuse(state, { reason: "STORE_MISMATCH", detail: `in the target ${problem}` });
+  if (problem !== undefined)
+    return refuse(state, { reason: "STORE_MISMATCH", detail: `invalid member list: ${problem}` });
   if (stage.probesOnly) return end(state, { kind: "done", link: stage.current });
   const joint = enterJoint(stage.current.configuration, members, state.ids.joint);
   return { kind: "entering", current: stage.current, joint, aborting: false, sinceMs: state.nowMs };
@@ -70,7 +71,7 @@ function whoIsMissing(stage: Probing): Refusal | undefined {
   const reached = [...stage.reached];
   if (!isQuorum(quorumOf(storesIn(old)), reached)) {
     const silent = old.filter(({ store }) => !stage.reached.has(store));
-    const detail = `no majority of the members in force answered: ${named(stage, silent)}`;
+    const detail = `no majority of the current members answered; unreachable: ${named(stage, silent)}`;
     return { reason: "NO_QUORUM", detail: isInForce(stage) ? `${unconfirmed(stage)}: ${detail}` : detail };
   }
   const silent = stage.entries.flatMap((entry) =>
@@ -84,7 +85,7 @@ function whoIsMissing(stage: Probing): Refusal | undefined {
   const needed = storesIn(members);
   if (new Set(needed).size === needed.length && !isQuorum(quorumOf(needed), storesIn(alive))) {
     const absent = members.filter((member) => !alive.includes(member));
-    const detail = `the target would have no majority: no answer from ${named(stage, absent)}`;
+    const detail = `the new member list would have no quorum: no answer from ${named(stage, absent)}`;
     return { reason: "UNSAFE_RECONFIG", detail };
   }
   return undefined;
@@ -96,7 +97,7 @@ function whoIsMissed(stage: Probing, isOver: boolean): Refusal | undefined {
   const answered = new Set([...stage.reached, ...storesIn([...stage.joining.values()])]);
   const missed = missedIn(sets, { answered, isOver });
   if (missed.length === 0) return undefined;
-  const detail = `${lastSpare}: no answer from ${named(stage, missed)}; remove or replace the silent first`;
+  const detail = `${lastSpare}: no answer from ${named(stage, missed)}; remove or replace the unreachable members first`;
   return { reason: "UNSAFE_RECONFIG", detail };
 }
 
@@ -108,7 +109,7 @@ function isInForce({ entries, current }: Probing): boolean {
 /** Success may not be reported before a majority has adopted the target (R11). */
 function unconfirmed({ current }: Probing): string {
   const { epoch } = current.configuration;
-  return `the target is in force at epoch ${epoch}, but no majority of it has confirmed that; ask again`;
+  return `the requested members are already configured at epoch ${epoch}, but no majority of them has confirmed it; try again`;
 }
 
 function targetMembers(stage: Probing): readonly Member[] {

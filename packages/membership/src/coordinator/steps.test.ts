@@ -220,7 +220,7 @@ describe("a change", () => {
 
   it("is not resumed from a stable configuration", () => {
     expect(() => resumeChange({ ...common, joint: current, abort: false })).toThrow(
-      "only a joint phase can be resumed",
+      "only a change in a joint configuration can be resumed",
     );
   });
 });

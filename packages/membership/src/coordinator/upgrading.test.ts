@@ -36,7 +36,7 @@ describe("R26: the level of formats", () => {
     on.store("3").level = 1;
     const script = new Script(on, "", "").begin("1 2 3", upgrade).run().pass(6_000);
     expect(script.result).toMatchObject({ kind: "refused", refusal: { reason: "MEMBER_OUTDATED" } });
-    expect(script.text()).toContain("n3 at http://n3 runs a release that knows formats up to level 1");
+    expect(script.text()).toContain("n3 at http://n3 runs a release that supports format levels up to 1");
     expect(script.text()).toContain("n2 at http://n2 does not answer (connection refused)");
     expect([levelIn(on), ...notedIn(on)]).toEqual([1, 1, 1, 1]);
   });
@@ -47,7 +47,7 @@ describe("R26: the level of formats", () => {
     on.store("3").isUp = false;
     script.run().pass(11_000);
     expect(script.result).toMatchObject({ kind: "refused", refusal: { reason: "MEMBER_UNREACHABLE" } });
-    expect(script.text()).toContain(`n3 at http://n3 did not note level ${newestLevel} in time`);
+    expect(script.text()).toContain(`n3 at http://n3 did not record format level ${newestLevel} in time`);
     expect([levelIn(on), ...notedIn(on)]).toEqual([1, newestLevel, newestLevel, 1]);
     on.store("3").isUp = true;
     expect(new Script(on, "", "").begin("1 2 3", upgrade).run().result?.kind).toBe("done");
@@ -112,7 +112,7 @@ describe("R26: the level of formats", () => {
     const refused = new Script(on, "", "").begin("1 2 3 4").run();
     expect(refused.result).toMatchObject({ kind: "refused", refusal: { reason: "MEMBER_OUTDATED" } });
     expect(refused.text()).toContain(
-      `${member("4").node} at http://n4 runs a release that knows formats up to level 1`,
+      `${member("4").node} at http://n4 runs a release that supports format levels up to 1`,
     );
     on.store("4").level = newestLevel;
     expect(new Script(on, "", "").begin("1 2 3 4").run().result?.kind).toBe("done");

@@ -35,7 +35,7 @@ export function stepUpgrading(state: ChangeState, stage: Upgrading, event: Chang
     case "abort": {
       // A round that carries the new epoch may have been sent. It does no harm, so the upgrade goes on.
       if (task.kind === "decide" || task.kind === "adopt") return stage;
-      const detail = `aborted on request; the level of formats stays ${levelOf(current.configuration)}`;
+      const detail = `aborted on request; the format level stays ${levelOf(current.configuration)}`;
       return end(state, { kind: "aborted", link: current, detail });
     }
     case "probed":
@@ -79,7 +79,7 @@ export function advanceUpgrading(state: ChangeState, stage: Upgrading): ChangeSt
     }
     case "decide": {
       if (waitedMs < reachMs) return stage;
-      const detail = `no majority of the members decided on the new level within ${reachMs} ms; ask for it again`;
+      const detail = `no majority of the members accepted the new format level within ${reachMs} ms; retry the upgrade`;
       return end(state, { kind: "unknown", detail });
     }
     case "adopt":
@@ -107,7 +107,7 @@ export function checkUpgrading(before: Upgrading, after: Upgrading): void {
   if (after.task.kind !== "decide" || before.task.kind === "decide") return;
   const { members } = before.current.configuration;
   const isNoted = before.task.kind === "note" && without(members, before.task.noted).length === 0;
-  assert(isNoted, "a level is decided on once every member has noted it (R26)");
+  assert(isNoted, "every member must record the new format level before it is proposed (R26)");
 }
 
 function answered(
@@ -120,7 +120,7 @@ function answered(
   if (answer.store === member.store) {
     return { ...task, known: new Map(task.known).set(answer.store, answer.level ?? 1) };
   }
-  const detail = `store ${answer.store} answers there, not ${member.store}`;
+  const detail = `expected store ${member.store} at this address, found ${answer.store}`;
   return { ...task, silences: new Map(task.silences).set(address, detail) };
 }
 
@@ -144,9 +144,9 @@ function unfit({ current, next }: Upgrading, { known, silences }: Task<"ask">): 
 function unnoted({ current, next }: Upgrading, missing: readonly Member[]): Refusal {
   const names = missing.map(({ node, address }) => `${node} at ${address}`).join(", ");
   const detail =
-    `${names} did not note level ${levelOf(next)} in time, so that the cluster stays at level ` +
-    `${levelOf(current.configuration)}; ask again once everybody answers. Members that did note it start with no older ` +
-    "release any more";
+    `${names} did not record format level ${levelOf(next)} in time, so the cluster stays at level ` +
+    `${levelOf(current.configuration)}; retry when all members are reachable. Members that recorded the new level can no ` +
+    "longer start with an older release";
   return { reason: "MEMBER_UNREACHABLE", detail };
 }
 
@@ -165,7 +165,7 @@ function decided(state: ChangeState, stage: Upgrading, { configuration, ballot }
     };
   }
   if (task.kind === "decide" && configuration.epoch > next.epoch) {
-    return end(state, { kind: "unknown", detail: `the cluster has moved on to epoch ${configuration.epoch}` });
+    return end(state, { kind: "unknown", detail: `the cluster has already advanced to epoch ${configuration.epoch}` });
   }
   return end(state, { kind: "refused", refusal: lostTo(configuration) });
 }

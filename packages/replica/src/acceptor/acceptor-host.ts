@@ -207,7 +207,10 @@ export class AcceptorHost {
     return this.#local([], (transaction) => {
       const { identity, chain } = this.#state;
       if (chain.length > 0 || identity.reservation !== undefined) {
-        const detail = identity.reservation === undefined ? "the store is not blank" : "the store is reserved";
+        const detail =
+          identity.reservation === undefined
+            ? "the store already belongs to a cluster"
+            : "the store is reserved for a cluster that is being bootstrapped";
         return { kind: "refused", why: "reserved", detail };
       }
       this.#state = { ...this.#state, identity: { ...identity, forming } };
@@ -361,7 +364,7 @@ export class AcceptorHost {
       case "install":
       case "fill": {
         const adopted = adoptedIn(this.#state);
-        assert(adopted !== undefined, "the fence lets nobody vote before the first configuration");
+        assert(adopted !== undefined, "a store must adopt a configuration before it votes");
         return vote(transaction, this.#options, adopted, body);
       }
       default: {

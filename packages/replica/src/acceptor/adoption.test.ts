@@ -72,7 +72,7 @@ describe("R3: along the chain of chosen configurations", () => {
 
   it("raises the fatal alarm at an epoch it knows under another id", () => {
     const forged = { ...joint, configuration: { ...joint.configuration, id: idOf("forged") } };
-    expect(() => adopted(stateOf([first, joint]), [forged])).toThrow(/two configurations \(R3\)/);
+    expect(() => adopted(stateOf([first, joint]), [forged])).toThrow(/two different configurations/);
   });
 
   it.each<readonly [string, readonly Link[]]>([

@@ -47,11 +47,11 @@ export function adopt(
   const { identity } = state;
   const start = state.chain.length === 0 ? firstLinks(state, offer.links) : state.chain;
   if (start === undefined) {
-    const detail = `no configuration offered names store ${identity.store} and respects its reservation`;
+    const detail = `none of the received configurations includes store ${identity.store} and matches its bootstrap reservation`;
     return { state, answer: { kind: "refused", why: "not-voting", detail }, link: undefined };
   }
   const step = extendChain(start, offer.links);
-  if (step.kind === "forked") throw new Error(`epoch ${step.epoch} has two configurations (R3)`);
+  if (step.kind === "forked") throw new Error(`two different configurations exist for epoch ${step.epoch} (R3)`);
   const epoch = adoptedIn(state)?.epoch ?? 0;
   if (step.kind === "gap") return { state, answer: { kind: "refused", why: "behind", epoch }, link: undefined };
   if (step.kind === "unfit") {
@@ -66,7 +66,7 @@ export function adopt(
   // No member that keeps to the rules offers such a link (R26): all members have noted the level before, and newcomers
   // are asked whether they know it.
   if (levelOf(link.configuration) > newestLevel) {
-    const detail = `${link.configuration.id} has formats of level ${levelOf(link.configuration)}; ${knownLevels}`;
+    const detail = `configuration ${link.configuration.id} uses format level ${levelOf(link.configuration)}; ${knownLevels}`;
     return { state, answer: { kind: "refused", why: "not-voting", detail }, link: undefined };
   }
   for (const { ballot } of added) {
@@ -108,7 +108,7 @@ function retirementAfter(state: DurableState, chain: Chain): Retirement | undefi
   return after.kind === "retired" ? { removed: wasMember || after.removed } : undefined;
 }
 
-const knownLevels = `this release knows up to level ${newestLevel}`;
+const knownLevels = `this release supports levels up to ${newestLevel}`;
 
 /** Steps the question for a level of formats (R26): from then on no build that does not know it opens the store. */
 export function note(
@@ -139,7 +139,7 @@ function answerIn(state: DurableState): AnswerBody {
   const { store } = state.identity;
   const isNamed = configuration !== undefined && memberWith(configuration, store) !== undefined;
   if (isNamed && stageOf(state).kind === "retired") {
-    const detail = `store ${store} is retired: an earlier configuration left it out; reformat it to join again`;
+    const detail = `store ${store} was removed from the cluster; reformat it to join again`;
     return { kind: "refused", why: "not-voting", detail };
   }
   return { kind: "adopted", epoch: configuration?.epoch ?? 0 };
@@ -179,7 +179,7 @@ export function reserve(
   const { identity } = state;
   const held = identity.reservation;
   if (held !== undefined && (held.token !== token || held.former !== former || held.list.join() !== list.join())) {
-    const detail = `reserved for token ${held.token} by store ${held.former}`;
+    const detail = `the store is already reserved by store ${held.former} to bootstrap a cluster with token ${held.token}`;
     return { state, answer: { kind: "refused", why: "reserved", detail } };
   }
   const reserved = { ...identity, reservation: { token, list, former } };

@@ -18,7 +18,7 @@ export function fillIn(
 ): AnswerBody {
   const { epoch } = adopted;
   if (adopted.kind !== "joint") {
-    const detail = `epoch ${epoch} is not joint, and nothing is caught up in it`;
+    const detail = `catch-up requires a joint configuration, but epoch ${epoch} is stable`;
     return { kind: "refused", why: "wrong-epoch", detail };
   }
   const refused: string[] = [];
@@ -41,7 +41,7 @@ export function fillIn(
 /** Nothing was accepted in an epoch that is yet to come (R1), or at a counter that is poison (R20). */
 function objection(reporters: Reporters, epoch: number, ballot: Ballot): AnswerBody | undefined {
   if (ballot.epoch <= epoch) return absurdity(reporters, ballot);
-  const detail = `a copy is of epoch ${ballot.epoch}, the message of ${epoch}`;
+  const detail = `a copied ballot has epoch ${ballot.epoch}, which is later than the message's epoch ${epoch}`;
   return { kind: "refused", why: "wrong-epoch", detail };
 }
 

@@ -33,7 +33,10 @@ export class Fence {
       return refused("wrong-cluster", `this store belongs to cluster ${identity.cluster}, not ${header.cluster}`);
     }
     if (header.to !== identity.store && !(toAnyone && header.to === "")) {
-      return refused("wrong-store", `this is store ${identity.store}, not ${header.to}`);
+      return refused(
+        "wrong-store",
+        `the message is addressed to store ${header.to}, but this is store ${identity.store}`,
+      );
     }
     if (body.kind === "probe" || body.kind === "adopt") return undefined;
     // What a store keeps of a cut outlives its epoch (R25).
@@ -62,7 +65,7 @@ export class Fence {
   #reservable(state: DurableState): Refusal | undefined {
     return stageOf(state).kind === "blank"
       ? undefined
-      : refused("reserved", `store ${state.identity.store} is not blank and cannot be reserved`);
+      : refused("reserved", `store ${state.identity.store} is already in use and cannot be reserved for a new cluster`);
   }
 
   #fenced(state: DurableState, header: FrameHeader): Refusal | Error | undefined {
@@ -73,12 +76,17 @@ export class Fence {
       return { kind: "refused", why: "stale", links: missingLinks(state, header.epoch) };
     }
     if (header.configuration !== adopted.id) {
-      return new Error(`epoch ${adopted.epoch} has two configurations, ${adopted.id} and ${header.configuration} (R3)`);
+      return new Error(
+        `two different configurations exist for epoch ${adopted.epoch}: ${adopted.id} and ${header.configuration} (R3)`,
+      );
     }
     const stage = stageOf(state).kind;
-    if (stage === "retired") return refused("not-voting", `configuration ${adopted.id} does not name this store`);
+    if (stage === "retired") return refused("not-voting", `this store is not a member of configuration ${adopted.id}`);
     if (!this.#mayVote(adopted))
-      return refused("not-voting", "this store was just opened and hears the other members first");
+      return refused(
+        "not-voting",
+        "this store has just restarted and does not vote until it has checked its state with the other members",
+      );
     return undefined;
   }
 }

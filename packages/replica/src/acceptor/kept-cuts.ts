@@ -141,5 +141,5 @@ export class KeptCuts {
 const nothing: StorePage = { entries: [], last: true };
 
 function lost(epoch: number): AnswerBody {
-  return { kind: "refused", why: "wrong-epoch", detail: `this store keeps nothing for the cut of epoch ${epoch}` };
+  return { kind: "refused", why: "wrong-epoch", detail: `this store has no backup snapshot for epoch ${epoch}` };
 }

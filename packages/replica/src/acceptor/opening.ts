@@ -55,7 +55,7 @@ export class Opening {
     const name = before.length + 1 < startsMax ? fresh : fresh.slice(0, sharedLength);
     const start: Start = { name, at: sequence };
     this.#starts = oldest === undefined ? [start] : [oldest, ...later, ...(shared === undefined ? [start] : [])];
-    assert(this.#starts.length <= startsMax, `at most ${startsMax} openings are told apart`);
+    assert(this.#starts.length <= startsMax, `at most ${startsMax} process starts may be recorded`);
   }
 
   /** The record to write before this process tells anybody anything. */

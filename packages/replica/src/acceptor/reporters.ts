@@ -12,8 +12,8 @@ export interface Reporters {
 
 /** Refuses and reports a configuration of `epoch` that does not follow the adopted one (R3). */
 export function unfitLink({ observe }: Reporters, epoch: number, adopted: Configuration | undefined): Refusal {
-  const place = adopted === undefined ? "the first one offered" : `${adopted.id} of epoch ${adopted.epoch}`;
-  const detail = `the configuration offered for epoch ${epoch} is not on a chain from ${place}`;
+  const place = adopted === undefined ? "the first configuration received" : `${adopted.id} of epoch ${adopted.epoch}`;
+  const detail = `the configuration received for epoch ${epoch} is not a successor of ${place}`;
   observe({ kind: "unfit-link", epoch, detail });
   return { kind: "refused", why: "wrong-epoch", detail };
 }
@@ -21,5 +21,9 @@ export function unfitLink({ observe }: Reporters, epoch: number, adopted: Config
 /** Refuses a ballot whose counter is absurd; follows any other (R20). */
 export function absurdity({ ballots }: Pick<Reporters, "ballots">, ballot: Ballot): Refusal | undefined {
   if (ballots.meet(ballot)) return undefined;
-  return { kind: "refused", why: "absurd-counter", detail: `the counter ${ballot.counter} is absurdly high` };
+  return {
+    kind: "refused",
+    why: "absurd-counter",
+    detail: `ballot counter ${ballot.counter} is implausibly high and was rejected`,
+  };
 }

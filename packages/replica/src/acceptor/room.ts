@@ -17,7 +17,7 @@ export function lackOfRoom(
 ): Refusal | undefined {
   if (room === "ample") return undefined;
   if (room === "low" ? !isGrowth(body, registers) : !questionKinds[body.kind].isWritten) return undefined;
-  return { kind: "refused", why: "not-voting", detail: "the disk of this store is full" };
+  return { kind: "refused", why: "not-voting", detail: "this member's disk is full" };
 }
 
 interface Asked {

@@ -62,7 +62,7 @@ export class Transaction {
     if (loaded !== undefined || this.#loaded.has(key)) return loaded;
     const cached = this.#cache.get(key);
     // A register taken for absent because nobody read it would forget its promises.
-    assert(cached !== undefined || this.#cache.has(key), "a register is read before the batch that needs it");
+    assert(cached !== undefined || this.#cache.has(key), "a register must be loaded before the batch that uses it");
     return cached;
   }
 

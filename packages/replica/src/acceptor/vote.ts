@@ -131,7 +131,7 @@ function collectIn(
 ): AnswerBody {
   // While joint, a store of one set may lack a tombstone that all members of the other set accepted.
   if (adopted.kind === "joint") {
-    const detail = `epoch ${adopted.epoch} is joint, and nothing is collected before it ends`;
+    const detail = `garbage collection is paused during the membership change of epoch ${adopted.epoch}`;
     return { kind: "refused", why: "wrong-epoch", detail };
   }
   const slot = transaction.slot(key);
@@ -164,7 +164,7 @@ function apply<Reply extends AnswerBody>(transaction: Transaction, key: string, 
 function objection(reporters: Reporters, epoch: number, asked: readonly Ballot[]): Refusal | undefined {
   for (const ballot of asked) {
     if (ballot.epoch !== epoch) {
-      const detail = `the ballot is of epoch ${ballot.epoch}, the message of ${epoch}`;
+      const detail = `the ballot's epoch ${ballot.epoch} does not match the message's epoch ${epoch}`;
       return { kind: "refused", why: "wrong-epoch", detail };
     }
     const refusal = absurdity(reporters, ballot);

@@ -41,7 +41,7 @@ export async function foundCluster(options: FoundingOptions, pages: AsyncIterabl
     const head = await store.open();
     const state = readDurableState(head) ?? blankState(newId(options.random) as StoreId);
     if (stageOf(state).kind !== "blank" || state.identity.reservation !== undefined || head.registers > 0) {
-      throw new OperationError("STORE_MISMATCH", "not-applied", "the store is not blank");
+      throw new OperationError("STORE_MISMATCH", "not-applied", "the store must be empty to create a cluster in it");
     }
     const ballots = new Ballots(newId(options.random) as Ballots["proposer"], head.counter, () => {});
     const registers = await fill(store, state, ballots, pages);
@@ -64,7 +64,7 @@ async function fill(
   let registersTotal = 0;
   for await (const page of pages) {
     if ((store.room?.() ?? "ample") !== "ample") {
-      throw new OperationError("NOSPACE", "not-applied", "the disk has no room for all that is to be restored");
+      throw new OperationError("NOSPACE", "not-applied", "not enough disk space to restore the data");
     }
     const ballot = ballots.draw(firstEpoch);
     registersTotal += page.length;
@@ -95,7 +95,8 @@ async function bear(
     cluster,
     links: [link],
   });
-  if (answer.kind !== "adopted") throw new Error(`a new cluster was refused by its own store: ${answer.kind}`);
+  if (answer.kind !== "adopted")
+    throw new Error(`the store rejected the configuration of the new cluster: ${answer.kind}`);
   await store.write({
     ...transaction.batch(),
     counter: ballots.counter,

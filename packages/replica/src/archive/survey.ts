@@ -49,8 +49,9 @@ export function surveyOf<Store extends Remains>(stores: readonly Store[]): Surve
     return [{ store, member, lostBatches: lostOf(store, state, born) }];
   });
   const twice = members.find(({ member }, index) => members.findIndex((each) => each.member === member) < index);
-  if (twice !== undefined) return `two of these stores are copies of the same, that of ${twice.member.node}`;
-  if (members.length === 0) return `none of these stores is that of a member any more: ${namesOf(configuration)} are`;
+  if (twice !== undefined) return `two of these stores are copies of the store of member ${twice.member.node}`;
+  if (members.length === 0)
+    return `none of these stores belongs to a current member; the members are ${namesOf(configuration)}`;
   const there = new Set(members.map(({ member }) => member.store));
   return {
     cluster,

@@ -32,7 +32,7 @@ describe("texts in a record", () => {
 
   it("are refused where the record ends inside them, and where they are not UTF-8", () => {
     const record = new ByteWriter().text("cut off").finish();
-    expect(() => new ByteReader(record.subarray(0, -1)).text()).toThrow("a record ends inside its bytes");
+    expect(() => new ByteReader(record.subarray(0, -1)).text()).toThrow("malformed record: unexpected end of data");
     expect(() => new ByteReader(new Uint8Array([1, 0xff])).text()).toThrow();
   });
 });
@@ -52,7 +52,9 @@ describe("ids in a record", () => {
   });
 
   it("are refused where a place is named that no id has yet", () => {
-    expect(() => new ByteReader(Uint8Array.of(1)).id()).toThrow("a record names no id before it holds it");
+    expect(() => new ByteReader(Uint8Array.of(1)).id()).toThrow(
+      "malformed record: reference to an id that is not defined yet",
+    );
   });
 });
 

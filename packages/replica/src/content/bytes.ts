@@ -119,7 +119,7 @@ export class ByteReader {
       return first;
     }
     const value = readVarint(this.#buffer, this.#offset, this.#buffer.length);
-    assert(value >= 0, "a record has a whole number where one is stored");
+    assert(value >= 0, "malformed record: invalid integer");
     this.#offset += varintLength(value);
     return value;
   }
@@ -145,7 +145,7 @@ export class ByteReader {
 
   #skip(length: number): number {
     const start = this.#offset;
-    assert(start + length <= this.#buffer.length, "a record ends inside its bytes");
+    assert(start + length <= this.#buffer.length, "malformed record: unexpected end of data");
     this.#offset = start + length;
     return start;
   }
@@ -163,7 +163,7 @@ export class ByteReader {
     const place = this.number();
     if (place > 0) {
       const known = this.#ids?.[place - 1];
-      assert(known !== undefined, "a record names no id before it holds it");
+      assert(known !== undefined, "malformed record: reference to an id that is not defined yet");
       return known;
     }
     const id = this.text();
@@ -174,7 +174,7 @@ export class ByteReader {
 
   ballot(): Ballot {
     const ballot = { epoch: this.number(), counter: this.number(), proposer: this.id() as ProposerId };
-    assert(isBallot(ballot), "a stored ballot is within its limits");
+    assert(isBallot(ballot), "malformed record: ballot out of range");
     return ballot;
   }
 
@@ -183,12 +183,12 @@ export class ByteReader {
     this.number();
     this.number();
     const place = this.number();
-    assert(place === 0, "the first id of a record is written out");
+    assert(place === 0, "malformed record: the first id must not be a reference");
     const length = this.number();
     this.#offset += length;
   }
 
   end(): void {
-    assert(this.#offset === this.#buffer.length, "a record has nothing behind its end");
+    assert(this.#offset === this.#buffer.length, "malformed record: trailing bytes");
   }
 }

@@ -20,7 +20,7 @@ export function encodeLink({ configuration, ballot }: Link): Uint8Array {
 
 export function decodeLink(bytes: Uint8Array): Link {
   const { configuration, ballot } = JSON.parse(decodeText(bytes)) as Record<string, unknown>;
-  assert(isBallot(ballot as Ballot), "a stored link has a ballot");
+  assert(isBallot(ballot as Ballot), "a stored configuration must have a valid ballot");
   return { configuration: configurationFrom(configuration), ballot: ballot as Ballot };
 }
 
@@ -46,7 +46,7 @@ function configurationFrom(value: unknown): Configuration {
     ...levelFields(level as number | undefined),
     ...lineageFrom(since, joined),
   } as Pick<Configuration, "epoch" | "id" | "parent" | "level" | "since" | "joined">;
-  assert(kind === "stable" || kind === "joint", `a configuration is stable or joint, not ${String(kind)}`);
+  assert(kind === "stable" || kind === "joint", `configuration kind must be stable or joint, got ${String(kind)}`);
   return checked(
     kind === "stable"
       ? { ...common, kind, members: membersFrom(members), ...cutFrom(cut) }
@@ -63,14 +63,15 @@ function lineageFrom(since: unknown, joined: unknown): Lineage {
 
 function cutFrom(value: unknown): { readonly cut?: readonly StoreId[] } {
   if (value === undefined) return {};
-  assert(Array.isArray(value) && value.every((store) => typeof store === "string"), "a cut names stores by texts");
+  assert(Array.isArray(value) && value.every((store) => typeof store === "string"), "cut must be a list of store ids");
   return { cut: [...value] as StoreId[] };
 }
 
 function membersFrom(value: unknown): readonly Member[] {
-  assert(Array.isArray(value), "a configuration lists its members");
+  assert(Array.isArray(value), "a configuration's members must be a list");
   return value.map(({ node, store, address }: Record<string, unknown>) => {
-    for (const part of [node, store, address]) assert(typeof part === "string", "a member is named by texts");
+    for (const part of [node, store, address])
+      assert(typeof part === "string", "a member's node, store and address must be strings");
     return { node, store, address } as Member;
   });
 }

@@ -72,19 +72,28 @@ export function floorMeta(floor: Ballot): MetaEntry {
 
 /** Reads what the metas above wrote; undefined for a store that was never formatted. Throws on anything else. */
 export function readDurableState({ meta, level = 1 }: Pick<StoreHead, "meta" | "level">): DurableState | undefined {
-  assert(level <= newestLevel, `the store has formats of level ${level}; this version knows up to ${newestLevel}`);
+  assert(
+    level <= newestLevel,
+    `the store uses format level ${level}; this release supports levels up to ${newestLevel}`,
+  );
   const bytes = meta.get(identityName);
   if (bytes === undefined) {
-    assert(meta.size === 0, "a store with records has an identity");
+    assert(meta.size === 0, "a store with metadata records must have an identity record");
     return undefined;
   }
   const { format, ...identity } = JSON.parse(decodeText(bytes)) as Identity & { readonly format: number };
-  assert(format === formatVersion, `the store's identity has format ${format}; this version reads ${formatVersion}`);
+  assert(
+    format === formatVersion,
+    `the store's identity record has format ${format}; this release supports format ${formatVersion}`,
+  );
   const names = [...meta.keys()].filter((name) => name.startsWith(linkPrefix)).toSorted();
   const chain = names.map((name) => decodeLink(meta.get(name) ?? new Uint8Array()));
   for (const [index, { configuration }] of chain.entries()) {
     const before = chain[index - 1];
-    assert(before === undefined || before.configuration.epoch + 1 === configuration.epoch, "the chain has no gap (R3)");
+    assert(
+      before === undefined || before.configuration.epoch + 1 === configuration.epoch,
+      "stored configurations must have consecutive epochs (R3)",
+    );
   }
   const seen = meta.get(seenName);
   const pairs = seen === undefined ? [] : (JSON.parse(decodeText(seen)) as [StoreId, Sighting[]][]);
@@ -106,7 +115,7 @@ export function readDurableState({ meta, level = 1 }: Pick<StoreHead, "meta" | "
 function floorIn(bytes: Uint8Array | undefined): Ballot {
   if (bytes === undefined) return zeroBallot;
   const floor = JSON.parse(decodeText(bytes)) as Ballot;
-  assert(isBallot(floor) && typeof floor.proposer === "string", "a stored floor is a ballot");
+  assert(isBallot(floor) && typeof floor.proposer === "string", "the stored promise floor must be a valid ballot");
   return floor;
 }
 

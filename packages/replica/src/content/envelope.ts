@@ -107,7 +107,7 @@ export function recorded(envelope: Envelope, entry: Entry): Envelope {
   const entries: Entry[] = [];
   for (const each of envelope.entries) {
     if (each.origin !== entry.origin) entries.push(each);
-    else assert(each.number < entry.number, "an origin's operations apply in number order (R17)");
+    else assert(each.number < entry.number, "operations from one origin must be applied in sequence order (R17)");
   }
   entries.push(entry);
   if (entries.length <= originsMax) return { ...envelope, entries };
@@ -122,7 +122,7 @@ export function recorded(envelope: Envelope, entry: Entry): Envelope {
 /** What a change sees of a register that no transaction holds. A tombstone's revision is never visible. */
 export function currentOf(content: Content): Current | undefined {
   const { payload, marks } = content;
-  assert(marks?.hold === undefined, "what a transaction holds is shown to nobody (R23)");
+  assert(marks?.hold === undefined, "a value locked by a transaction must not be read (R23)");
   return payload && new Seen(content, payload);
 }
 
@@ -210,7 +210,7 @@ export function decodeEnvelope(bytes: Uint8Array): Envelope {
   const reader = new ByteReader(bytes);
   const content = readContent(reader);
   const count = reader.number();
-  assert(count <= originsMax, `an envelope remembers at most ${originsMax} origins, not ${count}`);
+  assert(count <= originsMax, `a value envelope must record at most ${originsMax} origins, got ${count}`);
   const entries: Entry[] = [];
   for (let position = 0; position < count; position++) {
     entries.push({ origin: reader.id() as ProposerId, number: reader.number(), ballot: reader.ballot() });
@@ -231,11 +231,14 @@ export function decodeContent(bytes: Uint8Array): Content {
 function readContent(reader: ByteReader): Content {
   const format = reader.number();
   const isKnown = format >= formatVersion && format <= markedAndTaggedVersion;
-  assert(isKnown, `an envelope has format ${formatVersion} to ${markedAndTaggedVersion}, not ${format}`);
+  assert(
+    isKnown,
+    `value envelope format must be between ${formatVersion} and ${markedAndTaggedVersion}, got ${format}`,
+  );
   const [ballot, index, version] = [reader.ballot(), reader.number(), reader.number()];
   const payload = reader.number() === 1 ? reader.bytes() : undefined;
-  assert(!isZeroBallot(ballot) || payload === undefined, "a payload has a revision");
+  assert(!isZeroBallot(ballot) || payload === undefined, "a stored payload must have a revision");
   if (format < taggedVersion) return { ballot, index, version, payload };
-  assert(payload !== undefined, "what has a tag has a payload");
+  assert(payload !== undefined, "a tagged value must have a payload");
   return { ballot, index, version, payload, tag: reader.text() };
 }

@@ -22,15 +22,15 @@ export function checkKey(key: string, keyBytesMax: number): void {
   const refuse = (detail: string) => new OperationError("INVALID_ARGUMENT", "not-applied", detail);
   // Encoded as UTF-8, it would have the same bytes as another key.
   if (!key.isWellFormed())
-    throw refuse(`the key ${JSON.stringify(key)} has an unpaired surrogate: it is no Unicode text`);
+    throw refuse(`key must be well-formed Unicode, but ${JSON.stringify(key)} has an unpaired surrogate`);
   // A code unit takes at most three bytes, and most keys are short.
   if (key === "" || 3 * key.length > keyBytesMax) {
     const bytes = encodeText(key).length;
     if (bytes === 0 || bytes > keyBytesMax) {
-      throw refuse(`a register's key has 1 to ${keyBytesMax} bytes of UTF-8, this one has ${bytes}`);
+      throw refuse(`key must be 1 to ${keyBytesMax} bytes of UTF-8, got ${bytes}`);
     }
   }
-  if (isReserved(key)) throw refuse("keys of the cluster's own are reserved");
+  if (isReserved(key)) throw refuse("this key is reserved for the cluster's internal use");
 }
 
 /** Whether a range that ends with `end` covers a key above its beginning. */

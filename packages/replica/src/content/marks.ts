@@ -67,7 +67,7 @@ export function readMarks(reader: ByteReader): Marks {
     reader.number() === 0 ? undefined : { transaction: reader.text(), home: reader.text(), attempt: reader.number() };
   const note = reader.number() === 0 ? undefined : readNote(reader);
   const marks = marksOf(hold, note);
-  assert(marks !== undefined, "a register of this format has a hold or a note");
+  assert(marks !== undefined, "a register in this format must have a transaction lock or a commit record");
   return marks;
 }
 
@@ -77,7 +77,7 @@ function readNote(reader: ByteReader): Note {
   for (let left = reader.number(); left > 0; left--) {
     const key = reader.text();
     const finish = finishes[reader.number()];
-    assert(finish !== undefined, "a note keeps, deletes or writes a key");
+    assert(finish !== undefined, "a commit record must keep, delete or write each key");
     rest.push({ key, write: finish === "keep" ? undefined : readWrite(reader, finish) });
   }
   return { transaction, rest };

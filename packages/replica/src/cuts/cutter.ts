@@ -81,7 +81,7 @@ export class Cutter {
     const decided = await register.decide(from.id, next);
     if (decided.kind !== "chosen") throw new NoCut("MEMBER_UNREACHABLE", decided.detail);
     const isChosen = decided.link.configuration.id === next.id;
-    if (isChosen) narrate(`takes a cut in epoch ${next.epoch}`);
+    if (isChosen) narrate(`taking a backup snapshot at epoch ${next.epoch}`);
     await failpoint("cut-adopt");
     await spread(this.#options, decided.link);
     if (!isChosen || inForce.configuration?.id !== next.id) throw overtaken();
@@ -102,7 +102,7 @@ export class Cutter {
     if (configuration?.kind !== "stable") throw new NoCut("RECONFIG_IN_PROGRESS", "a membership change is in progress");
     const level = levelOf(configuration);
     if (level < cutLevel) {
-      const detail = `a cut needs formats of level ${cutLevel}, and the cluster uses level ${level}: raise it first`;
+      const detail = `a backup requires format level ${cutLevel}, but the cluster uses level ${level}; run quorate upgrade first`;
       throw refused("MEMBER_OUTDATED", detail);
     }
     return configuration;
@@ -193,5 +193,5 @@ function namedIn({ members, cut = [] }: Stable): readonly Member[] {
 }
 
 function overtaken(): NoCut {
-  return new NoCut("MEMBER_UNREACHABLE", "another backup or a membership change came first");
+  return new NoCut("MEMBER_UNREACHABLE", "a concurrent backup or membership change started first");
 }

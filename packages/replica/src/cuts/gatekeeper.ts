@@ -102,7 +102,7 @@ export class Gatekeeper {
     const { configuration } = from;
     if (this.#isOpen || configuration.kind !== "stable" || inForce.configuration?.id !== configuration.id) return;
     const silent = inForce.gate?.missing.map((store) => inForce.memberOf(store)?.node ?? store).join(", ");
-    narrate(`gives up the cut of epoch ${configuration.epoch}: ${silent} did not answer`);
+    narrate(`abandoning the backup snapshot of epoch ${configuration.epoch}: ${silent} did not answer`);
     this.#decide(configuration).then(
       () => {
         if (this.#isStopped || inForce.adopted !== from) return;

@@ -135,8 +135,12 @@ export class ReadableCut implements Cut {
       if (answer?.kind === "scanned") return answer.page;
       if (answer !== undefined) break;
     }
-    const why = this.#isClosed ? "it was closed" : `${member.node} does not have it any more, or does not answer`;
-    throw new OperationError("MEMBER_UNREACHABLE", "not-applied", `the cut of epoch ${epoch} cannot be read: ${why}`);
+    const why = this.#isClosed ? "it was closed" : `${member.node} no longer has it or is unreachable`;
+    throw new OperationError(
+      "MEMBER_UNREACHABLE",
+      "not-applied",
+      `cannot read the backup snapshot of epoch ${epoch}: ${why}`,
+    );
   }
 
   #ask(member: Member, question: ControlBody): Promise<AnswerBody | undefined> {

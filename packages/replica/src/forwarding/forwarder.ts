@@ -324,7 +324,7 @@ function readAnswers(
   try {
     return answers.map(({ output, revision, version, tag }, index) => {
       const { travel } = operations[index] ?? {};
-      assert(travel !== undefined, "whatever was forwarded knows its answer");
+      assert(travel !== undefined, "a forwarded operation must have a decoder for its result");
       return { output: travel.decode(output, revision, version, tag), revision, version };
     });
   } catch {

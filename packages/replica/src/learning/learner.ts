@@ -87,7 +87,11 @@ export class Learner {
   /** See `Replica.watch`. */
   watch({ from, end, keysOnly = false, after }: WatchQuery): Watch {
     if (!from.isWellFormed() || end?.isWellFormed() === false) {
-      throw new OperationError("INVALID_ARGUMENT", "not-applied", "a range begins and ends with Unicode text");
+      throw new OperationError(
+        "INVALID_ARGUMENT",
+        "not-applied",
+        "the bounds of a key range must be well-formed Unicode",
+      );
     }
     const followed = this.#follow({ from, end });
     followed.cancelEnd?.();

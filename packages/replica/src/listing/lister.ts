@@ -164,7 +164,11 @@ export class Lister {
       const pages = await askPages(this.#options, electorate, { end: range.end, ...part }, { deadline, restMs });
       if (pages !== undefined) return judged(pages, range, { self, epoch: context.epoch, since, quorum });
     }
-    throw new OperationError("NO_QUORUM", "not-applied", "no quorum listed its keys in time; it is safe to try again");
+    throw new OperationError(
+      "NO_QUORUM",
+      "not-applied",
+      "timed out waiting for a quorum to list the keys; it is safe to try again",
+    );
   }
 }
 

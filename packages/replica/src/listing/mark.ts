@@ -24,7 +24,11 @@ export function markOf(text: string): Mark {
   const [, process = "", ...numbers] = form.exec(text) ?? [];
   const [epoch = Number.NaN, deletions = Number.NaN, sent = Number.NaN, seen = 0] = numbers.map(Number);
   if (![epoch, deletions, sent, seen].every(Number.isSafeInteger)) {
-    throw new OperationError("INVALID_ARGUMENT", "not-applied", "the mark is not one that a snapshot answered");
+    throw new OperationError(
+      "INVALID_ARGUMENT",
+      "not-applied",
+      "invalid snapshot mark: pass the mark returned with the previous part of the snapshot",
+    );
   }
   return { process, epoch, deletions, sent, seen: numbers[3] === "" ? undefined : seen };
 }

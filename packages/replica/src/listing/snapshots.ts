@@ -94,7 +94,7 @@ export class Snapshots {
 
   #goneOn(mark: Mark): Mark {
     if (mark.process !== this.#options.process)
-      throw changed("another node, or an earlier process, began this snapshot");
+      throw changed("it was started on another node, or this node has restarted");
     return mark;
   }
 
@@ -165,12 +165,12 @@ function rest(isReverse: boolean, next: string): Partial<KeyRange> {
   return isReverse ? { end: next } : { from: keyAfter(next) };
 }
 
-function changed(why = "its keys were written again and again"): OperationError {
-  const detail = `the range was not the same from the beginning of the snapshot to its end: ${why}; try again`;
+function changed(why = "its keys kept changing"): OperationError {
+  const detail = `cannot read a consistent snapshot of the range: ${why}; try again`;
   return new OperationError("RANGE_CHANGED", "not-applied", detail);
 }
 
 function tooLarge(bytesMax: number): OperationError {
-  const detail = `these keys hold more than the ${bytesMax} bytes that are answered at once; ask for fewer`;
+  const detail = `the snapshot exceeds the response limit of ${bytesMax} bytes; request fewer keys`;
   return new OperationError("VALUE_TOO_LARGE", "not-applied", detail, { limit: String(bytesMax) });
 }

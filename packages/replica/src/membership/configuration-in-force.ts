@@ -230,7 +230,7 @@ export class ConfigurationInForce {
 
   #inForce(): Configuration {
     const configuration = this.configuration;
-    assert(configuration !== undefined, "a round needs a configuration in force");
+    assert(configuration !== undefined, "a round requires a current configuration");
     return configuration;
   }
 }

@@ -28,7 +28,7 @@ afterEach(() => cluster.close());
 const unknown = {
   reason: "OUTCOME_UNKNOWN",
   outcome: "unknown",
-  message: expect.stringContaining("goes on by itself"),
+  message: expect.stringContaining("continues in the background"),
 };
 const isJoint = () => a.replica.status().configuration?.kind === "joint";
 const request = () => ({ target: targets([a, b, c, d]), replace: [], expectedEpoch: undefined, dryRun: false });
@@ -70,7 +70,7 @@ describe("at its deadline", () => {
     await expect(a.replica.abort(cluster.now() + 5_000)).rejects.toMatchObject({
       reason: "EPOCH_MISMATCH",
       outcome: "not-applied",
-      message: "no change is in progress; epoch 5 is stable",
+      message: "no membership change is in progress at epoch 5",
     });
   });
 
@@ -137,7 +137,7 @@ describe("an abort", () => {
     await expect(a.replica.abort(cluster.now() + 20_000)).rejects.toMatchObject({
       reason: "EPOCH_MISMATCH",
       outcome: "not-applied",
-      message: "the change was decided before the abort: a, b, c, d are in force at epoch 5",
+      message: "too late to abort: the membership change was committed, and the members are a, b, c, d as of epoch 5",
       metadata: { epoch: "5", members: "a,b,c,d" },
     });
     await end;

@@ -15,7 +15,7 @@ export function failureOf(result: Exclude<ChangeResult, { readonly kind: "done" 
     case "aborted":
       return new OperationError("RECONFIG_ABORTED", "not-applied", result.detail);
     case "unknown":
-      return new OperationError("OUTCOME_UNKNOWN", "unknown", `${result.detail}; see the reconfiguration's status`);
+      return new OperationError("OUTCOME_UNKNOWN", "unknown", `${result.detail}; check the reconfiguration status`);
   }
 }
 
@@ -23,13 +23,13 @@ export function failureOf(result: Exclude<ChangeResult, { readonly kind: "done" 
 export function endInWords(result: ChangeResult): string {
   switch (result.kind) {
     case "done":
-      return `the change was done: ${namesIn(result.link)} are in force since epoch ${result.link.configuration.epoch}`;
+      return `the membership change is complete: the members are ${namesIn(result.link)} as of epoch ${result.link.configuration.epoch}`;
     case "refused":
-      return `the change was refused, ${result.refusal.reason}: ${result.refusal.detail}`;
+      return `the membership change was rejected with ${result.refusal.reason}: ${result.refusal.detail}`;
     case "aborted":
       return result.detail;
     case "unknown":
-      return `the outcome of the change is unknown: ${result.detail}`;
+      return `the outcome of the membership change is unknown: ${result.detail}`;
   }
 }
 
@@ -40,9 +40,9 @@ export function endInWords(result: ChangeResult): string {
 export function nothingToAbort(adopted: Link | undefined, isKnown: boolean): OperationError {
   const epoch = adopted?.configuration.epoch ?? 0;
   if (isKnown || epoch === 0) {
-    return new OperationError("EPOCH_MISMATCH", "not-applied", `no change is in progress; epoch ${epoch} is stable`);
+    return new OperationError("EPOCH_MISMATCH", "not-applied", `no membership change is in progress at epoch ${epoch}`);
   }
-  const detail = `no majority of the members of epoch ${epoch} told whether a change is in progress; try again`;
+  const detail = `cannot tell whether a membership change is in progress: no majority of the members of epoch ${epoch} answered; try again`;
   return new OperationError("NO_QUORUM", "not-applied", detail);
 }
 
@@ -50,7 +50,7 @@ export function nothingToAbort(adopted: Link | undefined, isKnown: boolean): Ope
 export function tooLate(link: Link): OperationError {
   const { epoch } = link.configuration;
   const members = namesIn(link);
-  const detail = `the change was decided before the abort: ${members} are in force at epoch ${epoch}`;
+  const detail = `too late to abort: the membership change was committed, and the members are ${members} as of epoch ${epoch}`;
   const metadata = { epoch: String(epoch), members: members.replaceAll(", ", ",") };
   return new OperationError("EPOCH_MISMATCH", "not-applied", detail, metadata);
 }
@@ -63,12 +63,13 @@ function namesIn({ configuration }: Link): string {
 
 /** The deadline passed, but the change goes on (R9, R16). */
 export function goesOn(): OperationError {
-  const detail = "the change has not ended by the deadline and goes on by itself; see the reconfiguration's status";
+  const detail =
+    "the membership change did not finish before the deadline and continues in the background; check the reconfiguration status";
   return new OperationError("OUTCOME_UNKNOWN", "unknown", detail);
 }
 
 /** The deadline of a dry run passed. */
 export function changesNothing(): OperationError {
-  const detail = "not everybody needed answered the dry run by the deadline; it changes nothing";
+  const detail = "the dry run timed out waiting for the nodes to answer; nothing was changed";
   return new OperationError("NO_QUORUM", "not-applied", detail);
 }

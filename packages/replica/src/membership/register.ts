@@ -74,7 +74,10 @@ export class ConfigurationRegister {
     const later = electorate.context.epoch > epoch ? this.#inForce.linkAt(electorate.context.epoch) : undefined;
     if (later !== undefined) return { kind: "chosen", link: later };
     if (electorate.context.epoch !== epoch) {
-      return { kind: "undecided", detail: `epoch ${electorate.context.epoch} is in force, not ${epoch}` };
+      return {
+        kind: "undecided",
+        detail: `expected epoch ${epoch}, but the current epoch is ${electorate.context.epoch}`,
+      };
     }
     const ballot = this.#ballots.draw(epoch);
     const prepared = await this.#rounds.prepare(electorate, configurationKey, ballot);
@@ -82,7 +85,10 @@ export class ConfigurationRegister {
     if (prepared.found.value === undefined) throw emptyRegister();
     const found = decodeConfiguration(prepared.found.value);
     // A store that adopted an epoch holds its configuration or a later one (R3).
-    assert(found.epoch >= epoch, `the configuration register holds epoch ${found.epoch} at epoch ${epoch}`);
+    assert(
+      found.epoch >= epoch,
+      `the configuration register holds epoch ${found.epoch}, which is older than the current epoch ${epoch}`,
+    );
     const configuration = choose(found);
     const value = encodeConfiguration(configuration);
     const accepted = await this.#rounds.accept(electorate, configurationKey, { ballot, value, next: undefined });
@@ -93,5 +99,5 @@ export class ConfigurationRegister {
 
 /** An empty register is an error, never a reason to form a cluster (R12). */
 function emptyRegister(): Error {
-  return new Error("the configuration register is empty on a quorum: stores were lost or exchanged");
+  return new Error("a quorum of members has no stored configuration: their data directories were lost or swapped");
 }

@@ -94,7 +94,7 @@ export class RunningReconfiguration {
     if (this.#finished) return;
     this.#finish({
       kind: "unknown",
-      detail: "the node that made the change stopped; another one finishes or aborts it",
+      detail: "the node coordinating the membership change stopped; another member will finish or abort the change",
     });
   }
 
@@ -198,7 +198,7 @@ export class RunningReconfiguration {
     try {
       this.#onProgress(progress);
     } catch (error) {
-      this.#options.narrate(`nobody took the progress of ${progress.phase}: ${String(error)}`);
+      this.#options.narrate(`the progress callback failed in phase ${progress.phase}: ${String(error)}`);
     }
   }
 

@@ -58,7 +58,7 @@ describe("R3: a configuration that does not follow the one in force", () => {
     const forged = { ...node.last.configuration, id: "forged" as ConfigurationId };
     await asked({ kind: "adopt", links: [{ ...node.last, configuration: forged }] });
     expect(eventsOf("fatal")).toMatchObject([
-      { error: { message: expect.stringContaining("two configurations (R3)") } },
+      { error: { message: expect.stringContaining("two different configurations") } },
     ]);
   });
 

@@ -40,6 +40,7 @@ it("is not called none where no majority answers: nobody knows", async () => {
   await expect(b.replica.abort(cluster.now() + 20_000)).rejects.toMatchObject({
     reason: "NO_QUORUM",
     outcome: "not-applied",
-    message: "no majority of the members of epoch 3 told whether a change is in progress; try again",
+    message:
+      "cannot tell whether a membership change is in progress: no majority of the members of epoch 3 answered; try again",
   });
 });

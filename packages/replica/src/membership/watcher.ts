@@ -98,8 +98,14 @@ export class Watcher {
     // Members lose patience one after the other, so that usually only one takes over.
     const patienceMs = watchMs * (silentPeriods + rank);
     if (clock.now() - this.#heard.atMs < patienceMs) return;
-    narrate(`takes over the change of epoch ${joint.configuration.epoch}: its coordinator is silent`);
+    narrate(
+      `taking over the membership change of epoch ${joint.configuration.epoch}: its coordinator is not responding`,
+    );
     const result = await reconfigurations.resume(joint, false);
-    narrate(result.kind === "done" ? "finished the change" : `ended the change: ${endInWords(result)}`);
+    narrate(
+      result.kind === "done"
+        ? "finished the membership change after taking it over"
+        : `takeover ended: ${endInWords(result)}`,
+    );
   }
 }

@@ -22,7 +22,7 @@ export function createMemoryDisk(): MemoryDisk {
  * on it before rejects from then on, like a process that was killed.
  */
 export function createMemoryStore(disk: MemoryDisk): AcceptorStore {
-  if (!(disk instanceof Disk)) throw new TypeError("a memory store needs a disk of createMemoryDisk()");
+  if (!(disk instanceof Disk)) throw new TypeError("disk must be a value returned by createMemoryDisk()");
   return new MemoryStore(disk);
 }
 
@@ -84,7 +84,7 @@ class MemoryStore implements AcceptorStore {
   }
 
   async open(): Promise<StoreHead> {
-    if (this.#state !== "new") throw new Error("the store was opened before: create a new one on its disk");
+    if (this.#state !== "new") throw new Error("a store can be opened only once; create a new store on the same disk");
     this.#state = "open";
     const disk = this.#disk;
     disk.owner = this;
@@ -161,8 +161,9 @@ class MemoryStore implements AcceptorStore {
 
   #use(): Disk {
     if (this.#state === "new") throw new Error("the store is not open yet: await open() first");
-    if (this.#state === "closed") throw new Error("the store is closed: create a new one on its disk");
-    if (this.#disk.owner !== this) throw new Error("another store was opened on this disk and took it over");
+    if (this.#state === "closed") throw new Error("the store is closed; create a new store on the same disk");
+    if (this.#disk.owner !== this)
+      throw new Error("this store is no longer usable because another store was opened on its disk");
     return this.#disk;
   }
 }
@@ -174,10 +175,10 @@ function copyOf({ promised, accepted, value }: Register): Register {
 
 function wellFormed(key: string): string {
   if (key.isWellFormed()) return key;
-  throw new TypeError(`${JSON.stringify(key)} has an unpaired surrogate; keys are well-formed Unicode text`);
+  throw new TypeError(`key must be well-formed Unicode, but ${JSON.stringify(key)} has an unpaired surrogate`);
 }
 
 function assertCount(name: string, value: number, min: number): void {
   if (Number.isSafeInteger(value) && value >= min) return;
-  throw new RangeError(`${name} is ${value}; it must be an integer of at least ${min}`);
+  throw new RangeError(`${name} must be an integer of at least ${min}, got ${value}`);
 }

@@ -44,7 +44,7 @@ describe("a bounded change", () => {
   it("keeps what is there where more would be written, and says how much and what the limit is", () => {
     const result = run(fresh, holding(3, 1), 5);
     expect(result.changed).toBe(false);
-    expect(() => answerOf(result)).toThrow(/has 6 bytes, the limit is 4/);
+    expect(() => answerOf(result)).toThrow(/at most 4 bytes, got 6/);
   });
 
   it("keeps what is there where it throws", () => {
@@ -56,7 +56,7 @@ describe("a bounded change", () => {
     };
     const result = run(broken, holding(3, 1), 5);
     expect(result.changed).toBe(false);
-    expect(() => answerOf(result)).toThrow(/the change threw, and changed nothing: broken/);
+    expect(() => answerOf(result)).toThrow(/nothing was changed: broken/);
   });
 
   it("copies what it is shown: the round after it goes on from these very bytes (R15)", () => {
@@ -76,7 +76,7 @@ describe("a bounded change", () => {
     const doubtOf = ({ steps }: ReturnType<typeof run>) => (steps[0]?.kind === "answer" ? steps[0].doubt : undefined);
     // The second attempt finds a rival's value, for which the result is too large, and is lost as well.
     const second = run({ ...fresh, doubt: doubtOf(first) }, holding(3, 8), 9, first.lastNumber);
-    expect(() => answerOf(second)).toThrow(/limit/);
+    expect(() => answerOf(second)).toThrow(/at most 4 bytes/);
     // The third attempt finds that the first was chosen after all.
     const third = run({ ...fresh, doubt: doubtOf(second) }, first.envelope, 12, second.lastNumber);
     expect(answerOf(third)).toMatchObject({ output: 4, version: 2 });

@@ -77,7 +77,7 @@ class Shown implements Current {
 }
 
 export const outdatedDetail =
-  "the cluster uses the formats of an older release, which have no transactions, no alarms and no versions of machines; run quorate upgrade";
+  "the cluster's format level does not support transactions, alarms or machine versions; run quorate upgrade";
 
 /** The answer for the caller; throws an {@link OperationError} if the change failed or exceeded a limit. */
 export function unbounded<Output>(applied: Applied<Bounded<Output>>, payloadBytesMax: number): Applied<Output> {
@@ -86,18 +86,18 @@ export function unbounded<Output>(applied: Applied<Bounded<Output>>, payloadByte
     case "output":
       return { ...applied, output: output.output };
     case "too-large": {
-      const detail = `the value has ${output.bytes} bytes, the limit is ${payloadBytesMax}`;
+      const detail = `value must be at most ${payloadBytesMax} bytes, got ${output.bytes}`;
       throw new OperationError("VALUE_TOO_LARGE", "not-applied", detail);
     }
     case "no-space": {
-      const detail = "the disks of the members are full: the cluster takes no more data, but answers reads and deletes";
+      const detail = "the members' disks are full: the cluster rejects new data but still serves reads and deletes";
       throw new OperationError("NOSPACE", "not-applied", detail);
     }
     case "outdated":
       throw new OperationError("MEMBER_OUTDATED", "not-applied", outdatedDetail);
     case "threw": {
       const { error } = output;
-      const detail = `the change threw, and changed nothing: ${error instanceof Error ? error.message : String(error)}`;
+      const detail = `the change function threw, so nothing was changed: ${error instanceof Error ? error.message : String(error)}`;
       throw new OperationError("INTERNAL", "not-applied", detail);
     }
   }

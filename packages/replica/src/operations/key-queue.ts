@@ -88,9 +88,9 @@ export function queueOf(key: string, operations: Operation[], batches: Batch[]):
 export const readTravel: Travel = {
   encode: () => undefined,
   decode: (output, revision, version, tag) => {
-    assert(output.kind === "output", "a read is answered with what is there");
+    assert(output.kind === "output", "a forwarded read must return an output");
     if (output.output === undefined) return undefined;
-    assert(revision !== undefined, "what is there has a revision");
+    assert(revision !== undefined, "an existing value must have a revision");
     return { payload: output.output, revision, version, tag } satisfies Current;
   },
 };

@@ -319,7 +319,10 @@ export class KeyRounds {
     if (!own.steps.some(({ kind }) => kind === "unknown")) return;
     const lost = new Set(operations.filter((_, index) => own.steps[index]?.kind === "unknown"));
     for (const operation of withdraw(queue, (operation) => lost.has(operation)))
-      this.#options.settlement.giveUp(operation, "the register no longer tells whether it was applied");
+      this.#options.settlement.giveUp(
+        operation,
+        "later writes removed the record of this operation, so its outcome is unknown",
+      );
   }
 
   /**

@@ -112,7 +112,7 @@ export class Proposer {
     const { pendingOperationsMax } = this.#options.limits;
     const pending = Math.max(this.pending, elsewhere);
     if (pending < pendingOperationsMax) return undefined;
-    const detail = `${pending} operations are waiting, the limit is ${pendingOperationsMax}; try again`;
+    const detail = `too many pending operations (${pending}, limit ${pendingOperationsMax}); try again`;
     return new OperationError("OVERLOADED", "not-applied", detail);
   }
 
@@ -335,7 +335,7 @@ export class Proposer {
   #lateness(operation: Operation): OperationError {
     const late = givenUp(operation, "no quorum answered in time");
     if (operation.kind === "read" || this.#options.lacksRoom?.() !== true) return late;
-    const detail = `the disks of the members are full to the last byte: ${late.message}`;
+    const detail = `the members' disks are completely full: ${late.message}`;
     // NOSPACE only if it was surely not applied: users take it to mean that.
     return new OperationError(late.outcome === "not-applied" ? "NOSPACE" : late.reason, late.outcome, detail);
   }
@@ -347,7 +347,7 @@ export class Proposer {
     forgetErrands(queue);
     this.#settlement.decline(queue, () => true);
     const why = error instanceof Error ? error.message : String(error);
-    const message = `the register of this key cannot be used: ${why}`;
+    const message = `cannot process the stored value of this key: ${why}`;
     for (const operation of queue.operations)
       this.#settlement.settle(operation, new OperationError("INTERNAL", outcomeOf(operation), message));
   }

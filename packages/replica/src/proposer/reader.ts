@@ -49,7 +49,7 @@ export class Reader {
   async read(key: string, deadline: number, delays?: Delays): Promise<Current | undefined> {
     const { pendingMax, clock } = this.#options;
     if (this.#pending >= pendingMax) {
-      const detail = `${this.#pending} reads are waiting, the limit is ${pendingMax}; try again`;
+      const detail = `too many pending reads (${this.#pending}, limit ${pendingMax}); try again`;
       throw new OperationError("OVERLOADED", "not-applied", detail);
     }
     const startedAt = clock.now();
@@ -130,6 +130,6 @@ export function decoded(value: Uint8Array): Content {
     return decodeContent(value);
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    throw new OperationError("INTERNAL", "not-applied", `the register of this key cannot be used: ${why}`);
+    throw new OperationError("INTERNAL", "not-applied", `cannot process the stored value of this key: ${why}`);
   }
 }

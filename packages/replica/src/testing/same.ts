@@ -16,7 +16,7 @@ export function assertSame(actual: unknown, expected: unknown, place: string): v
       assertSame(actual[key], expected[key], `${place}.${key}`);
     }
   } else {
-    throw new Error(`${place} is ${JSON.stringify(actual)}, not ${JSON.stringify(expected)}`);
+    throw new Error(`expected ${place} to be ${JSON.stringify(expected)}, got ${JSON.stringify(actual)}`);
   }
 }
 

@@ -48,7 +48,10 @@ export async function pagesOf(
     const page = await store.list(entries.at(-1)?.[0], entriesMax, bytesMax);
     entries.push(...page.entries);
     if (page.last || entries.length >= count) return { entries };
-    if (page.entries.length === 0) throw new Error(`an empty page after ${entries.length} entries is not the last`);
+    if (page.entries.length === 0)
+      throw new Error(
+        `the store returned an empty page after ${entries.length} entries without marking it as the last`,
+      );
   }
 }
 

@@ -28,13 +28,13 @@ export function checked<Output>(
   let bytes = 0;
   for (const [key, payload] of resolution.writes) {
     const length = (payload?.length ?? 0) + 3 * (resolution.tags?.get(key)?.length ?? 0);
-    if (length > payloadBytesMax) throw tooLarge("a value of the transaction has", length, payloadBytesMax);
+    if (length > payloadBytesMax) throw tooLarge("each value in a transaction", length, payloadBytesMax);
     bytes += writeBytes + 3 * key.length + length;
   }
-  if (bytes > together) throw tooLarge("all writes of the transaction together have", bytes, together);
+  if (bytes > together) throw tooLarge("the total size of a transaction's writes", bytes, together);
   const isGrowing = [...resolution.writes.values()].some((payload) => payload !== undefined);
   if (!isGrowing || bounds.hasRoom()) return resolution;
-  const detail = "the disks of the members are full: the cluster takes no more data, but answers reads and deletes";
+  const detail = "the members' disks are full: the cluster rejects new data but still serves reads and deletes";
   throw new OperationError("NOSPACE", "not-applied", detail);
 }
 
@@ -42,11 +42,15 @@ export function checked<Output>(
 export function checkKeys({ writes }: Resolution<unknown>, keys: readonly string[]): void {
   for (const key of writes.keys()) {
     if (keys.includes(key)) continue;
-    const detail = `the transaction writes ${JSON.stringify(key)}, which is none of its keys`;
+    const detail = `the transaction writes ${JSON.stringify(key)}, which is not one of its declared keys`;
     throw new OperationError("INVALID_ARGUMENT", "not-applied", detail);
   }
 }
 
 function tooLarge(what: string, bytes: number, bytesMax: number): OperationError {
-  return new OperationError("VALUE_TOO_LARGE", "not-applied", `${what} ${bytes} bytes, the limit is ${bytesMax}`);
+  return new OperationError(
+    "VALUE_TOO_LARGE",
+    "not-applied",
+    `${what} must be at most ${bytesMax} bytes, got ${bytes}`,
+  );
 }

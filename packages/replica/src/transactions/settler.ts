@@ -111,7 +111,7 @@ export class Settler {
       deadline,
       end().catch(() => undefined),
       () => {
-        const detail = `the transaction that holds ${JSON.stringify(key)} did not end in time; it is safe to try again`;
+        const detail = `timed out waiting for the transaction that has locked ${JSON.stringify(key)}; it is safe to try again`;
         return new OperationError("NO_QUORUM", "not-applied", detail);
       },
     );

@@ -223,11 +223,11 @@ export class Transactions {
 function contended(keys: readonly string[]): OperationError {
   const shown = keys.slice(0, 3).map((key) => JSON.stringify(key));
   const names = keys.length > shown.length ? [...shown, "…"] : shown;
-  const detail = `other transactions changed ${names.join(", ")} all the time; it is safe to try again`;
+  const detail = `the transaction kept conflicting with other transactions on ${names.join(", ")}; it is safe to try again`;
   return new OperationError("OVERLOADED", "not-applied", detail);
 }
 
 function tooLate(): OperationError {
-  const detail = "the transaction was not worked out in time; nothing was changed";
+  const detail = "the transaction function did not finish before the deadline; nothing was changed";
   return new OperationError("NO_QUORUM", "not-applied", detail);
 }

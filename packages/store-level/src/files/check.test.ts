@@ -49,7 +49,7 @@ describe("the logs of a store", () => {
     const { directory, log, records } = await storeWithLog();
     const older = writeLog(records.slice(0, 12)).bytes;
     await split(log, older.subarray(0, older.length - 1), writeLog(records.slice(12)).bytes);
-    expect((await storeErrorOf(storeOn(directory).open())).message).toContain("its end is missing");
+    expect((await storeErrorOf(storeOn(directory).open())).message).toContain("the file is truncated");
   });
 
   it("may end torn before one that was never used, which two crashes leave", async () => {
@@ -65,10 +65,10 @@ describe("the logs of a store", () => {
     const manifest = join(directory, name);
     const lastSequence = Buffer.of(4, 100);
     await writeFile(manifest, writeLog([...readLogFile(name, await readFile(manifest)).records, lastSequence]).bytes);
-    expect((await storeErrorOf(storeOn(directory).open())).message).toContain("its end is missing");
+    expect((await storeErrorOf(storeOn(directory).open())).message).toContain("the file is truncated");
     // LevelDB counts batches that failed, too: here one of as many operations as are missing.
     noteUnwritten(directory, 100 - (1 + 2 * batches) - 1);
-    expect((await storeErrorOf(storeOn(directory).open())).message).toContain("its end is missing");
+    expect((await storeErrorOf(storeOn(directory).open())).message).toContain("the file is truncated");
     noteUnwritten(directory, 100 - (1 + 2 * batches));
     expect((await storeOn(directory).open()).sequence).toBe(batches);
     expect((await readdir(directory)).filter((each) => each.startsWith("UNWRITTEN"))).toEqual([]);

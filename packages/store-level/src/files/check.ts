@@ -34,7 +34,8 @@ export async function checkDatabaseFiles(
 
 async function readCurrent(directory: string): Promise<string> {
   const current = (await read(directory, "CURRENT")).toString("latin1");
-  if (!/^MANIFEST-\d{6,}\n$/.test(current)) throw new FileDamage("CURRENT", "it does not name a manifest");
+  if (!/^MANIFEST-\d{6,}\n$/.test(current))
+    throw new FileDamage("CURRENT", "it does not contain the name of a manifest file");
   return current.trimEnd();
 }
 
@@ -52,7 +53,7 @@ async function checkTables(
     tables.push(file);
     if (whole.has(file)) continue;
     const bytes = await read(directory, file);
-    if (bytes.length !== size) throw new FileDamage(file, `it has ${bytes.length} bytes and should have ${size}`);
+    if (bytes.length !== size) throw new FileDamage(file, `expected ${size} bytes, found ${bytes.length}`);
     checkTable(file, bytes);
   }
   return tables;
@@ -75,12 +76,13 @@ async function checkLogs(directory: string, manifest: Manifest, names: readonly 
     const content = readLogFile(file, await read(directory, file));
     const isUnused = content.records.length === 0 && content.tornAt === undefined;
     // A log is begun only after everything in the one before it was synced; an unused one, also at a restart.
-    if (previous?.content.tornAt !== undefined && !isUnused) throw new FileDamage(previous.file, "its end is missing");
+    if (previous?.content.tornAt !== undefined && !isUnused)
+      throw new FileDamage(previous.file, "the file is truncated");
     expected = checkBatches({ file, content }, expected, manifest);
     if (!isUnused) previous = { file, content };
   }
   if (expected !== undefined && expected + unwrittenIn(names) <= manifest.lastSequence) {
-    throw new FileDamage(previous?.file ?? "", "its end is missing");
+    throw new FileDamage(previous?.file ?? "", "the file is truncated");
   }
 }
 
@@ -88,10 +90,10 @@ async function checkLogs(directory: string, manifest: Manifest, names: readonly 
 function checkBatches({ file, content }: Log, start: number | undefined, manifest: Manifest): number | undefined {
   let expected = start;
   for (const record of content.records) {
-    if (record.length < batchHeaderBytes) throw new FileDamage(file, "a batch is too short");
+    if (record.length < batchHeaderBytes) throw new FileDamage(file, "a write batch is too short");
     const sequence = Number(record.readBigUInt64LE(0));
     const follows = expected === undefined ? sequence <= manifest.lastSequence + 1 : sequence === expected;
-    if (!follows) throw new FileDamage(file, `batches are missing before LevelDB's number ${sequence}`);
+    if (!follows) throw new FileDamage(file, `write batches are missing before LevelDB sequence number ${sequence}`);
     expected = sequence + record.readUInt32LE(8);
   }
   return expected;
@@ -101,7 +103,7 @@ async function read(directory: string, file: string): Promise<Buffer> {
   try {
     return await readFile(join(directory, file));
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") throw new FileDamage(file, "it is missing");
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") throw new FileDamage(file, "the file is missing");
     throw error;
   }
 }

@@ -84,8 +84,8 @@ describe("a log file", () => {
 
   it("in which a part of a record is missing is refused", () => {
     const withoutStart = bytes.subarray(blockBytes);
-    expect(() => readLogFile("log", withoutStart)).toThrow("a part of a record is missing at byte 0");
+    expect(() => readLogFile("log", withoutStart)).toThrow("a record fragment is missing at byte 0");
     const withoutEnd = Buffer.concat([bytes.subarray(0, blockBytes), writeLog([Buffer.alloc(9)]).bytes]);
-    expect(() => readLogFile("log", withoutEnd)).toThrow(`a part of a record is missing at byte ${blockBytes}`);
+    expect(() => readLogFile("log", withoutEnd)).toThrow(`a record fragment is missing at byte ${blockBytes}`);
   });
 });

@@ -40,12 +40,12 @@ export function readLogFile(file: string, bytes: Buffer): LogContent {
     if (fragment === undefined) {
       const next = findNextStart(bytes, at);
       if (next !== undefined) {
-        throw new FileDamage(file, `a damaged record at byte ${at} has a sound one behind it, at byte ${next}`);
+        throw new FileDamage(file, `a damaged record at byte ${at} is followed by a valid one at byte ${next}`);
       }
       return { records, tornAt: open === undefined ? at : openedAt };
     }
     const starts = fragment.type === full || fragment.type === first;
-    if (starts !== (open === undefined)) throw new FileDamage(file, `a part of a record is missing at byte ${at}`);
+    if (starts !== (open === undefined)) throw new FileDamage(file, `a record fragment is missing at byte ${at}`);
     if (starts) openedAt = at;
     const parts: Buffer[] = [...(open ?? []), fragment.payload];
     const ends = fragment.type === full || fragment.type === last;

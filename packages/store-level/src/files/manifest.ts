@@ -27,7 +27,7 @@ export function readManifest(file: string, bytes: Buffer): Manifest {
     try {
       applyEdit(draft, new ByteReader(record));
     } catch (error) {
-      if (error instanceof DecodeError) throw new FileDamage(file, `an entry does not decode: ${error.message}`);
+      if (error instanceof DecodeError) throw new FileDamage(file, `cannot decode a manifest entry: ${error.message}`);
       throw error;
     }
   }
@@ -43,7 +43,7 @@ function applyEdit(draft: Draft, reader: ByteReader): void {
     switch (tag) {
       case 1: {
         const name = reader.run().toString("latin1");
-        if (name !== comparator) throw new ForeignDatabase(`its keys are ordered by ${JSON.stringify(name)}`);
+        if (name !== comparator) throw new ForeignDatabase(`it uses the key comparator ${JSON.stringify(name)}`);
         break;
       }
       case 2:
@@ -68,7 +68,7 @@ function applyEdit(draft: Draft, reader: ByteReader): void {
         applyNewTable(draft, reader);
         break;
       default:
-        throw new DecodeError(`tag ${tag} is unknown`);
+        throw new DecodeError(`unknown tag ${tag}`);
     }
   }
 }

@@ -26,7 +26,7 @@ export function* checkTableInSteps(file: string, bytes: Buffer): Generator<void>
   try {
     yield* checkBlocks(file, bytes);
   } catch (error) {
-    if (error instanceof DecodeError) throw new FileDamage(file, `its index does not decode: ${error.message}`);
+    if (error instanceof DecodeError) throw new FileDamage(file, `cannot decode the table index: ${error.message}`);
     throw error;
   }
 }
@@ -55,18 +55,18 @@ function* checkBlocks(file: string, bytes: Buffer): Generator<void> {
   }
   checkBlock(file, bytes, metaIndex);
   if (endOf(metaIndex) !== index.offset || endOf(index) !== footerAt) {
-    throw new FileDamage(file, "its blocks do not fill it");
+    throw new FileDamage(file, "its blocks do not add up to the file size");
   }
 }
 
 function checkBlock(file: string, bytes: Buffer, { offset, size }: Handle): void {
   const end = offset + size;
   if (size < 0 || end + trailerBytes > bytes.length - footerBytes) {
-    throw new FileDamage(file, `a block at byte ${offset} reaches beyond the file`);
+    throw new FileDamage(file, `the block at byte ${offset} extends past the end of the file`);
   }
   // The checksum covers the block and the type byte behind it.
   if (unmask(bytes.readUInt32LE(end + 1)) !== crc32c(bytes, offset, end + 1)) {
-    throw new FileDamage(file, `the block at byte ${offset} has a wrong checksum`);
+    throw new FileDamage(file, `checksum mismatch in the block at byte ${offset}`);
   }
 }
 
@@ -74,7 +74,7 @@ function checkBlock(file: string, bytes: Buffer, { offset, size }: Handle): void
 function* readIndex(bytes: Buffer, { offset, size }: Handle): Generator<Handle> {
   const compression = bytes[offset + size];
   if (compression !== 0) throw new ForeignDatabase("its tables are compressed");
-  if (size < 4) throw new DecodeError("it is too short");
+  if (size < 4) throw new DecodeError("the index block is too short");
   const restarts = bytes.readUInt32LE(offset + size - 4);
   const entries = new ByteReader(bytes, offset, offset + size - 4 * (restarts + 1));
   while (entries.remaining > 0) {

@@ -23,14 +23,15 @@ export class ByteReader {
 
   byte(): number {
     const byte = this.#at < this.#end ? this.#bytes[this.#at] : undefined;
-    if (byte === undefined) throw new DecodeError("1 bytes are needed, 0 are left");
+    if (byte === undefined) throw new DecodeError("unexpected end of data: expected 1 byte, found 0");
     this.#at++;
     return byte;
   }
 
   /** The next `length` bytes, sharing memory with the source. */
   take(length: number): Buffer {
-    if (length > this.remaining) throw new DecodeError(`${length} bytes are needed, ${this.remaining} are left`);
+    if (length > this.remaining)
+      throw new DecodeError(`unexpected end of data: expected ${length} bytes, found ${this.remaining}`);
     const start = this.#at;
     this.#at += length;
     return this.#bytes.subarray(start, this.#at);
@@ -44,7 +45,7 @@ export class ByteReader {
   /** A little-endian base-128 integer up to 2^53 - 1. */
   varint(): number {
     const value = readVarint(this.#bytes, this.#at, this.#end);
-    if (value < 0) throw new DecodeError("a number is cut short, above 2^53 - 1 or not in its shortest form");
+    if (value < 0) throw new DecodeError("a varint is truncated, above 2^53 - 1 or not in its shortest form");
     this.#at += varintLength(value);
     return value;
   }
@@ -55,6 +56,6 @@ export class ByteReader {
   }
 
   end(): void {
-    if (this.remaining > 0) throw new DecodeError(`${this.remaining} bytes are left over`);
+    if (this.remaining > 0) throw new DecodeError(`${this.remaining} unexpected trailing bytes`);
   }
 }

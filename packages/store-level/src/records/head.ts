@@ -106,16 +106,16 @@ async function refuseUnformatted(database: Database, directory: string): Promise
   const kind = first[0];
   const isOurs = kind === kinds.ring || kind === kinds.meta || kind === kinds.register;
   const problem: StoreProblem = isOurs
-    ? { code: "INCOMPLETE", what: "The format record is missing, though there are others", item: "the format record" }
-    : { code: "FOREIGN", what: "The directory holds another program's database" };
+    ? { code: "INCOMPLETE", what: "The format record is missing, but other records exist", item: "the format record" }
+    : { code: "FOREIGN", what: "The directory contains another program's database" };
   throw new StoreError(directory, problem);
 }
 
 async function refuseWithoutRing(database: Database, directory: string): Promise<void> {
   const [stray] = await database.keys({ gt: formatKey, limit: 1 }).all();
   if (stray === undefined) return;
-  const what = "The records of the last batches are missing, though there are registers or meta records";
-  throw new StoreError(directory, { code: "INCOMPLETE", what, item: "the ring of sequence numbers" });
+  const what = "The records of the latest write batches are missing, but data or metadata records exist";
+  throw new StoreError(directory, { code: "INCOMPLETE", what, item: "the batch sequence records" });
 }
 
 /** The last batch, after a check that none of the last {@link ringSize} was dropped; undefined before the first. */
@@ -124,7 +124,7 @@ async function readRing(database: Database, directory: string, codec: RecordCode
   const ring = entries.map(([key, value]) =>
     decoded(
       directory,
-      () => `ring record ${key[1]}`,
+      () => `batch sequence record ${key[1]}`,
       () => codec.decodeRing(key, value),
     ),
   );
@@ -133,8 +133,8 @@ async function readRing(database: Database, directory: string, codec: RecordCode
   const present = new Set(ring.map(({ sequence }) => sequence));
   for (let sequence = Math.max(1, last.sequence - ringSize + 1); sequence < last.sequence; sequence++) {
     if (!present.has(sequence)) {
-      const what = `Batch ${sequence} is missing, though batch ${last.sequence} is there`;
-      throw new StoreError(directory, { code: "CORRUPT", what, item: "the ring of sequence numbers" });
+      const what = `Write batch ${sequence} is missing, but the later batch ${last.sequence} exists`;
+      throw new StoreError(directory, { code: "CORRUPT", what, item: "the batch sequence records" });
     }
   }
   return last;

@@ -100,9 +100,7 @@ describe("the other records", () => {
     expect(record[0]).toBe(2);
     expect(encodeFormat({ ...format, level: 1 })[0]).toBe(1);
     const later = encodeFormat({ ...format, level: newestLevel + 1 });
-    expect(() => decodeFormat(later)).toThrow(
-      `formats of level ${newestLevel + 1}, and this release knows up to level`,
-    );
+    expect(() => decodeFormat(later)).toThrow(`format level ${newestLevel + 1}, but this release supports`);
   });
 
   it("encodes keys as UTF-8 behind their kind, and refuses text that has no UTF-8 form", () => {

@@ -61,7 +61,7 @@ export function ringKey(sequence: number): Buffer {
 /** The LevelDB key of a register or a meta record. Throws a TypeError for text that has no UTF-8 form. */
 export function textKey(kind: number, text: string): Buffer {
   if (!text.isWellFormed()) {
-    throw new TypeError(`${JSON.stringify(text)} has an unpaired surrogate; keys are well-formed Unicode text`);
+    throw new TypeError(`key must be well-formed Unicode, but ${JSON.stringify(text)} has an unpaired surrogate`);
   }
   const key = Buffer.allocUnsafe(1 + Buffer.byteLength(text));
   key[0] = kind;
@@ -103,13 +103,13 @@ export function decodeFormat(record: Buffer): FormatRecord {
   const isLeveled = record[0] === leveledVersion;
   const reader = unseal(record, crc32(formatKey), isLeveled ? leveledVersion : version);
   const state = reader.byte();
-  if (state > 1) throw new DecodeError(`the state is ${state}`);
+  if (state > 1) throw new DecodeError(`invalid state byte ${state}`);
   const binding = Buffer.from(reader.take(bindingBytes));
   const level = isLeveled ? reader.varint() : 1;
   reader.end();
   if (level > newestLevel) {
     throw new UnknownVersion(
-      `the store has formats of level ${level}, and this release knows up to level ${newestLevel}`,
+      `the store uses format level ${level}, but this release supports levels up to ${newestLevel}`,
     );
   }
   return { binding, erasing: state === 1, level };
@@ -165,7 +165,7 @@ export class RecordCodec {
   decodeRegister(name: string, record: Buffer): Register {
     const reader = unseal(record, crc32(name, this.#registerSeed));
     const flags = reader.byte();
-    if (flags > (hasValue | sameProposer)) throw new DecodeError(`the flags are ${flags}`);
+    if (flags > (hasValue | sameProposer)) throw new DecodeError(`invalid flags ${flags}`);
     const promised = readBallot(reader, undefined);
     const accepted = readBallot(reader, (flags & sameProposer) === 0 ? undefined : promised);
     const value = (flags & hasValue) === 0 ? undefined : plain(reader.rest());
@@ -211,10 +211,10 @@ function seal(key: Buffer, record: Buffer, seed: number): Buffer {
 /** Checks a record, from the checksum of its key on, and returns a reader of its content, behind the version. */
 function unseal(record: Buffer, keyChecksum: number, known: number = version): ByteReader {
   const contentBytes = record.length - checksumBytes;
-  if (contentBytes < 1) throw new DecodeError(`it has ${record.length} bytes`);
+  if (contentBytes < 1) throw new DecodeError(`the record is too short (${record.length} bytes)`);
   const checksum = crc32(record.subarray(0, contentBytes), keyChecksum);
-  if (checksum !== record.readUInt32LE(contentBytes)) throw new DecodeError("its checksum is wrong");
-  if (record[0] !== known) throw new UnknownVersion(`its format version is ${record[0]}, and ${known} is known`);
+  if (checksum !== record.readUInt32LE(contentBytes)) throw new DecodeError("checksum mismatch");
+  if (record[0] !== known) throw new UnknownVersion(`expected format version ${known}, found ${record[0]}`);
   return new ByteReader(record, 1, contentBytes);
 }
 

@@ -8,7 +8,7 @@ import { RecordCodec, decodeFormat, formatKey, kinds, textOf } from "./record.ts
 export async function salvageHead(database: Database, directory: string): Promise<OpenedStore> {
   const record = await database.get(formatKey);
   if (record === undefined) {
-    const what = "The format record is lost, and nothing can be read without it";
+    const what = "The format record is missing, and the store cannot be read without it";
     throw new StoreError(directory, { code: "CORRUPT", what, item: "the format record" });
   }
   const { binding, level } = decoded(

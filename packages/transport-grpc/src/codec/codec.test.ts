@@ -139,7 +139,7 @@ describe("a frame of a later version", () => {
     const frame = frameWith(sampleMessages);
     const bytes = Buffer.concat([encodeFrame(frame), later(77, 0), later(78, 1), later(79, 0)]);
     expect(decodeFrame(bytes)).toStrictEqual({ ...frame, unread: [77, 79] });
-    expect(() => decodeFrame(later(1.5, 0))).toThrow("whole number");
+    expect(() => decodeFrame(later(1.5, 0))).toThrow("must be an integer");
     expect(() => decodeFrame(Buffer.concat(Array.from({ length: 65_537 }, () => later(1, 0))))).toThrow("65536");
   });
 });
@@ -147,8 +147,8 @@ describe("a frame of a later version", () => {
 describe("a frame of a broken sender", () => {
   const link = { configuration: { epoch: 1, id: "i", stable: { members: [member] } }, ballot };
   const configuration = (own: object) => around({ install: { ...link, configuration: { epoch: 1, id: "i", ...own } } });
-  const whole = "whole number";
-  const limits = "beyond the limits";
+  const whole = "must be an integer";
+  const limits = "out of range";
   const cases: readonly (readonly [fault: string, bytes: Buffer, message: string])[] = [
     ["a fractional epoch", bytesOf({ epoch: 1.5 }), whole],
     ["a negative durable batch", bytesOf({ durable: -1 }), whole],
@@ -158,23 +158,31 @@ describe("a frame of a broken sender", () => {
     ["two bodies of a later version", Buffer.of(0x5a, 8, 0xba, 0x06, 1, 1, 0xba, 0x06, 1, 1), "two bodies"],
     ["a prepare without a ballot", around({ prepare: { key: "k" } }), "no ballot"],
     ["a collection without a ballot", around({ collect: { key: "k" } }), "no ballot"],
-    ["an accept without a ballot", around({ accept: { keys: ["k"] } }), "a run of 1 rows has a column of 0"],
-    ["a read's answer without a ballot", around({ observed: { epochs: [1] } }), "a run of 1 rows has a column of 0"],
-    ["a confirmation without a ballot", around({ confirm: { keys: ["k"] } }), "a run of 1 rows has a column of 0"],
+    ["an accept without a ballot", around({ accept: { keys: ["k"] } }), "1 rows, got 0"],
+    ["a read's answer without a ballot", around({ observed: { epochs: [1] } }), "1 rows, got 0"],
+    ["a confirmation without a ballot", around({ confirm: { keys: ["k"] } }), "1 rows, got 0"],
     ["more acceptances than anybody asked for", around({ accepted: { count: 2 ** 31 } }), "at most 65536"],
     ["more confirmations than anybody asked for", around({ confirmed: 2 ** 31 }), "at most 65536"],
     ["two bodies", Buffer.of(0x5a, 6, 0x98, 0x02, 1, 0x98, 0x02, 1), "two bodies"],
     ["a counter above 2^52", around({ conflict: { ...ballot, counter: 2 ** 52 + 1 } }), limits],
     ["a fractional counter", around({ conflict: { ...ballot, counter: 0.5 } }), limits],
-    ["a process that is not in the table", around({ conflict: { ...ballot, proposer: 2 } }), "process 2 of the 1"],
-    ["a value without an accepted ballot", around({ observed: { ...absent, values: [Buffer.of(1)] } }), "together"],
-    ["an accepted ballot without a value", around({ observed }), "together"],
+    [
+      "a process that is not in the table",
+      around({ conflict: { ...ballot, proposer: 2 } }),
+      "process 2, but its frame lists only 1",
+    ],
+    [
+      "a value without an accepted ballot",
+      around({ observed: { ...absent, values: [Buffer.of(1)] } }),
+      "both be present",
+    ],
+    ["an accepted ballot without a value", around({ observed }), "both be present"],
     ["a promise without a floor", around({ promised: { accepted: {} } }), "no floor"],
-    ["a refusal without a reason", around({ refused: {} }), "unknown reason"],
-    ["a refusal with an unknown reason", around({ refused: { why: 99 as 1 } }), "unknown reason"],
+    ["a refusal without a reason", around({ refused: {} }), "unknown rejection reason"],
+    ["a refusal with an unknown reason", around({ refused: { why: 99 as 1 } }), "unknown rejection reason"],
     ["an unknown phase", around({ announce: { phase: 99 as 1 } }), "unknown phase"],
     ["a progress without a phase", around({ announce: {} }), "unknown phase"],
-    ["an unknown stage", around({ probed: { stage: 99 as 1 } }), "unknown stage"],
+    ["an unknown stage", around({ probed: { stage: 99 as 1 } }), "unknown store stage"],
     ["a link without a configuration", around({ install: { ballot } }), "no configuration"],
     ["a link without a ballot", around({ install: { ...link, ballot: null } }), "no ballot"],
     ["a configuration of no kind", configuration({}), "no member set"],
@@ -182,7 +190,7 @@ describe("a frame of a broken sender", () => {
     [
       "a configuration with a store twice",
       configuration({ stable: { members: [member, { ...member, name: "n2" }] } }),
-      "two members have the store s1",
+      "two members have the same store: s1",
     ],
     ["a configuration without a parent", configuration({ epoch: 2, stable: { members: [member] } }), "no parent"],
     ["bytes that are no frame", Buffer.of(0xff, 0x01), "wire type 7"],

@@ -73,7 +73,8 @@ export function writeColumns(
 ): void {
   for (const [index, key] of keys.entries()) {
     const ballot = ballots[index];
-    if (ballot === undefined) throw new RangeError(`copies of ${keys.length} keys have ${ballots.length} ballots`);
+    if (ballot === undefined)
+      throw new RangeError(`expected one ballot for each of ${keys.length} copied keys, got ${ballots.length}`);
     writer.text(1, key);
     writer.varint(2, ballot.epoch);
     writer.varint(3, ballot.counter);
@@ -130,7 +131,7 @@ export function readPage(reader: WireReader, processes: Processes): ScanPage {
   }
   reader.leave(outer);
   const { keys, ballots, values } = columns;
-  if (isDigest && values.length > 0) throw new DecodeError("a digest has values");
+  if (isDigest && values.length > 0) throw new DecodeError("a digest must not contain values");
   if (!isDigest) checkLength(values, keys);
   return { keys, ballots, values: isDigest ? undefined : values, end, total, ...(sum === 0 ? {} : { sum }) };
 }
@@ -195,10 +196,10 @@ function ballotOf(
     const ballot = { epoch, counter, proposer: proposer as ProposerId };
     if (isBallot(ballot)) return ballot;
   }
-  throw new DecodeError(`a copy has the ballot ${epoch}.${counter} of process ${position}, which is beyond the limits`);
+  throw new DecodeError(`the copied ballot ${epoch}.${counter} of process ${position} is out of range`);
 }
 
 function checkLength(column: readonly unknown[], keys: readonly string[]): void {
   if (column.length === keys.length) return;
-  throw new DecodeError(`copies of ${keys.length} keys have a column of ${column.length}`);
+  throw new DecodeError(`expected one column entry for each of ${keys.length} copied keys, got ${column.length}`);
 }

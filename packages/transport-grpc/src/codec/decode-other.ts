@@ -82,13 +82,13 @@ function answerFrom(message: wire.PeerMessageReceived, processes: Processes): An
     case "refused":
       return refusalFrom(there(message.refused, "refused"), processes);
     default:
-      throw new Error(`a message has the body ${message.body} in another form than it is written in`);
+      throw new Error(`the message body ${message.body} has an unexpected encoding`);
   }
 }
 
 function progressFrom(received: wire.AnnouncementReceived): Progress {
   const { phase, target } = received;
-  if (!isPhase(phase)) throw new Error(`an announcement has the unknown phase ${phase}`);
+  if (!isPhase(phase)) throw new Error(`unknown phase ${phase} in a progress announcement`);
   return {
     phase,
     epoch: count(received.epoch, "epoch"),
@@ -130,7 +130,7 @@ function probeAnswerFrom({ node, store, stage, cluster, version, level }: wire.P
       return { ...common, stage: "retired" };
     case "STAGE_UNSPECIFIED":
     default:
-      throw new Error(`a probed store has the unknown stage ${stage}`);
+      throw new Error(`unknown store stage ${stage} in a probe response`);
   }
 }
 
@@ -156,7 +156,7 @@ function refusalFrom({ why, links, epoch, detail }: wire.RefusedReceived, proces
       return { kind: "refused", why: "unknown-message", detail };
     case "WHY_UNSPECIFIED":
     default:
-      throw new Error(`a refusal has the unknown reason ${why}`);
+      throw new Error(`unknown rejection reason ${why}`);
   }
 }
 
@@ -196,11 +196,11 @@ function ballotFrom(received: wire.BallotReceived | null | undefined, processes:
   const { epoch, counter, proposer } = there(received, "ballot");
   const ballot = { epoch, counter, proposer: processAt(proposer, processes) };
   if (isBallot(ballot)) return ballot;
-  throw new Error(`a ballot has the epoch ${epoch} and the counter ${counter}, which is beyond the limits`);
+  throw new Error(`the ballot with epoch ${epoch} and counter ${counter} is out of range`);
 }
 
 /** A whole number that travelled as a double. */
 export function count(value: number | undefined, name: string): number {
   if (value !== undefined && Number.isSafeInteger(value) && value >= 0) return value;
-  throw new Error(`${name} is a whole number from 0 to 2^53 - 1, not ${value}`);
+  throw new Error(`${name} must be an integer from 0 to 2^53 - 1, got ${value}`);
 }

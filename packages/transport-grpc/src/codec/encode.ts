@@ -217,5 +217,5 @@ function ballotOf({ epoch, counter, proposer }: Ballot, processes: ProcessTable)
 
 function count(value: number): number {
   if (Number.isSafeInteger(value) && value >= 0) return value;
-  throw new Error(`a frame carries whole numbers from 0 to 2^53 - 1, not ${value}`);
+  throw new Error(`a number in a frame must be an integer from 0 to 2^53 - 1, got ${value}`);
 }

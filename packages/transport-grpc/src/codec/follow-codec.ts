@@ -56,6 +56,6 @@ function readTold(reader: WireReader, processes: Processes): Extract<AnswerBody,
   }
   reader.leave(outer);
   const { keys, ballots, values } = columns;
-  if (values.length > 0) throw new DecodeError("what a store tells has values");
+  if (values.length > 0) throw new DecodeError("a notification of accepted ballots must not contain values");
   return { kind: "told", number, after, upTo, keys, ballots };
 }

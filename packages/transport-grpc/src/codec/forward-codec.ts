@@ -127,12 +127,12 @@ function readAnswer(reader: WireReader): ForwardedAnswer {
     else reader.skip();
   }
   reader.leave(outer);
-  if (outputs.length > 1) throw new DecodeError("the answer of a forwarded operation is of several kinds");
+  if (outputs.length > 1) throw new DecodeError("the result of a forwarded operation must have only one output");
   const answer = { output: outputs[0] ?? { kind: "output", output: undefined }, revision, version } as const;
   return tag === undefined ? answer : { ...answer, tag };
 }
 
 function counted(value: number): number {
   if (Number.isSafeInteger(value) && value >= 0) return value;
-  throw new DecodeError(`a frame carries whole numbers from 0 to 2^53 - 1, not ${value}`);
+  throw new DecodeError(`a number in a frame must be an integer from 0 to 2^53 - 1, got ${value}`);
 }

@@ -26,5 +26,5 @@ export type Processes = readonly string[];
 export function processAt(position: number, processes: Processes): ProposerId {
   const process = processes[position];
   if (process !== undefined) return process as ProposerId;
-  throw new DecodeError(`a message names process ${position} of the ${processes.length - 1} its frame lists`);
+  throw new DecodeError(`a message refers to process ${position}, but its frame lists only ${processes.length - 1}`);
 }

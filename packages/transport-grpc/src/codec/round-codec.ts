@@ -38,7 +38,7 @@ export function writeBallot(writer: WireWriter, field: number, ballot: Ballot, p
 }
 
 function writeBallotFields(writer: WireWriter, ballot: Ballot, processes: ProcessTable): void {
-  if (!isBallot(ballot)) throw new RangeError(`the ballot ${JSON.stringify(ballot)} is beyond the limits`);
+  if (!isBallot(ballot)) throw new RangeError(`the ballot ${JSON.stringify(ballot)} is out of range`);
   writer.double(1, ballot.epoch);
   writer.double(2, ballot.counter);
   writer.varint(3, processes.position(ballot.proposer));
@@ -91,7 +91,7 @@ export function readBallot(reader: WireReader, processes: Processes): Ballot {
 export function checkedBallot(ballot: Ballot): Ballot {
   if (isBallot(ballot)) return ballot;
   const { epoch, counter } = ballot;
-  throw new DecodeError(`a ballot has the epoch ${epoch} and the counter ${counter}, which is beyond the limits`);
+  throw new DecodeError(`the ballot with epoch ${epoch} and counter ${counter} is out of range`);
 }
 
 /** An accepted ballot above zero comes with a value, and only such a one does (`Register` of synod). */
@@ -101,7 +101,7 @@ function found(
 ): { readonly accepted: Ballot; readonly value: Uint8Array | undefined } {
   const ballot = there(accepted, "ballot");
   if (isNobodys(ballot) === (value === undefined)) return { accepted: ballot, value };
-  throw new DecodeError("an accepted ballot and its value come together or not at all");
+  throw new DecodeError("an accepted ballot and its value must both be present or both be absent");
 }
 
 /** Whether it is the ballot of a register that nothing was accepted in. */

@@ -114,13 +114,15 @@ export function runBytes(run: readonly Message[]): number {
 
 function travelling(ballot: Ballot): Ballot {
   if (isBallot(ballot)) return ballot;
-  throw new RangeError(`the ballot ${JSON.stringify(ballot)} is beyond the limits`);
+  throw new RangeError(`the ballot ${JSON.stringify(ballot)} is out of range`);
 }
 
 /** The piggybacked ballot: one of the same epoch and proposer, by the acceptor's rule, so that it travels as a counter. */
 function nextOf({ ballot }: BodyOf<"accept">, next: Ballot): Ballot {
   if (next.epoch === ballot.epoch && next.proposer === ballot.proposer) return travelling(next);
-  throw new RangeError(`a round of ${JSON.stringify(ballot)} cannot ask for the promise of ${JSON.stringify(next)}`);
+  throw new RangeError(
+    `the next ballot ${JSON.stringify(next)} must have the same epoch and proposer as ${JSON.stringify(ballot)}`,
+  );
 }
 
 /**
@@ -241,16 +243,17 @@ function readObserved(reader: WireReader, processes: Processes): readonly RunBod
     return { kind: "observed", accepted, value: isNobodys(accepted) ? undefined : values[taken++] };
   });
   if (taken !== values.length) {
-    throw new DecodeError("an accepted ballot and its value come together or not at all");
+    throw new DecodeError("an accepted ballot and its value must both be present or both be absent");
   }
   return bodies;
 }
 
 function counted(count: number): number {
   if (count <= messagesMax) return count;
-  throw new DecodeError(`${count} rounds are answered at a time, at most ${messagesMax} can be`);
+  throw new DecodeError(`a batch must answer at most ${messagesMax} rounds, got ${count}`);
 }
 
 function checkRows(rows: number, expected: number): void {
-  if (rows !== expected) throw new DecodeError(`a run of ${expected} rows has a column of ${rows}`);
+  if (rows !== expected)
+    throw new DecodeError(`every column of a message batch must have ${expected} rows, got ${rows}`);
 }

@@ -11,7 +11,7 @@ export function encodeWithin(frame: Frame, bytesMax: number, onLost: (reason: st
   if (bytes.length <= bytesMax) return [bytes];
   const { messages } = frame;
   if (messages.length <= 1) {
-    onLost(`a message of ${bytes.length} bytes is above the frame limit of ${bytesMax} bytes`);
+    onLost(`a message of ${bytes.length} bytes exceeds the frame limit of ${bytesMax} bytes`);
     return [];
   }
   const half = Math.ceil(messages.length / 2);

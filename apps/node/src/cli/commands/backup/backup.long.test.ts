@@ -160,7 +160,7 @@ describe("quorate backup", () => {
     const left = `y.${process.pid}.scratch`;
     await mkdir(join(folder, left));
     const nothing = await quorate(["rescue", folder, "--unsafe", "--out", join(folder, "y")]);
-    expect([nothing.code, nothing.stderr]).toEqual([3, expect.stringContaining("There is no store in the directory")]);
+    expect([nothing.code, nothing.stderr]).toEqual([3, expect.stringContaining("does not contain a store")]);
     expect(await readdir(folder)).toEqual(["x", left]);
   });
 });
