@@ -6,20 +6,22 @@ import { search } from "./search/search.ts";
 import { explain } from "./violation.ts";
 import type { Verdict } from "./verdict.ts";
 
-/** How much work a check may be. */
+/** Options for {@link checkHistory}. */
 export interface CheckOptions {
   /**
-   * How many states the model may be asked for per object, which bounds time and memory. Operations of one client
-   * after the other need one each; what is concurrent or unknown needs more. Beyond it the verdict is "undecided".
+   * The maximum number of model steps per object, which bounds time and memory. A sequential operation needs one step;
+   * concurrent and unknown operations need more. Beyond the limit, the verdict is "undecided".
    */
   readonly statesMax: number;
 }
 
 /**
- * Decides whether a history is linearizable: whether each object's operations can be put in one order, allowed by the
- * model, in which whatever returned before another was called comes first. An unknown operation takes effect at any
- * time after its call, or never. Objects are checked one by one in the order of their first operation, up to the first
- * violation. Throws a TypeError for a history that makes no sense, and for a bound that is not a positive integer.
+ * Checks whether a history is linearizable: whether each object's operations have a total order that the model allows
+ * and that respects real time. An operation with an unknown outcome may take effect at any time after its call, or
+ * never.
+ *
+ * Objects are checked in the order of their first operation, until the first violation. Throws a TypeError if the
+ * history is malformed or `statesMax` is not a positive integer.
  */
 export function checkHistory<State, Input, Output>(
   model: Model<State, Input, Output>,

@@ -2,7 +2,10 @@ import { type Model, operationText, stateText } from "./model.ts";
 import type { Operation } from "./operation.ts";
 import type { Violation } from "./verdict.ts";
 
-/** A violation as a text of some lines: the operations that contradict each other, and where it gets stuck. */
+/**
+ * Formats a violation as multi-line text that lists the conflicting operations and marks the one that cannot be
+ * linearized.
+ */
 export function describeViolation<State, Input, Output>(
   model: Model<State, Input, Output>,
   violation: Violation<State, Input, Output>,

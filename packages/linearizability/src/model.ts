@@ -1,30 +1,35 @@
 import { textOf } from "./text.ts";
 
-/** What one object is supposed to do if its operations came one after the other. All functions are pure. */
+/** The sequential specification of one object. All its functions must be pure. */
 export interface Model<State, Input, Output> {
+  /** The kind of object, such as "register", for use in reports. */
   readonly name: string;
+  /** The object's initial state. */
   readonly initial: State;
   /**
-   * The states an operation may lead to from a state if it answered `output`; none if it cannot have. An `output` of
-   * undefined stands for an answer nobody got: the states for any answer. One state per call is the rule; several
-   * make the model nondeterministic.
+   * Returns the states that can follow `state` if an operation with `input` returns `output`, or none if that output is
+   * impossible. An undefined `output` is unknown, and matches any output. Returning several states makes the model
+   * nondeterministic.
    */
   readonly step: (state: State, input: Input, output: Output | undefined) => readonly State[];
-  /** Equal keys mean equal states. Equal states with different keys only cost time. */
+  /**
+   * Returns a memoization key for a state. Equal keys must imply equal states; different keys for equal states only
+   * slow the search.
+   */
   readonly stateKey: (state: State) => string | number;
   /**
-   * Whether an operation with this input and this answer (undefined: unknown) leaves every state as it is. Such
-   * operations need no search, and unknown ones are dropped. Without it no operation is taken to be one.
+   * Returns whether an operation never changes the state, which speeds up the search. `output` is undefined if it is
+   * unknown. Default: no operation is read-only.
    */
   readonly isReadOnly?: (input: Input, output: Output | undefined) => boolean;
   /**
-   * What makes an operation none of this model's, in words: a kind of input that it does not have, a value that it cannot
-   * compare. A check throws a TypeError that says so. Without it every operation is taken to be sound.
+   * Validates an operation. Returns an error message, which the check throws as a TypeError, or undefined if the
+   * operation is valid. Default: all operations are valid.
    */
   readonly problem?: (input: unknown, output: unknown) => string | undefined;
-  /** An operation in the words of the model, for texts and pictures; JSON without it. */
+  /** Formats an operation for reports and timelines. Default: JSON. */
   readonly describeOperation?: (input: Input, output: Output | undefined) => string;
-  /** A state in the words of the model, for texts and pictures; JSON without it. */
+  /** Formats a state for reports and timelines. Default: JSON. */
   readonly describeState?: (state: State) => string;
 }
 

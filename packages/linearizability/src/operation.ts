@@ -1,23 +1,31 @@
 /**
- * What became of an operation, as far as its client knows: it took effect, it certainly did not and never will, or
- * nobody can tell (a timeout, a crash), in which case it may take effect at any time after its call.
+ * An operation's outcome, as known to its client: it took effect, it did not and never will, or it is unknown, as after
+ * a timeout or crash. An unknown operation may take effect at any time after its call.
  */
 export type Outcome = "applied" | "not-applied" | "unknown";
 
 /**
- * One operation of a history. Times are finite numbers of any unit on one clock; two operations of which one returns
- * at the very time the other is called count as concurrent.
+ * One operation in a history. Times are finite numbers from one clock, in any unit. If one operation returns at exactly
+ * the time another is called, they are concurrent.
  */
 export interface Operation<Input = unknown, Output = unknown> {
-  /** Who called it. Only shown: operations of one client may overlap. */
+  /** The client's name, for display only. One client's operations may overlap. */
   readonly client: string;
-  /** The object it works on; objects are checked one by one. Operations without a key share one object. */
+  /**
+   * The object that the operation acts on. Objects are checked independently, and operations without a key share one.
+   */
   readonly key?: string | undefined;
+  /** The operation and its arguments, as defined by the model. */
   readonly input: Input;
-  /** What it answered: required if applied (`null` for "nothing"), forbidden if unknown, ignored if not applied. */
+  /** The result. Required if applied (use `null` for none), forbidden if unknown, and ignored if not applied. */
   readonly output?: Output | undefined;
+  /** When the client called the operation. */
   readonly call: number;
-  /** When the client got the answer; required if applied. That of an unknown operation is not the end of its effect. */
+  /**
+   * When the client received the response. Required if applied. An unknown operation may still take effect after this
+   * time.
+   */
   readonly return?: number | undefined;
+  /** Whether the operation took effect. */
   readonly outcome: Outcome;
 }

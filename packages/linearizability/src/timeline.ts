@@ -14,11 +14,12 @@ const top = 28;
 const characterWidth = 6.7;
 
 /**
- * A history, or what is known of a violation, as an HTML page of its own without scripts: a row per client, a bar per
- * operation from its call to its return, open to the right if unknown; a violation also in its colours: what could be
- * ordered (with its place), what belongs to the contradiction, and where it gets stuck. Every event has a column,
- * whatever time passed. At most 500 operations are drawn, and the page says how many are not. Throws a TypeError for
- * a history that makes no sense.
+ * Renders a history or a violation as a standalone HTML page without scripts. Each client has a row, and each operation
+ * is a bar from call to return, open-ended if its outcome is unknown. For a violation, colours mark the operations that
+ * could be ordered, the counterexample and the operation that cannot be linearized.
+ *
+ * The time axis has one column per event and is not to scale. At most 500 operations are drawn, and the page states how
+ * many are omitted. Throws a TypeError if the history is malformed.
  */
 export function renderTimeline<State, Input, Output>(
   model: Model<State, Input, Output>,

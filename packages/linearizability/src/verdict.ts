@@ -1,39 +1,45 @@
 import type { Operation } from "./operation.ts";
 
-/** One step of an order: the operation, and the state of the object after it. */
+/** One step of a linearization. */
 export interface Placed<State, Input, Output> {
+  /** The operation. */
   readonly operation: Operation<Input, Output>;
+  /** The object's state after the operation. */
   readonly state: State;
 }
 
-/** A history of one object that no order of its operations explains. */
+/** Evidence that the history of one object is not linearizable. */
 export interface Violation<State, Input, Output> {
   readonly kind: "violation";
+  /** The model's name. */
   readonly model: string;
+  /** The object's key, if it has one. */
   readonly key: string | undefined;
   /**
-   * The operations that contradict each other, by call: the answer and the times of each matter. Whatever all the
-   * others did, at any time after their call or never, and whatever they answered, these cannot be explained; and
-   * none of these could be set free like that as well. Alone they are a violation too.
+   * A minimal counterexample, ordered by call time. These operations cannot be linearized even if all others are
+   * treated as unknown, and none of them can be treated as unknown too. They are also a violation on their own.
    */
   readonly part: readonly Operation<Input, Output>[];
-  /** False if the search for a smaller part met its bound: then the second half of that sentence is not certain. */
+  /** False if shrinking reached its step limit, so that `part` may not be minimal. */
   readonly isMinimal: boolean;
-  /** The operation of the part that has no place in any order of what went before. */
+  /** The operation in `part` that cannot be linearized after any order of the earlier operations. */
   readonly stuck: Operation<Input, Output>;
-  /** States the object can have had when the stuck operation was tried, at most 16 of them. */
+  /** Up to 16 states that the object could have had when `stuck` was tried. */
   readonly states: readonly State[];
-  /** The shortest beginning of the object's history that is a violation: all that was called before `stuck` returned. */
+  /**
+   * The shortest prefix of the object's history that is not linearizable: all operations called before `stuck`
+   * returned.
+   */
   readonly history: readonly Operation<Input, Output>[];
-  /** The longest order of operations of that beginning that was found. */
+  /** The longest valid order found for the operations of that prefix. */
   readonly order: readonly Placed<State, Input, Output>[];
 }
 
-/** What a checker says of a history. Steps are how many states the model was asked for in total. */
+/** The result of a linearizability check. `steps` is the total number of model steps evaluated. */
 export type Verdict<State, Input, Output> =
   | {
       readonly kind: "linearizable";
-      /** How many operations have their place, and of how many objects; those not applied do not count. */
+      /** The number of operations that were linearized, excluding those that were not applied. */
       readonly operations: number;
       readonly objects: number;
       readonly steps: number;

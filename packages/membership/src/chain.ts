@@ -10,28 +10,29 @@ import {
 } from "./configuration.ts";
 import { sameMembersLevel, truncationLevel } from "./level.ts";
 
-/** The latest chosen configurations that a node has adopted, oldest first, epochs without gaps (R3). */
+/** The most recent chosen configurations that a node has adopted, oldest first, with consecutive epochs (R3). */
 export type Chain = readonly Link[];
 
-/** How many links a store retains by default (T4). */
+/** The default number of configurations that a store retains in its chain (T4). */
 export const defaultRetainedLinks = 256;
 
+/** The result of {@link extendChain}. */
 export type ChainStep =
-  /** After a jump, the chain begins with the link that was jumped to. */
+  /** The links were appended. After a jump, the chain starts with the link that was jumped to. */
   | { readonly kind: "extended"; readonly chain: Chain }
-  /** Nothing newer among the links. */
+  /** None of the links is newer than the chain. */
   | { readonly kind: "unchanged" }
-  /** The links do not connect to the chain; ask for earlier ones. */
+  /** The links do not connect to the chain. The caller must request earlier ones. */
   | { readonly kind: "gap" }
-  /** A link is no legal successor of the one before it: its sender is mistaken, and the chain stays as it was. */
+  /** A link is not a valid successor of the previous one. The sender is faulty, and the chain is unchanged. */
   | { readonly kind: "unfit"; readonly epoch: number }
-  /** One epoch, two configurations: the fatal alarm of R3. */
+  /** Two different configurations have the same epoch. This violates R3 and is fatal. */
   | { readonly kind: "forked"; readonly epoch: number };
 
 /**
- * Appends the links if each is a legal successor of the one before it (R3), or none of them. From `truncationLevel` on, a
- * link beyond a gap replaces the chain: a jump (T3). Only another configuration at an epoch that the chain retains is a
- * fork; a link that does not fit after the last one is `unfit`.
+ * Appends links to a chain, all or none: each must be a valid successor of the previous one (R3). From {@link
+ * truncationLevel} on, a link beyond a gap replaces the chain, which is called a jump (T3). A different configuration
+ * at a retained epoch is `forked`; a link that does not follow the last one is `unfit`.
  */
 export function extendChain(chain: Chain, links: readonly Link[]): ChainStep {
   let extended = [...chain];
@@ -66,23 +67,23 @@ function mayFollow(ancestor: Configuration, descendant: Configuration): boolean 
   return configurationProblem(descendant) === undefined && levelOf(descendant) >= levelOf(ancestor);
 }
 
-/** The last `retained` links (T4); the whole chain while a member may run a release that cannot jump (T5). */
+/** Returns the last `retained` links (T4), or the whole chain if a member may run a release that cannot jump (T5). */
 export function truncateChain(chain: Chain, retained: number): Chain {
   const last = chain.at(-1);
   return last !== undefined && allowsJump(last) ? chain.slice(-retained) : chain;
 }
 
 /**
- * Whether a store that was last at `epoch` was left out, and then added again, on the way to a configuration that names
- * it. Such a store may hold keys that were deleted and collected without it (T3).
+ * Returns whether a store that was last at `epoch` was removed and then added again before `configuration`. Such a
+ * store may hold keys that were deleted and garbage-collected in its absence (T3).
  */
 export function rejoinedAfter(configuration: Configuration, store: StoreId, epoch: number): boolean {
   return (joinedIn(configuration, store) ?? 0) > epoch;
 }
 
 /**
- * The links a node at `epoch` needs, its own first so that it can check the connection; at most `limit`. If the successor
- * of `epoch` is no longer retained, only the last link, for a jump (T3).
+ * Returns at most `limit` links for a node at `epoch`, starting with that epoch's link so that the node can verify that
+ * they connect. If the successor of `epoch` is no longer retained, returns only the last link, for a jump (T3).
  */
 export function linksFrom(chain: Chain, epoch: number, limit: number): readonly Link[] {
   const [first, last] = [chain[0], chain.at(-1)];
@@ -93,8 +94,9 @@ export function linksFrom(chain: Chain, epoch: number, limit: number): readonly 
 }
 
 /**
- * Whether `child` is a legal successor of `parent`: joint from stable, or stable from joint by commit or abort, all at one
- * level of formats; or the same members again, at the same level or a higher one that allows it (R26).
+ * Returns whether `child` is a valid successor of `parent`. The valid steps are stable to joint, and joint to stable by
+ * commit or abort, at an unchanged format level; and stable to stable with the same members, at the same or a higher
+ * format level that permits it (R26).
  */
 export function follows(parent: Configuration, child: Configuration): boolean {
   if (child.epoch !== parent.epoch + 1 || child.parent !== parent.id) return false;
@@ -115,7 +117,7 @@ function inherits(parent: Configuration, child: Configuration): boolean {
   return child.since === since && joined.every((epoch, index) => child.joined?.[index] === epoch);
 }
 
-/** Whether a stable successor of `parent` is its abort: the old set again and not the new one. */
+/** Returns whether `child` aborts the joint configuration `parent`, by restoring its old members. */
 export function isAbort(parent: Configuration, child: Configuration): boolean {
   return (
     parent.kind === "joint" &&

@@ -1,126 +1,149 @@
 import type { Ballot, StoreId } from "@quorate/synod";
 import type { Configuration, ConfigurationId, Link, Member, NodeId } from "./configuration.ts";
 
-/** Where an administrator wants a member; its store id is learnt by the probe. */
+/** A requested member. Its store id is discovered by probing the address. */
 export interface Target {
+  /** The node's name. */
   readonly node: NodeId;
+  /** The URL at which peers reach the node. */
   readonly address: string;
 }
 
-/** What an administrator asks for: the whole set that shall be in force. */
+/** A request to change the cluster's members or format level. */
 export interface ChangeRequest {
+  /** The complete list of members that the cluster should have. */
   readonly target: readonly Target[];
-  /** Nodes of the target whose store must be a new one, though name and address may be those of a member. */
+  /** Nodes in `target` that must join with a new store, even if their name and address match an existing member. */
   readonly replace: readonly NodeId[];
-  /** Probe and check only; change nothing. */
+  /** Only probe the nodes and validate the request, without changing anything. */
   readonly dryRun: boolean;
-  /** Refuse unless the stable configuration in force has this epoch. */
+  /** If set, the request is rejected unless the current stable configuration has this epoch. */
   readonly expectedEpoch: number | undefined;
   /**
-   * Commit the change also where a majority of the new set holds everything and a newcomer does not, or where it leaves
-   * the cluster one failure from standing still (R31). Refused or aborted unless this is set.
+   * Commit even if a new member lacks data that a majority of the new members has, or if one more failure would then
+   * cost the quorum (R31). By default, such a change is rejected or aborted.
    */
   readonly allowDegraded?: boolean | undefined;
-  /** Raise the level of formats to the newest one that this build knows (R26). The target is who is in force already. */
+  /** Raise the format level to the newest that this release supports (R26). `target` must list the current members. */
   readonly upgrade?: boolean | undefined;
 }
 
-/** Fresh random ids for the configurations a coordinator may propose; never used by another coordinator. */
+/** Random ids for the configurations that one coordinator may propose. No other coordinator may use them. */
 export interface ConfigurationIds {
+  /** The id of the joint configuration. */
   readonly joint: ConfigurationId;
+  /** The id of the stable configuration that commits the change. */
   readonly stable: ConfigurationId;
+  /** The id of the stable configuration that aborts the change. */
   readonly aborted: ConfigurationId;
 }
 
 /**
- * How far a change has come. The names are the wire's (`ChangeProgress`). COMMITTING decides what follows
- * the joint configuration, be it the new set or, in an abort, the old one; ADOPTING puts it in force.
+ * The phase of a membership change, named as in the `ChangeProgress` message. COMMITTING chooses the successor of the
+ * joint configuration: the new members, or the old ones in an abort. ADOPTING distributes it to the members.
  */
 export type Phase = "PROBING" | "JOINT" | "CATCH_UP" | "COMMITTING" | "ADOPTING" | "DONE" | "ABORTED";
 
+/** The progress of a membership change. */
 export interface Progress {
+  /** The current phase. */
   readonly phase: Phase;
-  /** The epoch of the configuration the change works in. */
+  /** The epoch of the configuration in which the change is running. */
   readonly epoch: number;
-  /** Grows in steps of a whole `copy` effect. */
+  /** The number of keys processed so far. It grows by a batch at a time. */
   readonly keysDone: number;
-  /** An estimate from the stores' own counts. */
+  /** The estimated total number of keys, based on the stores' own counts. */
   readonly keysTotal: number;
-  /** Keys and values that were copied, in bytes; keys that took an identity round are not counted. */
+  /** The bytes of keys and values copied so far, excluding keys that were rewritten by an identity round. */
   readonly bytesDone: number;
+  /** The names of the requested members. */
   readonly target: readonly NodeId[];
-  /** With DONE: members of the new set that have not adopted it yet, if there are any. */
+  /** In the phase DONE, the new members that have not adopted the configuration yet, if any. */
   readonly silent?: readonly NodeId[];
 }
 
-/** Patience, in milliseconds, and the pace of a catch-up. None of it matters to safety. */
+/** Timeouts, in milliseconds, and rate limits of a membership change. Safety does not depend on them. */
 export interface ChangeLimits {
-  /** How long newcomers and majorities may take to answer the probe. */
+  /** How long to wait for new nodes and the required majorities to answer the initial probe. */
   readonly probeMs: number;
-  /** A joint phase that does not reach a majority of the new set, or a newcomer, for this long is aborted (R10, R31). */
+  /**
+   * The change is aborted if a new member, or a majority of the new members, is unreachable for this long during the
+   * joint phase (R10, R31).
+   */
   readonly reachMs: number;
-  /** How long to wait for *all* of the new set after a majority adopted (R11). */
+  /** How long to wait for the remaining new members after a majority has adopted the configuration (R11). */
   readonly graceMs: number;
-  /** How long before an unanswered effect is asked for again; copies soon wait for longer, up to `reachMs`. */
+  /** The interval at which an unanswered request is repeated. For copies it backs off, up to `reachMs`. */
   readonly retryMs: number;
   /**
-   * `copy` copies values, with identity rounds for the keys it cannot copy; `identity`, the reference, runs a round for
-   * every key.
+   * The catch-up strategy. `copy` copies values, and falls back to an identity round (a Paxos round that rewrites the
+   * current value) for keys that it cannot copy. `identity`, the reference implementation, runs a round for every key.
    */
   readonly catchUp: "copy" | "identity";
-  /** How much is copied in a second at most, so that clients notice little of it. */
+  /** The maximum number of keys copied per second, which limits the impact on client latency. */
   readonly copyKeysPerSecond: number;
+  /** The maximum number of bytes copied per second. */
   readonly copyBytesPerSecond: number;
 }
 
-/** What a probed node says of itself (R10, Birth). */
+/** A node's description of itself, in reply to a probe (R10). */
 export interface ProbeAnswer {
+  /** The node's name. */
   readonly node: NodeId;
+  /** The id of the node's store. */
   readonly store: StoreId;
-  /** `blank` stores are formatted and unused; only they may join. */
+  /** The store's membership stage. Only a `blank` store, which is formatted but unused, may join. */
   readonly stage: "blank" | "member" | "retired";
   /** The cluster the store belongs to, if any. */
   readonly cluster: string | undefined;
+  /** The node's peer protocol version. */
   readonly version: number;
-  /** The newest level of formats that its build knows (R26); 1 where it does not say. */
+  /** The newest format level that the node's release supports (R26). Default: 1. */
   readonly level?: number;
 }
 
+/** One page of a store's keys. */
 export interface Page {
+  /** The keys, in code point order. */
   readonly keys: readonly string[];
-  /** Whether the listing ends with this page. */
+  /** Whether this is the last page. */
   readonly last: boolean;
-  /** How many registers the store holds in all. */
+  /** The total number of registers in the store. */
   readonly total: number;
 }
 
-/** What one store accepted last of some keys, tombstones included: columns of the same length. */
+/** The values that one store last accepted for some keys, including tombstones, as parallel arrays. */
 export interface Copies {
+  /** The keys. */
   readonly keys: readonly string[];
+  /** The ballot at which each key's value was accepted. */
   readonly ballots: readonly Ballot[];
+  /** The accepted value of each key. */
   readonly values: readonly Uint8Array[];
 }
 
 /**
- * Everything a store accepted for the keys above the start of the page and up to its `end`, in the order of the keys.
+ * The values that a store accepted for a range of keys, in key order, as parallel arrays. The range starts after the
+ * requested key and includes `end`.
  */
 export interface ScanPage {
+  /** The keys that have an accepted value. */
   readonly keys: readonly string[];
+  /** The ballot at which each key's value was accepted. */
   readonly ballots: readonly Ballot[];
-  /**
-   * Undefined in a digest: a ballot carries one value, ever (R15), so that ballots tell whether values are the same.
-   */
+  /** The accepted values. Undefined in a digest, where ballots suffice because a ballot identifies one value (R15). */
   readonly values: readonly Uint8Array[] | undefined;
-  /** The page covers all keys up to this one, which it need not hold itself; undefined if it covers all the rest. */
+  /** The inclusive upper bound of the range, which need not be a stored key. Undefined if the range is unbounded. */
   readonly end: string | undefined;
-  /** How many registers the store holds in all. */
+  /** The total number of registers in the store. */
   readonly total: number;
-  /** What keys and ballots add up to. If the asker named the same sum, they are left out. */
+  /** A checksum of the keys and ballots. If it equals the requester's checksum, they are omitted. */
   readonly sum?: number;
 }
 
-/** Why a change ended without its target in force. `reason` is the stable code users see. */
+/** The reason why a membership change was rejected. */
 export interface Refusal {
+  /** The stable reason code. */
   readonly reason:
     | "MEMBER_UNREACHABLE"
     | "MEMBER_EXISTS"
@@ -132,41 +155,53 @@ export interface Refusal {
     | "EPOCH_MISMATCH"
     | "RECONFIG_IN_PROGRESS"
     | "INVALID_ARGUMENT";
+  /** A human-readable explanation. */
   readonly detail: string;
 }
 
+/** The final result of a membership change. */
 export type ChangeResult =
   | { readonly kind: "done"; readonly link: Link }
   | { readonly kind: "refused"; readonly refusal: Refusal }
-  /** `link` is the stable configuration in force after the abort, with the old members. */
+  /** The change was aborted. `link` is the resulting stable configuration, which has the old members. */
   | { readonly kind: "aborted"; readonly link: Link; readonly detail: string }
-  /** The joint configuration may or may not have been chosen; a watcher will finish or abort it. */
+  /**
+   * The joint configuration may or may not have been chosen. If it was, another member finishes or aborts the change.
+   */
   | { readonly kind: "unknown"; readonly detail: string };
 
 /**
- * What the coordinator asks of its host. Effects are repeated until their event comes or the coordinator
- * moves on, so every one of them is idempotent. `consult` and `decide` go through the configuration
- * register's one queue (R15): in the order they were emitted, a repeat of a waiting or running one dropped.
+ * An action that the coordinator asks its host to perform. An effect is repeated until its event arrives or the
+ * coordinator moves on, so all effects are idempotent. The host must run `consult` and `decide` in order through the
+ * configuration register's single queue, and drop duplicates of queued or running ones (R15).
  */
 export type Effect =
-  /** Ask the node at this address who it is → `probed`. */
+  /** Ask the node at this address to identify itself. Event: `probed`. */
   | { readonly kind: "probe"; readonly target: Target }
-  /** Ask a member for a sign of life at the epoch in force → `reached`. Carries progress for its watcher. */
+  /** Send a heartbeat with the change's progress to a member, at the current epoch. Event: `reached`. */
   | { readonly kind: "announce"; readonly member: Member; readonly progress: Progress }
-  /** Get the configuration register's value chosen at `epoch` without changing it (R9) → `decided` or `undecided`. */
+  /**
+   * Get the configuration register's current value chosen at `epoch`, unchanged (R9). Event: `decided` or `undecided`.
+   */
   | { readonly kind: "consult"; readonly epoch: number }
-  /** Replace the register's value `from` by `to`, in a round at `from`'s epoch (R9) → `decided` or `undecided`. */
+  /**
+   * Replace the configuration `from` with `to`, in a round at the epoch of `from` (R9). Event: `decided` or
+   * `undecided`.
+   */
   | { readonly kind: "decide"; readonly from: ConfigurationId; readonly to: Configuration }
-  /** Write the decided configuration into a store's register without adopting it (R10) → `installed`. */
+  /** Write the chosen configuration to a store's register, without adopting it (R10). Event: `installed`. */
   | { readonly kind: "install"; readonly link: Link; readonly member: Member }
   /**
-   * Have a store adopt the link (R3) → `adopted`. Sent to the host's own store too; if that store leaves the cluster,
-   * last of all.
+   * Ask a store to adopt the link (R3). Event: `adopted`. The host's own store is included, and comes last if it is
+   * leaving the cluster.
    */
   | { readonly kind: "adopt"; readonly link: Link; readonly member: Member }
-  /** One page of keys after `after`, from a store that adopted exactly this epoch (R5) → `paged`. */
+  /** List one page of keys after `after`, from a store at exactly this epoch (R5). Event: `paged`. */
   | { readonly kind: "list"; readonly epoch: number; readonly member: Member; readonly after: string | undefined }
-  /** One page of what the store accepted after `after`, or its digest; fenced like `list` (R5) → `scanned`. */
+  /**
+   * Read one page of accepted values after `after`, or its digest, from a store at exactly this epoch (R5). Event:
+   * `scanned`.
+   */
   | {
       readonly kind: "scan";
       readonly epoch: number;
@@ -174,7 +209,7 @@ export type Effect =
       readonly after: string | undefined;
       readonly values: boolean;
     }
-  /** Have a store take over what others accepted (R6, R7), durably → `filled`. */
+  /** Ask a store to write copies of values that other stores accepted, durably (R6, R7). Event: `filled`. */
   | {
       readonly kind: "fill";
       readonly epoch: number;
@@ -182,13 +217,13 @@ export type Effect =
       readonly batch: number;
       readonly copies: Copies;
     }
-  /** Have a member note the level of formats durably, before any configuration has it (R26) → `noted`. */
+  /** Ask a member to record a format level durably, before any configuration uses it (R26). Event: `noted`. */
   | { readonly kind: "note"; readonly member: Member; readonly level: number }
-  /** Send a `tick` at this time of the host's clock, before the next one is due. */
+  /** Deliver an additional `tick` at this time of the host's clock. */
   | { readonly kind: "wake"; readonly atMs: number }
   /**
-   * One identity round for each key under the joint quorum → `copied` for each, once the `holders` have its value too
-   * (R31).
+   * Run an identity round for each key under the joint quorum. Event: `copied` for each key, once the `holders` also
+   * have its value (R31).
    */
   | {
       readonly kind: "copy";
@@ -196,38 +231,39 @@ export type Effect =
       readonly keys: readonly string[];
       readonly holders: readonly Member[];
     }
-  /** Tell whoever asked for the change. */
+  /** Report progress to the client that requested the change. */
   | { readonly kind: "progress"; readonly progress: Progress }
-  /** The last effect of a change. */
+  /** Report the result. This is the last effect of a change. */
   | { readonly kind: "finish"; readonly result: ChangeResult };
 
 /**
- * What the host tells the coordinator: answers to this change's own effects, in any order, lost or repeated,
- * and `tick` at least every `retryMs`. A store counts only if it answered as the effect asked (R2, R12).
+ * An input to the coordinator: a reply to one of its effects, an abort request, or a `tick`, which the host must
+ * deliver at least every `retryMs`. Replies may be reordered, lost or duplicated. The host must deliver only replies
+ * from the store and epoch that the effect addressed (R2, R12).
  */
 export type ChangeEvent =
   | { readonly kind: "tick" }
   | { readonly kind: "abort" }
   | { readonly kind: "probed"; readonly address: string; readonly answer: ProbeAnswer }
   | { readonly kind: "unreachable"; readonly address: string; readonly detail: string }
-  /** `phase` is that of the announcement which the store answers; left out, it is that of the latest one. */
+  /** A store answered a heartbeat. `phase` is that heartbeat's phase, and defaults to the latest one. */
   | { readonly kind: "reached"; readonly store: StoreId; readonly phase?: Phase }
   /**
-   * The register's chosen value and its ballot, be it ours or a rival's. Also sent unasked when the host itself adopts
-   * a configuration while the change runs.
+   * The chosen value of the configuration register, whichever coordinator proposed it. The host also sends this when it
+   * adopts a configuration during the change.
    */
   | { readonly kind: "decided"; readonly link: Link }
   | { readonly kind: "undecided"; readonly detail: string }
   | { readonly kind: "installed"; readonly store: StoreId }
-  /** The epoch the store has adopted now; it may be a later one than asked. */
+  /** A store adopted `epoch`, which may be later than the one requested. */
   | { readonly kind: "adopted"; readonly store: StoreId; readonly epoch: number }
   | { readonly kind: "paged"; readonly store: StoreId; readonly after: string | undefined; readonly page: Page }
   | { readonly kind: "scanned"; readonly store: StoreId; readonly after: string | undefined; readonly page: ScanPage }
   /**
-   * The batch is durable except for the `refused` keys: a promise or a later value of the epoch in force forbade them
+   * The batch is durable, except for the `refused` keys, which have a higher promise or value in the current epoch
    * (R7).
    */
   | { readonly kind: "filled"; readonly store: StoreId; readonly batch: number; readonly refused: readonly string[] }
   | { readonly kind: "copied"; readonly key: string }
-  /** From now on no build that does not know the level opens this store. */
+  /** The store recorded the level. Releases that do not support it can no longer open the store. */
   | { readonly kind: "noted"; readonly store: StoreId; readonly level: number };

@@ -1,7 +1,7 @@
 import { type StoreId, majority } from "@quorate/synod";
 import { type Joint, type Member, storesIn } from "./configuration.ts";
 
-/** Both sets of a change. */
+/** The old and new members of a change. */
 export type Sets = Pick<Joint, "old" | "new">;
 
 /** The stores that answered the last call for signs of life, and whether the time to answer it is over. */
@@ -10,7 +10,7 @@ export interface RollCall {
   readonly isOver: boolean;
 }
 
-/** The members that a change brings in: their stores hold nothing before it. */
+/** Returns the members that a change adds. Their stores start out empty. */
 export function newcomersIn({ old, new: members }: Sets): readonly Member[] {
   const present = new Set(storesIn(old));
   return members.filter(({ store }) => !present.has(store));

@@ -1,26 +1,33 @@
 import { type Ballot, type Brand, type Quorum, type StoreId, assert, isQuorum, quorumOf } from "@quorate/synod";
 import { cutLevel, levelFields, newestLevel, truncationLevel } from "./level.ts";
 
-/** The name an operator gives a node. A name is not an identity: the store id is (R12). */
+/** The name that an operator gives a node. The protocol identifies a member by its store id, not by this name (R12). */
 export type NodeId = Brand<"NodeId">;
 
-/** The random id of a configuration; two configurations of one epoch with different ids are a fatal alarm (R3). */
+/**
+ * The random id of a configuration. Two configurations with the same epoch and different ids are a fatal error (R3).
+ */
 export type ConfigurationId = Brand<"ConfigurationId">;
 
-/** A node, the store it keeps, and the URL where peers and clients reach it. */
+/** A member of the cluster. */
 export interface Member {
+  /** The node's name. */
   readonly node: NodeId;
+  /** The id of the node's store, which identifies the member in quorums. */
   readonly store: StoreId;
+  /** The URL at which peers and clients reach the node. */
   readonly address: string;
 }
 
+/** The fields shared by stable and joint configurations. */
 interface Common {
-  /** Grows by one with every configuration. */
+  /** The configuration's sequence number. It starts at 1 and increases by one with each configuration. */
   readonly epoch: number;
+  /** The configuration's random id. */
   readonly id: ConfigurationId;
-  /** The configuration this one replaced; undefined only for the first one. */
+  /** The id of the previous configuration. Undefined only for the first one. */
   readonly parent: ConfigurationId | undefined;
-  /** The level of formats that every member has noted in its store (R26); 1 where it is left out. */
+  /** The format level, which every member has recorded in its store (R26). Default: 1. */
   readonly level?: number;
   /** The first epoch with these members (R8, T1). Present from `truncationLevel` on. */
   readonly since?: number;
@@ -31,33 +38,47 @@ interface Common {
   readonly joined?: readonly number[];
 }
 
-/** What a configuration records of its predecessors, so that their links can be deleted (T1). */
+/** The history that a configuration carries, so that its predecessors can be deleted from the chain (T1). */
 export type Lineage = Pick<Common, "since" | "joined">;
 
-/** One set of members; a majority of it decides. */
+/** A configuration with one set of members. A quorum is a majority of that set. */
 export interface Stable extends Common {
   readonly kind: "stable";
+  /** The voting members. */
   readonly members: readonly Member[];
-  /** The stores, a majority, that keep what they held when they adopted it, for a backup (R25); left out if none do. */
+  /**
+   * Present if this configuration is a cut: the majority of stores that snapshot their data for a backup when they
+   * adopt it (R25).
+   */
   readonly cut?: readonly StoreId[];
 }
 
-/** The old and the new set; a majority of each decides while the state moves. */
+/**
+ * The transitional configuration of a membership change. A quorum is a majority of both the old and the new members.
+ */
 export interface Joint extends Common {
   readonly kind: "joint";
+  /** The members before the change. */
   readonly old: readonly Member[];
+  /** The members after the change. */
   readonly new: readonly Member[];
 }
 
+/** The cluster's membership at one epoch. */
 export type Configuration = Stable | Joint;
 
-/** A configuration that was chosen, and the ballot it was chosen at in the configuration register (R3). */
+/** A chosen configuration, with the ballot at which it was chosen. Links form a {@link Chain} (R3). */
 export interface Link {
+  /** The chosen configuration. */
   readonly configuration: Configuration;
+  /** The ballot at which it was chosen in the configuration register. */
   readonly ballot: Ballot;
 }
 
-/** The first configuration of a new cluster (Birth), which has nothing to wait for: it uses the newest formats. */
+/**
+ * Returns the first configuration of a new cluster, with `self` as its only member. `level` defaults to the newest
+ * format level.
+ */
 export function formed(self: Member, id: ConfigurationId, level: number = newestLevel): Stable {
   const lineage = level < truncationLevel ? {} : { since: 1, joined: [1] };
   return checked({
@@ -71,7 +92,7 @@ export function formed(self: Member, id: ConfigurationId, level: number = newest
   });
 }
 
-/** The level of formats that a configuration allows (R26). */
+/** Returns a configuration's format level (R26). */
 export function levelOf({ level = 1 }: Configuration): number {
   return level;
 }
@@ -88,7 +109,7 @@ export function withLevel(from: Configuration, level: number, id: ConfigurationI
   return withLineage(from, next, since);
 }
 
-/** `stable(O)@k → joint(O, N)@k+1`. */
+/** Returns the joint configuration that starts a membership change: `stable(O)@k → joint(O, N)@k+1`. */
 export function enterJoint(from: Configuration, members: readonly Member[], id: ConfigurationId): Joint {
   checked(from);
   assert(from.kind === "stable", "a membership change must start from a stable configuration");
@@ -96,12 +117,12 @@ export function enterJoint(from: Configuration, members: readonly Member[], id: 
   return withLineage(from, { kind: "joint", ...common, old: from.members, new: members });
 }
 
-/** `joint(O, N)@k+1 → stable(N)@k+2`. */
+/** Returns the stable configuration that commits a membership change: `joint(O, N)@k+1 → stable(N)@k+2`. */
 export function leaveJoint(from: Configuration, id: ConfigurationId): Stable {
   return leave(from, (joint) => joint.new, id);
 }
 
-/** `joint(O, N)@k+1 → stable(O)@k+2`. */
+/** Returns the stable configuration that aborts a membership change: `joint(O, N)@k+1 → stable(O)@k+2`. */
 export function abortJoint(from: Configuration, id: ConfigurationId): Stable {
   return leave(from, (joint) => joint.old, id);
 }
@@ -131,14 +152,17 @@ export function joinedIn(configuration: Configuration, store: StoreId): number |
   return configuration.joined?.[membersOf(configuration).findIndex((member) => member.store === store)];
 }
 
-/** Every member of either set, a store once; where a store is in both, as the new set has it. */
+/**
+ * Returns all members of a configuration. A store in both sets of a joint configuration appears once, with its new
+ * entry.
+ */
 export function membersOf(configuration: Configuration): readonly Member[] {
   if (configuration.kind === "stable") return configuration.members;
   const joining = new Set(configuration.new.map(({ store }) => store));
   return [...configuration.old.filter(({ store }) => !joining.has(store)), ...configuration.new];
 }
 
-/** The member with this store id, if the configuration names it. */
+/** Returns the member with this store id, if there is one. */
 export function memberWith(configuration: Configuration, store: StoreId): Member | undefined {
   if (configuration.kind === "stable") return memberIn(configuration.members, store);
   return memberIn(configuration.new, store) ?? memberIn(configuration.old, store);
@@ -149,7 +173,9 @@ function memberIn(members: readonly Member[], store: StoreId): Member | undefine
   return undefined;
 }
 
-/** Who decides data: a majority of the one set, or of both while joint. */
+/**
+ * Returns the quorum system for data registers: a majority of the members, or of both sets in a joint configuration.
+ */
 export function dataQuorum(configuration: Configuration): Quorum {
   return configuration.kind === "stable"
     ? quorumOf(storesIn(configuration.members))
@@ -157,19 +183,19 @@ export function dataQuorum(configuration: Configuration): Quorum {
 }
 
 /**
- * Who decides the configuration register: while joint a majority of the *old* set alone, so that a dead
- * new set can always be abandoned (R10).
+ * Returns the quorum system for the configuration register. In a joint configuration it is a majority of the old
+ * members only, so that a change can be aborted even if all new members are down (R10).
  */
 export function registerQuorum(configuration: Configuration): Quorum {
   return quorumOf(storesIn(configuration.kind === "stable" ? configuration.members : configuration.old));
 }
 
-/** The store ids of these members, in their order. */
+/** Returns the members' store ids, in the same order. */
 export function storesIn(members: readonly Member[]): readonly StoreId[] {
   return members.map(({ store }) => store);
 }
 
-/** Whether two lists name the same members, node, store and address, in any order. */
+/** Returns whether two lists contain the same members, by name, store and address, in any order. */
 export function sameMembers(a: readonly Member[], b: readonly Member[]): boolean {
   return (
     a.length === b.length &&
@@ -179,7 +205,7 @@ export function sameMembers(a: readonly Member[], b: readonly Member[]): boolean
   );
 }
 
-/** What is wrong with a list of members, in words; undefined if nothing is. */
+/** Validates a member list. Returns an error message, or undefined if the list is valid. */
 export function membersProblem(members: readonly Member[]): string | undefined {
   if (members.length === 0) return "a configuration must have at least one member";
   return (
@@ -205,7 +231,7 @@ function namesProblem(
   return undefined;
 }
 
-/** What is wrong with a configuration, in words; undefined if it keeps every invariant. */
+/** Validates a configuration. Returns an error message, or undefined if the configuration is valid. */
 export function configurationProblem(configuration: Configuration): string | undefined {
   const { epoch, id, parent, level } = configuration;
   if (!Number.isSafeInteger(epoch) || epoch < 1) return `epoch must be a positive integer, got ${epoch}`;
@@ -243,7 +269,7 @@ function cutProblem({ members, cut, level = 1 }: Stable): string | undefined {
   return isMajority ? undefined : "a cut (backup snapshot) must list a majority of the members, without duplicates";
 }
 
-/** Throws if the configuration breaks an invariant; called on entry and exit of every membership step. */
+/** Returns the configuration if it is valid, and throws otherwise. */
 export function checked<C extends Configuration>(configuration: C): C {
   const problem = configurationProblem(configuration);
   assert(problem === undefined, problem ?? "");

@@ -3,28 +3,35 @@ import type { Chain } from "./chain.ts";
 import { type Configuration, type Stable, checked, levelOf, storesIn, withLineage } from "./configuration.ts";
 import { cutLevel } from "./level.ts";
 
-/** The stores that keep what they held when they adopted this configuration, for a backup; none if it is no cut (R25). */
+/**
+ * Returns the stores that snapshot their data for a backup when they adopt this configuration. Empty unless it is a cut
+ * (R25).
+ */
 export function cutOf(configuration: Configuration): readonly StoreId[] {
   return configuration.kind === "stable" ? (configuration.cut ?? []) : [];
 }
 
 /**
- * Whether rounds on data may begin in this configuration: once all that keep something for its cut have adopted it. Else what
- * one of them keeps may have the effect of a write that is on none of the others (R25).
+ * Returns whether data rounds may start in this configuration. In a cut, all snapshotting stores must have adopted it
+ * first; otherwise one snapshot could contain the effect of a write that is in none of the snapshots (R25).
  */
 export function mayBegin(configuration: Configuration, adopted: ReadonlySet<StoreId>): boolean {
   return cutOf(configuration).every((store) => adopted.has(store));
 }
 
 /**
- * Whether a cut counts, from the stores that were still in its epoch after all that it names had adopted it: no later epoch,
- * in which rounds may begin at once, was in force before (R25).
+ * Returns whether a cut is valid. `remained` are the stores that were still in its epoch after all snapshotting stores
+ * had adopted it. If they form a majority, no later epoch can have started rounds before the snapshots were taken
+ * (R25).
  */
 export function countsAsCut(configuration: Configuration, remained: ReadonlySet<StoreId>): boolean {
   return configuration.kind === "stable" && isQuorum(quorumOf(storesIn(configuration.members)), [...remained]);
 }
 
-/** `stable(O)@k → stable(O)@k+1`, a cut through what these stores hold; without any store it ends the cut before it (R25). */
+/**
+ * Returns a successor with the same members, in which the stores in `cut` take a snapshot: `stable(O)@k →
+ * stable(O)@k+1`. An empty `cut` ends the previous cut (R25).
+ */
 export function withCut(from: Stable, cut: readonly StoreId[], id: Configuration["id"]): Stable {
   const { epoch, members, level } = checked(from);
   const next: Stable = { kind: "stable", epoch: epoch + 1, id, parent: from.id, members };
@@ -33,8 +40,8 @@ export function withCut(from: Stable, cut: readonly StoreId[], id: Configuration
 }
 
 /**
- * The first epoch with the members in force. A value that was chosen since is on a majority of them, so that it counts in
- * every later epoch as one of that very epoch does (R8, R25). While the level is lower, some members may not know this.
+ * Returns the first epoch with the current members. A value chosen since then is on a majority of them, so reads can
+ * treat it as chosen in the current epoch (R8, R25). This relies on a format level at which all members know the rule.
  */
 export function unchangedSince(chain: Chain): number {
   let at = chain.length - 1;

@@ -1,4 +1,7 @@
-/** Orders keys by code points, the order every store lists in (R5): negative, zero or positive. */
+/**
+ * Compares two keys by Unicode code point, the order in which all stores list keys (R5). Returns a negative number,
+ * zero or a positive number.
+ */
 export function compareByCodePoint(a: string, b: string): number {
   const shorter = Math.min(a.length, b.length);
   let index = 0;

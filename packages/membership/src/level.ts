@@ -1,16 +1,19 @@
 /**
- * The newest level of formats that this build reads and writes (R26). It rises with every change that an older build
- * could not read in a store, or would take for a mistake. Release 0.1.0 writes level 1.
+ * The newest format level that this release reads and writes (R26). The level increases whenever stored data changes in
+ * a way that an older release would reject or misread. Release 0.1.0 writes level 1.
  */
 export const newestLevel = 4;
 
 /** The first level at which an epoch may have the members of the one before it. Release 0.1.0 refuses it for ever. */
 export const sameMembersLevel = 2;
 
-/** The first level at which registers may have marks of transactions. Release 0.1.0 cannot read them. */
+/** The first format level that supports transaction locks and commit records in registers. */
 export const transactionsLevel = 2;
 
-/** The first level at which a configuration may be a cut (R25). Who does not know it would begin rounds too early. */
+/**
+ * The first format level that supports cuts, the snapshots used for backups (R25). Older releases would start rounds
+ * too early.
+ */
 export const cutLevel = 3;
 
 /**
@@ -19,7 +22,7 @@ export const cutLevel = 3;
  */
 export const truncationLevel = 4;
 
-/** A level as it is stored and sent: the first one is left out, as release 0.1.0 does. */
+/** Returns the `level` field to store or send. Level 1 is omitted, for compatibility with release 0.1.0. */
 export function levelFields(level: number | undefined): { readonly level?: number } {
   return level === undefined || level === 1 ? {} : { level };
 }

@@ -1,13 +1,13 @@
 import type { ChangeRequest, ProbeAnswer, Refusal, Target } from "./change.ts";
 import { type Configuration, type Member, type NodeId, levelOf, memberWith } from "./configuration.ts";
 
-/** What becomes of one entry of the target. */
+/** The plan for one requested member. */
 export type PlanEntry =
-  /** A present member stays as it is. */
+  /** An existing member is unchanged. */
   | { readonly kind: "keep"; readonly member: Member }
   /**
-   * The node has to be probed. `present` is the member in force with its name. If `replaced`, that member gets a new
-   * store; otherwise it keeps its store, and only its address may change.
+   * The node must be probed. `present` is the existing member with the same name, if any. If `replaced` is true, that
+   * member gets a new store; otherwise it keeps its store, and only its address may change.
    */
   | {
       readonly kind: "probe";
@@ -16,13 +16,14 @@ export type PlanEntry =
       readonly replaced: boolean;
     };
 
+/** The result of {@link planChange}. */
 export type Plan =
   | { readonly kind: "refused"; readonly refusal: Refusal }
-  /** The target is in force already; all of it is kept. */
+  /** The members are already as requested. */
   | { readonly kind: "unchanged"; readonly entries: readonly PlanEntry[] }
   | { readonly kind: "change"; readonly entries: readonly PlanEntry[] };
 
-/** Checks a request, and plans its entries, without asking any node. */
+/** Validates a request and plans each requested member, without contacting any node. */
 export function planChange(current: Configuration, request: ChangeRequest): Plan {
   if (current.kind === "joint") {
     const target = current.new.map(({ node }) => node).join(", ");

@@ -42,8 +42,8 @@ import { Unready } from "./api/unready.ts";
 const drainPollMs = 10;
 
 /**
- * Opens a replica on its store: checks the store, formats a blank one, and joins the network. Rejects with the
- * store's error if the disk cannot be trusted (R19).
+ * Opens a replica: checks its store, formats the store if it is empty, and starts listening to peers. Rejects with the
+ * store's error if the store is corrupt or cannot be opened (R19).
  */
 export async function openReplica(options: ReplicaOptions): Promise<Replica> {
   const { store } = options;

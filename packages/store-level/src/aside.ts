@@ -4,16 +4,16 @@ import { claimDirectory } from "./claim.ts";
 import { createDirectory, isLocked, lockedError, syncDirectory } from "./directory.ts";
 import { StoreError } from "./error.ts";
 
-/** How the names of folders begin in which stores are kept that are no use any more. */
+/** The name prefix of the subdirectories that hold damaged stores. */
 export const asidePrefix = "damaged-";
 
 /** The files of a database, and what LevelDB's repair would leave. */
 const ours = /^(CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d{6,}|\d{6,}\.(log|ldb|sst|dbtmp)|UNWRITTEN-\d+|lost)$/;
 
 /**
- * Moves a store that is not open into a folder of its directory, so that a new one can be formatted there. Nothing is
- * changed in it or deleted. The directory itself stays: it may be a mount point, or in a folder that this user may not
- * write to. What a crash left undone is done by another call. Rejects with a {@link StoreError}.
+ * Moves a closed store's files, unmodified, into the subdirectory `folder`, so that a new store can be created in
+ * `directory`. The directory itself is not moved, because it may be a mount point or its parent may be read-only. After
+ * a crash, call it again to finish the move. Rejects with a {@link StoreError}.
  */
 export async function setAsideStore(directory: string, folder: string): Promise<void> {
   if (!folder.startsWith(asidePrefix)) throw new TypeError(`folder name must start with ${asidePrefix}, got ${folder}`);

@@ -19,14 +19,17 @@ const nowhere: Register["accepted"] = { epoch: 0, counter: 0, proposer: "" as Re
 /** What is listed for a register that cannot be read. */
 const unread: Register = { promised: nowhere, accepted: nowhere, value: undefined };
 
-/** What a store held when its process ended. */
+/** A read-only view of the store of a stopped node. */
 export interface StoreCopy {
+  /** The store's sequence number, counts and metadata records. */
   readonly head: StoreHead;
-  /** What is wrong with the store. What can still be read of it is shown, registers that cannot have no value. */
+  /**
+   * The corruption found in the store, if any. Readable registers are still listed, and unreadable ones have no value.
+   */
   readonly damage: StoreError | undefined;
-  /** As `AcceptorStore.list`. */
+  /** Lists registers, like `AcceptorStore.list`. */
   list(after: string | undefined, entriesMax: number, bytesMax: number): Promise<StorePage>;
-  /** Removes the scratch folder, and lets go of the directory. */
+  /** Removes the scratch directory and unlocks the store's directory. */
   close(): Promise<void>;
 }
 
@@ -45,9 +48,11 @@ interface Opened extends OpenedStore {
 }
 
 /**
- * Opens the store of a directory to read it, without changing anything there. LevelDB writes whenever it opens a database, so it
- * opens `scratch`, a folder that must not be there yet, which has copies of the logs and links to the tables. No process
- * can open the store itself meanwhile. Rejects with a {@link StoreError}: LOCKED if one has.
+ * Opens a store for reading without modifying its directory. LevelDB writes whenever it opens a database, so this opens
+ * `scratch` instead, with copies of the logs and links to the tables. `scratch` must not exist yet.
+ *
+ * The store stays locked until the copy is closed. Rejects with a {@link StoreError}, whose code is LOCKED if the store
+ * is in use.
  */
 export async function openStoreCopy(directory: string, scratch: string): Promise<StoreCopy> {
   const found = await stat(directory).catch(() => undefined);

@@ -5,9 +5,9 @@ import { StoreError } from "./error.ts";
 import { checkDatabaseFiles } from "./files/check.ts";
 import { FileDamage, ForeignDatabase } from "./files/damage.ts";
 
-/** Makes the entries of a directory durable: new files, and what renames put in place. */
+/** Syncs a directory, which makes file creations and renames in it durable. */
 export async function syncDirectory(path: string): Promise<void> {
-  // Windows opens no directories; its file systems journal their entries.
+  // Windows cannot open directories, and its file systems journal directory entries.
   if (process.platform === "win32") return;
   const handle = await open(path, "r");
   try {
@@ -128,8 +128,8 @@ async function makeDirectory(directory: string): Promise<string | undefined> {
 const beside = /^(RESERVE|UNWRITTEN-\d+|damaged-.*|quorate-(pass|[a-z]+\.json)(\.new)?|lost\+found)$/;
 
 /**
- * Throws a {@link StoreError} unless a directory without a CURRENT file may be formatted: its database was never finished, or
- * lost its root.
+ * Checks that a directory without a LevelDB CURRENT file is safe to format. `names` are its entries. Throws a {@link
+ * StoreError} if it contains unrelated files, or the data of a store that has lost that file.
  */
 export function refuseLeftovers(path: string, names: readonly string[]): void {
   const unfinished = /^(LOCK|LOG|LOG\.old|MANIFEST-000001|\d{6,}\.dbtmp)$/;

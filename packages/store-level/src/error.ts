@@ -1,17 +1,17 @@
 import { brandError } from "@quorate/replica";
 
 /**
- * What is wrong with a store; stable, unlike messages.
+ * The stable code of a {@link StoreError}.
  *
- * - `LOCKED`: another process, or another store of this process, has the directory open.
- * - `FOREIGN`: the directory holds something that is no store.
- * - `CORRUPT`: bytes changed or went missing since they were written.
- * - `INCOMPLETE`: files or records that every store has are not there.
- * - `UNSUPPORTED`: written by a version with another record format.
- * - `DISPLACED`: the directory, or files in it, were taken away or exchanged while the store was open.
- * - `NOSPACE`: the disk is full. Nothing is lost: a new store can be opened on the directory when there is room.
+ * - `LOCKED`: another process, or another store in this process, has the directory open.
+ * - `FOREIGN`: the directory contains something other than a store.
+ * - `CORRUPT`: stored data was modified or lost after it was written.
+ * - `INCOMPLETE`: required files or records are missing.
+ * - `UNSUPPORTED`: the store was written in a format that this release does not support.
+ * - `DISPLACED`: the directory or its files were moved, deleted or replaced while the store was open.
+ * - `NOSPACE`: the disk is full. No data is lost, and the directory can be reopened once there is space.
  * - `FAILED`: the disk or the file system reported an error.
- * - `CLOSED`: the store is not open: not yet, or not any more.
+ * - `CLOSED`: the store is not open yet, or has been closed.
  */
 export type StoreErrorCode =
   | "LOCKED"
@@ -24,29 +24,36 @@ export type StoreErrorCode =
   | "FAILED"
   | "CLOSED";
 
-/** The three parts of a message: what happened, where, and what to do next. */
+/** The parts from which a {@link StoreError} is built. */
 export interface StoreProblem {
+  /** The error code. */
   readonly code: StoreErrorCode;
+  /** A sentence that describes the problem, without a final period. */
   readonly what: string;
-  /** The file or record inside the directory, if one is to blame. */
+  /** The affected file or record, if known. */
   readonly item?: string;
-  /** What to do next, where that is not what the code says. */
+  /** The recommended next step. Default: the standard advice for `code`. */
   readonly next?: string;
+  /** The underlying error, if any. */
   readonly cause?: unknown;
 }
 
-/** A storage error. After any but `CLOSED` the store answers nothing any more (R18). */
+/** A storage error. After any error other than `CLOSED`, the store rejects all further calls (R18). */
 export class StoreError extends Error {
   static {
     brandError(this, "@quorate/store-level.StoreError");
   }
 
+  /** Always "StoreError". */
   override readonly name = "StoreError";
+  /** The stable error code. Match on it, not on the message. */
   readonly code: StoreErrorCode;
+  /** The store's directory. */
   readonly directory: string;
-  /** The file or record inside the directory, if one is to blame. */
+  /** The affected file or record, if known. */
   readonly item: string | undefined;
 
+  /** Creates an error whose message states the problem, its location and the next step. */
   constructor(directory: string, problem: StoreProblem) {
     const where = problem.item === undefined ? directory : `${directory}, ${problem.item}`;
     super(`${problem.what}.\nWhere: ${where}.\nNext: ${problem.next ?? next[problem.code]}`, { cause: problem.cause });

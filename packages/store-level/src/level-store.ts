@@ -16,24 +16,27 @@ import { Reclaim, beforeAll, behindAll, mergeWritten } from "./room/reclaim.ts";
 import { Reserve, roomEveryMs } from "./room/reserve.ts";
 import { type Read, snapshotOf } from "./snapshot.ts";
 
-/** Where a store is. The directory is the store's alone; it is created when absent. */
+/** Options for {@link openLevelStore}. */
 export interface LevelStoreOptions {
+  /** The data directory, which the store uses exclusively. It is created if it does not exist. */
   readonly directory: string;
-  /** What may be gathered in memory before it is written to a table; LevelDB holds this twice. 32 MiB if not given. */
+  /** The size of LevelDB's write buffer (memtable), in bytes. Up to two are in memory at once. Default: 32 MiB. */
   readonly writeBufferBytesMax?: number;
   /**
-   * Called once, if the store finds out by itself that it cannot go on, for instance because its files were taken away
-   * while nobody wrote. Whoever calls a method next hears of it all the same.
+   * Called once if the store detects a fatal error in the background, such as the deletion of its files. The next
+   * method call also rejects with the error.
    */
   readonly onFailure?: (error: StoreError) => void;
-  /** Called within about a second after `room()` has changed. */
+  /** Called within about a second after the result of `room()` changes. */
   readonly onRoom?: (room: Room) => void;
 }
 
 /**
- * An acceptor's store on LevelDB. Every batch is synced before it is answered (R18), every record is
- * checked when it is read (R19), and after the first storage error every call rejects with it. All methods
- * reject with {@link StoreError}, or with a TypeError or RangeError for arguments no store can take.
+ * Creates an acceptor store on LevelDB; its `open` method opens the database. Every batch is synced before it is
+ * acknowledged (R18), and every record's checksum is verified on read (R19).
+ *
+ * Methods reject with a {@link StoreError}, or with a TypeError or RangeError for invalid arguments. After the first
+ * storage error, every call rejects with that error.
  */
 export function openLevelStore({ directory, ...options }: LevelStoreOptions): AcceptorStore {
   return new LevelStore(resolve(directory), options);

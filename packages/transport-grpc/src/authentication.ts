@@ -1,22 +1,25 @@
 import type { Metadata, ServerDuplexStream } from "@grpc/grpc-js";
 
-/** What is known of a node that opens a stream to this one. */
+/** The identity of a peer that opens a stream to this node. */
 export interface PeerCaller {
-  /** Its socket address. */
+  /** The peer's socket address. */
   readonly address: string;
-  /** What its {@link PeerAuthentication.credential} returned. */
+  /** The value that the peer's {@link PeerAuthentication.credential} returned. */
   readonly credential: string | undefined;
-  /** The common names of its TLS certificate, if it presented one. */
+  /** The common names in the peer's TLS certificate, if it presented one. */
   readonly commonNames: readonly string[];
 }
 
-/** Decides which streams may carry frames. The transport does not interpret credentials. */
+/** Authenticates peer streams. The transport does not interpret credentials itself. */
 export interface PeerAuthentication {
-  /** Sent with every stream that this node opens; printable ASCII. */
+  /** Returns the credential to send with each outgoing stream. It must be printable ASCII. */
   credential(): string | undefined;
-  /** Why the caller is refused, or undefined. Asked when a stream opens, and again by `reauthenticate`. */
+  /**
+   * Returns the reason to reject a caller, or undefined to accept it. Called when a stream opens, and again by
+   * `reauthenticate`.
+   */
   refusalOf(caller: PeerCaller): string | undefined;
-  /** A stream was accepted from a node that says it belongs to `cluster`. */
+  /** Called when a stream is accepted. `cluster` is the cluster id that the peer claims. */
   accepted(caller: PeerCaller, cluster: string | undefined): void;
 }
 

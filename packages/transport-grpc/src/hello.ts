@@ -2,19 +2,23 @@ import { Metadata } from "@grpc/grpc-js";
 import { helloType } from "@quorate/protos/contract";
 import { type ProposerId, type StoreId, leastPeerProtocol, peerProtocol } from "@quorate/replica";
 
-/** Who is at one end of a stream (R12). It may change while a node runs: it joins a cluster, its store is reformatted. */
+/** The identity of one end of a stream (R12). It changes when the node joins a cluster or its store is reformatted. */
 export interface PeerIdentity {
-  /** Undefined as long as the node belongs to no cluster. */
+  /** The cluster's id, or undefined if the node belongs to no cluster. */
   readonly cluster: string | undefined;
+  /** The node's name. */
   readonly node: string;
+  /** The id of the node's store. */
   readonly store: StoreId;
+  /** The id of the node's process. */
   readonly process: ProposerId;
 }
 
-/** What both ends say of themselves when a stream opens. */
+/** The handshake that both ends send when a stream opens. */
 export interface Hello extends PeerIdentity {
+  /** The base version of the peer protocol, which must be the same on both ends. */
   readonly protocol: number;
-  /** The highest version whose messages the node understands; undefined at release 0.1.0, which knows no other. */
+  /** The highest peer protocol version that the node supports. Release 0.1.0 does not send it. */
   readonly speaks?: number | undefined;
 }
 

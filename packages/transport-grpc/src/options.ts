@@ -4,49 +4,61 @@ import type { PeerAuthentication } from "./authentication.ts";
 import type { Hello, PeerIdentity } from "./hello.ts";
 import type { Encrypt } from "./peer-credentials.ts";
 
-/** Bounds and patience of a transport. No defaults: whoever builds a node states them. */
+/** The size limits and timeouts of a transport. */
 export interface TransportLimits {
-  /** Frames are split above this many bytes; what cannot be split is dropped. Receivers take 64 KiB more. */
+  /** Larger frames are split, and a single larger message is dropped. Receivers accept 64 KiB more than this. */
   readonly frameBytesMax: number;
-  /** Bytes that may wait for one peer, those handed to gRPC included. Beyond it the oldest frames are dropped. */
+  /**
+   * The maximum bytes queued for one peer, including those buffered by gRPC. Beyond it, the oldest frames are dropped.
+   */
   readonly queueBytesMax: number;
-  /** How long a peer may take to answer the handshake of a new stream. */
+  /** The timeout for the handshake of a new stream. */
   readonly handshakeMs: number;
-  /** Bounds of the jittered, doubling pause before a stream is opened again. */
+  /** The lower bound of the jittered exponential backoff between connection attempts. */
   readonly backoffMinMs: number;
+  /** The upper bound of the backoff between connection attempts. */
   readonly backoffMaxMs: number;
-  /** A connection silent for this long is pinged; without an answer within the timeout it counts as dead. */
+  /** The idle time after which a connection is pinged. */
   readonly keepaliveMs: number;
+  /** How long to wait for the reply to a ping before the connection is considered dead. */
   readonly keepaliveTimeoutMs: number;
-  /** How long `close` waits for streams to end by themselves. */
+  /** How long `close` waits for streams to end gracefully. */
   readonly closeMs: number;
 }
 
-/** What happens on the network, for logs and metrics; no part of the transport's behaviour. */
+/** A network event, for logs and metrics. Events do not affect the transport's behaviour. */
 export type TransportEvent =
-  /** A stream is open: ours to the address, or one the peer at that socket address opened. */
+  /**
+   * A stream opened. `address` is the peer's URL for an outgoing stream, and its socket address for an incoming one.
+   */
   | { readonly kind: "peer-up"; readonly direction: Direction; readonly address: string; readonly hello: Hello }
-  /** It ended, or could not be opened. Reported once, not for every further attempt. */
+  /** A stream ended or could not be opened. Further failed attempts are not reported. */
   | { readonly kind: "peer-down"; readonly direction: Direction; readonly address: string; readonly reason: string }
-  /** One of the two ends will not talk to the other: another protocol version, no hello, or wrong credentials. Reported once. */
+  /** One end rejected the other because of its protocol version, handshake or credentials. Reported once. */
   | { readonly kind: "refused"; readonly direction: Direction; readonly address: string; readonly reason: string }
-  /** A frame that arrived was dropped because it does not decode. */
+  /** A received frame was dropped because it could not be decoded. */
   | { readonly kind: "malformed"; readonly address: string; readonly reason: string }
-  /** Frames to this address were dropped before they were sent. */
+  /** Outgoing frames were dropped before they were sent. */
   | { readonly kind: "dropped"; readonly address: string; readonly frames: number; readonly reason: string };
 
+/** Whether this node opened a stream (`outgoing`) or the peer did (`incoming`). */
 export type Direction = "outgoing" | "incoming";
 
+/** Options for `createGrpcTransport`. */
 export interface GrpcTransportOptions {
-  /** Who this node is now; asked for every stream. */
+  /** Returns this node's current identity. Called for every new stream. */
   readonly identity: () => PeerIdentity;
+  /** The source of time for timeouts and backoff. */
   readonly clock: Clock;
+  /** The source of randomness for backoff jitter. */
   readonly random: Random;
+  /** The size limits and timeouts. */
   readonly limits: TransportLimits;
+  /** Receives network events, for logs and metrics. */
   readonly onEvent: (event: TransportEvent) => void;
-  /** For peers at `https://` URLs, which are not reached without it. */
+  /** Establishes TLS connections. Required to reach peers at `https://` URLs. */
   readonly encrypt?: Encrypt | undefined;
-  /** Without it, every stream is accepted. */
+  /** Authenticates peers. Without it, every stream is accepted. */
   readonly authentication?: PeerAuthentication | undefined;
 }
 
@@ -70,7 +82,7 @@ export function channelOptions(limits: TransportLimits): ChannelOptions {
   };
 }
 
-/** The options that the grpc.Server which offers the peer service must be constructed with. */
+/** Returns the options that the `grpc.Server` hosting the peer service must be created with. */
 export function peerServerOptions(limits: TransportLimits): ServerOptions {
   return connectionOptions(limits);
 }

@@ -3,15 +3,16 @@ import type { TLSSocket } from "node:tls";
 import { CallCredentials, ChannelCredentials } from "@grpc/grpc-js";
 import type { Place } from "./target.ts";
 
+/** The grpc-js interface that sets up a channel's sockets. */
 type SecureConnector = ReturnType<ChannelCredentials["_createSecureConnector"]>;
 
-/** Makes a connection one that is encrypted, and rejects if somebody else is there than whom the address names. */
+/** Upgrades a socket to TLS. It must reject if the peer's certificate does not match `place`. */
 export type Encrypt = (socket: Socket, place: Place) => Promise<TLSSocket>;
 
 /**
- * Credentials of a connection that can be broken, encrypted where the address asks for it. A channel that is closed while it waits for
- * the first word of the other end keeps its socket for ever, so that each attempt to reach a paused process
- * would leave one behind.
+ * gRPC channel credentials that track their sockets so that they can be destroyed, and use TLS if the address requires
+ * it. A grpc-js channel that is closed before the peer's first response keeps its socket open, so each attempt to reach
+ * a paused process would otherwise leak one.
  */
 export class PeerCredentials extends ChannelCredentials {
   readonly #sockets = new Set<Socket>();
@@ -19,35 +20,40 @@ export class PeerCredentials extends ChannelCredentials {
   readonly #encrypt: Encrypt | undefined;
   #isBroken = false;
 
+  /** Creates credentials for one peer. `encrypt` is required if `place.secure` is true. */
   constructor(place: Place, encrypt: Encrypt | undefined) {
     super();
     this.#place = place;
     this.#encrypt = encrypt;
   }
 
-  /** Whether the other end has taken a connection. */
+  /** Whether the peer has accepted a connection. */
   get hasConnected(): boolean {
     return this.#sockets.size > 0;
   }
 
-  /** Destroys the sockets of the channel, those still being connected included. */
+  /** Destroys the channel's sockets, including those that are still connecting. */
   breakConnections(): void {
     this.#isBroken = true;
     for (const socket of this.#sockets) socket.destroy();
   }
 
+  /** Always throws: peer connections do not support call credentials. */
   override compose(): ChannelCredentials {
     throw new Error("peer connections do not support call credentials");
   }
 
+  /** Tells grpc-js whether the channel uses TLS. */
   override _isSecure(): boolean {
     return this.#place.secure;
   }
 
+  /** Compares by identity, so that grpc-js does not share connections between instances. */
   override _equals(other: ChannelCredentials): boolean {
     return other === this;
   }
 
+  /** Returns the connector with which grpc-js sets up each socket. */
   override _createSecureConnector(): SecureConnector {
     return {
       connect: async (socket) => {

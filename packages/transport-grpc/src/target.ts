@@ -1,13 +1,14 @@
-/** Where a peer listens. */
+/** A parsed peer address. */
 export interface Place {
-  /** A name or an address, an IPv6 one without brackets. */
+  /** The host name or IP address. An IPv6 address has no brackets. */
   readonly host: string;
+  /** The TCP port. */
   readonly port: number;
-  /** Whether TLS is spoken there. */
+  /** Whether the peer uses TLS. */
   readonly secure: boolean;
 }
 
-/** What a peer's URL, `http://host:port` or `https://host:port`, names; throws on anything else. */
+/** Parses a peer URL of the form `http://host:port` or `https://host:port`. Throws if it is invalid. */
 export function placeOf(address: string): Place {
   const url = URL.canParse(address) ? new URL(address) : undefined;
   const secure = url?.protocol === "https:";
@@ -18,7 +19,7 @@ export function placeOf(address: string): Place {
   throw new Error(`peer address must be a URL such as http://127.0.0.1:4270, got ${JSON.stringify(address)}`);
 }
 
-/** The gRPC target of a peer's URL. */
+/** Converts a peer URL to a gRPC target string. */
 export function targetOf(address: string): string {
   const { host, port } = placeOf(address);
   return `dns:${host.includes(":") ? `[${host}]` : host}:${port}`;

@@ -10,18 +10,21 @@ import { type LinkHooks, OutgoingLink } from "./outgoing.ts";
 import { widenServerWindows } from "./server-window.ts";
 import { reasonOf } from "./codec/split.ts";
 
-/** The peer service, to be added to the node's grpc.Server: `server.addService(definition, implementation)`. */
+/** The gRPC service that peers connect to. Register it with `server.addService(definition, implementation)`. */
 export interface PeerService {
+  /** The service definition. */
   readonly definition: ServiceDefinition;
+  /** The service's handlers. */
   readonly implementation: UntypedServiceImplementation;
 }
 
-/** The transport port over gRPC, and the service its peers connect to. */
+/** A replica transport over gRPC. */
 export interface GrpcTransport extends Transport {
+  /** Returns the service to register with this node's gRPC server. */
   service(): PeerService;
   /**
-   * Applies a change in {@link GrpcTransportOptions.authentication} to open streams: revokes the incoming ones that are
-   * refused now, and reopens the outgoing ones if the credential has changed.
+   * Applies a change in {@link GrpcTransportOptions.authentication} to open streams: closes the incoming ones that are
+   * now rejected, and reopens the outgoing ones if the credential has changed.
    */
   reauthenticate(): void;
 }
@@ -31,8 +34,8 @@ const linksMax = 256;
 const closing = "this node is closing its peer streams";
 
 /**
- * The peer transport: one bidirectional stream to every address that is written to; what arrives is answered on
- * the stream it came on. Frames may be lost; `send` neither throws nor waits.
+ * Creates a transport that opens one bidirectional gRPC stream per peer address. Replies use the stream on which the
+ * request arrived. Frames may be lost, and `send` never throws or blocks.
  */
 export function createGrpcTransport(options: GrpcTransportOptions): GrpcTransport {
   return new PeerTransport(options);

@@ -2,10 +2,12 @@ import type { Model } from "../model.ts";
 import { textOf } from "../text.ts";
 import { fieldsOf } from "./fields.ts";
 
-/** What a counter can be asked. A read answers the total, an add the new total, or null if it does not tell. */
+/**
+ * An operation on a counter. A read returns the total. An add returns the new total, or null if it does not report one.
+ */
 export type CounterInput = { readonly kind: "read" } | { readonly kind: "add"; readonly amount: number };
 
-/** A counter of integers. */
+/** Returns the model of an integer counter. */
 export function counterModel(initial = 0): Model<number, CounterInput, number | null> {
   return {
     name: "counter",

@@ -3,13 +3,16 @@ import { sameData } from "../search/same-data.ts";
 import { shortened, textOf } from "../text.ts";
 import { fieldsOf } from "./fields.ts";
 
-/**
- * A state machine as pure functions over JSON: a name, an initial state, and transitions that make a new state and an
- * output (null without one) of a state and an input. A transition that throws is rejected and changes nothing.
- */
+/** A state machine defined by pure functions over JSON, such as the result of `defineMachine`. */
 export interface MachineLike {
+  /** The machine's name. */
   readonly name: string;
+  /** The initial state. */
   readonly initial: unknown;
+  /**
+   * The transitions, by name. Each returns the next state and an output, which defaults to null. One that throws is
+   * rejected and changes nothing.
+   */
   readonly transitions: Readonly<
     Record<
       string,
@@ -18,25 +21,28 @@ export interface MachineLike {
   >;
 }
 
-/** A call of a transition; `input` is what its function sees, after any validation. */
+/** A call of a transition. */
 export interface MachineInput {
+  /** The transition's name. */
   readonly transition: string;
+  /** The input that `apply` receives, after any validation. */
   readonly input?: unknown;
 }
 
-/** What a transition answered; of two rejections each is as good as the other. */
+/** The result of a transition. All rejections are considered equal, whatever their message. */
 export type MachineOutput =
   | { readonly kind: "applied"; readonly output: unknown }
   | { readonly kind: "rejected"; readonly message?: string };
 
-/** The names of transitions that never change a state; the search is faster for knowing them. */
+/** Options for {@link machineModel}. */
 export interface MachineModelOptions {
+  /** The transitions that never change the state. Listing them speeds up the search. */
   readonly readOnly?: readonly string[];
 }
 
 /**
- * The model of a machine. Its states are JSON texts, so that no function can change one that the search still needs.
- * A history that calls a transition which the machine does not have makes the check throw a TypeError.
+ * Returns the model of a state machine. States are kept as JSON strings, so that a transition cannot mutate one that
+ * the search still needs. The check throws a TypeError if the history calls an unknown transition.
  */
 export function machineModel(
   machine: MachineLike,

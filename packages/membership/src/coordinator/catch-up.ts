@@ -4,7 +4,7 @@ import { type ChangeState, type InJoint, type JointTask, beginCommitting } from 
 import { type Joint, type Member, memberWith, registerQuorum, storesIn } from "../configuration.ts";
 import { compareByCodePoint } from "../keys.ts";
 
-/** The most keys of one `copy` effect. */
+/** The maximum number of keys in one `copy` effect. */
 export const copyKeysMax = 256;
 
 type Listing = JointTask & { readonly kind: "list" };

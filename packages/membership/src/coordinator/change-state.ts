@@ -14,81 +14,104 @@ import { newcomersIn } from "../commit-rule.ts";
 import { type Joint, type Link, type Member, type NodeId, type Stable, storesIn } from "../configuration.ts";
 import { type PlanEntry, namesOf } from "../plan.ts";
 
-/** A joint configuration that was chosen. */
+/** A chosen joint configuration. */
 export type JointLink = Link & { readonly configuration: Joint };
 
-/** A stable configuration that was chosen. */
+/** A chosen stable configuration. */
 export type StableLink = Link & { readonly configuration: Stable };
 
-/** Asking newcomers who they are, and majorities whether they are there (R10). */
+/**
+ * The first stage of a change: identifying the new nodes and checking that the required majorities are reachable (R10).
+ */
 export interface Probing {
   readonly kind: "probing";
+  /** The configuration from which the change starts. */
   readonly current: StableLink;
+  /** The plan for each requested member. */
   readonly entries: readonly PlanEntry[];
+  /** The cluster's id. */
   readonly cluster: string;
+  /** The peer protocol version that new members must use. */
   readonly version: number;
-  /** Nothing follows the probe: it is a dry run, or the target is in force already. */
+  /** Whether the change ends after the probe, because it is a dry run or the members are already as requested. */
   readonly probesOnly: boolean;
+  /** When this stage began. */
   readonly sinceMs: number;
-  /** The members that probed targets would be, by address. */
+  /** The member entries of the nodes that answered the probe, by address. */
   readonly joining: ReadonlyMap<string, Member>;
+  /** The current members that have answered. */
   readonly reached: ReadonlySet<StoreId>;
-  /** The last thing heard of an address that did not answer. */
+  /** The last error for each address that has not answered. */
   readonly silences: ReadonlyMap<string, string>;
 }
 
-/** Getting the joint configuration chosen; `aborting` only finds out whether it was. */
+/** The stage that proposes the joint configuration. */
 export interface Entering {
   readonly kind: "entering";
+  /** The configuration from which the change starts. */
   readonly current: StableLink;
+  /** The proposed joint configuration. */
   readonly joint: Joint;
+  /** Whether an abort was requested. The coordinator then only finds out whether the proposal was chosen. */
   readonly aborting: boolean;
+  /** When this stage began. */
   readonly sinceMs: number;
 }
 
-/** Copies on their way to the new set. */
+/** A batch of copies that is being sent to the new members. */
 export interface Batch {
+  /** The batch's sequence number, which replies refer to. */
   readonly number: number;
+  /** The values to copy. */
   readonly copies: Copies;
+  /** The size of the keys and values. */
   readonly bytes: number;
-  /** The copies that each store of the new set lacks. */
+  /** The copies that each store in the new set is missing. */
   readonly lacking: ReadonlyMap<StoreId, Copies>;
-  /** The stores of the new set that hold all of it durably (R6). */
+  /** The stores in the new set that have the whole batch on disk (R6). */
   readonly holders: ReadonlySet<StoreId>;
-  /** How many keys some store refused; each takes an identity round. */
+  /** The number of keys that a store rejected. Each needs an identity round. */
   readonly refused: number;
+  /** When the batch was created. */
   readonly sinceMs: number;
 }
 
-/** Catching up by copies: a range is scanned while the copies of earlier ranges are still on their way. */
+/** The state of a catch-up by copying. The next key range is scanned while earlier batches are still in flight. */
 export interface Filling {
   readonly kind: "fill";
-  /** Where the range begins that is scanned now, or next. */
+  /** The key after which the current or next range starts. */
   readonly cursor: string | undefined;
-  /** The pages of that range; undefined before it is asked for. */
+  /** Each store's page for that range, or undefined if the range has not been requested yet. */
   readonly pages: ReadonlyMap<StoreId, ScanPage> | undefined;
+  /** When the current range was requested. */
   readonly pagesSinceMs: number;
-  /** Every range was scanned. */
+  /** Whether all ranges have been scanned. */
   readonly isScanned: boolean;
-  /** Stores that did not answer in time and are asked last. */
+  /** Stores that did not answer in time, and are therefore asked last. */
   readonly slow: ReadonlySet<StoreId>;
+  /** The batches in flight. */
   readonly batches: readonly Batch[];
-  /** Keys whose identity round is not done yet; `roundsTotal` counts those that are done, too. */
+  /** The keys whose identity round is still pending. */
   readonly rounds: ReadonlySet<string>;
+  /** The number of identity rounds, both pending and finished. */
   readonly roundsTotal: number;
-  /** When the next range may be scanned, at the pace that the limits set. */
+  /** The earliest time at which the rate limits allow the next range to be scanned. */
   readonly notBeforeMs: number;
 }
 
-/** The catch-up is complete; the new set is decided once the members it needs have answered (R31). */
+/** The catch-up is complete. The commit is proposed once the required members have answered (R31). */
 export interface Committing {
   readonly kind: "commit";
-  /** The stores that answered since the catch-up was complete. */
+  /** The stores that have answered since the catch-up completed. */
   readonly answered: ReadonlySet<StoreId>;
+  /** When the catch-up completed. */
   readonly sinceMs: number;
 }
 
-/** What is being done while joint. Only a catch-up of the last range leads to `commit` (R9). */
+/**
+ * The coordinator's current task in the joint configuration. `commit` is reached only after the last range has caught
+ * up (R9).
+ */
 export type JointTask =
   | { readonly kind: "consult"; readonly abort: string | undefined }
   | { readonly kind: "adopt" }
@@ -96,121 +119,150 @@ export type JointTask =
   | {
       readonly kind: "copy";
       readonly cursor: string | undefined;
-      /** Where the next listing starts; undefined after the last one. */
+      /** The key after which the next listing starts, or undefined if this is the last range. */
       readonly bound: string | undefined;
-      /** The keys of the range that come after the ones being copied, in order. */
+      /** The keys of the range that are still to be copied, in order. */
       readonly waiting: readonly string[];
       readonly copying: ReadonlySet<string>;
-      /** How many keys `copying` had at first. */
+      /** The initial size of `copying`. */
       readonly batch: number;
     }
   | Filling
   | Committing
   | { readonly kind: "abort"; readonly reason: string };
 
-/** How much a catch-up has done. */
+/** The progress counters of a catch-up. */
 export interface Caught {
+  /** The number of keys processed so far. */
   readonly keysDone: number;
+  /** The estimated total number of keys. */
   readonly keysTotal: number;
+  /** The bytes of keys and values copied so far. */
   readonly bytesDone: number;
 }
 
-/** From the choice of `joint(O, N)` to the choice of its successor. */
+/** The stage between the choice of the joint configuration and the choice of its successor. */
 export interface InJoint extends Caught {
   readonly kind: "joint";
+  /** The chosen joint configuration. */
   readonly link: JointLink;
+  /** The current task. */
   readonly task: JointTask;
+  /** The stores that have adopted the joint configuration. */
   readonly adopted: ReadonlySet<StoreId>;
-  /** When a store last gave a sign of life; `sinceMs` for those that did not yet (R10). */
+  /** When each store last answered. `sinceMs` applies to stores that have not answered yet (R10). */
   readonly heardMs: ReadonlyMap<StoreId, number>;
+  /** When this stage began. */
   readonly sinceMs: number;
   /**
-   * Batches of copies so far. A catch-up that begins anew goes on counting from here, so that late answers to earlier
-   * batches match none of its own.
+   * The number of batches created so far. A restarted catch-up continues this count, so that late replies to earlier
+   * batches cannot match a new one.
    */
   readonly batchesTotal: number;
 }
 
-/** Putting the successor of `joint(O, N)` in force, whoever decided it (R10, R11). */
+/**
+ * The stage that distributes the successor of the joint configuration, whichever coordinator proposed it (R10, R11).
+ */
 export interface Leaving extends Caught {
   readonly kind: "leaving";
+  /** The joint configuration that is ending. */
   readonly joint: Joint;
+  /** Its chosen successor. */
   readonly link: StableLink;
-  /** Why the old set is in force again; undefined if the new one is. */
+  /** The reason for the abort, or undefined if the change was committed. */
   readonly aborted: string | undefined;
+  /** The current step. */
   readonly step: "install" | "adopt" | "retire";
+  /** The stores that have written the successor to their configuration register. */
   readonly installed: ReadonlySet<StoreId>;
+  /** The stores that have adopted the successor. */
   readonly adopted: ReadonlySet<StoreId>;
-  /** Since when the rest is waited for; undefined before a majority adopted. */
+  /** When the wait for the remaining members began, or undefined until a majority has adopted the configuration. */
   readonly sinceMs: number | undefined;
 }
 
+/** The final stage of a change. */
 export interface Finished {
   readonly kind: "finished";
+  /** The result of the change. */
   readonly result: ChangeResult;
+  /** The final progress report. */
   readonly progress: Progress;
   /**
-   * Has the coordinator's own store adopt the successor, if that leaves it out: the store retires, so this comes last.
+   * The effect that makes the coordinator's own store adopt a configuration that removes it. It comes last, because the
+   * store then stops voting.
    */
   readonly farewell: Effect | undefined;
 }
 
-/** What is done to raise the level of formats, one after the other (R26). */
+/** The steps of a format level upgrade, in order (R26). */
 export type UpgradeTask =
-  /** Which levels the members' builds know. Nothing has changed before all have answered. */
+  /** Asking which format levels the members support. Nothing changes until all have answered. */
   | {
       readonly kind: "ask";
       readonly known: ReadonlyMap<StoreId, number>;
-      /** The last thing heard of an address that did not answer. */
+      /** The last error for each address that has not answered. */
       readonly silences: ReadonlyMap<string, string>;
     }
-  /** Every member notes the level durably: no build that does not know it opens their stores from then on. */
+  /** Each member records the level durably. Releases that do not support it can then no longer open the store. */
   | { readonly kind: "note"; readonly noted: ReadonlySet<StoreId> }
   | { readonly kind: "decide" }
   | {
       readonly kind: "adopt";
       readonly link: StableLink;
       readonly adopted: ReadonlySet<StoreId>;
-      /** Since when the rest is waited for; undefined before a majority adopted. */
+      /** When a majority had adopted the configuration, or undefined until then. */
       readonly majorityAtMs: number | undefined;
     };
 
-/** Raising the level of formats by an epoch with the same members (R26). */
+/** The stage that raises the format level, by a new epoch with the same members (R26). */
 export interface Upgrading {
   readonly kind: "upgrading";
+  /** The configuration from which the upgrade starts. */
   readonly current: StableLink;
-  /** The configuration to put in force: the same members, at the new level. */
+  /** The configuration to propose: the same members at the new level. */
   readonly next: Stable;
-  /** Nothing follows the questions: it is a dry run. */
+  /** Whether this is a dry run, which ends after the members have reported their levels. */
   readonly asksOnly: boolean;
+  /** The current step. */
   readonly task: UpgradeTask;
+  /** When the current step began. */
   readonly sinceMs: number;
 }
 
+/** The stage of a membership change or format level upgrade. */
 export type ChangeStage = Probing | Entering | InJoint | Leaving | Upgrading | Finished;
 
+/** The retry state of an outstanding effect. */
 export interface Asked {
+  /** When the effect was last emitted. */
   readonly atMs: number;
+  /** How long to wait before emitting it again. */
   readonly pauseMs: number;
 }
 
-/** A change, as its coordinator sees it. A value: the host keeps the last one and drops the others. */
+/** The coordinator's immutable state. Each step returns a new one, and the host keeps only the latest. */
 export interface ChangeState {
+  /** The current stage. */
   readonly stage: ChangeStage;
   /** The coordinator's own store. */
   readonly self: StoreId;
+  /** The ids of the configurations that this coordinator may propose. */
   readonly ids: ConfigurationIds;
+  /** The timeouts and rate limits. */
   readonly limits: ChangeLimits;
-  /** Commit even if a newcomer lacks copies, or if one more failure would stop the new set (R31). */
+  /** Whether to commit even if a new member lacks data, or if one more failure would then cost the quorum (R31). */
   readonly allowDegraded: boolean;
-  /** The latest time seen. */
+  /** The latest time that the host passed in. */
   readonly nowMs: number;
-  /** When each effect that is still wanted was last emitted, and how long to wait before it is emitted again. */
+  /** The retry state of each outstanding effect. */
   readonly asked: ReadonlyMap<string, Asked>;
+  /** The last progress that was reported, if any. */
   readonly reported: Progress | undefined;
 }
 
-/** The steps of a change, in the order of a successful one, then those of an abort. */
+/** The names of the steps of a membership change: those of a successful change in order, then those of an abort. */
 export const stepNames = [
   "reconfig-probe",
   "reconfig-decide-joint",
@@ -227,12 +279,13 @@ export const stepNames = [
   "reconfig-adopt-abort",
 ] as const;
 
-/** The steps of raising the level of formats. */
+/** The names of the steps of a format level upgrade, in order. */
 export const upgradeStepNames = ["upgrade-ask", "upgrade-note", "upgrade-decide", "upgrade-adopt"] as const;
 
+/** The name of a step of a membership change or format level upgrade. */
 export type StepName = (typeof stepNames)[number] | (typeof upgradeStepNames)[number];
 
-/** The step a change is in: where a host may be made to stop before it carries out the step's effects. */
+/** Returns the name of the current step. Hosts use it as a failpoint before they perform the step's effects. */
 export function stepName({ stage }: ChangeState): StepName {
   switch (stage.kind) {
     case "probing":
@@ -253,7 +306,7 @@ export function stepName({ stage }: ChangeState): StepName {
   }
 }
 
-/** How far a change has come. */
+/** Returns the progress of a change. */
 export function progressOf({ stage }: ChangeState): Progress {
   switch (stage.kind) {
     case "probing":
@@ -279,7 +332,7 @@ export function progressOf({ stage }: ChangeState): Progress {
   }
 }
 
-/** The numbers of the batches of copies that are on their way. */
+/** Returns the numbers of the copy batches that are in flight. */
 export function batchesIn({ stage }: ChangeState): readonly number[] {
   return stage.kind === "joint" && stage.task.kind === "fill" ? stage.task.batches.map(({ number }) => number) : [];
 }

@@ -23,9 +23,11 @@ import { planChange } from "../plan.ts";
 import { advanceProbing, probingEffects, stepProbing } from "./probing.ts";
 import { advanceUpgrading, beginUpgrading, stepUpgrading, upgradingEffects } from "./upgrading.ts";
 
-/** The change after a step, and what its host is to do, in order. */
+/** The result of one step of the coordinator. */
 export interface ChangeStep {
+  /** The new state, to be passed to the next {@link stepChange} call. */
   readonly state: ChangeState;
+  /** The actions that the host must perform, in order. */
   readonly effects: readonly Effect[];
 }
 
@@ -35,42 +37,47 @@ const roundsPart = copyKeysMax / 4;
 /** The first pause of a new batch, as a share of the longest one among the batches on their way. */
 const nextPauseShare = 0.75;
 
+/** The options shared by {@link beginChange} and {@link resumeChange}. */
 interface Coordinator {
   /** The coordinator's own store. */
   readonly self: StoreId;
+  /** Unused random ids for the configurations that this coordinator may propose. */
   readonly ids: ConfigurationIds;
+  /** The timeouts and rate limits. */
   readonly limits: ChangeLimits;
-  /** The time of the host's clock, in milliseconds, as in every later step. */
+  /** The current time in milliseconds, from the same clock as in all later steps. */
   readonly now: number;
 }
 
+/** Options for {@link beginChange}. */
 export interface BeginChange extends Coordinator {
-  /** The last link of the adopted chain. */
+  /** The latest configuration that the host has adopted. */
   readonly current: Link;
-  /** The first epoch with the members of `current`, which an upgrade records (T1). Its own epoch unless given. */
+  /** The first epoch with the members of `current`, which an upgrade records (T1). Default: the epoch of `current`. */
   readonly since?: number;
+  /** The requested change. */
   readonly request: ChangeRequest;
+  /** The cluster's id. */
   readonly cluster: string;
-  /** The version of the protocol that newcomers have to speak. */
+  /** The peer protocol version that new members must use. */
   readonly version: number;
 }
 
+/** Options for {@link resumeChange}. */
 export interface ResumeChange extends Coordinator {
-  /** The adopted joint link. */
+  /** The joint configuration that the host has adopted. */
   readonly joint: Link;
-  /** Return to the old set instead of finishing the change. */
+  /** Whether to abort the change instead of finishing it. */
   readonly abort: boolean;
   /**
-   * As in the request that began the change. Left out where that is not known: then every newcomer must hold
-   * everything.
+   * The `allowDegraded` option of the original request. Omit it if unknown; every new member must then have all data.
    */
   readonly allowDegraded?: boolean | undefined;
 }
 
 /**
- * Starts a change of the set of members: static checks, then the probe (R10). If the target is in force already, its
- * members are still asked for signs of life: only those that adopted it answer, and success is reported only after a
- * majority did (R11).
+ * Starts a membership change: validates the request, then probes the nodes (R10). If the members are already as
+ * requested, success is still reported only after a majority confirms that it has adopted the configuration (R11).
  */
 export function beginChange(options: BeginChange): ChangeStep {
   const { current: link, request, cluster, version, now } = options;
@@ -108,7 +115,7 @@ export function beginChange(options: BeginChange): ChangeStep {
   });
 }
 
-/** Takes over a joint phase that another coordinator left, or abandons it (R9). */
+/** Takes over a change that another coordinator left in a joint configuration, to finish or abort it (R9). */
 export function resumeChange(options: ResumeChange): ChangeStep {
   const { configuration } = checkedLink(options.joint);
   assert(configuration.kind === "joint", "only a change in a joint configuration can be resumed");
@@ -117,7 +124,10 @@ export function resumeChange(options: ResumeChange): ChangeStep {
   return started(options, beginJoint(options.now, link, { kind: "consult", abort }));
 }
 
-/** Takes one event. Total: events that do not fit the step are ignored, and nothing happens after `finish`. */
+/**
+ * Advances a change by one event. Events that do not apply to the current step are ignored, as are all events after
+ * `finish`.
+ */
 export function stepChange(state: ChangeState, event: ChangeEvent, now: number): ChangeStep {
   if (state.stage.kind === "finished") return { state, effects: [] };
   checkState(state, state);

@@ -24,18 +24,23 @@ import { type Reporters, absurdity, unfitLink } from "./reporters.ts";
 import type { Transaction } from "./transaction.ts";
 import { installLink } from "./vote.ts";
 
+/** The result of {@link adopt}. */
 export interface AdoptionStep {
+  /** The durable state after the step. */
   readonly state: DurableState;
+  /** The reply to send once the batch is durable. */
   readonly answer: AnswerBody;
-  /** The configuration in force now, if it changed. */
+  /** The newly adopted configuration, or undefined if it did not change. */
   readonly link: Link | undefined;
 }
 
 /**
- * Steps an adoption (R3): follows the chain of chosen configurations to its last link, checking each, or jumps across a
+ * Handles an `adopt` request (R3): validates the offered configurations and advances to the last one, or jumps across a
  * gap (T3). One batch writes the new links, the identity and the configuration register, and deletes the links that are
- * no longer retained (T4). Throws on a fork, which is fatal. Links that do not follow, or were chosen at an absurd ballot
- * (R20), are refused and reported.
+ * no longer retained (T4).
+ *
+ * Links that are not valid successors, or have an implausible ballot (R20), are rejected and reported. Throws if two
+ * configurations have the same epoch, which is fatal.
  */
 export function adopt(
   transaction: Transaction,

@@ -8,25 +8,31 @@ import {
 } from "@quorate/synod";
 import type { Observer } from "../api/ports.ts";
 
-/** The one growing source of this process's ballots (R15) and its memory of the highest counter seen (R20). */
+/** Generates all ballots of this process (R15), and tracks the highest counter seen (R20). */
 export class Ballots {
   #source: BallotSource;
   readonly #observe: Observer;
 
+  /** Creates a generator whose first ballot has a counter above `counter`. */
   constructor(proposer: ProposerId, counter: number, observe: Observer) {
     this.#source = { proposer, counter };
     this.#observe = observe;
   }
 
+  /** The id of this process. */
   get proposer(): ProposerId {
     return this.#source.proposer;
   }
 
+  /** The highest counter generated or observed so far. */
   get counter(): number {
     return this.#source.counter;
   }
 
-  /** `ahead` leaves that many counters out, to outrun rivals that draw while this ballot is on its way. */
+  /**
+   * Returns a new ballot. `ahead` skips that many counters, to outbid proposers that generate ballots while this one is
+   * in flight.
+   */
   draw(epoch: number, ahead = 0): Ballot {
     if (ahead > 0) this.#source = observeCounter(this.#source, this.#source.counter + ahead);
     const [source, ballot] = drawBallot(this.#source, epoch);
@@ -35,8 +41,8 @@ export class Ballots {
   }
 
   /**
-   * Raises the source to the counter of a ballot that was seen. An absurd one is reported instead, and answered with
-   * false (R20).
+   * Raises the counter to that of a received ballot. If the counter is implausibly high, reports it and returns false
+   * instead (R20).
    */
   meet(ballot: Ballot): boolean {
     const highest = this.#source.counter;

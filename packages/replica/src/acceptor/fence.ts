@@ -9,19 +9,24 @@ export const formatVersion = 2;
 const linksMax = 64;
 
 /**
- * Decides whether a question may be stepped at all (R2, R12): it names this cluster and this store, and, unless
- * it is one of the control questions, the configuration in force. A refusal proves nothing (R16).
+ * Decides whether an acceptor may process a request (R2, R12). The request must address this cluster and this store
+ * and, unless it is a control request, the current configuration. A rejection does not prove that a duplicate will not
+ * be processed later (R16).
  */
 export class Fence {
   readonly #state: () => DurableState;
   readonly #mayVote: (configuration: Configuration) => boolean;
 
+  /** Creates a fence. `state` returns the current durable state, and `mayVote` tells whether the store may vote yet. */
   constructor(state: () => DurableState, mayVote: (configuration: Configuration) => boolean) {
     this.#state = state;
     this.#mayVote = mayVote;
   }
 
-  /** Undefined if the question may be stepped; an error is the fatal alarm of R3. */
+  /**
+   * Returns undefined if the request may be processed, a refusal if not, or a fatal error if two configurations have
+   * the same epoch (R3).
+   */
   check(header: FrameHeader, body: FencedBody | ControlBody): Refusal | Error | undefined {
     const state = this.#state();
     const { identity } = state;
@@ -45,7 +50,7 @@ export class Fence {
     return this.#fenced(state, header);
   }
 
-  /** What this store says of itself to a probe (R10). */
+  /** Returns this store's reply to a probe (R10). */
   probed(node: string): AnswerBody {
     const state = this.#state();
     const stage = stageOf(state).kind;

@@ -4,9 +4,11 @@ import type { Ballots } from "./ballots.ts";
 import type { Refusal } from "../api/frame.ts";
 import type { Observer } from "../api/ports.ts";
 
-/** Where absurd counters and unfit configurations from peers are reported. */
+/** The objects that report implausible ballot counters and invalid configurations from peers. */
 export interface Reporters {
+  /** Checks and tracks ballot counters. */
   readonly ballots: Ballots;
+  /** Receives the reports. */
   readonly observe: Observer;
 }
 

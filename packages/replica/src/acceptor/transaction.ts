@@ -3,7 +3,10 @@ import { type MetaEntry, floorMeta } from "../content/durable-state.ts";
 import type { StoreBatch } from "../api/ports.ts";
 import type { RegisterCache } from "../cache/register-cache.ts";
 
-/** The writes of one batch over the memory before it. Nothing outside sees them until the batch is durable. */
+/**
+ * The pending writes of one store batch, layered over the register cache. They are invisible to other code until the
+ * batch is durable. Unrelated to multi-key transactions.
+ */
 export class Transaction {
   readonly #cache: RegisterCache;
   readonly #loaded: ReadonlyMap<string, Register | undefined>;
@@ -19,7 +22,10 @@ export class Transaction {
   #lastKey: string | undefined;
   #lastRegister: Register | undefined;
 
-  /** Registers of `passing` do not stay in memory afterwards. */
+  /**
+   * Starts a batch. `loaded` holds the registers read from disk for it, and the keys in `passing` are not cached
+   * afterwards.
+   */
   constructor(
     cache: RegisterCache,
     loaded: ReadonlyMap<string, Register | undefined>,
@@ -33,20 +39,22 @@ export class Transaction {
     this.#floor = floor;
   }
 
-  /** The store's floor after what was stepped so far (R14). */
+  /** The store's promise floor, including the pending writes (R14). */
   get floor(): Ballot {
     return this.#floor;
   }
 
+  /** Whether the batch has nothing to write. */
   get isEmpty(): boolean {
     return this.#written.size === 0 && this.#meta.size === 0 && this.#level === undefined;
   }
 
-  /** By how many the number of stored registers grows. */
+  /** The net change in the number of stored registers. */
   get growth(): number {
     return this.#growth;
   }
 
+  /** Returns a register, including pending writes. The key must be cached or loaded. */
   get(key: string): Register | undefined {
     if (key !== this.#lastKey) {
       this.#lastRegister = this.#find(key);
@@ -66,55 +74,58 @@ export class Transaction {
     return cached;
   }
 
+  /** Returns a register together with the promise floor. */
   slot(key: string): Slot {
     return { register: this.get(key), floor: this.#floor };
   }
 
-  /** Removes a register. The floor that covers its ballots is written in the same batch (R14). */
+  /** Removes a register, and raises the promise floor to `floor` in the same batch (R14). */
   remove(key: string, floor: Ballot): void {
     this.put(key, undefined);
     this.#floor = floor;
   }
 
+  /** Writes a register, or removes it if `register` is undefined. */
   put(key: string, register: Register | undefined): void {
     this.#growth += (register === undefined ? 0 : 1) - (this.get(key) === undefined ? 0 : 1);
     this.#written.set(key, register);
     this.#lastRegister = register;
   }
 
-  /** Writes a record, or removes it. */
+  /** Writes a metadata record, or removes it if the value is undefined. */
   putMeta([name, value]: readonly [MetaEntry[0], MetaEntry[1] | undefined]): void {
     this.#meta.set(name, value);
   }
 
-  /** Has the store note a level of formats (R26). */
+  /** Records a format level in the store (R26). */
   putLevel(level: number): void {
     this.#level = level;
   }
 
-  /** Runs `task` when the batch is durable, before any answer leaves. */
+  /** Registers a callback that runs when the batch is durable, before any reply is sent. */
   whenDurable(task: () => void): void {
     this.#durably.push(task);
   }
 
-  /** The registers written, as they are after it; undefined for removed ones. */
+  /** The registers written by this batch. Removed registers map to undefined. */
   get written(): ReadonlyMap<string, Register | undefined> {
     return this.#written;
   }
 
+  /** Returns the writes to pass to the store. */
   batch(): Pick<StoreBatch, "registers" | "meta" | "level"> {
     const floor = sameBallot(this.#floor, this.#floorBefore) ? [] : [floorMeta(this.#floor)];
     const level = this.#level === undefined ? {} : { level: this.#level };
     return { registers: [...this.#written], meta: [...this.#meta, ...floor], ...level };
   }
 
-  /** The batch is durable: memory follows. Then {@link tell}. */
+  /** Applies the writes to the cache. Call it once the batch is durable, and before {@link Transaction.tell}. */
   settle(): void {
     for (const [key, register] of this.#loaded) if (!this.#passing.has(key)) this.#cache.set(key, register);
     for (const [key, register] of this.#written) if (!this.#passing.has(key)) this.#cache.set(key, register);
   }
 
-  /** Runs what waits for the batch. */
+  /** Runs the callbacks registered with {@link Transaction.whenDurable}. */
   tell(): void {
     for (const task of this.#durably) task();
   }

@@ -23,13 +23,16 @@ import type { Transaction } from "./transaction.ts";
 /** An answer, or one that takes a while and starts only once the batch is durable. */
 export type Vote = AnswerBody | ((answer: (body: AnswerBody) => void) => void);
 
-/** The questions that touch registers. */
+/** The requests that read or write registers. */
 export type RegisterBody = Extract<
   FencedBody,
   { readonly kind: "prepare" | "accept" | "read" | "confirm" | "collect" | "install" | "fill" }
 >;
 
-/** Steps a question about registers through the acceptor's rules. The fence has let it pass, as of `adopted`. */
+/**
+ * Applies the acceptor's rules to a register request and returns the reply. The request must have passed the {@link
+ * Fence} in the configuration `adopted`.
+ */
 export function vote(
   transaction: Transaction,
   reporters: Reporters,

@@ -1,43 +1,50 @@
 /**
- * The current content of a register, as a change sees it. `undefined` when it is absent or deleted. Its properties may
- * be getters that decode on access: read the ones you need, since a spread copies none of them.
+ * The current content of a register. Its properties may be getters that decode on access, so read them individually: a
+ * spread does not copy them.
  */
 export interface Current {
+  /** The stored value. */
   readonly payload: Uint8Array;
   /**
-   * Opaque, printable, strictly growing over the life of the key; what compare-and-set compares. Inside a change or a
-   * transform it may be tentative: two runs can see the same revision with different payloads, so it must not be used
-   * as a cache key there (R15).
+   * An opaque, printable revision that strictly increases over the lifetime of the key. Compare-and-set compares it.
+   * Inside a change or a transform it may be tentative: two runs can see the same revision with different payloads, so
+   * do not use it as a cache key there (R15).
    */
   readonly revision: string;
-  /** Changes since creation, 1 for a fresh value. Informative. */
+  /** The number of writes since the key was created, starting at 1. For information only. */
   readonly version: number;
-  /** What was written beside the payload. Changes and transactions see it; a list or a read may leave it out. */
+  /** The metadata stored with the payload. Changes and transactions always see it; lists and reads may omit it. */
   readonly tag?: string | undefined;
 }
 
-/** What a change wants done. `output` is for the caller and is not stored. */
+/**
+ * The result of a {@link Change}: keep, overwrite or delete the value. `output` is returned to the caller and not
+ * stored.
+ */
 export type Decision<Output> =
   | { readonly kind: "keep"; readonly output: Output }
   | {
       readonly kind: "write";
       readonly payload: Uint8Array;
-      /** A few words about the payload, kept until the next write. Needs the level of transactions. */
+      /** Short metadata to store with the payload until the next write. Requires format level 2. */
       readonly tag?: string | undefined;
       readonly output: Output;
     }
   | { readonly kind: "delete"; readonly output: Output };
 
 /**
- * A change of a register: pure, synchronous and total. It may run several times for one operation, each
- * time on a later content; only the run whose round was chosen counts. It must not throw.
+ * A function that updates a register atomically. It receives the current content, or `undefined` if the key is absent.
+ * It must be pure and synchronous and must not throw. A retry runs it again on newer content, and only the run whose
+ * round is chosen takes effect.
  */
 export type Change<Output> = (current: Current | undefined) => Decision<Output>;
 
-/** The answer to a change or a read, after its round was chosen. */
+/** The result of a change or a read, available once its round is chosen. */
 export interface Applied<Output> {
+  /** The output that the change returned. */
   readonly output: Output;
-  /** The register after the operation; undefined if it is absent then. */
+  /** The key's revision after the operation, or undefined if the key is then absent. */
   readonly revision: string | undefined;
+  /** The key's version after the operation, or 0 if the key is then absent. */
   readonly version: number;
 }

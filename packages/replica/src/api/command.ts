@@ -1,17 +1,18 @@
 import type { Change } from "./change.ts";
 
-/** A change in a form that can travel, so that another node may be asked to make it (Forwarding). */
+/** The serializable form of a change, which lets a node forward the change to another node. */
 export interface Command<Output> {
   /**
-   * Bytes from which the `commands` of any node of the cluster make the same change. Called only when they are needed.
+   * Returns bytes from which any node's {@link Commands} function rebuilds the same change. Called only if the change
+   * is forwarded.
    */
   encode(): Uint8Array;
-  /** Decodes the output of that change; throws for any other bytes. */
+  /** Decodes the output of the forwarded change. Throws if the bytes are invalid. */
   decode(output: Uint8Array): Output;
 }
 
 /**
- * Makes the change that a command stands for, with its output in bytes. Undefined, or an exception, for bytes that this
- * node does not know: whoever sent them then makes the change by itself.
+ * Rebuilds a forwarded change from its encoded {@link Command}. The change must return its output as bytes. If this
+ * function returns undefined or throws, the sending node applies the change itself.
  */
 export type Commands = (command: Uint8Array) => Change<Uint8Array> | undefined;

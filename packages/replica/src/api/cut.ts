@@ -2,34 +2,35 @@ import type { NodeId } from "@quorate/membership";
 import type { Ballot } from "@quorate/synod";
 
 /**
- * All registers as of one cut through the history of the cluster (R25): each write is in that was acknowledged before the
- * cut was asked for, none that was begun after it was there, no effect without its cause, and no part of a transaction
- * without the rest.
+ * A consistent snapshot of all registers in the cluster, used for backups (R25). It contains every write acknowledged
+ * before it was requested, and no write that started after it was returned. It is causally consistent, and contains
+ * each transaction entirely or not at all.
  */
 export interface Cut {
-  /** Of the configuration that made it. */
+  /** The epoch of the configuration that created the snapshot. */
   readonly epoch: number;
-  /** The level of formats that the contents may have (R26). */
+  /** The format level of the contents (R26). */
   readonly level: number;
-  /** The members whose stores it is read from, a majority. */
+  /** The majority of members from whose stores the snapshot is read. */
   readonly members: readonly NodeId[];
-  /** How many registers there are, about. */
+  /** The approximate number of registers. */
   readonly registers: number;
   /**
-   * Every register that has a value, once and in the order of `compareKeys`, in pages of a bounded size; deleted ones too. May
-   * be called again. Rejects with an {@link OperationError} if a member has lost what it kept: then take another cut.
+   * Yields every register that has an accepted value, including tombstones, in {@link compareKeys} order and in pages
+   * of bounded size. It may be called more than once. Rejects with an {@link OperationError} if a member has lost its
+   * snapshot; take a new cut in that case.
    */
   pages(): AsyncIterable<readonly CutEntry[]>;
-  /** Frees what the members keep for it. They do so by themselves if nobody reads for a while. */
+  /** Releases the members' snapshots. They are also released automatically after a period without reads. */
   close(): Promise<void>;
 }
 
-/** What a cut has of a register. The bytes are not to be changed. */
+/** One register of a {@link Cut}. Do not modify its bytes. */
 export interface CutEntry {
-  /** As the store has it, with the prefix of its kind. */
+  /** The stored key, including its namespace prefix. */
   readonly key: string;
-  /** The highest at which a member had accepted a value. */
+  /** The highest ballot at which a member had accepted a value. */
   readonly ballot: Ballot;
-  /** The value as it was accepted: an envelope, with the hold and the note that a transaction may have left (R23). */
+  /** The accepted value: an encoded envelope, including any transaction lock or commit record (R23). */
   readonly content: Uint8Array;
 }

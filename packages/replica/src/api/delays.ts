@@ -1,37 +1,49 @@
 import type { StoreId } from "@quorate/synod";
 import type { Clock } from "./ports.ts";
 
-/** An operation on one register that took long, whatever came of it. */
+/** A single-key operation that exceeded {@link Delays.operationMs}, whatever its outcome. */
 export interface SlowOperation {
+  /** The operation's key. */
   readonly key: string;
+  /** The kind of operation. */
   readonly kind: "read" | "change";
+  /** The duration in milliseconds. */
   readonly tookMs: number;
 }
 
-/** A part of operations on one register that took long. */
+/** A step of a single-key operation that exceeded {@link Delays.stepMs}. */
 export interface SlowStep {
+  /** The operation's key. */
   readonly key: string;
   /**
-   * A question to the members; operations handed to another node; code of a machine; or the end of a transaction that holds
-   * the register.
+   * The kind of step: a request to the members, forwarding to another node, running state machine code, or waiting for
+   * a transaction that has locked the key.
    */
   readonly step: "prepare" | "accept" | "read" | "forward" | "machine" | "transaction";
+  /** The duration in milliseconds. */
   readonly tookMs: number;
-  /** The store whose answer ended it. */
+  /** The store whose reply completed the step. */
   readonly last?: StoreId | undefined;
-  /** Stores that were asked and had not answered by then. */
+  /** The stores that had not replied when the step completed. */
   readonly silent?: readonly StoreId[];
-  /** Each store that answered, and how long after the question; only with `isDetailed`. */
+  /** The latency of each store that replied. Present only with {@link Delays.isDetailed}. */
   readonly answers?: readonly { readonly store: StoreId; readonly afterMs: number }[];
 }
 
-/** Who wants to hear what took long: a step when it ends, then the operation. What is quick costs a look at the clock. */
+/**
+ * Thresholds and callbacks for reporting slow operations. A slow step is reported when it ends, before its operation. A
+ * fast operation costs only a clock read.
+ */
 export interface Delays {
+  /** The threshold for a slow operation, in milliseconds. */
   readonly operationMs: number;
+  /** Called when a slow operation ends. */
   readonly onOperation: (operation: SlowOperation) => void;
+  /** The threshold for a slow step, in milliseconds. */
   readonly stepMs: number;
+  /** Called when a slow step ends. */
   readonly onStep: (step: SlowStep) => void;
-  /** Whether to take the time of every answer. */
+  /** Whether to measure the latency of every reply. */
   readonly isDetailed?: boolean;
 }
 

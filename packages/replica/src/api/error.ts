@@ -1,9 +1,12 @@
 import { brandError } from "./error-brand.ts";
 
-/** What became of an operation (R16). An outcome is never called not-applied when it is unknown. */
+/**
+ * Whether an operation took effect (R16). `not-applied` is a guarantee, so a retry is safe. After `unknown`, the
+ * operation may or may not have been applied.
+ */
 export type Outcome = "applied" | "not-applied" | "unknown";
 
-/** The stable codes a replica's errors carry; users and tests match on them, never on messages. */
+/** The stable reason code of an {@link OperationError}. Match on this code, not on the message. */
 export type Reason =
   | "NO_QUORUM"
   | "OUTCOME_UNKNOWN"
@@ -33,29 +36,33 @@ export type Reason =
   | "CORRUPT"
   | "INTERNAL";
 
-/** A peer saw more of this store than the disk still holds (R19): nobody can trust its answers any more. */
+/** The store has lost writes that a peer saw it acknowledge (R19). The member must be replaced. */
 export class LostDataError extends Error {
   static {
     brandError(this, "@quorate/replica.LostDataError");
   }
 
+  /** Creates the error. `detail` describes the evidence of the loss. */
   constructor(detail: string) {
     super(`the store lost durable data: ${detail}.\nNext: replace this member; do not restore its directory`);
     this.name = "LostDataError";
   }
 }
 
-/** An operation's failure, with its outcome. Thrown at the edge of the replica only; inside, refusals are replies. */
+/** The error with which a replica's operations reject. */
 export class OperationError extends Error {
   static {
     brandError(this, "@quorate/replica.OperationError");
   }
 
+  /** The stable reason code. */
   readonly reason: Reason;
+  /** Whether the operation took effect. */
   readonly outcome: Outcome;
-  /** Small facts for the user: ids, counts, limits. */
+  /** Additional details, such as ids, counts and limits. */
   readonly metadata: Readonly<Record<string, string>>;
 
+  /** Creates an error with a reason code, an outcome and a human-readable message. */
   constructor(reason: Reason, outcome: Outcome, message: string, metadata: Readonly<Record<string, string>> = {}) {
     super(message);
     this.name = "OperationError";

@@ -13,69 +13,87 @@ import type {
 import type { Standing } from "./standing.ts";
 
 /**
- * Everything one peer says to another in one tick (`docs/internals/architecture.md`). The header is named once:
- * `cluster`, `to`, `epoch` and `configuration` fence every message of the frame (R2, R12).
+ * A batch of messages from one peer to another, collected during one event loop tick. The header fields `cluster`,
+ * `to`, `epoch` and `configuration` fence every message in the frame (R2, R12).
  */
 export interface Frame {
+  /** The sender's cluster id, or an empty string if it has none. */
   readonly cluster: string;
+  /** The sender. */
   readonly from: FrameSource;
-  /** The store the frame is meant for; empty only for probes and reservations, whose sender does not know it yet. */
+  /** The destination store. Empty only for probes and reservations, whose sender does not know the store id yet. */
   readonly to: StoreId | "";
-  /** The configuration the messages were sent, or answered, in. Epoch 0 and an empty id before the first. */
+  /** The epoch in which the messages were sent or answered, or 0 if the sender has no configuration. */
   readonly epoch: number;
+  /** The id of the configuration of `epoch`, or an empty string if the sender has none. */
   readonly configuration: string;
-  /** The sender's highest durable batch (R19). */
+  /** The sequence number of the sender's last durable batch (R19). */
   readonly durable: number;
-  /** What the sender has seen of the store `to`; the process of a store that was opened behind it ends (R19). */
+  /**
+   * The durable batches that the sender has seen the destination store report. A store that restarted with fewer has
+   * lost data, and its process stops (R19).
+   */
   readonly seen: readonly Sighting[];
-  /** Set while the sender's disk is too full for new data; left out otherwise. */
+  /** Present while the sender's disk is too full to accept new data. */
   readonly isFull?: true;
-  /** The sender's time of day, now and then (R24). */
+  /** The sender's wall-clock time, included periodically (R24). */
   readonly wallMs?: number;
-  /** With it, the time that a majority has passed, if the sender knows the clocks of all members. */
+  /** Sent with `wallMs` if the sender knows all members' clocks: the time that a majority of them has reached. */
   readonly agreedMs?: number;
+  /** The requests and replies. */
   readonly messages: readonly Message[];
   /**
-   * The attempts of questions in this frame that this build cannot read, because they are of a later version of the
-   * peer protocol: each is refused by itself. Set by the receiver, and only if there are any; never sent.
+   * The attempt numbers of requests that this release cannot decode because they use a later protocol version. Each is
+   * rejected individually. Set by the receiver only, and only if there are any.
    */
   readonly unread?: readonly number[];
 }
 
 /**
- * The highest durable batch of its store that a process told of. The highest few sightings of a store are kept, each of
- * another process, so that none is forgotten however often the store is opened again (R19).
+ * The highest durable batch that one process reported for its store. Peers keep the highest few per store, each from a
+ * different process, so that repeated restarts cannot hide a loss of data (R19).
  */
 export interface Sighting {
+  /** The process that reported the batch. */
   readonly process: ProposerId;
+  /** The batch's sequence number. */
   readonly durable: number;
 }
 
+/** The sender of a frame. */
 export interface FrameSource {
+  /** The sender's node name. */
   readonly node: string;
+  /** The sender's store id. */
   readonly store: StoreId;
-  /** The sender's process; answers name the asker's, so that none counts for a restarted one. */
+  /** The sender's process id. Replies carry it, so that a restarted process ignores replies to its predecessor. */
   readonly process: ProposerId;
 }
 
-/** A question carries the attempt that its answer must name; attempts are never reused within a process. */
+/** A request to a peer. */
 export interface Question {
   readonly kind: "question";
+  /** The request's id, which replies must repeat. A process never reuses one. */
   readonly attempt: number;
+  /** The request. */
   readonly body: QuestionBody;
 }
 
+/** A reply to a {@link Question}. */
 export interface Reply {
   readonly kind: "answer";
+  /** The id of the request. */
   readonly attempt: number;
-  /** The process that asked. */
+  /** The process that sent the request. */
   readonly process: ProposerId;
+  /** The reply. */
   readonly body: AnswerBody;
 }
 
+/** A request or a reply in the peer protocol. */
 export type Message = Question | Reply;
 
-/** Questions to the acceptor, all fenced by the frame's epoch (R2). */
+/** The requests that an acceptor processes only if the frame's epoch is its current one (R2). */
 export type FencedBody =
   | { readonly kind: "prepare"; readonly key: string; readonly ballot: Ballot }
   | {
@@ -86,32 +104,30 @@ export type FencedBody =
       readonly next: Ballot | undefined;
     }
   | { readonly kind: "read"; readonly key: string }
-  /** A read by an asker that holds the value of this ballot, so that the value need not travel again. */
+  /** A read by a node that already has the value of `ballot`. If that is still current, the reply omits the value. */
   | { readonly kind: "confirm"; readonly key: string; readonly ballot: Ballot }
-  /** Step (b) of R14: every member accepted the tombstone at this ballot. */
+  /** Remove a tombstone that every member accepted at `ballot` (R14, step b). */
   | { readonly kind: "collect"; readonly key: string; readonly ballot: Ballot }
   | { readonly kind: "list"; readonly after: string | undefined }
-  /** What the store accepted after `after`, with the values or only a digest of it (R5, R6). */
+  /** Read a page of accepted values after `after`, or only their ballots if `values` is false (R5, R6). */
   | {
       readonly kind: "scan";
       readonly after: string | undefined;
       readonly values: boolean;
-      /**
-       * The most registers to answer; a whole page unless given. Release 0.1.0 ignores it, and answers a whole page.
-       */
+      /** The maximum number of registers. Default: a full page. Release 0.1.0 ignores it. */
       readonly entriesMax?: number;
-      /** Nothing from this key on is needed. Release 0.1.0 shows it all the same. */
+      /** The exclusive upper bound of the keys needed. Release 0.1.0 ignores it. */
       readonly end?: string;
-      /** What the asker's keys and ballots add up to, above `after` and below `end`. Release 0.1.0 looks at none. */
+      /** The checksum of the requester's keys and ballots between `after` and `end`. Release 0.1.0 ignores it. */
       readonly sum?: number;
-      /** The asker copies the whole store and comes to no key again, so that nothing is remembered for it. */
+      /** Set for a one-time scan of the whole store, whose results should not be cached. */
       readonly isPassing?: boolean;
     }
-  /** What other stores accepted, to be taken over (R7). */
+  /** Store copies of values that other stores accepted (R7). */
   | { readonly kind: "fill"; readonly copies: Copies }
   /**
-   * Whether the live registers above `after`, up to `end`, have the asker's digest; undefined stands for the first and
-   * the last key. `standing` says how far the asker itself is behind (R29).
+   * Compare the requester's digest with that of the live registers after `after`, up to and including `end`. An
+   * undefined bound is open. `standing` is the requester's own replication lag (R29).
    */
   | {
       readonly kind: "compare";
@@ -120,122 +136,135 @@ export type FencedBody =
       readonly digest: number;
       readonly standing: Standing;
     }
-  /** What the store accepted of these keys, with the values (R29). */
+  /** Read the accepted ballots and values of these keys (R29). */
   | { readonly kind: "fetch"; readonly keys: readonly string[] }
   /**
-   * To tell what the store accepts in a range of keys from now on, until this is not asked any more (R22). It is asked again
-   * about every second; the newest range counts, and `number` comes back with all that is told from then on.
+   * Subscribe to the ballots that the store accepts in a key range (R22). The subscription lapses unless it is renewed,
+   * about once a second. The latest range applies, and subsequent notifications carry its `number`.
    */
   | { readonly kind: "follow"; readonly from: string; readonly end: string | undefined; readonly number: number }
   | { readonly kind: "install"; readonly link: ConfigurationLink }
   | { readonly kind: "announce"; readonly progress: Progress }
-  /** To note a level of formats durably, before any configuration has it (R26). */
+  /** Record a format level durably, before any configuration uses it (R26). */
   | { readonly kind: "note"; readonly level: number }
-  /** Whether the store has adopted the configuration of the question, and what it keeps of its cut (R25). */
+  /** Ask whether the store has adopted the frame's configuration, and whether it has the snapshot for its cut (R25). */
   | { readonly kind: "meet" };
 
-/** Questions outside the fence: they carry or ask for identity, not for votes. */
+/** The requests that are processed in any epoch, because they do not ask for a vote. */
 export type ControlBody =
   | { readonly kind: "adopt"; readonly links: readonly ConfigurationLink[] }
   | { readonly kind: "probe" }
   | { readonly kind: "reserve"; readonly token: string; readonly list: readonly string[]; readonly former: StoreId }
-  /** What the store held above `after` and below `end` when it adopted the cut of an epoch, whichever is in force now (R25). */
+  /** Read the keys between `after` and `end` from the snapshot that the store took for the cut of `epoch` (R25). */
   | {
       readonly kind: "cut";
       readonly epoch: number;
       readonly after: string | undefined;
       readonly end: string | undefined;
       readonly entriesMax: number;
-      /** What the asker's keys and ballots add up to there; the answer leaves them out if they are the same. */
+      /** The checksum of the requester's keys and ballots in the range. If it matches, the reply omits them. */
       readonly sum: number | undefined;
     }
-  /** Nobody needs any more what the store keeps for the cut of an epoch. */
+  /** Release the snapshot that the store took for the cut of `epoch`. */
   | { readonly kind: "release"; readonly epoch: number };
 
 /**
- * Operations of one key, sent to the node that probably holds the promise of its next round, to be applied in order,
- * all in one round or none (Forwarding). Their origin is the process that sends the frame.
+ * Operations on one key, forwarded to the node that probably holds the promise for its next round. They are applied in
+ * order, all in one round or not at all. Their origin is the process that sends the frame.
  */
 export interface ForwardBody {
   readonly kind: "forward";
+  /** The key to which the operations apply. */
   readonly key: string;
-  /** Below every round that may carry any of them (R17). */
+  /** A ballot lower than that of every round that may carry any of the operations (R17). */
   readonly birth: Ballot;
-  /** In order. */
+  /** The operations, in the order in which to apply them. */
   readonly operations: readonly ForwardedOperation[];
 }
 
+/** One change or read in a {@link ForwardBody}. */
 export interface ForwardedOperation {
-  /** The number that its origin gave it, above that of the change before; 0 for a read. */
+  /** The sequence number that the origin assigned to the change, or 0 for a read. */
   readonly number: number;
-  /** The bytes from which the receiver's `commands` make the change; undefined for a read. */
+  /** The encoded {@link Command}, or undefined for a read. */
   readonly command: Uint8Array | undefined;
 }
 
-/** What is told of forwarded operations. None of it proves that a late copy is not applied (R16). */
+/** A reply to forwarded operations. No reply proves that a delayed duplicate will not be applied (R16). */
 export type ForwardReply =
-  /** An accept that carries them is about to be sent. The answers count if that ballot is chosen, in their order. */
+  /**
+   * An accept carrying the operations is about to be sent. The `answers`, one per operation, are valid if `ballot` is
+   * chosen.
+   */
   | { readonly kind: "attempted"; readonly ballot: Ballot; readonly answers: readonly ForwardedAnswer[] }
   /**
-   * The register that a quorum accepted says that they were applied at this ballot. `alone`: nobody but their origin
+   * A quorum accepted a value that records the operations as applied at `ballot`. `alone` is true if only their origin
    * changed the key in the last two rounds.
    */
   | { readonly kind: "chosen"; readonly ballot: Ballot; readonly alone: boolean }
-  /** The receiver does not try these operations, or has stopped trying. */
+  /** The receiver will not attempt the operations, or has stopped attempting them. */
   | { readonly kind: "declined" };
 
-/** The answer to one forwarded operation, if the attempt that made it counts. */
+/** The result of one forwarded operation. It is valid only if the attempt that produced it is chosen. */
 export interface ForwardedAnswer {
+  /** The operation's output or failure. */
   readonly output: ForwardedOutput;
-  /** The register after the operation; undefined if it is absent then. */
+  /** The key's revision after the operation, or undefined if the key is then absent. */
   readonly revision: string | undefined;
+  /** The key's version after the operation. */
   readonly version: number;
-  /** Of a read what was written beside the payload. */
+  /** For a read, the metadata stored with the payload. */
   readonly tag?: string | undefined;
 }
 
+/** The output of a forwarded operation, or the reason why its change was not applied. */
 export type ForwardedOutput =
-  /** What the change answers, or for a read the payload; undefined where a read found none. */
+  /** The change's output, or the payload for a read. Undefined if a read found no value. */
   | { readonly kind: "output"; readonly output: Uint8Array | undefined }
   | { readonly kind: "too-large"; readonly bytes: number }
   | { readonly kind: "threw"; readonly error: string };
 
+/** The body of any request in the peer protocol. */
 export type QuestionBody = FencedBody | ControlBody | ForwardBody;
 
+/** The body of any reply in the peer protocol. */
 export type AnswerBody =
   | Promised
   | Accepted
   | Conflict
   | Observed
-  /** The ballot to confirm is the one that the store accepted last. */
+  /** The ballot in the `confirm` request is the store's last accepted ballot. */
   | { readonly kind: "confirmed" }
   | Collected
   | Kept
   | { readonly kind: "page"; readonly page: Page }
   | { readonly kind: "scanned"; readonly page: ScanPage }
-  /** All was taken over but these keys, which a promise or a later value of the adopted epoch forbids (R7). */
+  /**
+   * All copies were stored except those of the `refused` keys, which have a higher promise or value in the current
+   * epoch (R7).
+   */
   | { readonly kind: "filled"; readonly refused: readonly string[] }
-  /** The compared range holds the same registers here. */
+  /** The compared range is identical on both stores. */
   | { readonly kind: "same"; readonly standing: Standing }
-  /** The compared range differs: what was accepted here, up to the page's end, without the values. */
+  /** The compared range differs. `page` lists this store's accepted ballots, without values. */
   | { readonly kind: "differs"; readonly page: ScanPage; readonly standing: Standing }
   /**
-   * In the order of the keys asked for, until the answer is full. A key missing before the last one has no accepted
-   * value.
+   * The requested values, in request order, up to the size limit. A key that is skipped before the last one returned
+   * has no accepted value.
    */
   | { readonly kind: "fetched"; readonly copies: Copies }
   | Told
   | { readonly kind: "installed" }
   | { readonly kind: "announced" }
-  /** The level of formats that the store has noted now; it may be a higher one than was asked for. */
+  /** The format level that the store has recorded, which may be higher than requested. */
   | { readonly kind: "noted"; readonly level: number }
   /**
-   * The store is in the epoch of the question. `mayBegin`: its node has heard that all are there which the cut names.
-   * `isKept`: it has what it held when it adopted that cut.
+   * The store is in the request's epoch. `mayBegin` is true if its node knows that all stores in the cut have adopted
+   * that epoch. `isKept` is true if the store has its snapshot.
    */
   | { readonly kind: "met"; readonly mayBegin: boolean; readonly isKept: boolean }
   | { readonly kind: "released" }
-  /** The epoch the store has durably adopted now. */
+  /** The epoch that the store has durably adopted. */
   | { readonly kind: "adopted"; readonly epoch: number }
   | { readonly kind: "probed"; readonly answer: ProbeAnswer }
   | { readonly kind: "reserved" }
@@ -243,23 +272,30 @@ export type AnswerBody =
   | Refusal;
 
 /**
- * What a store accepted in the range that it was asked to tell of, in its durable batches above `after`, up to `upTo`: of each
- * key the last ballot (R22). Whoever misses a batch in the row of these answers has missed something.
+ * A notification for a `follow` subscription: the last ballot that the store accepted for each key in the range, in a
+ * run of durable batches (R22). A gap between consecutive notifications means that the subscriber missed updates.
  */
 export interface Told {
   readonly kind: "told";
-  /** Of the question that counts. */
+  /** The `number` of the subscription. */
   readonly number: number;
+  /** The sequence number of the last batch before those covered. */
   readonly after: number;
+  /** The sequence number of the last batch covered. */
   readonly upTo: number;
+  /** The keys for which a value was accepted. */
   readonly keys: readonly string[];
+  /** The last accepted ballot of each key. */
   readonly ballots: readonly Ballot[];
 }
 
-/** Nothing was stepped. Refusals are answers, not errors; they prove nothing about late copies (R16). */
+/**
+ * The reply to a request that was not processed. It does not prove that a delayed duplicate will not be processed
+ * (R16).
+ */
 export type Refusal =
   | { readonly kind: "refused"; readonly why: "stale"; readonly links: readonly ConfigurationLink[] }
-  /** The store is at an older epoch and asks for the chain from it. */
+  /** The store is at an older epoch, and asks for the configurations since then. */
   | { readonly kind: "refused"; readonly why: "behind"; readonly epoch: number }
   | {
       readonly kind: "refused";
@@ -274,7 +310,7 @@ export type Refusal =
       readonly detail: string;
     };
 
-/** What messages of one frame share. */
+/** The header fields that apply to all messages in a frame. */
 export type FrameHeader = Pick<Frame, "cluster" | "to" | "epoch" | "configuration">;
 
 /** What is known of a kind of question beside its fields. */

@@ -1,43 +1,56 @@
 import type { Current } from "./change.ts";
 
-/** The keys from `from` on and below `end`; without an end, all that follow. */
+/** A half-open range of keys. */
 export interface KeyRange {
+  /** The inclusive lower bound. */
   readonly from: string;
+  /** The exclusive upper bound, or undefined for no bound. */
   readonly end: string | undefined;
 }
 
+/** A request for one page of a key range. */
 export interface ListQuery extends KeyRange {
-  /** At most so many entries are answered; fewer where they would take more than `bytesMax`, or too much time. */
+  /** The maximum number of entries. Fewer are returned if `bytesMax` or the time limit is reached first. */
   readonly entriesMax: number;
+  /** The size limit of the page, in bytes. */
   readonly bytesMax: number;
-  /** Leaves the payloads out; they do not count as bytes then. */
+  /** Omit the payloads, which then do not count towards `bytesMax`. */
   readonly keysOnly?: boolean;
-  /** From the end of the range to its beginning. */
+  /** List in descending key order. */
   readonly reverse?: boolean;
 }
 
 /**
- * A part of a list of which all entries are what their keys held at one instant, however many parts it has. It counts only
- * once the last part was answered.
+ * A request for one part of an atomic snapshot of a key range. The snapshot is valid only once its last part has been
+ * returned.
  */
 export interface SnapshotQuery extends ListQuery {
-  /** `next` and `mark` of the part before; undefined for the first. The range and the order stay the same. */
+  /**
+   * The `next` and `mark` of the previous part, or undefined for the first part. The range and order must not change.
+   */
   readonly before: { readonly next: string; readonly mark: string } | undefined;
 }
 
+/** One part of an atomic snapshot of a key range. */
 export interface SnapshotPart extends Listing {
-  /** To be handed on with `next`, to this same replica; undefined where `next` is. */
+  /** The continuation token to pass, with `next`, to the same replica. Undefined in the last part. */
   readonly mark: string | undefined;
 }
 
-/** In the order of the keys, or from the last one to the first. */
+/** One page of a key range. */
 export interface Listing {
+  /** The entries, in the requested key order. */
   readonly entries: readonly ListedEntry[];
-  /** What is left of the range is above this key, or below it in a list from the end; undefined if nothing is. */
+  /**
+   * The cursor: the rest of the range lies above this key, or below it with `reverse`. Undefined if nothing remains.
+   */
   readonly next: string | undefined;
 }
 
+/** A key and its content. */
 export interface ListedEntry {
+  /** The key. */
   readonly key: string;
+  /** The key's value, revision and version. */
   readonly current: Current;
 }

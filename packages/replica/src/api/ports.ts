@@ -6,145 +6,171 @@ import type { Frame } from "./frame.ts";
  * same code runs on a real disk and network, in a browser and in virtual time.
  */
 
-/** What a store keeps durably beside registers: small named records, owned and encoded by the replica. */
+/**
+ * The name of a metadata record. The replica encodes these small records, and the store persists them with the
+ * registers.
+ */
 export type MetaName = string;
 
-/** One atomic, durable step of a store. A register of `undefined` is removed. */
+/** A set of writes that a store applies atomically and durably. */
 export interface StoreBatch {
+  /** The registers to write. An undefined register removes the key. */
   readonly registers: readonly (readonly [key: string, register: Register | undefined])[];
+  /** The metadata records to write. An undefined value removes the record. */
   readonly meta: readonly (readonly [name: MetaName, value: Uint8Array | undefined])[];
-  /** The highest ballot counter seen anywhere (R20), kept with the batch's sequence number. */
+  /** The highest ballot counter seen (R20). It is stored with the batch's sequence number. */
   readonly counter: number;
   /**
-   * How many registers there are after this batch. The caller had every register in hand before it changed
-   * it, so it counts; a store keeps the number and never reads to find out.
+   * The number of registers after this batch. The caller counts them, so the store only needs to persist the number.
    */
   readonly registersTotal: number;
   /**
-   * The level of formats that the store has from this batch on, for good (R26): a build that does not know it refuses to
-   * open the store, and says so. Not there where it stays as it is.
+   * If present, permanently raises the store's format level (R26). A release that does not support the level must
+   * refuse to open the store.
    */
   readonly level?: number;
   /**
-   * Once a batch has this, whoever opens the store finds it erased, until another one says false: so that many batches are in
-   * as a whole or not at all. A store that does not know it keeps what a crash left.
+   * Makes a series of batches atomic. After a batch sets this to true, and until one sets it to false, reopening the
+   * store erases it. A store that ignores this field keeps the batches written before a crash.
    */
   readonly isUnfinished?: boolean;
 }
 
-/** What a store finds when it is opened. */
+/** The state that a store reports when it is opened. */
 export interface StoreHead {
-  /** The number of the last durable batch; 0 for a store never written (R19). */
+  /** The sequence number of the last durable batch, or 0 if the store has never been written (R19). */
   readonly sequence: number;
-  /** How many registers are stored: `registersTotal` of the last batch. */
+  /** The number of registers: the `registersTotal` of the last batch. */
   readonly registers: number;
-  /** The highest ballot counter of the last batch. */
+  /** The `counter` of the last batch. */
   readonly counter: number;
-  /** Every meta record. */
+  /** All metadata records. */
   readonly meta: ReadonlyMap<MetaName, Uint8Array>;
-  /** The level of formats that was noted last; 1 where it is left out. */
+  /** The last format level recorded. Default: 1. */
   readonly level?: number;
 }
 
+/** One page of a store's registers. */
 export interface StorePage {
+  /** The keys and their registers, in key order. */
   readonly entries: readonly (readonly [key: string, register: Register])[];
-  /** Whether the listing ends with this page. */
+  /** Whether this is the last page. */
   readonly last: boolean;
 }
 
-/** What a store held at one moment, while it goes on. */
+/** A point-in-time view of a store, unaffected by later writes. */
 export interface StoreSnapshot {
-  /** As {@link AcceptorStore.list}. Undefined once the snapshot is lost or closed, for instance because the store is. */
+  /**
+   * Like {@link AcceptorStore.list}. Resolves with undefined once the snapshot is closed or lost, as when the store is
+   * closed.
+   */
   list(after: string | undefined, entriesMax: number, bytesMax: number, end?: string): Promise<StorePage | undefined>;
+  /** Releases the snapshot. */
   close(): Promise<void>;
 }
 
 /**
- * How much a disk still takes. `low`: only what is needed to make room, and to serve what is there. `none`: not even that
- * for now; writing would end the store.
+ * The state of a store's free disk space. With `low`, only writes that free space or serve existing data are allowed.
+ * With `none`, any write would make the store fail.
  */
 export type Room = "ample" | "low" | "none";
 
 /**
- * An acceptor's disk. Batches are atomic and applied in the order of the calls; `write` resolves only
- * after the batch is durable (R18). Every method rejects once any storage error happened: the caller
- * stops and never serves from memory after it. A record that fails its check rejects (R19).
+ * The durable storage of an acceptor. Batches are atomic, and are applied in call order. `write` resolves only after
+ * the batch is durable (R18). A record that fails its integrity check is a storage error (R19). After any storage error
+ * every method must reject, and the replica stops instead of serving from memory.
  */
 export interface AcceptorStore {
-  /** Opens, checks and reads the head. Called once, before anything else. */
+  /** Opens and checks the store, and returns its state. Called once, before any other method. */
   open(): Promise<StoreHead>;
-  /** The registers of these keys, in order. */
+  /** Returns the register of each key, in the same order, with undefined for absent keys. */
   get(keys: readonly string[]): Promise<readonly (Register | undefined)[]>;
   /**
-   * Registers above `after` in the order of `compareKeys`, up to `entriesMax` entries and about `bytesMax` bytes, at
-   * least one. Nothing from `end` on is needed: a store that stops there saves work, and then the listing ends there.
+   * Lists the registers after `after` in {@link compareKeys} order. A page has at most `entriesMax` entries and about
+   * `bytesMax` bytes, but at least one entry if any remain. `end` is a hint: the store may end the listing before that
+   * key.
    */
   list(after: string | undefined, entriesMax: number, bytesMax: number, end?: string): Promise<StorePage>;
   /**
-   * The last keys from `from` on and below `end`, the highest first. Without it, whoever lists from the end has the store
-   * read the range from its beginning.
+   * Returns the highest keys in the range [`from`, `end`), in descending order. Without this method, a reverse listing
+   * scans the range from its start.
    */
   lastKeys?(from: string, end: string | undefined, entriesMax: number): Promise<readonly string[]>;
   /**
-   * Keeps what is stored after the last batch that was written. Not called while one is under way. A store without this
-   * method takes part in no backup (R25).
+   * Takes a snapshot as of the last written batch. It is never called during a write. A store without this method
+   * cannot take part in backups (R25).
    */
   snapshot?(): StoreSnapshot;
   /** Writes a batch and resolves with its sequence number once it is durable. */
   write(batch: StoreBatch): Promise<number>;
-  /** How much the disk still takes, asked before a question is stepped. A store without this method always has room. */
+  /**
+   * Returns the state of free disk space. Called before each request is processed. Without this method, space is
+   * assumed to be ample.
+   */
   room?(): Room;
-  /** Removes every record, durably: the reformatting of a retired store (R12). The sequence starts again at 0. */
+  /**
+   * Durably removes all records and resets the sequence number to 0. Used to reformat the store of a removed member
+   * (R12).
+   */
   erase(): Promise<void>;
+  /** Finishes pending writes and closes the store. It may be called more than once. */
   close(): Promise<void>;
 }
 
-/** One end of a connection: where frames go. Frames may be lost, delayed, repeated and reordered, silently. */
+/** A connection to a peer. Frames may be silently lost, delayed, duplicated or reordered. */
 export interface Link {
+  /** Queues a frame for sending. It never throws or blocks, and drops the frame if the peer is unreachable. */
   send(frame: Frame): void;
   /**
-   * The highest version of the peer protocol that the other end understands; undefined as long as it did not greet, and
-   * at transports that do not tell. Those count as {@link leastPeerProtocol}.
+   * The highest peer protocol version that the peer supports. Undefined before the handshake, or if the transport does
+   * not report it; {@link leastPeerProtocol} is then assumed.
    */
   readonly protocol?: number | undefined;
-  /** The store at the other end; null while nobody is there, undefined at transports that do not tell. */
+  /** The peer's store id. Null while disconnected, and undefined if the transport does not report it. */
   readonly store?: StoreId | null | undefined;
 }
 
-/** Receives a frame and the way back to its sender. */
+/** Handles a received frame. `from` is the link on which to reply. */
 export type FrameReceiver = (frame: Frame, from: Link) => void;
 
 /**
- * The peer network. `send` never throws and never blocks; a link to a dead peer drops frames. What it delivers is
- * well-formed whatever peers send: known kinds, ballots within `isBallot`, a value exactly where there is an accepted
- * ballot, checked configurations, keys that are Unicode text. The replica does not look at that again.
+ * The network between replicas. A transport must validate received frames, because the replica does not. It may deliver
+ * only known message kinds, ballots that satisfy `isBallot`, valid configurations and well-formed Unicode keys, with a
+ * value present if and only if there is an accepted ballot.
  */
 export interface Transport {
-  /** The link to an address; the same one for the same address. Connects when first used and reconnects by itself. */
+  /**
+   * Returns the link to an address, always the same one for the same address. It connects on first use and reconnects
+   * automatically.
+   */
   connect(address: string): Link;
-  /** Frames that arrive, requests and answers alike. Called once, before any frame is sent. */
+  /**
+   * Registers the handler for all incoming frames, both requests and replies. Called once, before any frame is sent.
+   */
   listen(receive: FrameReceiver): void;
+  /** Closes all connections. Frames sent afterwards are dropped. */
   close(): Promise<void>;
 }
 
-/** Time for timeouts and pauses; safety never depends on it. */
+/** The source of time for timeouts and delays. The safety of consensus does not depend on it. */
 export interface Clock {
-  /** Milliseconds that never go back. */
+  /** Returns monotonic time in milliseconds. */
   now(): number;
-  /** Runs `task` once, when at least `delayMs` have passed by `now()`; the returned function cancels it. */
+  /** Runs `task` once, after at least `delayMs` as measured by `now()`. Returns a function that cancels it. */
   after(delayMs: number, task: () => void): () => void;
   /** Runs `task` at the end of the current tick of the event loop. */
   defer(task: () => void): void;
-  /** The time of day in milliseconds since 1970, which may jump. Other members are told of it (R24). */
+  /** Returns Unix time in milliseconds, which may jump. It is shared with the other members (R24). */
   wall?(): number;
 }
 
+/** The source of randomness for ids and jitter. */
 export interface Random {
-  /** An integer in [0, 2^32), unpredictable in production: ids are made of it. */
+  /** Returns an integer in [0, 2^32). It must be unpredictable in production, because ids are generated from it. */
   uint32(): number;
 }
 
-/** What a replica narrates, for metrics, logs and pictures; no part of its behaviour. */
+/** An event that a replica reports for metrics, logs and visualization. Events do not affect its behaviour. */
 export type ReplicaEvent =
   | { readonly kind: "frame-sent"; readonly messages: number }
   | { readonly kind: "batch-synced"; readonly operations: number; readonly durationMs: number }
@@ -155,7 +181,7 @@ export type ReplicaEvent =
       readonly rounds: number;
       readonly durationMs: number;
     }
-  /** Operations of one key were forwarded: chosen there, declined, or nothing came of it in time. */
+  /** Operations on one key were forwarded to another node, and were chosen, were declined or timed out. */
   | {
       readonly kind: "forwarded";
       readonly end: "chosen" | "declined" | "late";
@@ -166,15 +192,16 @@ export type ReplicaEvent =
   | { readonly kind: "adopted"; readonly epoch: number; readonly joint: boolean }
   | { readonly kind: "retired"; readonly reason: "removed" | "aborted" }
   | { readonly kind: "absurd-counter"; readonly counter: number; readonly highest: number }
-  /** A peer called a configuration chosen that does not follow what this store adopted; it was refused (R3). */
+  /** A peer sent a configuration that is not a valid successor of this store's, and it was rejected (R3). */
   | { readonly kind: "unfit-link"; readonly epoch: number; readonly detail: string }
   | { readonly kind: "change"; readonly detail: string }
   | { readonly kind: "fatal"; readonly error: Error };
 
+/** Receives a replica's events. */
 export type Observer = (event: ReplicaEvent) => void;
 
 /**
- * A named point of a change where tests stop the process (`--list-failpoints`). Production passes a
- * function that returns at once.
+ * A hook that is awaited at named protocol steps, so that tests can stop the process there. In production it resolves
+ * immediately.
  */
 export type Failpoint = (name: string) => Promise<void>;

@@ -1,11 +1,12 @@
 import { type Frame, type Message, type QuestionBody, answerKinds, questionKinds } from "./frame.ts";
 
+/** The body of a request or a reply. */
 type Body = Message["body"];
 
-/** The version of the peer protocol that every node understands, and that streams begin with: that of release 0.1.0. */
+/** The oldest peer protocol version, that of release 0.1.0. Every node supports it, and every stream starts with it. */
 export const leastPeerProtocol = 3;
 
-/** The highest version of the peer protocol whose messages this build understands. */
+/** The highest peer protocol version that this release supports. */
 export const peerProtocol: number = Math.max(
   ...Object.values(questionKinds).map(({ since }) => since),
   ...Object.values(answerKinds),
@@ -19,7 +20,7 @@ export function protocolOf(kind: Body["kind"]): number {
   return isQuestionKind(kind) ? questionKinds[kind].since : answerKinds[kind];
 }
 
-/** Whether a body asks; any other answers. */
+/** Returns whether a message body is a request rather than a reply. */
 export function isQuestionBody(body: Body): body is QuestionBody {
   return isQuestionKind(body.kind);
 }
@@ -28,13 +29,16 @@ function isQuestionKind(kind: Body["kind"]): kind is QuestionBody["kind"] {
   return Object.hasOwn(questionKinds, kind);
 }
 
-/** Whether a node that speaks this version can read a message. */
+/** Returns whether a node that supports this protocol version can decode a message. */
 export function isReadableBy(protocol: number, { body }: Message): boolean {
   const isYounger = body.kind === "refused" && body.why === "unknown-message";
   return (isYounger ? 4 : protocolOf(body.kind)) <= protocol;
 }
 
-/** Whether a node that speaks this version can read a frame: it drops one with any message that it cannot read. */
+/**
+ * Returns whether a node that supports this protocol version can decode every message in a frame. Otherwise it would
+ * drop the frame.
+ */
 export function isFrameReadableBy(protocol: number, { messages }: Frame): boolean {
   return protocol >= peerProtocol || messages.every((message) => isReadableBy(protocol, message));
 }

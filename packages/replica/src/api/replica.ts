@@ -10,93 +10,112 @@ import type { MemberStanding } from "./standing.ts";
 import type { Transform } from "./transaction.ts";
 import type { Watch, WatchQuery } from "./watching.ts";
 
-/** Bounds and patience of a replica. No defaults: apps/node states them. */
+/** The size limits and timeouts of a replica. */
 export interface ReplicaLimits {
+  /** The timeouts and rate limits of membership changes. */
   readonly change: ChangeLimits;
-  /** The longest key in UTF-8 bytes, and the longest payload in bytes. */
+  /** The maximum key length, in UTF-8 bytes. */
   readonly keyBytesMax: number;
+  /** The maximum value size, in bytes. */
   readonly payloadBytesMax: number;
-  /** Frames are split above this. */
+  /** Frames larger than this many bytes are split. */
   readonly frameBytesMax: number;
-  /** A page of a listing. */
+  /** The maximum size of one page that is listed from the store, in bytes. */
   readonly pageBytesMax: number;
+  /** The maximum number of entries in one page that is listed from the store. */
   readonly pageEntriesMax: number;
-  /** The memory for registers that an acceptor has at hand, and for promises of a proposer. Dropping either is safe. */
+  /** The size of the acceptor's register cache, in bytes. */
   readonly cachedRegistersBytesMax: number;
+  /** The size of the proposer's promise cache, in bytes. Eviction does not affect safety. */
   readonly cachedPromisesBytesMax: number;
-  /** More memory for registers, outside the heap, for a store that has more than those at hand; none unless given. */
+  /** The size of an additional off-heap register cache, in bytes. Default: 0. */
   readonly packedRegistersBytesMax?: number;
-  /**
-   * The memory for questions to this store that wait while its disk is busy; further ones are dropped. 64 MiB unless
-   * given.
-   */
+  /** The memory limit for requests that wait for the disk, in bytes. Further requests are dropped. Default: 64 MiB. */
   readonly waitingBytesMax?: number;
-  /** Operations waiting in this process; beyond it OVERLOADED. */
+  /** The maximum number of pending operations. Further operations are rejected with OVERLOADED. */
   readonly pendingOperationsMax: number;
-  /** How long a round waits for a quorum before it is given up and retried at a higher ballot. */
+  /** How long a round waits for a quorum before it is retried with a higher ballot. */
   readonly roundMs: number;
-  /** Bounds of the jittered backoff after a conflict. */
+  /** The lower bound of the jittered backoff after a conflict. */
   readonly backoffMinMs: number;
+  /** The upper bound of the jittered backoff after a conflict. */
   readonly backoffMaxMs: number;
   /**
-   * How long a deleted key is left alone before it is collected, and again before it leaves the stores; a promise that
-   * no value followed stays some rounds longer. Safety does not depend on it, but an operation in doubt for longer may
-   * be answered unknown (R17).
+   * The delay before each of the two steps that garbage-collect a deleted key. A promise without a value is kept a few
+   * rounds longer. Safety does not depend on this, but an operation that stays in doubt for longer may end with an
+   * unknown outcome (R17).
    */
   readonly settleMs: number;
-  /** How often a member looks at the configuration register and at a running change (R9). */
+  /** The interval at which a member checks the configuration register and any running membership change (R9). */
   readonly watchMs: number;
-  /** How fast a store compares itself with the others (R29); 256 registers a second unless given. */
+  /** The rate of anti-entropy repair (R29). Default: 256 registers per second. */
   readonly repair?: Tempo;
   /**
-   * How many links of the configuration chain the store retains from format level 4 on (T4); 256 unless given. A member
-   * that is further behind jumps to the latest configuration.
+   * The number of configurations that the store retains, from format level 4 on (T4). A member that lags further jumps
+   * to the latest configuration. Default: 256.
    */
   readonly retainedLinks?: number;
 }
 
+/** Options for {@link openReplica}. */
 export interface ReplicaOptions {
+  /** This node's name, which must be unique in the cluster. */
   readonly node: NodeId;
-  /** The URL peers reach this node at. */
+  /** The URL at which peers reach this node. */
   readonly address: string;
+  /** The durable storage. It must not be open yet. */
   readonly store: AcceptorStore;
+  /** The network to the other replicas. */
   readonly transport: Transport;
+  /** The source of time. */
   readonly clock: Clock;
+  /** The source of randomness. */
   readonly random: Random;
+  /** The size limits and timeouts. */
   readonly limits: ReplicaLimits;
+  /** Receives events for metrics and logs, including fatal errors. */
   readonly observe: Observer;
+  /** The hook at which tests can stop the process. */
   readonly failpoint: Failpoint;
-  /** Hears what took long. */
+  /** Reports slow operations. */
   readonly delays?: Delays;
-  /** Told of what this node's store has of some registers, without asking anybody. */
+  /** Subscribes to writes to this node's own store. */
   readonly attention?: Attention;
-  /** Makes the changes that other nodes forward; without it nothing is forwarded here. */
+  /** Decodes changes that other nodes forward to this one. Without it, this node applies no forwarded changes. */
   readonly commands?: Commands;
-  /** The level of formats at which a cluster begins that this node forms (R26). The newest one unless given. */
+  /** The initial format level of a cluster that this node forms (R26). Default: the newest level. */
   readonly firstLevel?: number;
-  /** Awaited once the store is open and locked, before any peer hears of it. If it rejects, so does the opening. */
+  /**
+   * Awaited after the store is opened and locked, and before any peer is contacted. If it rejects, so does {@link
+   * openReplica}.
+   */
   readonly beforeVoting?: () => Promise<void>;
 }
 
-/** Who wants to hear of some registers, such as those in which something ends by time (R24). */
+/** A subscription to the local store's writes of selected keys, such as those of leases and alarms (R24). */
 export interface Attention {
-  /** With which their keys begin. */
+  /** Selects all keys with this prefix. */
   readonly prefix: string;
-  /** One more. */
+  /** Selects one additional key. */
   readonly key?: string;
-  /** Of keys that begin so, those are told that have a tag, and those that had one. */
+  /** Selects the keys with this prefix that have a tag, or had one. */
   readonly taggedPrefix?: string;
   /**
-   * The store has written this durably, or found it when it was opened. It need not be chosen, and what is chosen may pass
-   * this store by. `isOwn`: a round of this process wrote it, and may write it again at the least cost.
+   * Called when the store has durably written a selected key, or finds one at startup. The value is not necessarily
+   * chosen, and a chosen value may never reach this store. `isOwn` is true if this process proposed the value, and so
+   * can write the key again most cheaply.
    */
   readonly stored: (key: string, current: Current | undefined, isOwn: boolean) => void;
 }
 
 /**
- * blank: formatted, not in any configuration. forming: it formed a cluster and does not serve before the
- * initial list is committed. joining: named by a joint configuration only. member. retired: a chosen
- * configuration left it out; `removed` tells an ex-member from an aborted joiner.
+ * The membership stage of a node's store.
+ *
+ * - `blank`: formatted, but not in any configuration.
+ * - `forming`: bootstrapping a cluster. It serves no clients until the initial members are committed.
+ * - `joining`: being added by a membership change that is still in progress.
+ * - `member`: a member of the cluster.
+ * - `retired`: no longer in the configuration. `removed` is true for a former member, and false after an aborted join.
  */
 export type Stage =
   | { readonly kind: "blank" }
@@ -105,124 +124,153 @@ export type Stage =
   | { readonly kind: "member" }
   | { readonly kind: "retired"; readonly removed: boolean };
 
+/** A replica's local state, as returned by {@link Replica.status}. */
 export interface ReplicaStatus {
+  /** This node's name. */
   readonly node: NodeId;
+  /** The id of this node's store. */
   readonly store: StoreId;
-  /** By which the ballots of this process can be told. */
+  /** The id of this process, which its ballots carry. */
   readonly process?: ProposerId;
+  /** The cluster's id, or undefined if the store belongs to no cluster. */
   readonly cluster: string | undefined;
+  /** The store's membership stage. */
   readonly stage: Stage;
-  /** The adopted configuration. */
+  /** The latest configuration that this node has adopted. */
   readonly configuration: Configuration | undefined;
-  /** The change this node runs or last heard of, while joint or probing. */
+  /** The progress of the membership change that this node is coordinating or last heard of, while one is running. */
   readonly progress: Progress | undefined;
-  /** How the last change ended that this node coordinated, in words. */
+  /** A description of the result of the last membership change that this node coordinated. */
   readonly lastChange?: string | undefined;
-  /** The level of formats that this store has noted (R26); 1 where it is left out. */
+  /** The format level that this store has recorded (R26). Default: 1. */
   readonly level?: number;
+  /** The sequence number of the store's last durable batch. */
   readonly durableSequence: number;
+  /** The number of registers in this store, including tombstones and internal registers. */
   readonly registers: number;
-  /** How much the disk still takes; left out if the store cannot tell. */
+  /** The state of free disk space. Absent if the store does not report it. */
   readonly room?: Room;
+  /** The number of operations in progress on this node. */
   readonly pendingOperations: number;
-  /** Registers in this store that are part of a transaction that has not ended (R23); none where it is left out. */
+  /** The number of registers in this store that belong to an unfinished transaction (R23). Default: 0. */
   readonly held?: number;
-  /** Snapshots that this store holds for backups, and this node's requests that wait for a cut (R25). */
+  /** The number of backup snapshots that this store holds, and of backup requests queued on this node (R25). */
   readonly cuts?: { readonly snapshots: number; readonly waiting: number };
+  /** The state of garbage collection. */
   readonly collection: CollectionStatus;
-  /** How far each member in force is behind, this one among them; none while two sets decide (R29). */
+  /** The replication lag of each member, including this one. Empty during a membership change (R29). */
   readonly standings: readonly MemberStanding[];
 }
 
-/** The background collection of deleted keys (R14), as far as this node takes part in it. */
+/** This node's view of the background garbage collection of deleted keys (R14). */
 export interface CollectionStatus {
   /**
-   * Deleted keys in this node's store that it knows of and that wait to be collected. The store may hold more of
-   * them while it is still being looked through, after a start or when very many were deleted at once.
+   * The number of known tombstones in this store that await collection. The store may hold more while it is being
+   * scanned, after a start or a bulk delete.
    */
   readonly waiting: number;
-  /** Members without whose answer the last try ended; nothing is collected before they answer. Empty when all did. */
+  /** The members that did not answer the last attempt. Nothing is collected until they do. */
   readonly blockedBy: readonly NodeId[];
-  /** Deleted keys that left this node's store since it started, whichever member collected them. */
+  /** The number of tombstones removed from this store since the node started, by any member's collector. */
   readonly collected: number;
 }
 
-/** Which registers of a store to show. */
+/** Selects the registers that {@link Replica.inspect} returns. */
 export interface RegistersQuery {
-  /** Only keys with this prefix; all for the empty text. */
+  /** Only keys with this prefix. An empty string selects all keys. */
   readonly prefix: string;
-  /** Only keys above it, in the order of `compareKeys`. */
+  /** Only keys after this one, in {@link compareKeys} order. */
   readonly after: string | undefined;
-  /** The most registers of a page; it may end earlier, by its size. */
+  /** The maximum number of registers. A page may have fewer if it reaches the size limit. */
   readonly entriesMax: number;
 }
 
-/** What a store holds of a register. A deleted key's revision is not shown, as it is shown nowhere. */
+/** A summary of a stored register's content. A deleted key's revision is never exposed. */
 export type StoredContent =
-  /** A promise that no value followed; the store drops it by itself. */
+  /** A promise without a value. The store removes it automatically. */
   | { readonly kind: "promise" }
   | { readonly kind: "value"; readonly revision: string; readonly version: number }
-  /** Collection: not known of yet, waits for its turn or for members, or is being tried. */
+  /**
+   * A tombstone. `collection` tells whether the garbage collector has not found it yet, has queued it or is removing
+   * it.
+   */
   | { readonly kind: "deleted"; readonly collection: "unseen" | "waiting" | "trying" };
 
-/** One register as one store has it: its value was accepted there, but need not be chosen. */
+/** One store's copy of a register. Its value was accepted by that store, but is not necessarily chosen. */
 export interface StoredRegister {
+  /** The register's key. */
   readonly key: string;
+  /** The highest ballot promised. */
   readonly promised: Ballot;
-  /** Zero where nothing was accepted. */
+  /** The ballot of the accepted value, or the zero ballot if there is none. */
   readonly accepted: Ballot;
-  /** Size of the accepted value with all that is kept beside the payload. */
+  /** The size of the accepted value in bytes, including its metadata. */
   readonly bytes: number;
+  /** Whether the register holds a value, a tombstone or only a promise. */
   readonly content: StoredContent;
-  /** The payload, which may be a part of a larger buffer, and what was written with it; not there without one. */
+  /** The payload, if there is one. It may be a view of a larger buffer. */
   readonly payload?: Uint8Array;
+  /** The metadata stored with the payload, if any. */
   readonly tag?: string;
-  /** What transactions have left there (R23): the one that holds it, with its home, and one that it was the home of. */
+  /** The transaction that has locked the key, if any, and its primary key `home` (R23). */
   readonly hold?: { readonly transaction: string; readonly home: string };
-  /** The keys are those that the decided transaction may have to finish yet. */
+  /**
+   * The commit record of a transaction whose primary key this is, with the other keys that it may still have to update.
+   */
   readonly note?: { readonly transaction: string; readonly keys: readonly string[] };
 }
 
+/** One page of the result of {@link Replica.inspect}. */
 export interface RegisterPage {
+  /** The registers, in key order. */
   readonly registers: readonly StoredRegister[];
-  /** Whether nothing follows this page. */
+  /** Whether this is the last page. */
   readonly last: boolean;
 }
 
-/** What an administrator asks for: the whole set that shall be in force. */
+/** A request to change the cluster's members or format level. */
 export interface ReconfigureRequest {
-  /** Members to have. An entry equal in node and address to a present member keeps it; `replace` forces a new store. */
+  /**
+   * The complete list of members that the cluster should have. An entry with the name and address of an existing member
+   * keeps that member, unless it is listed in `replace`.
+   */
   readonly target: readonly Target[];
-  /** Nodes of the target whose store must be a new one, though name and address may be those of a member. */
+  /** Nodes in `target` that must join with a new store, even if their name and address match an existing member. */
   readonly replace: readonly NodeId[];
-  /** Refuse unless the stable configuration in force has this epoch. */
+  /** If set, the request is rejected unless the current stable configuration has this epoch. */
   readonly expectedEpoch: number | undefined;
-  /** Probe and check only; change nothing. */
+  /** Only probe the nodes and validate the request, without changing anything. */
   readonly dryRun: boolean;
   /**
-   * Change the set even if a new member ends up without all data, or if one more failure would stop the cluster then
-   * (R31). Unless this is set, such a change is refused, or aborted with the old set in force.
+   * Commit even if a new member lacks data, or if one more failure would then cost the quorum (R31). By default, such a
+   * change is rejected or aborted.
    */
   readonly allowDegraded?: boolean | undefined;
-  /** Let the members, who stay as they are, use the newest formats (R26). Nothing happens if they do. */
+  /**
+   * Raise the format level to the newest supported one, keeping the same members (R26). A no-op if it is already the
+   * newest.
+   */
   readonly upgrade?: boolean | undefined;
 }
 
 /**
- * One node's replica: an acceptor, a proposer, the configuration in force, and the coordinator of changes. All methods
- * reject with {@link OperationError}, `reformat` and `close` also with errors of the store; `deadline` is a time of the
- * clock port, infinity for none.
+ * One node of a replicated key-value store: an acceptor, a proposer and a coordinator of membership changes.
+ *
+ * Methods reject with an {@link OperationError}; `reformat` and `close` may also reject with the store's errors. A
+ * `deadline` is an absolute time as measured by {@link Clock.now}, or `Infinity` for none.
  */
 export interface Replica {
+  /** Returns this node's local state, without contacting other nodes. */
   status(): ReplicaStatus;
   /**
-   * Registers of this node's own store, for people who look into it: they are no answer of the cluster, and no quorum
-   * is asked. Reserved keys are not shown. Rejects an invalid query with INVALID_ARGUMENT.
+   * Lists the registers in this node's own store, for debugging. No quorum is consulted, so the result may be stale or
+   * not chosen. Reserved keys are omitted. Rejects an invalid query with INVALID_ARGUMENT.
    */
   inspect(query: RegistersQuery): Promise<RegisterPage>;
   /**
-   * Applies a change once: the answer follows its round's quorum (R16), and a retry never applies it twice (R17). With a
-   * command, which stands for the same change, another node may be asked to apply it (Forwarding).
+   * Applies a change to a key atomically. Resolves once a quorum has accepted the result (R16). Internal retries never
+   * apply the change twice (R17). If `command` is given, it must encode the same change, which may then be forwarded to
+   * another node.
    */
   change<Output>(
     key: string,
@@ -231,30 +279,33 @@ export interface Replica {
     command?: Command<Output>,
   ): Promise<Applied<Output>>;
   /**
-   * A linearizable read: a quorum read, or an identity change where that does not settle it (R8). The payload may be a
-   * part of a larger buffer.
+   * Reads a key linearizably, and resolves with undefined if it is absent. It uses a quorum read, and falls back to a
+   * full round if that is inconclusive (R8). The payload may be a view of a larger buffer.
    */
   read(key: string, deadline: number): Promise<Current | undefined>;
   /**
-   * Lists keys with their contents (R21): each is what its register held at some moment during the call, and a key that
-   * was there all the time is in. It may answer fewer than were asked for, with where to go on.
+   * Lists one page of a key range (R21). The page is not atomic: each entry was current at some moment during the call,
+   * and every key that existed throughout the call is included. It may return fewer entries than requested; continue
+   * from `next`.
    */
   list(query: ListQuery, deadline: number): Promise<Listing>;
   /**
-   * The same as of one instant (R21). RANGE_CHANGED if there was none at which all this held: begin anew then, also where
-   * parts were answered already.
+   * Like {@link Replica.list}, but all parts together form an atomic snapshot (R21). Rejects with RANGE_CHANGED if
+   * concurrent writes prevent that; discard the earlier parts and start again.
    */
   snapshot(query: SnapshotQuery, deadline: number): Promise<SnapshotPart>;
   /**
-   * What some keys held at one instant, without those that were absent. RANGE_CHANGED if they change all the time,
-   * VALUE_TOO_LARGE if several of them hold more than `bytesMax` together.
+   * Reads several keys atomically, and omits absent ones. Rejects with RANGE_CHANGED if they keep changing, and with
+   * VALUE_TOO_LARGE if several values together exceed `bytesMax`.
    */
   readTogether(keys: readonly string[], bytesMax: number, deadline: number): Promise<readonly ListedEntry[]>;
   /**
-   * Changes several keys at one instant, as if nothing else happened meanwhile (R23). Resolves with the output of the run
-   * whose decision was chosen. `onHome` is told before what the least of the keys has become, unless nobody can tell.
-   * `onKey` is told so of every key that was asked for, mostly after the answer; of what nobody can tell, undefined. It is told
-   * of none if nothing is written.
+   * Runs a serializable transaction on `keys`, and resolves with the output of the run of `transform` that committed
+   * (R23).
+   *
+   * `onHome` is called before the promise resolves, with the new revision and version of the primary (lowest) key, if
+   * they are known. `onKey` is called likewise for every key, usually after the promise resolves, with undefined if
+   * they are unknown. It is not called if the transaction writes nothing.
    */
   transact<Output>(
     keys: readonly string[],
@@ -263,60 +314,68 @@ export interface Replica {
     onHome?: (home: Omit<Applied<unknown>, "output">) => void,
     onKey?: (key: string, became: Omit<Applied<unknown>, "output"> | undefined) => void,
   ): Promise<Output>;
-  /** Tells what a range of keys holds, and from then on what changes in it (R22). */
+  /** Watches a key range. The watch reports the current contents, then subsequent changes (R22). */
   watch(query: WatchQuery): Watch;
   /**
-   * Takes a cut through all registers, for a backup (R25). Close it when it is read. Concurrent requests queue or share a cut;
-   * a request leaves the queue and rejects soon after `isWanted` returns false.
+   * Takes a consistent snapshot of all registers, for a backup (R25). Close it after reading. Concurrent requests are
+   * queued or share a snapshot. A queued request rejects soon after `isWanted` returns false.
    */
   cut(deadline: number, isWanted?: () => boolean): Promise<Cut>;
   /**
-   * The time of day in milliseconds since 1970 that the clocks of a majority of the members have passed, as far as this node has
-   * heard of them lately (R24). Undefined while it has not heard enough, and where the clock port tells no time of day.
+   * Returns the cluster time: the Unix time in milliseconds that a majority of the members' clocks has reached, based
+   * on recent reports (R24). Undefined if there are too few reports, or if the clock has no `wall` method.
    */
   time?(): number | undefined;
   /**
-   * The same, but later rather than earlier where a clock is wrong and another one not known: whatever is to happen some time
-   * from now is set by this one, and due by the other.
+   * Like {@link Replica.time}, but errs on the late side if one clock is wrong and another is unknown. Compute an
+   * expiry time from this value, and compare it with `time()`.
    */
   timeAtMost?(): number | undefined;
-  /** The size of a key's value, if this node has it in memory; undefined if it would have to read it. */
+  /** Returns the size of a key's value if it is cached on this node, and undefined otherwise. */
   sizeAtHand?(key: string): number | undefined;
-  /** Makes a cluster of one (Birth). Refused unless the store is blank. Resolves with the cluster id. */
+  /** Creates a single-member cluster and resolves with its id. Rejects unless the store is blank. */
   form(): Promise<string>;
-  /** The least named node of an initial list: forms, and keeps at it until the whole list is committed (Birth). */
+  /**
+   * Bootstraps a cluster with the given members and resolves with its id. Call it only on the member with the lowest
+   * name. It retries until all members are committed.
+   */
   formWith(initial: InitialCluster): Promise<string>;
   /**
-   * Changes the set of members; resolves with the stable link in force afterwards. At the deadline it rejects with
-   * OUTCOME_UNKNOWN, and the change goes on by itself: `status()` tells how far it has come. A dry run, and what
-   * was not begun by then, is not-applied.
+   * Changes the cluster's members, and resolves with the resulting stable configuration. At the deadline it rejects
+   * with OUTCOME_UNKNOWN while the change continues in the background; `status()` reports its progress. A dry run, or a
+   * change that had not started by the deadline, is `not-applied`.
    */
   reconfigure(request: ReconfigureRequest, onProgress: (progress: Progress) => void, deadline: number): Promise<Link>;
   /**
-   * Abandons the change in progress; resolves with the stable link after it, which this node itself may not have
-   * adopted yet. Rejects with EPOCH_MISMATCH if there is none, or if it was decided before. At the deadline it
-   * rejects with OUTCOME_UNKNOWN, and the abort goes on by itself.
+   * Aborts the running membership change, and resolves with the resulting stable configuration, which this node may not
+   * have adopted yet. Rejects with EPOCH_MISMATCH if no change is running or it has already been committed. At the
+   * deadline it rejects with OUTCOME_UNKNOWN while the abort continues in the background.
    */
   abort(deadline: number): Promise<Link>;
-  /** Reformats a retired store with a new id, so that it can join again (R12). Refused for any other. */
+  /**
+   * Erases a retired store and gives it a new id, so that the node can join again (R12). Rejects in any other stage.
+   */
   reformat(): Promise<void>;
-  /** Takes no new operations and resolves when none is pending, or at the deadline. */
+  /** Stops accepting operations, and resolves when the pending ones have finished or the deadline is reached. */
   drain(deadline: number): Promise<void>;
-  /** Stops at once. Operations that are pending reject with their outcome. */
+  /** Stops the replica immediately. Pending operations reject with their outcome. */
   close(): Promise<void>;
 }
 
+/** The initial members of a cluster, for {@link Replica.formWith}. */
 export interface InitialCluster {
+  /** All initial members, including this node. */
   readonly members: readonly Target[];
+  /** Identifies this bootstrap. A node that is reserved for one token rejects all others. */
   readonly token: string;
 }
 
-/** How fast a store compares itself. */
+/** The rate at which anti-entropy repair compares a store with the other members. */
 export interface Tempo {
-  /** Registers of one range. */
+  /** The maximum number of registers compared in one step. */
   readonly entriesMax: number;
-  /** The pause between two ranges while no register is known to be missing. */
+  /** The pause between steps while no register is known to be missing. */
   readonly everyMs: number;
-  /** The pause between two ranges while registers may be missing. */
+  /** The pause between steps while registers may be missing. */
   readonly hurryMs: number;
 }

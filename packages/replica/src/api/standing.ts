@@ -1,19 +1,26 @@
 import type { NodeId } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
-/** How far a store is behind the others of its cluster, as it knows itself (R29). */
+/** A store's own estimate of its replication lag (R29). */
 export interface Standing {
-  /** Whether it may lack what the others hold: it is copying, or has not compared itself since it was opened. */
+  /**
+   * Whether the store may be missing data, because it is still copying or has not been compared since it was opened.
+   */
   readonly isBehind: boolean;
-  /** Registers that it is known to lack. */
+  /** The number of registers that the store is known to be missing. */
   readonly missing: number;
-  /** How long ago it last finished comparing itself with a majority; undefined if it has not since it was opened. */
+  /**
+   * The milliseconds since the store last finished a comparison with a majority, or undefined if it has not since it
+   * was opened.
+   */
   readonly comparedMs: number | undefined;
 }
 
-/** What is known of a member. */
+/** The last known replication lag of a member. */
 export interface MemberStanding extends Standing {
+  /** The member's name. */
   readonly node: NodeId;
+  /** The member's store id. */
   readonly store: StoreId;
-  /** Whether the member answered the last question; if not, the rest is what it said before. */
+  /** Whether the member answered the last request. If not, the other fields are from an earlier reply. */
   readonly answers: boolean;
 }

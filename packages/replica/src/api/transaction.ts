@@ -1,19 +1,20 @@
 import type { Current } from "./change.ts";
 
-/** What the registers of a transaction hold, all at one instant; undefined where one is absent or deleted. */
+/** An atomic snapshot of a transaction's keys. An absent key maps to undefined. */
 export type Contents = ReadonlyMap<string, Current | undefined>;
 
-/** What a transaction wants done. Keys that are not in `writes` stay as they are. */
+/** The writes and output of a transaction. Keys that are not in `writes` are unchanged. */
 export interface Resolution<Output> {
-  /** The new payload of a key; undefined deletes it. */
+  /** The new payload of each key to write. Undefined deletes the key. */
   readonly writes: ReadonlyMap<string, Uint8Array | undefined>;
-  /** The tags of new payloads; the others have none. */
+  /** The metadata to store with the new payloads, by key. */
   readonly tags?: ReadonlyMap<string, string> | undefined;
+  /** The value returned to the caller. */
   readonly output: Output;
 }
 
 /**
- * What a transaction makes of the contents of its keys. It may run several times, each time on later contents, and may
- * take a moment; only the run whose decision was chosen counts. What it throws ends the transaction, with nothing changed.
+ * Computes a transaction's writes from the contents of its keys. It may be asynchronous. A retry runs it again on newer
+ * contents, and only the run that commits takes effect. If it throws, the transaction ends without changing anything.
  */
 export type Transform<Output> = (contents: Contents) => Resolution<Output> | Promise<Resolution<Output>>;

@@ -3,22 +3,27 @@ import type { Current, Decision } from "./change.ts";
 const nothing = new Uint8Array(0);
 
 /**
- * A change answers this instead of a decision that it cannot make yet, for example because another process makes it.
- * The round waits until it is `ready`, and asks again: nothing is applied before every decision is there.
+ * A placeholder that a change returns when its decision is not available yet, for example because a worker process is
+ * computing it. The round waits for `ready` and calls the change again. Nothing is applied until every decision is
+ * available.
  *
- * Meanwhile the changes that follow in the chain are asked too, with this very object in place of the missing content,
- * so that several undecided changes can be worked on together. A change that does not know of `Unready` decides on
- * nonsense then, and its decision is thrown away.
+ * Meanwhile, later changes of the same key are called with this object as their current content, so that they can be
+ * computed together. If such a change does not recognize `Unready`, its decision is discarded.
  */
 export class Unready<Output = unknown> implements Current {
   readonly kind = "keep";
   /** Always undefined: it only gives this class the shape of a decision. */
   readonly output: Output = undefined as Output;
+  /** An empty placeholder. */
   readonly payload: Uint8Array = nothing;
+  /** An empty placeholder. */
   readonly revision: string = "";
+  /** A placeholder, always 0. */
   readonly version: number = 0;
+  /** Resolves when the change should be called again. */
   readonly ready: Promise<void>;
 
+  /** Creates a placeholder that makes the round wait for `ready`. */
   constructor(ready: Promise<void>) {
     this.ready = ready;
   }

@@ -1,35 +1,41 @@
 import type { Current } from "./change.ts";
 import type { KeyRange } from "./listing.ts";
 
+/** The key range and options of a watch. */
 export interface WatchQuery extends KeyRange {
-  /** Leaves the payloads out. */
+  /** Omit the payloads. */
   readonly keysOnly?: boolean;
   /**
-   * The position of the last event that the watcher has seen. What changed since is told, if this node still knows; if not,
-   * a `reset` comes first, and then all that there is.
+   * Resume after the event with this position. If this node no longer has the changes since then, the watch starts with
+   * a `reset`, followed by the full contents.
    */
   readonly after?: string | undefined;
 }
 
-/** What a watcher is told (R22), and others with it: change nothing of it. A position is opaque and printable. */
+/**
+ * An event of a watch (R22). Events are shared between watchers, so do not modify them. `position` is an opaque,
+ * printable token for resuming.
+ */
 export type WatchEvent =
   | { readonly kind: "put"; readonly key: string; readonly current: Current; readonly position: string }
   | { readonly kind: "delete"; readonly key: string; readonly position: string }
-  /** What follows up to `synced` is all that there is: forget whatever was told before. */
+  /** Discard all earlier state. The events up to `synced` are the full contents of the range. */
   | { readonly kind: "reset"; readonly position: string }
-  /** All that was there at the beginning has been told; what follows are changes. */
+  /** The initial contents are complete. Subsequent events are changes. */
   | { readonly kind: "synced"; readonly position: string }
-  /** All that was acknowledged before this mark was asked for has been told; one comes every few seconds, too. */
+  /** All writes acknowledged before this event was requested have been delivered. It is also sent every few seconds. */
   | { readonly kind: "progress"; readonly position: string };
 
-/** One watcher of a range. */
+/** An open watch on a key range. */
 export interface Watch {
   /**
-   * The next events, at least one, in order; states in between may be left out if nobody takes them in time. Undefined once
-   * it is closed. Rejects with an {@link OperationError} when this node can watch no longer: go on at another one.
+   * Resolves with one or more events in order, or with undefined once the watch is closed. A slow consumer may miss
+   * intermediate states. Rejects with an {@link OperationError} if this node can no longer serve the watch; resume on
+   * another node.
    */
   next(): Promise<readonly WatchEvent[] | undefined>;
-  /** Asks for a progress mark; several requests may be answered with one. */
+  /** Requests a `progress` event. One event may answer several requests. */
   progress(): void;
+  /** Ends the watch. */
   close(): void;
 }

@@ -12,28 +12,36 @@ import { newId } from "../content/ids.ts";
 import { configurationKey } from "../content/keys.ts";
 import type { Kept } from "./kept.ts";
 
+/** Options for {@link foundCluster}. */
 export interface FoundingOptions {
+  /** The name of the cluster's first member. */
   readonly node: NodeId;
-  /** The URL peers reach this node at. */
+  /** The URL at which peers reach this node. */
   readonly address: string;
-  /** Blank, and not open yet. It is closed afterwards, whatever became of it. */
+  /** An empty store that is not open yet. It is closed afterwards, even on failure. */
   readonly store: AcceptorStore;
+  /** The source of randomness for ids. */
   readonly random: Random;
-  /** The level of formats at which the cluster begins (R26). The newest one unless given. */
+  /** The cluster's initial format level (R26). Default: the newest level. */
   readonly firstLevel?: number;
-  /** Awaited when all is written but the cluster itself. */
+  /** Awaited after all data is written, and before the cluster's configuration is. */
   readonly beforeBirth?: () => Promise<void>;
 }
 
+/** The result of {@link foundCluster}. */
 export interface Founded {
+  /** The new cluster's id. */
   readonly cluster: string;
+  /** The number of registers restored. */
   readonly registers: number;
 }
 
 /**
- * Makes a cluster of one that holds all this from its first moment on (R25, Birth): each content is written anew, as a round of
- * its first epoch would. What a crash leaves behind is a blank store. Each page has a key once, and no two pages have the same.
- * Rejects with STORE_MISMATCH if the store is not blank, with NOSPACE if there is too little room, and as the pages do.
+ * Creates a single-member cluster that contains the given data, as when restoring a backup (R25). Every value gets a
+ * new revision in the first epoch. Each key must appear only once in `pages`. A crash leaves the store blank.
+ *
+ * Rejects with STORE_MISMATCH if the store is not blank, with NOSPACE if the disk is too full, and with any error that
+ * `pages` throws.
  */
 export async function foundCluster(options: FoundingOptions, pages: AsyncIterable<readonly Kept[]>): Promise<Founded> {
   const { store } = options;

@@ -1,8 +1,11 @@
-/** What is kept of a register outside its cluster: no revision, and no memory of operations. */
+/** A register as it appears in a backup, without its revision or duplicate-detection state. */
 export interface Kept {
+  /** The stored key. */
   readonly key: string;
+  /** The value. */
   readonly payload: Uint8Array;
-  /** Changes since creation, at least 1. */
+  /** The number of writes since the key was created, at least 1. */
   readonly version: number;
+  /** The metadata stored with the payload, if any. */
   readonly tag?: string | undefined;
 }

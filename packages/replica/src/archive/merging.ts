@@ -8,7 +8,10 @@ import type { Remains } from "./survey.ts";
 const entriesMax = 1_000;
 const bytesMax = 1024 * 1024;
 
-/** Every register of these stores that has a value, with that of the highest ballot (R6), in the order of their keys. */
+/**
+ * Merges the registers of several stores in key order, taking the value with the highest accepted ballot for each key
+ * (R6).
+ */
 export async function* mergedRegisters(stores: readonly Remains[]): AsyncGenerator<readonly CutEntry[], void, void> {
   for (let after: string | undefined = reservedEnd; after !== undefined; ) {
     const parts: KeptPart[] = [];

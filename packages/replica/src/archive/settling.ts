@@ -4,21 +4,23 @@ import { copyOf } from "../content/slab.ts";
 import type { Kept } from "./kept.ts";
 
 /**
- * Makes what is kept of the registers of a consistent cut, or of the stores that are left. They are given in the order of
- * their keys, each once and with the value of the highest ballot. A transaction that was decided by then is in as a whole, any
- * other is not in at all (R23, R25): its home, whose register says which, has the least of its keys and comes before the others.
+ * Converts the registers of a cut, or of rescued stores, to backup entries, and resolves unfinished transactions. A
+ * committed transaction is applied entirely, and any other is discarded (R23, R25).
+ *
+ * Pass each register once, in key order, with the value of its highest ballot. The order matters because a
+ * transaction's commit record is on its lowest key.
  */
 export class Settling {
   /** What decided transactions do to keys that come yet. */
   readonly #writes = new Map<string, Write | undefined>();
   #undecided = 0;
 
-  /** Transactions whose holds were dropped: each was not decided, or its home says nothing more of it. Counted by key. */
+  /** The number of transaction locks that were discarded because the primary key had no commit record for them. */
   get undecided(): number {
     return this.#undecided;
   }
 
-  /** Undefined where the key is deleted. `value` is what the register's store has accepted. */
+  /** Returns the backup entry for a register's accepted `value`, or undefined if the key is deleted. */
   settle(key: string, value: Uint8Array): Kept | undefined {
     const { payload, version, tag, marks } = decodeContent(value);
     for (const { key: other, write } of marks?.note?.rest ?? []) {

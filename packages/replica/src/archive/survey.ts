@@ -3,36 +3,49 @@ import { isQuorum } from "@quorate/synod";
 import type { StoreHead, StorePage } from "../api/ports.ts";
 import { type DurableState, adoptedIn, readDurableState, stageOf } from "../content/durable-state.ts";
 
-/** A store whose process has ended. */
+/** A read-only view of the store of a stopped node. */
 export interface Remains {
+  /** The state that the store reported when it was opened. */
   readonly head: StoreHead;
-  /** As `AcceptorStore.list`. */
+  /** Like {@link AcceptorStore.list}. */
   list(after: string | undefined, entriesMax: number, bytesMax: number): Promise<StorePage>;
 }
 
-/** What stores say of their cluster, when all that is left of it are their disks. */
+/** The state of a cluster, reconstructed from the stores of its stopped nodes. */
 export interface Survey<Store extends Remains> {
+  /** The cluster's id. */
   readonly cluster: string;
-  /** The newest that any of them adopted. */
+  /** The newest configuration that any of the stores adopted. */
   readonly configuration: Configuration;
-  /** Stores of its members. */
+  /** The stores that belong to members of that configuration. */
   readonly members: readonly Found<Store>[];
-  /** A store that it does not name may hold what was deleted since it left: it has no part in anything (R25). */
+  /**
+   * The stores that do not belong to a member. They are ignored, because they may hold keys that were deleted since
+   * their removal (R25).
+   */
   readonly strangers: readonly Store[];
-  /** Members whose stores are not there. */
+  /** The members whose stores were not provided. */
   readonly missing: readonly Member[];
-  /** Whether all that was acknowledged is on the stores that are there. */
+  /** Whether the stores form a quorum, and therefore contain every acknowledged write. */
   readonly isMajority: boolean;
 }
 
+/** A store and the member to which it belongs. */
 export interface Found<Store extends Remains> {
+  /** The store. */
   readonly store: Store;
+  /** The member's entry in the configuration. */
   readonly member: Member;
-  /** How many batches it has lost, as far as the others know: it is an old copy, or its disk forgot them (R19). */
+  /**
+   * The number of batches that peers saw but the store lacks, because it is an old copy or its disk lost writes (R19).
+   */
   readonly lostBatches: number;
 }
 
-/** Looks for the newest configuration. A text says why there is none. */
+/**
+ * Finds the newest configuration in the stores, and matches them to its members. Returns an error message if that is
+ * not possible.
+ */
 export function surveyOf<Store extends Remains>(stores: readonly Store[]): Survey<Store> | string {
   const states = stores.map((store) => ({ store, state: readDurableState(store.head) }));
   const born = states.flatMap(({ store, state }) => (state && adoptedIn(state) ? [{ store, state }] : []));

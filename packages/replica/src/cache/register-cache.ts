@@ -8,14 +8,15 @@ import { copyOf } from "../content/slab.ts";
 const registerBytes = 700;
 
 /**
- * Registers in memory, as they are on the disk. Absence is remembered too. Those that were not used lately are packed: they
- * take a quarter of the memory, and no time of the garbage collector's.
+ * A cache of the registers on disk, which also caches absence. Registers that were not used recently are packed off the
+ * heap, where they take a quarter of the memory and no garbage collection time.
  */
 export class RegisterCache {
   readonly #registers: ClockCache<Register | undefined>;
   /** No register is in both. */
   readonly #packed: PackedMap | undefined;
 
+  /** Creates a cache with the given size limits on and off the heap, in bytes. */
   constructor(bytesMax: number, packedBytesMax: number = 0) {
     const packed = packedBytesMax === 0 ? undefined : new PackedMap(packedBytesMax);
     this.#packed = packed;
@@ -25,15 +26,17 @@ export class RegisterCache {
     });
   }
 
-  /** From the next batch on it takes no more than so much memory: what the present one needs stays. */
+  /** Changes the size limit from the next batch on. Registers that the current batch needs are kept. */
   limit(bytesMax: number): void {
     this.#registers.limit(bytesMax);
   }
 
+  /** Returns whether the key is cached, either with a register or as absent. */
   has(key: string): boolean {
     return this.#registers.has(key) || this.#packed?.has(key) === true;
   }
 
+  /** Returns the cached register, or undefined if the key is absent or not cached. */
   get(key: string): Register | undefined {
     const register = this.#registers.get(key);
     if (register !== undefined || this.#registers.has(key)) return register;
@@ -41,8 +44,9 @@ export class RegisterCache {
     return packed && unpack(packed);
   }
 
+  /** Caches a register, or its absence. */
   set(key: string, register: Register | undefined): void {
-    // What is packed is older.
+    // The packed copy is now stale.
     if (!this.#registers.has(key)) this.#packed?.delete(key);
     this.#registers.set(key, register, registerBytes + 2 * key.length + (register?.value?.length ?? 0));
   }

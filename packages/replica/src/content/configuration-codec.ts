@@ -3,13 +3,14 @@ import { type Ballot, type StoreId, assert, isBallot } from "@quorate/synod";
 import { decodeText, encodeText } from "./text.ts";
 
 /**
- * Configurations are rare and read by people, so they are JSON, checked when written and read. Equal configurations
- * have equal bytes, by which an acceptor recognizes a repeated accept.
+ * Validates a configuration and encodes it as JSON. Equal configurations have equal bytes, which lets an acceptor
+ * recognize a duplicate accept.
  */
 export function encodeConfiguration(configuration: Configuration): Uint8Array {
   return encodeText(JSON.stringify(configurationFrom(configuration)));
 }
 
+/** Decodes the output of {@link encodeConfiguration}. Throws if the configuration is invalid. */
 export function decodeConfiguration(bytes: Uint8Array): Configuration {
   return configurationFrom(JSON.parse(decodeText(bytes)));
 }

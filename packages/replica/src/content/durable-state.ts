@@ -7,19 +7,28 @@ import type { MetaName, StoreHead } from "../api/ports.ts";
 import type { Stage } from "../api/replica.ts";
 import { decodeText, encodeText } from "./text.ts";
 
-/** A former's durable claim on a store, so that it forms nothing itself (Birth). */
+/** A bootstrapping node's durable claim on a store, which keeps the store from forming or joining another cluster. */
 export interface Reservation {
+  /** The bootstrap token. */
   readonly token: string;
+  /** The initial members. */
   readonly list: readonly string[];
+  /** The store that is bootstrapping the cluster. */
   readonly former: StoreId;
 }
 
-/** Who this store is. `cluster` is there once it belongs to one. */
+/** A store's durable identity. */
 export interface Identity {
+  /** The store's random id. */
   readonly store: StoreId;
+  /** The cluster's id, or undefined if the store belongs to no cluster. */
   readonly cluster: string | undefined;
-  /** The initial list the former has yet to commit; until then it serves no client (Birth). */
+  /**
+   * The initial members that this store has yet to commit while it bootstraps a cluster. It serves no clients until
+   * then.
+   */
   readonly forming: { readonly token: string; readonly list: readonly string[] } | undefined;
+  /** The claim of a node that is bootstrapping a cluster with this store, if any. */
   readonly reservation: Reservation | undefined;
   /** Set by the adoption that retires the store, because the link that left it out may be deleted (T2). */
   readonly retired?: Retirement;
@@ -27,19 +36,21 @@ export interface Identity {
 
 /** `removed` distinguishes a former member from the newcomer of an aborted change. */
 export interface Retirement {
+  /** True for a former member, and false after an aborted join. */
   readonly removed: boolean;
 }
 
-/** Everything of a replica that survives a restart, beside registers. */
+/** A replica's durable state, apart from its registers. */
 export interface DurableState {
+  /** The store's identity. */
   readonly identity: Identity;
   /** The chosen configurations that this store adopted and retains, oldest first (R3, T4). */
   readonly chain: Chain;
-  /** The highest durable batches that were seen of each other store (R19). */
+  /** The highest durable batches that each other store was seen to report (R19). */
   readonly seen: ReadonlyMap<StoreId, readonly Sighting[]>;
-  /** Stands in for the promises of every register that was removed (R14). It never falls. */
+  /** The promise floor: the implied promise of every absent register (R14). It never decreases. */
   readonly floor: Ballot;
-  /** The level of formats that this store has noted, at least that of every configuration it adopted (R26). */
+  /** The format level that this store has recorded. It is at least that of every adopted configuration (R26). */
   readonly level: number;
 }
 
@@ -48,6 +59,7 @@ const seenName: MetaName = "seen";
 const floorName: MetaName = "floor";
 const linkPrefix = "link/";
 
+/** The name and encoded value of a metadata record. */
 export type MetaEntry = readonly [MetaName, Uint8Array];
 
 export function identityMeta(identity: Identity): MetaEntry {

@@ -12,34 +12,40 @@ import { ByteReader, ByteWriter } from "./bytes.ts";
 import type { Current } from "../api/change.ts";
 import { type Marks, readMarks, writeMarks } from "./marks.ts";
 
-/** The last operation of one origin that this register applied (R17). */
+/** The last operation from one origin that was applied to a register. It is used to detect duplicates (R17). */
 export interface Entry {
+  /** The process that submitted the operation. */
   readonly origin: ProposerId;
-  /** The highest number applied; lower ones of the origin were applied before it or given up. */
+  /** The highest operation number applied. The origin's lower-numbered operations were applied earlier or abandoned. */
   readonly number: number;
   /** The ballot of the round that applied it. */
   readonly ballot: Ballot;
 }
 
-/** What a register shows of itself: the payload with its revision and version, or a tombstone. */
+/** The visible content of a register: a payload with its revision and version, or a tombstone. */
 export interface Content {
-  /** The ballot of the round that changed the payload last, and the operation's index in its chain. */
+  /** The ballot of the round that last changed the payload. With `index`, it forms the revision. */
   readonly ballot: Ballot;
+  /** The position of that change among the operations of its round. */
   readonly index: number;
-  /** Changes since creation; 0 for a tombstone. */
+  /** The number of writes since the key was created, or 0 for a tombstone. */
   readonly version: number;
-  /** Undefined for a tombstone. */
+  /** The value, or undefined for a tombstone. */
   readonly payload: Uint8Array | undefined;
-  /** Written with the payload, and gone with it; not there where none was. */
+  /** The metadata stored with the payload, if any. The next write replaces it. */
   readonly tag?: string | undefined;
-  /** Left by transactions (R23); not there where none has left any. */
+  /** The transaction lock and commit record, if any (R23). */
   readonly marks?: Marks;
 }
 
-/** What a register holds: its content, and R17's memory of who applied what. Immutable. */
+/**
+ * The immutable value that Paxos replicates for a key: its content, plus the state for detecting duplicate operations
+ * (R17).
+ */
 export interface Envelope extends Content {
+  /** The last applied operation of each recent origin. */
   readonly entries: readonly Entry[];
-  /** Entries up to this ballot may be missing: evicted, or collected with an earlier life of the key. */
+  /** Entries up to this ballot may be missing, because they were evicted or the key was garbage-collected. */
   readonly forgotten: Ballot;
 }
 
@@ -68,7 +74,7 @@ const markedVersion = 3;
 const taggedVersion = 4;
 const markedAndTaggedVersion = 5;
 
-/** The content of a register that was never written, nor collected. */
+/** The envelope of a register that has never been written or garbage-collected. */
 export const emptyEnvelope: Envelope = {
   ballot: zeroBallot,
   index: 0,
@@ -157,6 +163,7 @@ export function revisionOf({ ballot, index }: Content): string {
 /** Reused for every envelope: encoding is synchronous. */
 const writer = new ByteWriter();
 
+/** Encodes an envelope as the value of a register. */
 export function encodeEnvelope(envelope: Envelope): Uint8Array {
   const { payload, tag, entries, forgotten, marks } = envelope;
   // The reset also drops what is left of an envelope whose encoding threw.
@@ -177,7 +184,7 @@ function formatOf({ marks, tag }: Envelope): number {
   return marks === undefined ? taggedVersion : markedAndTaggedVersion;
 }
 
-/** Whether a transaction has left a hold or a note on the register with these bytes. */
+/** Returns whether an encoded envelope has a transaction lock or a commit record. */
 export function hasMarks(bytes: Uint8Array): boolean {
   return bytes[0] === markedVersion || bytes[0] === markedAndTaggedVersion;
 }
@@ -188,8 +195,8 @@ export function hasTag(bytes: Uint8Array): boolean {
 }
 
 /**
- * Whether these bytes are the envelope of a deleted key without marks (R23). False for anything else, so that it is never
- * collected.
+ * Returns whether the bytes encode a deleted key without a transaction lock or commit record (R23). Only such a
+ * register may be garbage-collected.
  */
 export function isTombstone(bytes: Uint8Array): boolean {
   try {
@@ -205,7 +212,7 @@ export function isTombstone(bytes: Uint8Array): boolean {
   }
 }
 
-/** The payload is a view on the bytes. Throws on anything {@link encodeEnvelope} does not write. */
+/** Decodes the output of {@link encodeEnvelope}, and throws on any other input. The payload is a view of `bytes`. */
 export function decodeEnvelope(bytes: Uint8Array): Envelope {
   const reader = new ByteReader(bytes);
   const content = readContent(reader);

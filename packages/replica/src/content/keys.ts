@@ -1,18 +1,22 @@
 import { compareByCodePoint } from "@quorate/membership";
 import { OperationError } from "../api/error.ts";
 import { encodeText } from "./text.ts";
-/** The order every store lists in, so that pages of different stores can be merged. */
+/** Compares two keys by Unicode code point. Every store must list keys in this order, so that pages can be merged. */
 export const compareKeys: (a: string, b: string) => number = compareByCodePoint;
 
-/** Keys with this prefix are the cluster's own: never listed, copied as data, collected or written by clients. */
+/**
+ * The prefix of the cluster's internal keys. They are never listed, copied as data, garbage-collected or written by
+ * clients.
+ */
 export const reservedPrefix = "\u0000";
 
-/** The configuration register (R3, R9). */
+/** The key of the register that holds the cluster's configuration (R3, R9). */
 export const configurationKey: string = `${reservedPrefix}configuration`;
 
 /** All reserved keys are below this one, and all others above. */
 export const reservedEnd: string = `${reservedPrefix}\u{10ffff}`;
 
+/** Returns whether a key starts with {@link reservedPrefix}. */
 export function isReserved(key: string): boolean {
   return key.startsWith(reservedPrefix);
 }

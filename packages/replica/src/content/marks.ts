@@ -1,37 +1,45 @@
 import { assert } from "@quorate/synod";
 import type { ByteReader, ByteWriter } from "./bytes.ts";
 
-/** What belongs to a transaction until that has ended: nobody else changes or shows the register meanwhile (R23). */
+/** A transaction's lock on a register. Until it is released, no other operation reads or writes the register (R23). */
 export interface Hold {
+  /** The transaction's id. */
   readonly transaction: string;
-  /** The key whose register decides about the transaction. */
+  /** The transaction's primary key, whose register decides whether it commits. */
   readonly home: string;
-  /** How often the transaction was tried before: whoever meets the hold waits the longer. */
+  /** The number of earlier attempts of the transaction. Conflicting operations wait longer for a higher number. */
   readonly attempt: number;
 }
 
-/** What a transaction does to one of its keys once it is decided. */
+/** The update that a committed transaction applies to one of its secondary keys. */
 export interface Finish {
+  /** The key to update and unlock. */
   readonly key: string;
-  /** Undefined where the key was only read. */
+  /** The write, or undefined if the key was only read. */
   readonly write: Write | undefined;
 }
 
-/** A new payload; undefined deletes the key. */
+/** A transaction's write to one key. */
 export interface Write {
+  /** The new value, or undefined to delete the key. */
   readonly payload: Uint8Array | undefined;
+  /** The metadata to store with the payload. */
   readonly tag?: string | undefined;
 }
 
-/** A decided transaction, on its home, until all its other keys are finished. */
+/** A transaction's commit record. It stays on the primary key until all other keys are updated. */
 export interface Note {
+  /** The transaction's id. */
   readonly transaction: string;
+  /** The updates of the other keys. */
   readonly rest: readonly Finish[];
 }
 
-/** What transactions have left on a register beside its content. */
+/** The transaction state stored in a register. */
 export interface Marks {
+  /** The lock, if any. */
   readonly hold: Hold | undefined;
+  /** The commit record, if any. */
   readonly note: Note | undefined;
 }
 

@@ -5,7 +5,7 @@ import { compareKeys } from "./keys.ts";
 const last = 0x10ffff;
 const [surrogates, afterSurrogates] = [0xd800, 0xe000];
 
-/** The keys that begin with a prefix. */
+/** Returns the range of all keys that start with `prefix`. */
 export function withPrefix(prefix: string): KeyRange {
   return { from: prefix, end: afterPrefix(prefix) };
 }
@@ -14,7 +14,7 @@ export function isInRange(key: string, { from, end }: KeyRange): boolean {
   return compareKeys(key, from) >= 0 && (end === undefined || compareKeys(key, end) < 0);
 }
 
-/** The first key above this one. */
+/** Returns the smallest key that is greater than `key`. */
 export function keyAfter(key: string): string {
   return `${key}\u0000`;
 }

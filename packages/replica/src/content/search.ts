@@ -1,4 +1,7 @@
-/** The first of so many places that is past something. All behind it are past it too, so that few are looked at. */
+/**
+ * Binary search: returns the first index below `places` for which `isPast` is true, or `places` if there is none.
+ * `isPast` must also be true for all later indexes.
+ */
 export function firstPlace(places: number, isPast: (place: number) => boolean): number {
   let [low, high] = [0, places];
   while (low < high) {

@@ -31,12 +31,15 @@ class Slab {
 /** Separate slabs, so that short-lived copies leave no holes between long-lived ones. */
 const [kept, passing, given] = [new Slab(), new Slab(), new Slab()];
 
-/** A copy to keep, which nobody else changes. The rest of its buffer belongs to other copies. */
+/**
+ * Returns a long-lived copy of `bytes`. It is allocated from a pool, so its underlying buffer is shared with other
+ * copies.
+ */
 export function copyOf(bytes: Uint8Array): Uint8Array {
   return kept.copyOf(bytes);
 }
 
-/** A copy that is needed for no longer than a round or a batch. */
+/** Like {@link copyOf}, for a copy that lives no longer than one round or batch. */
 export function copyBriefly(bytes: Uint8Array): Uint8Array {
   return passing.copyOf(bytes);
 }

@@ -5,8 +5,8 @@ import { readVarint as readAnyVarint, varintLength } from "@quorate/varint";
 export { varintLength, writeVarint } from "@quorate/varint";
 
 /**
- * The number at an offset, which is {@link varintLength} bytes long; -1 if there is none before `end`: it is cut short, above
- * 2^53 - 1, or longer than it need be.
+ * Reads the varint at `offset`, which occupies `varintLength(value)` bytes. Returns -1 if it is truncated by `end`,
+ * exceeds 2^53 - 1 or is not in its shortest form.
  */
 export function readVarint(bytes: Uint8Array, offset: number, end: number): number {
   const value = readAnyVarint(bytes, offset, end);

@@ -22,7 +22,7 @@ export interface CutterOptions extends Omit<GatekeeperOptions, "onFatal" | "phas
   readonly failpoint: Failpoint;
 }
 
-/** Where tests stop the node that takes a cut. */
+/** The failpoints that a node reaches while it takes a backup snapshot. */
 export const cutFailpoints = ["cut-ask", "cut-decide", "cut-adopt", "cut-confirm"] as const;
 
 /** How many round timeouts an attempt waits for the named members. The gatekeepers give a cut up well before that. */

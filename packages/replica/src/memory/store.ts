@@ -4,22 +4,21 @@ import type { AcceptorStore, MetaName, StoreBatch, StoreHead, StorePage, StoreSn
 import { SortedKeys } from "./sorted-keys.ts";
 
 /**
- * What a memory store has made durable. It outlives the stores opened on it, as a disk outlives the
- * processes that use it.
+ * The simulated disk of an in-memory store. It outlives the stores opened on it, which lets tests simulate restarts.
  */
 export interface MemoryDisk {
-  /** An independent disk with the same content. */
+  /** Returns an independent disk with the same content. */
   clone(): MemoryDisk;
 }
 
-/** An empty disk. */
+/** Creates an empty in-memory disk. */
 export function createMemoryDisk(): MemoryDisk {
   return new Disk();
 }
 
 /**
- * A store on a memory disk, by the port's contract. Opening one takes the disk over: a store that was open
- * on it before rejects from then on, like a process that was killed.
+ * Creates an in-memory {@link AcceptorStore}. Opening it takes over the disk: any store that was already open on it
+ * rejects all further calls, as if its process had been killed.
  */
 export function createMemoryStore(disk: MemoryDisk): AcceptorStore {
   if (!(disk instanceof Disk)) throw new TypeError("disk must be a value returned by createMemoryDisk()");

@@ -3,27 +3,27 @@ import type { Frame } from "../api/frame.ts";
 import type { Clock, FrameReceiver, Link, Transport } from "../api/ports.ts";
 import { isFrameReadableBy, peerProtocol } from "../api/protocol.ts";
 
-/** Judges a frame on its way from one address to another. */
+/** Decides whether to deliver or drop a frame between two addresses. */
 export type FrameFilter = (frame: Frame, from: string, to: string) => "deliver" | "drop";
 
-/** A network within one process: frames arrive in order, in a later task, as copies. */
+/** An in-process network. Frames are copied and delivered asynchronously, in order. */
 export interface MemoryNetwork {
   /**
-   * A new peer at this address; one that was there before is disconnected. It may play a node of an earlier release,
-   * which speaks no more than `protocol`.
+   * Creates a transport at `address`, and disconnects any previous one there. `protocol` limits its peer protocol
+   * version, to simulate an older release.
    */
   transport(address: string, options?: { readonly protocol?: number }): Transport;
-  /** Loses everything between two addresses, both ways, until {@link MemoryNetwork.heal}. */
+  /** Drops all frames between two addresses, in both directions, until {@link MemoryNetwork.heal} is called. */
   cut(a: string, b: string): void;
-  /** Ends all cuts. */
+  /** Removes all partitions. */
   heal(): void;
-  /** Asks `judge` about every frame about to arrive; undefined ends it. */
+  /** Sets the filter that is applied to each frame before delivery. Undefined removes it. */
   filter(judge: FrameFilter | undefined): void;
-  /** Stops the peer at an address as if its process had died. What it sent before is still under way. */
+  /** Disconnects the peer at `address` as if it had crashed. Frames that it has already sent are still delivered. */
   disconnect(address: string): void;
 }
 
-/** Creates an empty network; `clock` decides when a later task runs. */
+/** Creates an empty in-process network. `clock.defer` schedules the deliveries. */
 export function createMemoryNetwork({ clock }: { readonly clock: Pick<Clock, "defer"> }): MemoryNetwork {
   return new Network(clock);
 }

@@ -4,37 +4,47 @@ import type { Hold, Marks, Write } from "../content/marks.ts";
 import { type Envelope, absentEnvelope, currentOf, presenceOf, recorded, revisionOf } from "../content/envelope.ts";
 import { Unready } from "../api/unready.ts";
 
-/** A round that carried an operation, and the operation's answer if that round applied it. */
+/** A round that carried an operation. */
 export interface Attempt {
+  /** The round's ballot. */
   readonly ballot: Ballot;
+  /** The operation's result if that round applied it. */
   readonly answer: Applied<unknown>;
 }
 
-/** What rounds have done with an operation so far (R17). A doubted one has a number that no other ever gets. */
+/**
+ * The history of an operation that may already have been applied (R17). Such an operation is in doubt, and has a unique
+ * number.
+ */
 export type Doubt =
-  /** No accept that would apply it was ever sent. */
+  /** The operation is not in doubt: no accept that would apply it has been sent. */
   | undefined
   | {
       readonly number: number;
       readonly birth: Ballot;
       readonly attempts: readonly Attempt[];
-      /** Whether it was forwarded: a late copy of it may begin a round of its own at any time. */
+      /** Whether the operation was forwarded. If so, a delayed duplicate may start a round at any time. */
       readonly hasTravelled: boolean;
     };
 
-/** What a transaction does to a register: it sees the marks on it, and may leave others (R23). */
+/** A transaction's operation on one register. Unlike a change, it can read and write locks and commit records (R23). */
 export type Intervention<Output> = (envelope: Envelope) => Marking<Output> | Kept<Output>;
 
-/** Other marks, and another content where there is a `write`. */
+/** The result of an {@link Intervention} that modifies the register. */
 export interface Marking<Output> {
   readonly kind: "mark";
+  /** The register's new lock and commit record, or undefined for neither. */
   readonly marks: Marks | undefined;
+  /** The new content, if it changes. */
   readonly write?: Write | undefined;
+  /** The value returned to the caller. */
   readonly output: Output;
 }
 
+/** The result of an {@link Intervention} that leaves the register unchanged. */
 interface Kept<Output> {
   readonly kind: "keep";
+  /** The value returned to the caller. */
   readonly output: Output;
 }
 
@@ -47,48 +57,57 @@ export class HeldBy {
   }
 }
 
-/** An operation as a chain sees it. */
+/** An operation that waits to be applied by {@link applyChain}. */
 export interface Pending {
+  /** The change to apply. */
   readonly change: Change<unknown>;
-  /** In place of the change, for a transaction. */
+  /** If present, runs instead of `change`. Used by transactions. */
   readonly intervention?: Intervention<unknown> | undefined;
+  /** The earlier rounds that may have applied the operation. */
   readonly doubt: Doubt;
 }
 
-/** What one round would do with one operation, if it is chosen. */
+/** The result of one operation, if its round is chosen. */
 export type Step =
   | { readonly kind: "answer"; readonly answer: Applied<unknown>; readonly doubt: Doubt }
   /**
-   * R17's test cannot tell: the operation is answered unknown and never carried again. With `appliedAt` it was applied
-   * at that ballot, and only the answer is missing: the node that applied it may still send it.
+   * Duplicate detection is inconclusive (R17), so the outcome is unknown and the operation is not retried. If
+   * `appliedAt` is set, it was applied at that ballot, and the node that applied it may still send the result.
    */
   | { readonly kind: "unknown"; readonly appliedAt?: Ballot };
 
+/** The result of {@link applyChain}. */
 export interface ChainResult {
-  /** The register's content after the chain. */
+  /** The register's value after the operations. */
   readonly envelope: Envelope;
-  /** Whether the chain changed the register: its content, or what it remembers of who applied what. */
+  /** Whether the register's content or its duplicate-detection state changed. */
   readonly changed: boolean;
-  /** One for each operation, in order, up to the first change that is not ready. */
+  /** The result of each operation, in order, up to the first change that is not ready. */
   readonly steps: readonly Step[];
+  /** The placeholder of the first change that is not ready, if any. */
   readonly unready: Unready | undefined;
-  /** The highest operation number handed out. */
+  /** The highest operation number assigned. */
   readonly lastNumber: number;
 }
 
+/** The state of the round in which {@link applyChain} runs. */
 export interface ChainInput {
-  /** What the round found; undefined for an absent register. */
+  /** The value that the prepare phase found, or undefined if the register is absent. */
   readonly envelope: Envelope | undefined;
-  /** The highest floor of the round's promises; it matters for absent registers (R17). */
+  /** The highest promise floor in the round's promises. It is used for absent registers (R17). */
   readonly floor: Ballot;
+  /** The round's ballot. */
   readonly ballot: Ballot;
+  /** The process that submitted the operations. */
   readonly origin: ProposerId;
+  /** The highest operation number assigned so far. */
   readonly lastNumber: number;
 }
 
 /**
- * Applies waiting operations one after the other to what a round found. Doubted operations must come first,
- * in number order; each is tested (R17) before it may run again. Pure: nothing happened until the round is chosen.
+ * Applies pending operations in order to the value that a round found. Operations in doubt must come first, ordered by
+ * number; each runs again only if it has not been applied (R17). The function is pure: nothing takes effect until the
+ * round is chosen.
  */
 export function applyChain(operations: readonly Pending[], input: ChainInput): ChainResult {
   const { ballot, origin } = input;

@@ -36,7 +36,7 @@ export interface RepairOptions {
   readonly onFatal: (error: Error) => void;
 }
 
-/** The failpoint that is reached before a store compares itself with others at once. */
+/** The failpoint that is reached before an immediate anti-entropy pass starts. */
 export const repairFailpoint = "repair-begin";
 
 /** How soon a store that may not vote yet looks again whether it may. */

@@ -4,7 +4,7 @@ import { answerWeight } from "../operations/batch.ts";
 /** What a message takes beside its texts and bytes. */
 const fixed = 256;
 
-/** A generous estimate of a message's size on the wire, in bytes. */
+/** Returns a conservative estimate of a message's encoded size, in bytes. */
 export function weightOf({ body }: Message): number {
   // Frequent messages are estimated without a walk through all their parts.
   switch (body.kind) {

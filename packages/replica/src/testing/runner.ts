@@ -1,5 +1,7 @@
-/** What a conformance suite needs of a test runner: vitest, node:test, mocha and jest have it. */
+/** The test runner functions that the conformance suites need. Vitest, node:test, Mocha and Jest all provide them. */
 export interface TestRunner {
+  /** Declares a group of tests. */
   describe(name: string, body: () => void): void;
+  /** Declares a test. */
   it(name: string, body: () => Promise<void>): void;
 }

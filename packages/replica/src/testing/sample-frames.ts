@@ -253,10 +253,7 @@ const answers: Samples<AnswerBody> = {
   refused: [refusals.stale, ...Object.values(refusals)],
 };
 
-/**
- * Every kind of message a frame may carry, with every optional part both there and missing. A new kind does
- * not compile until it has a sample here, so no transport can forget it.
- */
+/** Samples of every kind of peer message, with and without each optional field, for testing a transport's encoding. */
 export const sampleMessages: readonly Message[] = [
   ...Object.values(questions).flatMap((bodies: readonly QuestionBody[]) =>
     bodies.map((body, index): Message => ({ kind: "question", attempt: index, body })),
@@ -266,7 +263,7 @@ export const sampleMessages: readonly Message[] = [
   ),
 ];
 
-/** A frame around messages; `durable` numbers it. */
+/** Returns a sample frame that contains `messages`. Tests can use `durable` to number their frames. */
 export function frameWith(messages: readonly Message[], durable = 0): Frame {
   return {
     cluster,

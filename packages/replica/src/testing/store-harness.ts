@@ -1,12 +1,12 @@
 import type { AcceptorStore, StoreBatch } from "../api/ports.ts";
 
-/** A store that the suite drives, on a disk of its own. */
+/** A store and its storage, as used by one test of the conformance suite. */
 export interface StoreUnderTest {
-  /** On an empty disk, not opened. */
+  /** An unopened store on empty storage. */
   readonly store: AcceptorStore;
-  /** Another store on the same disk, not opened. The suite has closed the one before. */
+  /** Returns a new, unopened store on the same storage. The suite closes the previous one first. */
   reopen(): Promise<AcceptorStore>;
-  /** Frees everything; called once, after every test. */
+  /** Releases all resources. Called once, when the test ends. */
   dispose(): Promise<void>;
 }
 

@@ -4,8 +4,8 @@ import { listTests, registerTests } from "./store-suite-content.ts";
 import { type StoreTest, type StoreUnderTest, empty, reopened } from "./store-harness.ts";
 
 /**
- * Holds a store to every promise of the AcceptorStore port that can be seen without cutting the
- * power: atomicity, order, durability across a reopening, numbering, listing, erasing, closing.
+ * Declares the conformance tests for an {@link AcceptorStore} implementation: atomicity, ordering, persistence across
+ * reopening, sequence numbers, listing, erasing and closing. Durability across a power failure is not tested.
  */
 export function acceptorStoreSuite(runner: TestRunner, create: () => Promise<StoreUnderTest>): void {
   const test: StoreTest = (name, body) => {

@@ -6,26 +6,29 @@ import type { TestRunner } from "./runner.ts";
 import { assertSame } from "./same.ts";
 import { frameWith, probeFrame, sampleMessages } from "./sample-frames.ts";
 
-/** A network of its own for one test, on which nothing is lost while peers are up. */
+/** An isolated network for one test. It must not lose frames while both peers are running. */
 export interface TransportBed {
+  /** The clock for the tests' timeouts. */
   readonly clock: Clock;
-  /** Starts a peer that listens with `receive`: at a new address, or again at that of a peer that was stopped. */
+  /** Starts a peer that listens with `receive`, at a new address or at the `address` of a stopped peer. */
   start(receive: FrameReceiver, address?: string): Promise<TestPeer>;
-  /** Stops whatever is still there. */
+  /** Stops all remaining peers. */
   stop(): Promise<void>;
 }
 
+/** A running peer in a {@link TransportBed}. */
 export interface TestPeer {
-  /** Where the others reach it. */
+  /** The address at which other peers reach this one. */
   readonly address: string;
+  /** The peer's transport. */
   readonly transport: Transport;
-  /** Stops the peer; afterwards nobody answers at its address. */
+  /** Stops the peer, so that its address becomes unreachable. */
   stop(): Promise<void>;
 }
 
 /**
- * The contract of the `Transport` port as tests, for whoever implements one:
- * `transportSuite({ describe, it }, openBed)`.
+ * Declares the conformance tests for a {@link Transport} implementation, as in `transportSuite({ describe, it },
+ * openBed)`.
  */
 export function transportSuite(runner: TestRunner, open: () => Promise<TransportBed>): void {
   const test = (name: string, body: (bed: TransportBed) => Promise<void>): void => {

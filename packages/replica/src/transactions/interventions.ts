@@ -5,14 +5,14 @@ import type { Intervention } from "../operations/operation.ts";
 
 /** The steps of a transaction, each a change of one register (R23). Pure. */
 
-/** Whether a register is held now. */
+/** The result of an attempt to lock a register. */
 export type Holding =
   | { readonly kind: "held"; readonly current: Current | undefined }
   | { readonly kind: "refused"; readonly hold: Hold }
-  /** On its home another transaction still has its note. */
+  /** The primary key still has the commit record of another transaction. */
   | { readonly kind: "noted"; readonly note: Note };
 
-/** Holds a register that nobody else holds. */
+/** Locks a register, unless another transaction has locked it. `isHome` is true for the transaction's primary key. */
 export function holdFor(hold: Hold, isHome: boolean): Intervention<Holding> {
   return (envelope) => {
     const { marks } = envelope;
@@ -23,7 +23,10 @@ export function holdFor(hold: Hold, isHome: boolean): Intervention<Holding> {
   };
 }
 
-/** Commits, if the home is still held: with its own write, and a note of what is to be done to the other keys. */
+/**
+ * Commits a transaction if it still has the lock on its primary key. Applies `write` to that key, and stores a commit
+ * record with the updates of the other keys.
+ */
 export function decide(
   transaction: string,
   write: Write | undefined,
@@ -36,15 +39,15 @@ export function decide(
   };
 }
 
-/** What became of a transaction, as its home tells. */
+/** The state of a transaction, according to its primary key. */
 export type Fate =
-  /** Its hold on the home was there until now, and is taken away: it will never be decided. */
+  /** The lock on the primary key was just removed, so the transaction can never commit. */
   | { readonly kind: "aborted" }
   | { readonly kind: "decided"; readonly note: Note }
-  /** It was aborted before, or is decided and finished. */
+  /** The transaction was aborted earlier, or has committed and finished. */
   | { readonly kind: "over" };
 
-/** Asks the home of a transaction what became of it, and aborts it if nothing did. */
+/** Reads a transaction's state from its primary key, and aborts the transaction if it has not committed. */
 export function end(transaction: string): Intervention<Fate> {
   return (envelope) => {
     const note = envelope.marks?.note;
@@ -56,7 +59,7 @@ export function end(transaction: string): Intervention<Fate> {
   };
 }
 
-/** Releases one of the other keys, with its write if the transaction was decided. False if somebody else did so before. */
+/** Unlocks a secondary key and applies `write`, if any. Outputs false if the lock was already released. */
 export function finish(transaction: string, write: Write | undefined): Intervention<boolean> {
   return (envelope) => {
     if (!isHeldBy(envelope, transaction)) return { kind: "keep", output: false };
@@ -64,7 +67,7 @@ export function finish(transaction: string, write: Write | undefined): Intervent
   };
 }
 
-/** Takes the note away, once all other keys are finished. */
+/** Removes a transaction's commit record. All secondary keys must have been updated first. */
 export function dropNote(transaction: string): Intervention<undefined> {
   return ({ marks }) => {
     if (marks?.note?.transaction !== transaction) return { kind: "keep", output: undefined };

@@ -15,8 +15,8 @@ import { type Processes, processAt } from "./process-table.ts";
 import { messagesMax, readRun } from "./run-codec.ts";
 
 /**
- * The frame in these bytes: the one place where what a peer sent is judged. Throws on anything that
- * `encodeFrame` does not write. The frame shares no memory with `bytes`.
+ * Decodes and validates a frame from a peer. Throws if the bytes are malformed. The frame shares no memory with
+ * `bytes`.
  */
 export function decodeFrame(bytes: Uint8Array): Frame {
   const reader = new WireReader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));

@@ -21,14 +21,13 @@ const frames = new WireWriter();
 const bodies = new WireWriter();
 
 /**
- * A frame's bytes on the wire. Throws on what cannot travel: counts that are no safe integers. The inverse
- * is `decodeFrame`.
+ * Encodes a frame for the wire; the inverse of `decodeFrame`. Throws if a number is not a non-negative safe integer.
  */
 export function encodeFrame(frame: Frame): Buffer {
   try {
     return encoded(frame);
   } finally {
-    // Whatever was left behind by a frame that cannot be encoded.
+    // Discard any partial output of a frame that failed to encode.
     frames.reset();
     bodies.reset();
   }
