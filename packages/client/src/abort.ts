@@ -1,10 +1,13 @@
 /**
- * What waits for each signal. Many operations may share one, and Node 20 takes more than ten listeners of a signal for
- * a leak, so a signal has one for all of them.
+ * The callbacks registered for each signal. Many operations can share a signal, and Node.js 20 warns of a leak above
+ * ten listeners, so each signal gets a single listener.
  */
 const waiting = new WeakMap<AbortSignal, Set<() => void>>();
 
-/** Calls back once when the signal fires, unless {@link offAbort} comes first. Never for one that has fired already. */
+/**
+ * Invokes the callback once when the signal is aborted, unless {@link offAbort} is called first. Does nothing if the
+ * signal is already aborted.
+ */
 export function onAbort(signal: AbortSignal, callback: () => void): void {
   if (signal.aborted) return;
   let callbacks = waiting.get(signal);
@@ -16,7 +19,7 @@ export function onAbort(signal: AbortSignal, callback: () => void): void {
   callbacks.add(callback);
 }
 
-/** Forgets a callback. A signal that nobody waits for any more has no listener left. */
+/** Removes a callback, and removes the signal's listener along with its last callback. */
 export function offAbort(signal: AbortSignal, callback: () => void): void {
   const callbacks = waiting.get(signal);
   if (callbacks?.delete(callback) === true && callbacks.size === 0) forget(signal);
@@ -24,7 +27,7 @@ export function offAbort(signal: AbortSignal, callback: () => void): void {
 
 function fired({ target }: Event): void {
   const signal = target as AbortSignal;
-  // One may make another one needless, which is gone then before its turn.
+  // Iterate over the live set: a callback can remove a later one, which must then not run.
   for (const callback of waiting.get(signal) ?? []) callback();
   forget(signal);
 }

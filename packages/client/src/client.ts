@@ -41,42 +41,62 @@ import { type Watch, watchOf } from "./watching/watches.ts";
 import { requireEndpoint } from "./input/url.ts";
 import type { TlsOptions } from "./tls/credentials.ts";
 import { Renewal } from "./tls/renewal.ts";
-import { invalid, isTimeout, optionsProblem, requireOnly, timeoutForm } from "./input/validate.ts";
+import {
+  describeValue,
+  invalid,
+  isTimeout,
+  optionsProblem,
+  requireOnly,
+  timeoutForm,
+  typeName,
+} from "./input/validate.ts";
 
-/** What {@link connect} takes. */
+/** Options for {@link connect}. */
 export interface ConnectOptions {
-  /** URLs of nodes, `http://host:port`, `https://host:port` or `host:port`. The other members are learnt from them. */
+  /**
+   * The URLs of one or more nodes: `http://host:port`, `https://host:port` or `host:port`. The client discovers the
+   * other members through them.
+   */
   readonly endpoints: readonly string[];
   /**
    * Whether the client also uses the URLs that the members advertise; true by default. Set it to false behind a proxy or
    * a load balancer. A client with an `https://` endpoint never uses an advertised `http://` URL.
    */
   readonly discovery?: boolean | undefined;
-  /** For nodes at `https://` URLs: whom to trust, and how to show who this client is. */
+  /** The CA certificates and client certificate for `https://` endpoints. */
   readonly tls?: TlsOptions | undefined;
-  /** How long an operation may take unless it says otherwise; 10 s unless given. */
+  /** The default timeout of each operation, in milliseconds. Default: 10 seconds. */
   readonly timeoutMs?: number | undefined;
-  /** The only cluster to talk to. Unless given, the first one that answers. */
+  /**
+   * The ID of the expected cluster. A response from another cluster fails with `CLUSTER_ID_MISMATCH`. Default: the
+   * first cluster that responds.
+   */
   readonly clusterId?: string | undefined;
-  /** Says who this is, where the cluster asks its users. */
+  /** The bearer token to authenticate with, if the cluster has authentication enabled. */
   readonly token?: string | undefined;
 }
 
-/** A client of one cluster. Every operation rejects with a QuorateError, which says what became of it. */
+/**
+ * A client for one cluster. A failed operation rejects with a {@link QuorateError}, whose `outcome` tells whether the
+ * operation was applied.
+ */
 export interface Client {
-  /** The URLs it uses now: the members' once it knows them, before that those it was given. */
+  /** The URLs currently in use: the configured endpoints at first, and the members' URLs after discovery. */
   readonly endpoints: readonly string[];
-  /** Reads a key; undefined if there is none. */
+  /** Reads a key. Resolves with undefined if the key does not exist. */
   get(key: string, options?: CallOptions): Promise<Entry | undefined>;
-  /** Writes a key, whatever it holds; for a time if a lease or a time to live is given. */
+  /** Writes a key. With the `lease` or `ttlMs` option, the key is deleted when the lease or TTL expires. */
   put(
     key: string,
     value: string | Uint8Array,
     options?: CallOptions & Life & OnceOptions,
   ): Promise<Written & { readonly created: boolean }>;
-  /** Deletes a key; resolves with 0 if there was none. */
+  /** Deletes a key. `deleted` is 1 if the key existed, otherwise 0. */
   delete(key: string, options?: DeleteOptions): Promise<{ readonly deleted: number }>;
-  /** Writes a key if it holds what is expected, else rejects with REVISION_MISMATCH or KEY_EXISTS. */
+  /**
+   * Writes a key if it has the expected revision, or is absent as expected. Otherwise rejects with `REVISION_MISMATCH`
+   * or `KEY_EXISTS`.
+   */
   compareAndSet(
     key: string,
     expected: ExpectedEntry,
@@ -84,103 +104,124 @@ export interface Client {
     options?: CallOptions & OnceOptions,
   ): Promise<Written>;
   /**
-   * Lists keys with what they hold, in their order, for `for await`. Each entry is what its key held at some moment since
-   * the list began, and a key that was there all the time is in it.
+   * Iterates over keys and their values in key order. Each entry is a value that its key had at some time during the
+   * listing, and a key that exists throughout is always included. Use the `snapshot` option for a consistent view.
    */
   list(options?: ListOptions): AsyncIterableIterator<ListedEntry>;
-  /** Lists the instances of a machine that hold a state, typed by its definition, or untyped by its name. */
+  /**
+   * Iterates over the instances of a state machine that have a stored state, in ID order. The definition determines the
+   * type of the states.
+   */
   list<Machine extends AnyMachine>(
     machine: Machine,
     options?: ListOptions,
   ): AsyncIterableIterator<ListedState<StateOf<Machine>>>;
+  /** Iterates over the instances of the named state machine that have a stored state, as untyped JSON. */
   list(machine: string, options?: ListOptions): AsyncIterableIterator<ListedState<Json>>;
-  /** The same for keys alone, without what they hold. */
+  /** Iterates over keys in key order, without their values. */
   listKeys(options?: ListOptions): AsyncIterableIterator<string>;
   /**
-   * Reads up to 128 keys as they were at one instant, in the order they are given; undefined for each that is missing.
-   * Together they may hold 1 MiB. Rejects with RANGE_CHANGED if they are written without a pause.
+   * Reads up to 128 keys atomically. The results are in the order of `keys`, with undefined for a key that does not
+   * exist. The values must total at most 1 MiB. Rejects with `RANGE_CHANGED` if the keys are modified continuously.
    */
   snapshot(keys: readonly string[], options?: CallOptions): Promise<readonly (Entry | undefined)[]>;
-  /** Tells what there is of keys or of a machine, and then every change, for `for await`. */
+  /** Watches a key, a prefix or state machine instances. Yields the current values, then changes. */
   readonly watch: Watch;
-  /** The same as a map that is kept current. */
+  /** Maintains a local map of a key, a prefix or state machine instances, kept up to date by a watch. */
   readonly follow: Follow;
-  /** The instance `id` of a machine, typed by its definition, or untyped by its name. */
+  /** Returns a handle for the instance `id` of a state machine, typed by the machine's definition. */
   machine<Machine extends AnyMachine>(definition: Machine, id: string): TypedMachine<Machine>;
+  /** Returns an untyped handle for the instance `id` of the named state machine. */
   machine(name: string, id: string): UntypedMachine;
-  /** What an instance of a machine has set alarms for, in the order of their time. */
+  /** Lists the pending alarms (scheduled transitions) of a state machine instance, ordered by due time. */
   alarms(machine: AnyMachine | string, id: string, options?: CallOptions): Promise<readonly PendingAlarm[]>;
   /**
-   * Runs a function whose reads and writes, of keys and machines alike, happen at one instant. It runs again when something
-   * that it read has changed meanwhile; what it throws, or a transition refuses, ends it with nothing changed.
+   * Runs a function as an atomic transaction over keys and state machines. If data that the function read changes
+   * before the commit, the function runs again. If it throws, or a transition is rejected, nothing is changed.
    */
   transaction<Result>(
     act: (transaction: Transaction) => Result | Promise<Result>,
     options?: CallOptions,
   ): Promise<Result>;
   /**
-   * Changes the JSON that a key holds by a function of it, which gets undefined if there is no such key, and runs again when
-   * somebody else was faster.
+   * Atomically updates a JSON value. The function receives the current value, or undefined if the key does not exist,
+   * and returns the new value. It runs again if a concurrent write changes the key.
    */
   update<Value = JsonObject>(
     key: string,
     act: (old: Value | undefined) => Value | Promise<Value>,
     options?: CallOptions,
   ): Promise<Written & { readonly value: Value }>;
-  /** A transaction that is known beforehand: comparisons, then one of two lists of operations. */
+  /**
+   * Runs an etcd-style transaction: atomically evaluates the comparisons, then runs either the `then` or the `else`
+   * operations.
+   */
   txn(request: TxnRequest, options?: CallOptions & OnceOptions): Promise<TxnResponse>;
   /**
-   * Waits until this process has the lock: first come, first served. `await using` gives it back. Whatever it protects is to
-   * check `lock.fence`, since a process that was frozen goes on after it has lost the lock.
+   * Waits for a distributed lock, which is granted in request order. Release it with `release()` or `await using`. The
+   * protected resource should check the fencing token `lock.fence`, because a paused process can resume after it has
+   * lost the lock.
    */
   lock(name: string, options?: LockOptions): Promise<Lock>;
-  /** Who leads, as long as it lives. */
+  /** Returns a handle for the leader election with this name. */
   election(name: string): Election;
-  /** Begins a lease, and renews it until it is ended: keys that are written with it live as long. */
+  /**
+   * Creates a lease and renews it automatically until it is ended. Keys written with the lease are deleted when it
+   * ends.
+   */
   lease(options?: LeaseOptions): Promise<Lease>;
-  /** Leases that nobody renews unasked. */
+  /** Low-level lease operations, without automatic renewal. */
   readonly leases: Leases;
-  /** The users of the cluster, and what they may do. */
+  /** Manages users, roles and tokens. */
   readonly auth: Auth;
-  /** The members in force. */
+  /** Returns the current members of the cluster. */
   members(options?: CallOptions): Promise<Members>;
-  /** Changes the members; resolves when the new set is in force everywhere. */
+  /** Adds the running node at `peerUrl` as a member. Resolves when the membership change is complete. */
   addMember(name: string, peerUrl: string, options?: ChangeOptions): Promise<Progress>;
+  /** Removes a member. Resolves when the membership change is complete. */
   removeMember(name: string, options?: ChangeOptions): Promise<Progress>;
+  /** Replaces a member with the running node at `peerUrl`, in a single membership change. */
   replaceMember(oldName: string, newName: string, peerUrl: string, options?: ChangeOptions): Promise<Progress>;
+  /** Changes to an arbitrary member set, in a single membership change. */
   reconfigure(
     members: readonly { readonly name: string; readonly peerUrl: string }[],
     options?: ChangeOptions,
   ): Promise<Progress>;
   /**
-   * Lets the cluster use the newest formats; resolves at once if it does. From then on no older release can be started on
-   * any member's data (docs/operations/upgrading.md).
+   * Raises the cluster to the newest storage format level. Resolves immediately if it is already there. Older releases
+   * cannot open any member's data afterwards; see docs/operations/upgrading.md.
    */
   upgrade(options?: ChangeOptions): Promise<Progress>;
-  /** The change of the members that runs, if one does. */
+  /** Reports the progress of the current membership change, if any. */
   reconfigurationStatus(options?: CallOptions): Promise<ReconfigurationStatus>;
-  /** Abandons it; the old set stays in force. */
+  /** Aborts the membership change in progress. The old member set stays in effect. */
   abortReconfiguration(options?: CallOptions): Promise<Omit<Members, "joint" | "joining">>;
-  /** What one node knows of itself; asked of that node only, once. */
+  /** Returns the status of the node at `endpoint`, without retries or failover. */
   status(endpoint: string, options?: CallOptions): Promise<NodeStatus>;
-  /** What one node's `grpc.health.v1` says; asked of that node only, once. */
+  /** Runs a `grpc.health.v1` check on the node at `endpoint`, without retries or failover. */
   health(endpoint: string, options?: CallOptions): Promise<Health>;
-  /** What one node's own store holds of a key or of an instance of a machine; asked of that node only, once. */
+  /** Returns one node's local copy of a key or state machine instance, without retries or failover. */
   inspect(endpoint: string, subject: Inspectable, options?: InspectOptions): Promise<Inspected>;
-  /** What one node finds of its disk, its limits and its peers; asked of that node only, once. Takes up to a second. */
+  /**
+   * Returns diagnostics on one node's disk, resource limits and peers, without retries or failover. Takes up to one
+   * second.
+   */
   examine(endpoint: string, options?: CallOptions): Promise<Examined>;
-  /** All that the cluster holds, as of one instant: what `quorate backup save` writes. */
+  /** Streams a consistent snapshot of all data in the cluster, as `quorate backup save` does. */
   backup(options?: CallOptions): Promise<Backup>;
-  /** Gives an instance of a machine the state of such an entry, with its alarms, whatever its transitions allow. */
+  /** Restores the state and alarms of a state machine instance from a backup entry, bypassing its transitions. */
   putState(
     entry: Pick<BackupEntry, "key" | "value" | "tag">,
     options?: CallOptions & { readonly expected?: ExpectedEntry | undefined },
   ): Promise<Written>;
-  /** Ends what is running, with its outcome, and closes the connections. */
+  /**
+   * Closes all connections. Operations in flight reject with `CLIENT_CLOSED`, and their `outcome` tells whether they
+   * may have been applied.
+   */
   close(): void;
 }
 
-/** A client; it connects when it is first used. Misuse is a TypeError. */
+/** Creates a client, which connects on first use. Throws a TypeError if an option is invalid. */
 export function connect(options: ConnectOptions): Client {
   const { endpoints, timeoutMs, clusterId, encryption } = checkOptions(options);
   const runner = new Runner(
@@ -193,7 +234,10 @@ export function connect(options: ConnectOptions): Client {
   return clientOf(runner, runner, new NetworkSource(runner));
 }
 
-/** A client whose operations on keys and machines are run by the operator, and everything else but watches by the runner. */
+/**
+ * Assembles a client. The operator runs key and machine operations, the source serves watches, and the runner handles
+ * everything else.
+ */
 export function clientOf(runner: Runner, operator: Operator, source: Source): Client {
   const [kv, cluster, nodes] = [new KeyValue(runner, operator), new Cluster(runner), new Nodes(runner)];
   const watch = watchOf(runner, source);
@@ -268,13 +312,13 @@ function listOf(operator: Operator): Client["list"] {
   function list(what?: AnyMachine | string | ListOptions, options?: ListOptions): AsyncIterableIterator<unknown> {
     const isMachine = typeof what === "string" || (what !== undefined && "transitions" in what);
     if (!isMachine && options !== undefined)
-      throw invalid("list takes its options as one object, after the machine if any");
+      throw invalid("list takes a single options object: use list(options) or list(machine, options)");
     return isMachine ? listStates(operator, what, options) : listEntries(operator, what);
   }
   return list;
 }
 
-// As records, so that an option that is missing here does not compile.
+// `satisfies` makes the build fail if an option is missing from these lists.
 const connectOptions = Object.keys({
   endpoints: 0,
   discovery: 0,
@@ -296,10 +340,12 @@ function checkOptions(options: ConnectOptions): {
 } {
   const { endpoints, timeoutMs, clusterId, tls, token } = options ?? {};
   if (!Array.isArray(endpoints) || endpoints.length === 0) {
-    throw new TypeError('connect takes at least one endpoint: connect({ endpoints: ["http://127.0.0.1:4270"] })');
+    throw new TypeError(
+      'endpoints must be a non-empty array, for example connect({ endpoints: ["http://127.0.0.1:4270"] })',
+    );
   }
   if (clusterId !== undefined && (typeof clusterId !== "string" || clusterId === "")) {
-    throw new TypeError("clusterId is a text that is not empty");
+    throw new TypeError(`clusterId must be a non-empty string, got ${describeValue(clusterId)}`);
   }
   const problem = optionsProblem(options, connectOptions);
   if (problem !== undefined) throw new TypeError(problem);
@@ -314,7 +360,9 @@ function checkDiscovery(discovery: unknown = true): boolean {
 
 function checkTls(tls: TlsOptions | undefined, token: string | undefined): Renewal {
   if (tls !== undefined && (typeof tls !== "object" || tls === null || Array.isArray(tls))) {
-    throw new TypeError('tls is an object such as { ca: "ca.pem" }; the authorities that Node.js knows need none');
+    throw new TypeError(
+      `tls must be an object such as { ca: "ca.pem" }, got ${typeName(tls)}; omit it to use the default CAs of Node.js`,
+    );
   }
   const problem = optionsProblem(tls ?? {}, tlsOptions);
   if (problem !== undefined) throw new TypeError(`tls: ${problem}`);
@@ -326,15 +374,15 @@ function checkTls(tls: TlsOptions | undefined, token: string | undefined): Renew
   }
 }
 
-/** A token as it was given, which is none if nothing was. Throws a TypeError for what cannot be one. */
+/** Validates the optional `token` option. Throws a TypeError if it is invalid. */
 export function checkToken(token: unknown): string | undefined {
-  // It travels in a header, and must not show in the error that says so.
+  // The token is sent in a header. It is a secret, so the error must not include it.
   if (token === undefined || (typeof token === "string" && /^[\x21-\x7e]+$/.test(token))) return token;
-  throw new TypeError("token is a text of printable ASCII characters without spaces");
+  throw new TypeError("token must be a non-empty string of printable ASCII characters without spaces");
 }
 
-/** How long the operations of a client may take, given its option. Throws a TypeError for what is no time limit. */
+/** Validates the `timeoutMs` option of a client and applies its default. Throws a TypeError if it is invalid. */
 export function checkTimeout(timeoutMs: unknown = timeoutMsDefault): number {
   if (isTimeout(timeoutMs)) return timeoutMs;
-  throw new TypeError(`${timeoutForm}, not ${String(timeoutMs)}`);
+  throw new TypeError(`${timeoutForm}, got ${describeValue(timeoutMs)}`);
 }

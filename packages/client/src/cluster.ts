@@ -4,73 +4,87 @@ import type { Method } from "./connection/method.ts";
 import { QuorateError } from "./error.ts";
 import { integer } from "./input/integer.ts";
 import { requireEndpoint } from "./input/url.ts";
-import { invalid, requireEpoch, requireFlags, requireText, requireOptions } from "./input/validate.ts";
+import { describeValue, invalid, requireEpoch, requireFlags, requireOptions, requireText } from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
 import { status } from "./status.ts";
 
 /** A member of the cluster. */
 export interface Member {
   readonly name: string;
-  /** The identity of its store. */
+  /** The ID of the member's store. */
   readonly storeId: string;
+  /** The URL at which other nodes reach the member. */
   readonly peerUrl: string;
 }
 
-/** Who is in force. While joint, `members` is the old set and `joining` the new one. */
+/** The current cluster configuration. */
 export interface Members {
   readonly clusterId: string;
+  /** The epoch (sequence number) of the configuration. */
   readonly epoch: number;
+  /** Whether a membership change is in progress, so that a quorum needs a majority of both member sets. */
   readonly joint: boolean;
+  /** The current members. During a membership change, the old member set. */
   readonly members: readonly Member[];
+  /** During a membership change, the complete new member set. */
   readonly joining: readonly Member[];
 }
 
-/** How far a change of the members is. */
+/** The progress of a membership change. */
 export interface Progress {
+  /** `PROBING`, `JOINT`, `CATCH_UP`, `COMMITTING`, `ADOPTING`, and finally `DONE` or `ABORTED`. */
   readonly phase: ChangeProgressReceived["phase"];
+  /** The number of keys processed so far. */
   readonly keysDone: number;
-  /** An estimate. */
+  /** The estimated total number of keys. */
   readonly keysTotal: number;
-  /** Keys and values copied, in bytes; keys that took a round of their own are not counted. */
+  /** The bytes of keys and values copied in bulk. Keys that needed their own consensus round are not counted. */
   readonly bytesDone: number;
   readonly epoch: number;
-  /** Once it is DONE: new members that have not confirmed it yet, if there are any. */
+  /** In phase `DONE`: the members of the new set that have not yet confirmed the new configuration, if any. */
   readonly silent?: readonly string[];
-  /** Once it is DONE: the level of formats that the cluster uses; not there from a node of release 0.1.0. */
+  /** In phase `DONE`: the cluster's storage format level. Nodes of release 0.1.0 do not report it. */
   readonly level?: number;
 }
 
-/** Options of a change of the members. `timeoutMs` is ten minutes unless given. */
+/** Options for a membership change. `timeoutMs` defaults to ten minutes. */
 export interface ChangeOptions extends CallOptions {
-  /** Refuse with EPOCH_MISMATCH unless the configuration in force has this epoch. */
+  /** Rejects with `EPOCH_MISMATCH` unless the current configuration has this epoch. */
   readonly expectedEpoch?: number | undefined;
-  /** Probe and check only; change nothing. */
+  /** Probes the nodes and validates the change without applying it. */
   readonly dryRun?: boolean | undefined;
   /**
-   * Change the set even if a new member ends up without all data, or if one more failure would stop the cluster then.
-   * Without it such a change is refused or aborted, and the old members stay in force.
+   * Applies the change even if a new member would be missing data, or if one more failure would then cost the cluster
+   * its quorum. By default such a change is rejected or aborted, and the old member set stays in effect.
    */
   readonly allowDegraded?: boolean | undefined;
-  /** Called for every step; again from the start if another endpoint had to take the change over before it began. */
+  /**
+   * Called for each progress report. Reports restart from the first phase if the client fails over to another endpoint
+   * before the change has started.
+   */
   readonly onProgress?: ((progress: Progress) => void) | undefined;
 }
 
-/** A change of the members that runs, if one does. */
+/** The status of the current membership change, if any. */
 export interface ReconfigurationStatus {
   readonly clusterId: string;
+  /** The epoch (sequence number) of the configuration. */
   readonly epoch: number;
   readonly inProgress: boolean;
+  /** Undefined unless a change is in progress. */
   readonly progress: Progress | undefined;
+  /** The member set before the change. */
   readonly old: readonly Member[];
+  /** The member set after the change. */
   readonly new: readonly Member[];
-  /** How the last change ended that the node which answers carried out, in words, if there was one. */
+  /** A human-readable result of the last membership change that the responding node coordinated, if any. */
   readonly lastEnd?: string;
 }
 
 /**
  * The membership operations of a client. After a change with an unknown outcome, `reconfigurationStatus` and `members`
- * say what the node that answers knows of it; with `expectedEpoch` it may go on until a later epoch is stable, so
- * leave the nodes that it names as they are until then. All of them reject with a QuorateError.
+ * report the responding node's view. With `expectedEpoch`, the change can continue until a later epoch is stable, so
+ * the nodes involved must be left unchanged until then.
  */
 export class Cluster {
   private readonly runner: Runner;
@@ -117,12 +131,12 @@ export class Cluster {
   }
 
   async addMember(name: string, peerUrl: string, options: ChangeOptions = {}): Promise<Progress> {
-    const request = { name: requireText("the name", name), peerUrl: requirePeerUrl(peerUrl) };
+    const request = { name: requireText("name", name), peerUrl: requirePeerUrl(peerUrl) };
     return this.change("addMember", services.Cluster.MemberAdd, request, options);
   }
 
   async removeMember(name: string, options: ChangeOptions = {}): Promise<Progress> {
-    const request = { name: requireText("the name", name) };
+    const request = { name: requireText("name", name) };
     return this.change("removeMember", services.Cluster.MemberRemove, request, options);
   }
 
@@ -133,8 +147,8 @@ export class Cluster {
     options: ChangeOptions = {},
   ): Promise<Progress> {
     const request = {
-      oldName: requireText("the old name", oldName),
-      newName: requireText("the new name", newName),
+      oldName: requireText("oldName", oldName),
+      newName: requireText("newName", newName),
       peerUrl: requirePeerUrl(peerUrl),
     };
     return this.change("replaceMember", services.Cluster.MemberReplace, request, options);
@@ -144,10 +158,11 @@ export class Cluster {
     members: readonly { readonly name: string; readonly peerUrl: string }[],
     options: ChangeOptions = {},
   ): Promise<Progress> {
-    if (!Array.isArray(members) || members.length === 0) throw invalid("reconfigure expects at least one member");
+    if (!Array.isArray(members) || members.length === 0)
+      throw invalid(`members must be a non-empty array, got ${describeValue(members)}`);
     const request = {
       members: members.map(({ name, peerUrl }) => ({
-        name: requireText("the name", name),
+        name: requireText("name", name),
         peerUrl: requirePeerUrl(peerUrl),
       })),
     };
@@ -179,7 +194,7 @@ export class Cluster {
         if (onProgress !== undefined) report(onProgress, progressOf(message));
       });
     } catch (error) {
-      // After DONE there is nothing left to lose with the stream.
+      // After DONE the change is complete, so a broken stream does not matter.
       if (seen.last?.phase === "DONE") return progressOf(seen.last);
       throw error instanceof QuorateError && error.outcome === "unknown" ? withAdvice(error) : error;
     }
@@ -189,7 +204,7 @@ export class Cluster {
   }
 }
 
-/** A callback that throws is its author's to hear of, and must not end the stream it was called from. */
+/** Rethrows an exception from the callback as an uncaught exception, so that it does not end the stream. */
 function report(onProgress: (progress: Progress) => void, progress: Progress): void {
   try {
     onProgress(progress);
@@ -200,10 +215,10 @@ function report(onProgress: (progress: Progress) => void, progress: Progress): v
   }
 }
 
-/** A change that was started goes on without whoever asked for it. */
+/** A change that has started continues after its caller disconnects. */
 function withAdvice(error: QuorateError): QuorateError {
   const { message, reason, outcome, retryable, code, metadata, cause } = error;
-  return new QuorateError(`${message}; the change may still go on`, {
+  return new QuorateError(`${message}; the membership change may still be in progress`, {
     reason,
     outcome,
     retryable,
@@ -215,7 +230,7 @@ function withAdvice(error: QuorateError): QuorateError {
 
 function unfinished(last: ChangeProgressReceived | undefined): QuorateError {
   if (last?.phase === "ABORTED") {
-    return new QuorateError("the change was aborted; the old members are in force", {
+    return new QuorateError("the membership change was aborted; the old member set remains in effect", {
       reason: "RECONFIG_ABORTED",
       outcome: "not-applied",
       retryable: true,
@@ -223,7 +238,7 @@ function unfinished(last: ChangeProgressReceived | undefined): QuorateError {
     });
   }
   return withAdvice(
-    new QuorateError(`the node ended the stream after ${last?.phase ?? "nothing"}, without DONE`, {
+    new QuorateError(`the node ended the progress stream before phase DONE (last phase: ${last?.phase ?? "none"})`, {
       reason: "OUTCOME_UNKNOWN",
       outcome: "unknown",
       retryable: false,

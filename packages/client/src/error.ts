@@ -1,43 +1,60 @@
 import type { Json } from "@quorate/machine";
 import { brandError } from "@quorate/protos/calls";
 
-/** What became of an operation. `not-applied` and `applied` are certain; a write that is neither is `unknown`. */
+/**
+ * Whether a failed operation took effect. `applied` and `not-applied` are guarantees. `unknown` means that a write may
+ * or may not have been applied.
+ */
 export type Outcome = "applied" | "not-applied" | "unknown";
 
-/** What a machine says no with: `reject(code, details)` in its `apply`. */
+/**
+ * The code and details with which a state machine rejected a transition, by calling `reject(code, details)` in `apply`.
+ */
 export interface MachineRefusal {
+  /** The machine's own rejection code. */
   readonly code: string;
-  /** JSON; undefined if it gave none. */
+  /** The JSON details, or undefined if the machine gave none. */
   readonly details: Json | undefined;
 }
 
-/** What a {@link QuorateError} is made of. */
+/** The properties of a {@link QuorateError}. */
 export interface ErrorFacts {
-  /** A stable code such as NO_QUORUM; match on it, never on the message. */
+  /** A stable reason code such as `NO_QUORUM`. Match on this, not on the message. */
   readonly reason: string;
+  /** Whether the operation took effect. */
   readonly outcome: Outcome;
-  /** Whether the same call may succeed later and repeating it is safe. */
+  /** Whether the call is safe to retry and may then succeed. */
   readonly retryable: boolean;
   /** The gRPC status code. */
   readonly code: number;
-  /** Small facts: ids, counts, limits, the current revision. */
+  /** Details of the error, such as IDs, counts, limits or the current revision. */
   readonly metadata?: Readonly<Record<string, string>>;
+  /** The state machine's rejection code and details, if any. */
   readonly refusal?: MachineRefusal | undefined;
+  /** The underlying error, if any. */
   readonly cause?: unknown;
 }
 
-/** Why an operation failed, and what became of it. Everything the client rejects with is one of these. */
+/** The error with which client operations reject. It tells why the operation failed and whether it was applied. */
 export class QuorateError extends Error {
   static {
     brandError(this, "@quorate/client.QuorateError");
   }
 
+  /** A stable reason code such as `NO_QUORUM`. Match on this, not on the message. */
   readonly reason: string;
+  /** Whether the operation took effect. */
   readonly outcome: Outcome;
+  /** Whether the call is safe to retry and may then succeed. */
   readonly retryable: boolean;
+  /** The gRPC status code. */
   readonly code: number;
+  /** Details of the error, such as IDs, counts, limits or the current revision. */
   readonly metadata: Readonly<Record<string, string>>;
-  /** With the reason REJECTED_BY_TRANSITION, if the machine named its refusal; the message is the machine's, too. */
+  /**
+   * For `REJECTED_BY_TRANSITION`: the machine's rejection code and details, if it gave a code. `message` is then also
+   * the machine's own.
+   */
   readonly refusal: MachineRefusal | undefined;
 
   constructor(message: string, facts: ErrorFacts) {

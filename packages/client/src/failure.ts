@@ -4,22 +4,22 @@ import { QuorateError } from "./error.ts";
 import type { MachineRefusal, Outcome } from "./error.ts";
 import { status, statusName } from "./status.ts";
 
-/** Whether an operation changes anything. A pure read can be repeated whatever became of it. */
+/** Whether an operation can change data. A read is always safe to retry. */
 export type Kind = "read" | "write";
 
-/** A failed call, judged: whether the operation may be tried again, and what to think of the endpoint. */
+/** The classification of a failed call: whether to retry the operation, and how to treat the endpoint. */
 export interface Judgement {
   readonly error: QuorateError;
   readonly again: boolean;
-  /** failed: others first for a while. dropped: others first until it serves again. fine: nothing to blame. */
+  /** `failed`: avoid the endpoint for a while. `dropped`: avoid it until it serves again. `fine`: keep using it. */
   readonly endpoint: "fine" | "failed" | "dropped";
-  /** Whether trying at once, even elsewhere, would make things worse. */
+  /** Whether to back off before retrying, even on another endpoint. */
   readonly pause: boolean;
-  /** Whether it was the node that answered, and not only the connection that ended. */
+  /** Whether the error came from the node, as opposed to a broken connection. */
   readonly fromServer: boolean;
 }
 
-/** Reasons that another endpoint, or a later moment, may not have. */
+/** Reasons for which a retry on another endpoint, or later, may succeed. */
 const retryableReasons: ReadonlySet<string> = new Set([
   "NO_QUORUM",
   "NOT_READY",
@@ -33,10 +33,10 @@ const retryableReasons: ReadonlySet<string> = new Set([
 const droppingReasons: ReadonlySet<string> = new Set(["DRAINING", "NOT_A_MEMBER"]);
 const crowdedReasons: ReadonlySet<string> = new Set(["BALLOT_CONFLICT", "OVERLOADED"]);
 
-/** Every node would say the same, and it may be shown to whoever typed the input: an address has no place in it. */
+/** These errors are the same on every node and may be shown to end users, so their messages omit the endpoint. */
 const answeringReasons: ReadonlySet<string> = new Set(["REJECTED_BY_TRANSITION", "INVALID_ARGUMENT"]);
 
-/** Codes that come from broken connections and servers that stop, when no reason of ours is given. */
+/** Status codes that indicate a broken connection or a stopping server when they carry no reason. */
 const transientCodes: ReadonlySet<number> = new Set([
   status.CANCELLED,
   status.UNKNOWN,
@@ -46,24 +46,26 @@ const transientCodes: ReadonlySet<number> = new Set([
   status.UNAVAILABLE,
 ]);
 
-/** Codes with which a server or a proxy turns a call away before anything runs. */
+/** Status codes with which a server or proxy rejects a call before running it. */
 const turnedAwayCodes: ReadonlySet<number> = new Set([
   status.UNIMPLEMENTED,
   status.UNAUTHENTICATED,
   status.PERMISSION_DENIED,
 ]);
 
-/** What a node says of an operation in a session that only later releases know, as release 0.1.0 words it. */
+/** The exact message with which release 0.1.0 rejects a session operation that was added later. */
 const unknownOperation = "the request has no operation that this node knows";
 
-/** Judges a call that was sent and failed (R16): a write is tried again only if it is known to be not applied. */
+/**
+ * Classifies a call that was sent and failed. A write is retried only if it is known not to have been applied (R16).
+ */
 export function judge(error: SessionFailure, kind: Kind, url: string): Judgement {
   const { reason, message, metadata } = error;
   if (reason === "") return judgeForeign(error, kind, url);
   if (reason === "INVALID_ARGUMENT" && message === unknownOperation) {
     return judgeForeign({ ...error, code: status.UNIMPLEMENTED, reason: "" }, kind, url);
   }
-  // A read applies nothing, even if the round that would have answered it has an unknown outcome.
+  // A read changes nothing, even if the outcome of its consensus round is unknown.
   const certain: Outcome = kind === "read" ? "not-applied" : outcomeOf(error.outcome);
   const transient = retryableReasons.has(reason) || (kind === "read" && reason === "OUTCOME_UNKNOWN");
   const again = certain === "not-applied" && transient;
@@ -98,12 +100,14 @@ function jsonOf(text: string): Json {
   }
 }
 
-/** Whether it was the node that answered, and not only the connection that ended. */
+/** Whether the error came from the node, as opposed to a broken connection. */
 export function isFromServer(error: SessionFailure): boolean {
   return error.reason !== "" || !transientCodes.has(error.code);
 }
 
-/** A failure without our trailers: a broken connection, a proxy, or the library itself. */
+/**
+ * Classifies a failure without quorate's trailers, which comes from a broken connection, a proxy or the gRPC library.
+ */
 function judgeForeign(error: SessionFailure, kind: Kind, url: string): Judgement {
   const transient = transientCodes.has(error.code);
   const name = statusName(error.code);
@@ -111,7 +115,9 @@ function judgeForeign(error: SessionFailure, kind: Kind, url: string): Judgement
   const again = kind === "read" && transient;
   const reason = name === "DEADLINE_EXCEEDED" ? "DEADLINE" : certain ? name : "OUTCOME_UNKNOWN";
   const shown = reason === name ? "" : `${name} `;
-  const words = certain ? "" : "; the call may have left, so the outcome is unknown: read before you try again";
+  const words = certain
+    ? ""
+    : "; the request may have been sent, so the outcome is unknown: read the current state before retrying";
   return {
     error: new QuorateError(`${error.message} (${shown}from ${url}${words})`, {
       reason,

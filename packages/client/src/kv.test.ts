@@ -74,46 +74,34 @@ describe("an argument that no node would take", () => {
   const wrong = <Value>(value: unknown): Value => value as Value;
 
   it.each<[string, (client: Client) => Promise<unknown>, string]>([
-    ["an empty key", (client) => client.get(""), "the key is empty"],
-    [
-      "a key of more than 1 KiB",
-      (client) => client.put("ä".repeat(513), "v"),
-      "the key has 1026 bytes of UTF-8; at most 1024",
-    ],
-    ["half a surrogate pair in a key", (client) => client.delete("a\ud800"), "half a surrogate pair"],
-    ["a key that is no string", (client) => client.get(wrong(7)), "the key is a string, not number"],
-    ["half a surrogate pair in a value", (client) => client.put("k", "\udc00"), "half a surrogate pair"],
+    ["an empty key", (client) => client.get(""), "key must not be empty"],
+    ["a key of more than 1 KiB", (client) => client.put("ä".repeat(513), "v"), "1024 bytes of UTF-8, got 1026"],
+    ["half a surrogate pair in a key", (client) => client.delete("a\ud800"), "lone surrogate"],
+    ["a key that is no string", (client) => client.get(wrong(7)), "key must be a string, got number"],
+    ["half a surrogate pair in a value", (client) => client.put("k", "\udc00"), "lone surrogate"],
     [
       "a value that is neither text nor bytes",
       (client) => client.put("k", wrong(new ArrayBuffer(1))),
-      "not ArrayBuffer",
+      "got ArrayBuffer",
     ],
-    ["a value that is missing", (client) => client.put("k", wrong(undefined)), "not undefined"],
-    ["an empty revision", (client) => client.delete("k", { ifRevision: "" }), "ifRevision is empty"],
+    ["a value that is missing", (client) => client.put("k", wrong(undefined)), "got undefined"],
+    ["an empty revision", (client) => client.delete("k", { ifRevision: "" }), "ifRevision must not be empty"],
     [
       "a condition by another name",
       (client) => client.delete("k", wrong({ revision: "r" })),
-      "no option revision here, only ifRevision",
+      "option revision; valid options are ifRevision",
     ],
-    ["a condition of a put", (client) => client.put("k", "v", wrong({ ifRevision: "r" })), "no option ifRevision here"],
+    ["a condition of a put", (client) => client.put("k", "v", wrong({ ifRevision: "r" })), "unknown option ifRevision"],
     ["no expectation", (client) => client.compareAndSet("k", wrong({}), "v"), "{ revision } or { absent: true }"],
     [
       "two expectations",
       (client) => client.compareAndSet("k", wrong({ revision: "r", absent: true }), "v"),
       "{ revision } or { absent: true }",
     ],
-    [
-      "no time",
-      (client) => client.get("k", { timeoutMs: 0 }),
-      "timeoutMs is a number of milliseconds from 1 to 86400000, not 0",
-    ],
-    ["a time that is no number", (client) => client.get("k", { timeoutMs: Number.NaN }), "not NaN"],
-    [
-      "a signal that is none",
-      (client) => client.get("k", { signal: wrong({}) }),
-      "signal is an AbortSignal, not Object",
-    ],
-    ["a machine without an id", (client) => client.machine("m", "").get(), "the machine's id is empty"],
+    ["no time", (client) => client.get("k", { timeoutMs: 0 }), "between 1 and 86400000, got 0"],
+    ["a time that is no number", (client) => client.get("k", { timeoutMs: Number.NaN }), "got NaN"],
+    ["a signal that is none", (client) => client.get("k", { signal: wrong({}) }), "AbortSignal, got Object"],
+    ["a machine without an id", (client) => client.machine("m", "").get(), "instance id must not be empty"],
     [
       "an input that JSON would change",
       (client) => client.machine("m", "1").execute("t", { a: [undefined] }),
@@ -122,14 +110,14 @@ describe("an argument that no node would take", () => {
     [
       "a member's URL without a port",
       (client) => client.addMember("n2", "http://host"),
-      '"http://host:port" or "host:port", not "http://host"',
+      '"http://host:port" or "host:port", got "http://host"',
     ],
     [
       "an epoch that is no number",
       (client) => client.removeMember("n2", { expectedEpoch: 1.5 }),
-      "expectedEpoch is a whole number, not 1.5",
+      "expectedEpoch must be a non-negative integer, got 1.5",
     ],
-    ["an empty set of members", (client) => client.reconfigure([]), "at least one member"],
+    ["an empty set of members", (client) => client.reconfigure([]), "members must be a non-empty array"],
   ])("is refused before anything is sent: %s", async (_name, call, message) => {
     const [node] = await nodes(1);
     const error = await failureOf(call(clientOf([node])));

@@ -3,29 +3,33 @@ import type { CallOptions, Operator, Runner } from "./operations/runner.ts";
 import { type OnceOptions, deleteOnce, stepOnce } from "./transactions/once.ts";
 import { invalid, requireText, requireValue, requireOptions } from "./input/validate.ts";
 
-/** What a key holds. */
+/** The value of a key, with its revision and version. */
 export interface Entry {
   readonly value: Uint8Array;
-  /** Opaque; what compareAndSet and a conditional delete compare. */
+  /**
+   * An opaque identifier of the write that produced the value. Pass it to `compareAndSet` or to a conditional delete.
+   */
   readonly revision: string;
-  /** Changes since the key was created. */
+  /** The number of writes since the key was created. */
   readonly version: number;
 }
 
-/** What a key holds after a write. */
+/** The result of a write. */
 export interface Written {
+  /** An opaque identifier of this write. Empty if the write had an idempotency key. */
   readonly revision: string;
+  /** The number of writes since the key was created. */
   readonly version: number;
 }
 
-/** What compareAndSet expects: a revision, or that there is no such key. */
+/** The condition of a `compareAndSet`: the key must have this revision, or must not exist. */
 export type ExpectedEntry =
   | { readonly revision: string; readonly absent?: never }
   | { readonly absent: true; readonly revision?: never };
 
-/** Options of a delete. */
+/** Options for a delete. */
 export interface DeleteOptions extends CallOptions, OnceOptions {
-  /** Delete only this revision, else reject with REVISION_MISMATCH. */
+  /** Rejects with `REVISION_MISMATCH` unless the current revision equals this one. */
   readonly ifRevision?: string | undefined;
 }
 
@@ -40,24 +44,24 @@ export class KeyValue {
     this.operator = operator;
   }
 
-  /** Reads a key; undefined if there is none. */
+  /** See `Client.get`. */
   async get(key: string, options: CallOptions = {}): Promise<Entry | undefined> {
     requireOptions(options);
-    const operation = { kind: "get", key: requireText("the key", key) } as const;
+    const operation = { kind: "get", key: requireText("key", key) } as const;
     const { value, revision, version } = await this.operator.operate("get", "read", operation, options);
     if (value === undefined) return undefined;
-    // What arrives is a view on the received frame, which it would keep alive.
+    // Copy the value: a view would keep the whole received frame in memory.
     return { value: new Uint8Array(value), revision, version };
   }
 
-  /** Writes a key, whatever it holds. */
+  /** See `Client.put`. */
   async put(
     key: string,
     value: string | Uint8Array,
     options: CallOptions & OnceOptions = {},
   ): Promise<Written & { readonly created: boolean }> {
     requireOptions(options, "idempotencyKey", "ttlMs", "lease");
-    const operation = { kind: "put", key: requireText("the key", key), value: requireValue(value) } as const;
+    const operation = { kind: "put", key: requireText("key", key), value: requireValue(value) } as const;
     const { revision, version, created } =
       options.idempotencyKey === undefined
         ? await this.operator.operate("put", "write", operation, options)
@@ -65,13 +69,13 @@ export class KeyValue {
     return { revision, version, created };
   }
 
-  /** Deletes a key; resolves with 0 if there was none. */
+  /** See `Client.delete`. */
   async delete(key: string, options: DeleteOptions = {}): Promise<{ readonly deleted: number }> {
     requireOptions(options, "ifRevision", "idempotencyKey");
     const { ifRevision } = options;
     const operation = {
       kind: "delete",
-      key: requireText("the key", key),
+      key: requireText("key", key),
       ifRevision: ifRevision === undefined ? undefined : requireText("ifRevision", ifRevision),
     } as const;
     const { deleted } =
@@ -81,7 +85,7 @@ export class KeyValue {
     return { deleted };
   }
 
-  /** Writes a key if it holds what is expected, else rejects with REVISION_MISMATCH or KEY_EXISTS. */
+  /** See `Client.compareAndSet`. */
   async compareAndSet(
     key: string,
     expected: ExpectedEntry,
@@ -91,7 +95,7 @@ export class KeyValue {
     requireOptions(options, "idempotencyKey");
     const operation = {
       kind: "compareAndSet",
-      key: requireText("the key", key),
+      key: requireText("key", key),
       expected: requireExpected(expected),
       value: requireValue(value),
     } as const;
@@ -109,15 +113,16 @@ export class KeyValue {
   }
 }
 
-/** Validates what a conditional write expects. An {@link Entry} may be passed as it was read. */
+/** Validates the condition of a write. An {@link Entry} from a read is a valid condition. */
 export function requireExpected(expected: ExpectedEntry): ExpectedContent {
   const { revision, absent }: { readonly revision?: unknown; readonly absent?: unknown } = expected ?? {};
   const misplaced = ["ttl", "ttlMs", "lease", "idempotencyKey", "timeoutMs", "signal"].find(
     (name) => name in Object(expected),
   );
-  if (misplaced !== undefined) throw invalid(`${misplaced} is not part of the expected content`);
+  if (misplaced !== undefined)
+    throw invalid(`${misplaced} must be passed in the options argument, not in the expected condition`);
   if (absent === true && revision === undefined) return { kind: "absent" };
   if (absent === undefined && revision !== undefined)
-    return { kind: "revision", revision: requireText("the revision", revision) };
-  throw invalid("compareAndSet expects { revision } or { absent: true }");
+    return { kind: "revision", revision: requireText("revision", revision) };
+  throw invalid("expected must be either { revision } or { absent: true }");
 }

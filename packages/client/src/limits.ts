@@ -1,67 +1,75 @@
-/** An operation's patience unless the caller says otherwise. */
+/** The default timeout of an operation. */
 export const timeoutMsDefault = 10_000;
 
-/** A change of the members copies every key, so it gets longer. */
+/** The default timeout of a membership change, which has to copy every key. */
 export const changeTimeoutMsDefault = 600_000;
 
-/** The longest patience that can be asked for: a day. */
+/** The maximum timeout: 24 hours. */
 export const timeoutMsMax = 86_400_000;
 
-/** How long one endpoint may take to accept a connection before the next one is tried. */
+/** The connect timeout, after which the next endpoint is tried. */
 export const connectMs = 1_000;
 
-/** How long one endpoint may take to answer a read before the next one is tried; doubled after every round of all. */
+/**
+ * The timeout of one read attempt, after which the next endpoint is tried. It doubles after each pass over all
+ * endpoints.
+ */
 export const readAttemptMs = 1_250;
 
-/** An endpoint that answers nothing for this long while a write waits for it gets no new operations. */
+/** An endpoint that sends nothing for this long while a write is pending is avoided for new operations. */
 export const silenceMs = 1_000;
 
-/** A write goes only to an endpoint that has answered anything in this time, or proves now that it is alive. */
+/** A write requires a response from its endpoint within this period, or else a liveness check first. */
 export const trustMs = 2_000;
 
-/** How long that proof may take. */
+/** The timeout of that liveness check. */
 export const proofMs = 1_000;
 
-/** No write is sent with less time left than this, or than a fifth of its patience. */
+/** A write is not sent with less time remaining than this, or than a fifth of its timeout if that is less. */
 export const writeReserveMs = 1_000;
 
-/** A node is told to answer this much earlier than its answer is waited for, or a quarter of that wait. */
+/**
+ * The deadline sent to a node is earlier than the client's by this margin, or by a quarter of the timeout if that is
+ * less.
+ */
 export const answerReserveMs = 500;
 
-/** How long an endpoint that failed is the last choice. */
+/** How long an endpoint is avoided after a failure. */
 export const avoidMs = 5_000;
 
-/** The same for an endpoint that turned out to belong to another cluster. */
+/** How long an endpoint that belongs to another cluster is avoided. */
 export const avoidForeignMs = 60_000;
 
 /**
- * A client that had to leave the endpoint it was given first looks there again after this, or up to twice as long: those that
- * left together do not return together. It looks no more often, so that an endpoint that fails again and again costs little.
+ * The interval between attempts to fail back to the first configured endpoint. Jitter extends it up to twofold, so that
+ * clients do not return all at once. It is long, so that a flapping endpoint costs little.
  */
 export const awayMs = 30_000;
 
-/** Bounds of the jittered pause between two rounds of attempts. */
+/** The bounds of the jittered backoff between passes over the endpoints. */
 export const pauseMsMin = 50;
 export const pauseMsMax = 500;
 
-/** The list of members is asked for in the background: at most this often, for at most this long. */
+/** The minimum interval and the timeout of background member discovery. */
 export const learnIntervalMs = 200;
 export const learnMs = 2_000;
 
-/** Endpoints that are learnt beyond this number are ignored. */
+/** The maximum number of discovered endpoints. */
 export const endpointsMax = 64;
 
-/** Keys and names, in bytes of UTF-8. */
+/** The maximum size of a key or name, in bytes of UTF-8. */
 export const keyBytesMax = 1024;
 
-/** The most a node can be configured to store; its own limit may be lower. */
+/** The highest value size limit that a node can be configured with. Its actual limit may be lower. */
 export const valueBytesMax = 2_097_152;
 
-/** Operations of a client that may run at a time, and the bytes they may have in all. */
+/** The limits on the number and total size of a client's operations in flight. */
 export const operationsMax = 65_536;
 export const operationBytesMax = 268_435_456;
 
-/** A message of a session is not filled beyond this; a larger operation travels alone. */
+/**
+ * The size limit for batching requests into one session message. A larger operation is sent in a message of its own.
+ */
 export const sessionMessageBytesMax = 1_048_576;
 
 /**
@@ -70,47 +78,49 @@ export const sessionMessageBytesMax = 1_048_576;
  */
 export const proxiedStreamBytesMax = 1_048_576;
 
-/** A call takes no more messages while this much of them has not left. */
+/** A call accepts no more messages while this many bytes are unsent. */
 export const unsentBytesMax = 4_194_304;
 
-/** A session that has not been used for this long is closed; the next operation opens another. */
+/** The idle timeout of a session. The next operation opens a new one. */
 export const sessionIdleMs = 1_000;
 
-/** A session looks through its calls no more often than this, so an operation may be given up so much later. */
+/** The minimum interval between a session's deadline checks, and so the most by which a timeout is late. */
 export const sweepMs = 10;
 
-/** An endpoint that accepts no connection is not asked for another one for this long. */
+/** The delay before reconnecting to an endpoint after a failed connection attempt. */
 export const reconnectMs = 100;
 
-/** While an endpoint accepts no connection another one is begun so often, and given up after so long. */
+/** While a connection attempt hangs, parallel attempts start at this interval, each with this timeout. */
 export const anewMs = 250;
 export const anewPatienceMs = 1_000;
 
-/** An endpoint that accepts none in this time is taken for unreachable. */
+/** An endpoint that accepts no connection within this time counts as unreachable. */
 export const approachMs = 10_000;
 
-/** A connection that brings nothing for so long while an answer is due is asked for a sign of life. */
+/** A connection that receives nothing for this long while a response is pending is pinged. */
 export const doubtMs = 250;
 
-/** If that takes longer than this, another connection is tried beside it. */
+/** If that ping takes longer than this, a replacement connection is opened in parallel. */
 export const signMs = 100;
 
-/** How often a connection in use is asked for a sign of life, and how long that may take. */
+/** The interval and timeout of keepalive pings on a connection in use. */
 export const keepaliveMs = 10_000;
 export const keepaliveTimeoutMs = 3_000;
 
-/** How much may be under way to the client without a word from it: with the 64 KiB of HTTP/2, distance would be slow. */
+/** The HTTP/2 flow control window. The default of 64 KiB would limit throughput on high-latency links. */
 export const flowControlWindowBytes = 1_048_576;
 
-/** Of this many events that a watcher has not taken only the last one of each key is kept. */
+/** The number of unread watch events at which the queue is compacted to the last event of each key. */
 export const queuedEvents = 1_024;
 
-/** A watcher that has not taken this many bytes is told nothing more until it has. */
+/** The size of unread events at which a watch is paused. */
 export const queuedBytesMax = 33_554_432;
 
-/** A node says on a stream of watches every second that it is there; after so many without a word it is taken for dead. */
+/**
+ * The heartbeat interval of a watch stream, and the number of missed heartbeats after which the node counts as failed.
+ */
 export const heartbeatMs = 1_000;
 export const silentBeatsMax = 3;
 
-/** A watch that a node refused for a moment is asked for again after this. */
+/** The delay before retrying a watch that a node rejected with a transient error. */
 export const watchAgainMs = 500;

@@ -1,25 +1,25 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
 import type { ListPart, SessionOperation } from "@quorate/protos/contract";
-import { invalid, requireFlags, requireOptions, requireText } from "./input/validate.ts";
+import { describeValue, invalid, requireFlags, requireOptions, requireText, typeName } from "./input/validate.ts";
 import { decodeJson } from "./input/json.ts";
 import type { Entry } from "./kv.ts";
 import type { AnswerTo, CallOptions, Operator } from "./operations/runner.ts";
 import { QuorateError } from "./error.ts";
 import { status } from "./status.ts";
 
-/** Which entries a list has. Time limits are those of a page, of which a long list has many. */
+/** Options for a listing. `timeoutMs` applies to each page, not to the whole listing. */
 export interface ListOptions extends CallOptions {
-  /** Only keys, or ids, that begin with this. */
+  /** Lists only keys or instance IDs with this prefix. */
   readonly prefix?: string | undefined;
-  /** Only those above this one. */
+  /** Lists only keys or instance IDs after this one. */
   readonly after?: string | undefined;
-  /** No more than so many. */
+  /** The maximum number of entries. Default: no limit. */
   readonly limit?: number | undefined;
-  /** From the last one to the first; `after` then means below. */
+  /** Lists in descending order. `after` then refers to that order. */
   readonly reverse?: boolean | undefined;
   /**
-   * All of them as they were at one instant. They are held in memory until the last has come, and the list begins anew if
-   * any of them changed meanwhile; after some tries it rejects with RANGE_CHANGED. Without `after` and `limit`.
+   * Lists a consistent snapshot. The client buffers all entries in memory, and restarts the listing if any of them
+   * changes meanwhile. After five attempts it rejects with `RANGE_CHANGED`. Cannot be combined with `after` or `limit`.
    */
   readonly snapshot?: boolean | undefined;
   /**
@@ -29,14 +29,14 @@ export interface ListOptions extends CallOptions {
   readonly withTtl?: boolean | undefined;
 }
 
-/** A key of a list, with what it held at some moment during the list. */
+/** A listed key, with a value that it had at some time during the listing. */
 export interface ListedEntry extends Entry {
   readonly key: string;
   /** With `withTtl`: the milliseconds until the key's TTL or lease expires. Absent if the key has neither. */
   readonly ttlMs?: number;
 }
 
-/** An instance of a machine that holds a state. */
+/** A state machine instance with its stored state. */
 export interface ListedState<State> {
   readonly id: string;
   readonly state: State;
@@ -44,15 +44,15 @@ export interface ListedState<State> {
   readonly version: number;
 }
 
-/** The most that a node answers at once. */
+/** The maximum number of entries that a node returns in one page. */
 const pageMax = 10_000;
 
 const pageOptions = ["prefix", "after", "limit", "reverse", "snapshot"];
 
-/** How often a snapshot of several pages is begun. */
+/** The maximum number of attempts to read a multi-page snapshot. */
 const triesMax = 5;
 
-/** Lists keys, page by page, as they are asked for. */
+/** Lists keys, fetching each page on demand. */
 export async function* listEntries(operator: Operator, options: ListOptions = {}): AsyncGenerator<ListedEntry, void> {
   requireOptions(options, ...pageOptions, "withTtl");
   const { withTtl = false, ...paging } = options;
@@ -60,8 +60,8 @@ export async function* listEntries(operator: Operator, options: ListOptions = {}
   for await (const entries of pagesOf(paging, (page) => keysIn(operator, { ...page, withTtl }, false, options))) {
     for (const { key, value, revision, version, ttlMs } of entries) {
       if (withTtl && ttlMs === undefined) throw ttlUnsupported();
-      // What arrives is a view on the received frame, which it would keep alive. Each copy has a buffer of its own, which
-      // callers may read as numbers or give to a worker.
+      // Copy the value: a view would keep the whole received frame in memory. Each copy has its own ArrayBuffer, so
+      // callers can wrap it in a typed array or transfer it to a worker.
       const entry = { key, value: new Uint8Array(value), revision, version };
       yield ttlMs === undefined || ttlMs === 0 ? entry : { ...entry, ttlMs };
     }
@@ -78,7 +78,7 @@ function ttlUnsupported(): QuorateError {
   });
 }
 
-/** Lists keys alone. */
+/** Lists keys without their values. */
 export async function* listKeys(operator: Operator, options: ListOptions = {}): AsyncGenerator<string, void> {
   for await (const entries of pagesOf(options, (page) => keysIn(operator, page, true, options))) {
     for (const { key } of entries) yield key;
@@ -94,15 +94,15 @@ function keysIn(
   return operator.operate("list", "read", { kind: "list", ...page, keysOnly, keys: [] }, options);
 }
 
-/** Reads some keys at one instant. */
+/** Reads several keys atomically. */
 export async function readTogether(
   operator: Operator,
   keys: readonly string[],
   options: CallOptions = {},
 ): Promise<readonly (Entry | undefined)[]> {
   requireOptions(options);
-  if (!Array.isArray(keys)) throw invalid("the keys are an array of texts");
-  for (const key of keys) requireText("a key", key);
+  if (!Array.isArray(keys)) throw invalid(`keys must be an array of strings, got ${typeName(keys)}`);
+  for (const key of keys) requireText("key", key);
   if (keys.length === 0) return [];
   const operation = { kind: "list", ...wholeList, keysOnly: false, keys } as const;
   const { entries } = await operator.operate("snapshot", "read", operation, options);
@@ -118,7 +118,7 @@ export async function* listStates<Machine extends AnyMachine>(
   machine: Machine | string,
   options: ListOptions = {},
 ): AsyncGenerator<ListedState<StateOf<Machine> | Json>, void> {
-  const name = requireText("the machine's name", typeof machine === "string" ? machine : machine.name);
+  const name = requireText("machine name", typeof machine === "string" ? machine : machine.name);
   const pages = pagesOf(options, async (page) => {
     const operation = { kind: "listStates", machine: name, ...page } as const;
     const { states, next, mark } = await operator.operate("list", "read", operation, options);
@@ -137,12 +137,12 @@ const wholeList: ListPart = { prefix: "", after: "", limit: 0, reverse: false, s
 
 interface Page<Listed> {
   readonly entries: readonly Listed[];
-  /** Empty behind the last page. */
+  /** Empty on the last page. */
   readonly next: string;
   readonly mark: string;
 }
 
-/** Whole pages: an entry that goes through two generators takes longer than all that a node does for it. */
+/** Yields whole pages, because passing each entry through two generators costs more than the node spends on it. */
 async function* pagesOf<Listed>(
   options: ListOptions,
   ask: (page: ListPart) => Promise<Page<Listed>>,
@@ -150,15 +150,14 @@ async function* pagesOf<Listed>(
   requireOptions(options, ...pageOptions);
   const { prefix = "", after = "", limit = Number.POSITIVE_INFINITY, reverse = false, snapshot = false } = options;
   for (const [name, flag] of Object.entries({ reverse, snapshot })) {
-    if (typeof flag !== "boolean") throw invalid(`${name} is true or false, not ${String(flag)}`);
+    if (typeof flag !== "boolean") throw invalid(`${name} must be true or false, got ${describeValue(flag)}`);
   }
   for (const [name, text] of Object.entries({ prefix, after })) if (text !== "") requireText(name, text);
   if (limit !== Number.POSITIVE_INFINITY && !(Number.isSafeInteger(limit) && limit >= 0)) {
-    throw invalid(`the limit is a whole number, not ${String(limit)}`);
+    throw invalid(`limit must be a non-negative integer, got ${describeValue(limit)}`);
   }
   if (snapshot) {
-    if (after !== "" || options.limit !== undefined)
-      throw invalid("a snapshot is a whole list, without after and limit");
+    if (after !== "" || options.limit !== undefined) throw invalid("snapshot cannot be combined with after or limit");
     return yield await wholeOf(ask, { ...wholeList, prefix, reverse, snapshot });
   }
   let left = limit;
@@ -173,7 +172,7 @@ async function* pagesOf<Listed>(
   }
 }
 
-/** All pages of a snapshot: none counts before the last one is there. */
+/** Reads all pages of a snapshot, which is valid only once its last page has arrived. */
 async function wholeOf<Listed>(ask: (page: ListPart) => Promise<Page<Listed>>, first: ListPart): Promise<Listed[]> {
   for (let tries = 1; ; tries++) {
     const all: Listed[] = [];

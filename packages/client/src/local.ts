@@ -16,12 +16,14 @@ export type { LocalNode } from "./operations/local.ts";
 export type { LocalWatch, WatchableNode } from "./watching/local.ts";
 export type { Target, Told } from "./watching/told.ts";
 
-/** A client of a node in this process, in the hands of whoever has the node. */
+/** A client of an embedded node, with the controls that the node's owner needs. */
 export interface LocalConnection {
   readonly client: Client;
-  /** Begins nothing any more. Resolves when everything that runs has its answer. */
+  /** Stops accepting new operations. Resolves when those in flight have finished. */
   drain(): Promise<void>;
-  /** Ends everything, like `client.close()`; `failure` is what left no choice, and the cause of the errors. */
+  /**
+   * Like `client.close()`. `failure` is the error that forced the close, and becomes the cause of the resulting errors.
+   */
   close(failure?: unknown): void;
 }
 

@@ -6,57 +6,71 @@ import type { CallOptions, Operator, Runner } from "./operations/runner.ts";
 import { requireText, requireOptions } from "./input/validate.ts";
 import { type OnceOptions, deleteOnce, stepOnce } from "./transactions/once.ts";
 
-/** What a transition answered, and the register after it. The revision is empty if nothing was ever stored. */
+/** The result of a transition. */
 export interface Executed<Output> {
+  /** The value that the transition returned. */
   readonly output: Output;
+  /** The revision of the state after the transition. Empty if the instance has no stored state. */
   readonly revision: string;
+  /** The version of the state after the transition. */
   readonly version: number;
 }
 
-/** The state of a machine. The revision is undefined and the version 0 if nothing was ever stored. */
+/** The state of a state machine instance. */
 export interface MachineState<State> {
   readonly state: State;
+  /** An opaque identifier of the last write. Undefined if the instance has no stored state. */
   readonly revision: string | undefined;
+  /** The number of writes to the state. 0 if the instance has no stored state. */
   readonly version: number;
 }
 
-/** The arguments after a transition's name: its input, which may be left out if it may be undefined, and options. */
+/**
+ * The arguments of `execute` after the transition name: the input, which is optional if its type allows undefined, and
+ * the options.
+ */
 export type ExecuteArguments<Input> = undefined extends Input
   ? [input?: Input, options?: CallOptions & OnceOptions]
   : [input: Input, options?: CallOptions & OnceOptions];
 
-/** One instance of a machine whose definition is known. */
+/** A handle for one state machine instance, typed by the machine's definition. */
 export interface TypedMachine<Machine extends AnyMachine> {
   /**
-   * Runs a transition. Rejects with REJECTED_BY_TRANSITION if the machine says no, whose code and details are the error's
-   * `refusal`, and with TRANSITION_FAILED if its code is wrong. Either way nothing is changed.
+   * Atomically runs a transition. Rejects with `REJECTED_BY_TRANSITION` if the machine rejects it (see the error's
+   * `refusal`), or with `TRANSITION_FAILED` if the machine's code fails. In both cases the state is unchanged.
    */
   execute<Name extends TransitionName<Machine>>(
     transition: Name,
     ...rest: ExecuteArguments<InputOf<Machine, Name>>
   ): Promise<Executed<OutputOf<Machine, Name>>>;
-  /** Reads the state, the initial one if nothing was executed yet. */
+  /** Reads the state. Returns the machine's initial state if the instance has no stored state. */
   get(options?: CallOptions): Promise<MachineState<StateOf<Machine>>>;
-  /** Deletes the state, so that the machine has its initial one again; resolves with 0 if nothing was ever stored. */
+  /**
+   * Deletes the stored state, resetting the instance to the initial state. `deleted` is 0 if there was no stored state.
+   */
   delete(options?: DeleteOptions): Promise<{ readonly deleted: number }>;
 }
 
-/** One instance of a machine of which only the name is known. */
+/** A handle for one state machine instance whose inputs, outputs and state are untyped JSON. */
 export interface UntypedMachine {
+  /** Atomically runs a transition; see {@link TypedMachine.execute}. */
   execute(transition: string, input?: unknown, options?: CallOptions & OnceOptions): Promise<Executed<Json>>;
+  /** Reads the state. Returns the machine's initial state if the instance has no stored state. */
   get(options?: CallOptions): Promise<MachineState<Json>>;
+  /** Deletes the stored state, resetting the instance to the initial state. */
   delete(options?: DeleteOptions): Promise<{ readonly deleted: number }>;
 }
 
-/** What an instance has set an alarm for. */
+/** A scheduled transition of a state machine instance. */
 export interface PendingAlarm {
   readonly name: string;
+  /** The time at which the transition is due. */
   readonly at: Date;
   readonly transition: string;
   readonly input: Json | undefined;
 }
 
-/** The alarms of an instance, in the order of their time. */
+/** Lists the pending alarms of an instance, ordered by due time. */
 export async function alarmsOf(
   runner: Runner,
   machine: string,
@@ -64,7 +78,7 @@ export async function alarmsOf(
   options: CallOptions = {},
 ): Promise<readonly PendingAlarm[]> {
   requireOptions(options);
-  const request = { machine: requireText("the machine's name", machine), id: requireText("the machine's id", id) };
+  const request = { machine: requireText("machine name", machine), id: requireText("instance id", id) };
   const method = services.Machine.Alarms;
   const { alarms } = await runner.unary({ name: "alarms", kind: "read", method, request }, options);
   return alarms.map(({ name, atMs, transition, inputJson }) => ({
@@ -82,9 +96,9 @@ export function untypedMachine(operator: Operator, name: string, id: string, run
       requireOptions(options, "idempotencyKey");
       const operation = {
         kind: "execute",
-        machine: requireText("the machine's name", name),
-        id: requireText("the machine's id", id),
-        transition: requireText("the transition", transition),
+        machine: requireText("machine name", name),
+        id: requireText("instance id", id),
+        transition: requireText("transition", transition),
         inputJson: encodeInput(input),
       } as const;
       const { outputJson, revision, version } =
@@ -97,8 +111,8 @@ export function untypedMachine(operator: Operator, name: string, id: string, run
       requireOptions(options);
       const operation = {
         kind: "readState",
-        machine: requireText("the machine's name", name),
-        id: requireText("the machine's id", id),
+        machine: requireText("machine name", name),
+        id: requireText("instance id", id),
       } as const;
       const { stateJson, revision, version } = await operator.operate("get", "read", operation, options);
       const state = decodeJson(stateJson, "not-applied") as Json;
@@ -109,8 +123,8 @@ export function untypedMachine(operator: Operator, name: string, id: string, run
       const { ifRevision } = options;
       const operation = {
         kind: "deleteState",
-        machine: requireText("the machine's name", name),
-        id: requireText("the machine's id", id),
+        machine: requireText("machine name", name),
+        id: requireText("instance id", id),
         ifRevision: ifRevision === undefined ? undefined : requireText("ifRevision", ifRevision),
       } as const;
       const { deleted } =

@@ -49,7 +49,7 @@ describe("status", () => {
     onTestFinished(() => void server.close());
     const rest = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
     const client = clientOf([rest], { timeoutMs: 1_000 });
-    const message = expect.stringContaining(`${rest} speaks HTTP/1.1 and no gRPC`);
+    const message = expect.stringContaining(`${rest} serves HTTP/1.1`);
     for (const error of await Promise.all(
       [client.status(rest), client.get("k"), client.put("k", "v")].map(failureOf),
     )) {

@@ -11,57 +11,71 @@ import type { CallOptions, Runner } from "./operations/runner.ts";
 import { status as codes } from "./status.ts";
 import { now } from "./wait.ts";
 
-/** The background collection of deleted keys, as far as the node takes part in it. */
+/** The status of tombstone garbage collection on one node. */
 export interface CollectionStatus {
-  /** Deleted keys in the node's store that it knows of and that wait to be collected. */
+  /** The number of known tombstones in the node's store that await collection. */
   readonly waiting: number;
-  /** Members that did not answer when the last one was tried: nothing is collected before they do. */
+  /** The members that did not respond to the last collection attempt. Collection requires every member to respond. */
   readonly blockedBy: readonly string[];
-  /** Deleted keys that left the node's store since it started. */
+  /** The number of tombstones removed from the node's store since the node started. */
   readonly collected: number;
 }
 
-/** Whether a member holds what the others do, as far as the node that was asked knows. */
+/** The replica lag of one member, as known to the responding node. */
 export interface MemberStanding {
   readonly name: string;
   readonly storeId: string;
-  /** whole, catching up, or unheard: it did not answer when it was last asked. */
+  /** `whole` (up to date), `catching up`, or `unheard` (did not respond to the last request). */
   readonly state: string;
-  /** Registers that it is known to lack. */
+  /** The number of registers that the member is known to be missing. */
   readonly missing: number;
-  /** Milliseconds since it was last compared with a majority; undefined if it has not been since it started. */
+  /**
+   * Milliseconds since the member last compared its data with a majority. Undefined if it has not done so since it
+   * started.
+   */
   readonly comparedMs: number | undefined;
 }
 
-/** What a node knows of itself. */
+/** The status of one node. */
 export interface NodeStatus {
   readonly clusterId: string;
   /** The node's name. */
   readonly member: string;
   readonly epoch: number;
+  /** The quorate version. */
   readonly version: string;
   readonly storeId: string;
-  /** blank, forming, joining, member or retired. */
+  /** The node's lifecycle stage: `blank`, `forming`, `joining`, `member` or `retired`. */
   readonly stage: string;
+  /** Whether a membership change is in progress. */
   readonly joint: boolean;
-  /** The level of formats that the cluster uses, as far as the node knows; 0 before it belongs to one, and at release 0.1.0. */
+  /**
+   * The cluster's storage format level, as known to the node. 0 until the node belongs to a cluster, and in release
+   * 0.1.0.
+   */
   readonly level: number;
-  /** The level that the node's store has noted: releases that do not know it refuse the store. 0 at release 0.1.0. */
+  /**
+   * The format level recorded in the node's store. Releases that do not support it refuse to open the store. 0 in
+   * release 0.1.0.
+   */
   readonly storeLevel: number;
+  /** The number of members. */
   readonly members: number;
+  /** The number of registers (keys, instances, leases and locks) in the node's store. */
   readonly registers: number;
-  /** The number of the last durable batch. */
+  /** The sequence number of the last write batch that was synced to disk. */
   readonly durableSequence: number;
   readonly pendingOperations: number;
   readonly collection: CollectionStatus;
-  /** How far each member is behind; none while two sets of members decide, and at nodes of release 0.1.0. */
+  /** The replica lag of each member. Empty during a membership change, and in release 0.1.0. */
   readonly standings: readonly MemberStanding[];
-  /** Whether it listens beyond loopback without encryption. */
+  /** Whether the node listens on a non-loopback address without TLS. */
   readonly insecure: boolean;
+  /** The names of the registered state machines. */
   readonly machines: readonly string[];
 }
 
-/** Questions to one node in particular. They need no quorum, and no other node answers instead. */
+/** Requests to one specific node. They need no quorum and do not fail over. */
 export class Nodes {
   private readonly runner: Runner;
 
@@ -137,7 +151,7 @@ export class Nodes {
   }
 
   private async silent(url: string, unreachable: boolean): Promise<QuorateError> {
-    const why = unreachable ? "accepts no connection" : "did not answer in time";
+    const why = unreachable ? "is unreachable" : "did not respond before the timeout";
     const mistake = unreachable ? await this.runner.transport.diagnose([url]) : "";
     return new QuorateError(`${url} ${why}${mistake}`, {
       reason: unreachable ? "UNREACHABLE" : "DEADLINE",

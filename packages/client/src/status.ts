@@ -21,7 +21,7 @@ export const status = {
 
 const names = new Map(Object.entries(status).map(([name, code]): [number, string] => [code, name]));
 
-/** The name of a status code; UNKNOWN for a number that is none. */
+/** Returns the name of a status code, or UNKNOWN if the code is not defined. */
 export function statusName(code: number): string {
   return names.get(code) ?? "UNKNOWN";
 }

@@ -1,4 +1,4 @@
-// For the programs of this repository that speak TLS as the client does; no part of what is promised to others.
+// TLS helpers shared with the other packages of this repository. They are not part of the public API.
 export { type Shown, commonNamesOf, hostsOf, lacksUsage, moment, named, refusal, untimely } from "./tls/certificate.ts";
 export {
   type Credentials,

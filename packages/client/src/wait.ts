@@ -1,12 +1,12 @@
 import { offAbort, onAbort } from "./abort.ts";
 
-/** How a wait ended: with the promise's value, by the time limit, or by the signal. */
+/** The result of a wait: the promise's value, a timeout (`late`), or an aborted signal (`stopped`). */
 export type Waited<Value> =
   | { readonly kind: "value"; readonly value: Value }
   | { readonly kind: "late" }
   | { readonly kind: "stopped" };
 
-/** Waits for a promise, but no longer than the limit and the signal allow. The promise must not reject. */
+/** Waits for a promise until the timeout expires or the signal is aborted. The promise must not reject. */
 export function within<Value>(promise: Promise<Value>, limitMs: number, signal: AbortSignal): Promise<Waited<Value>> {
   return new Promise((resolve) => {
     if (signal.aborted) {
@@ -25,12 +25,12 @@ export function within<Value>(promise: Promise<Value>, limitMs: number, signal: 
   });
 }
 
-/** Waits for the time to pass or the signal to fire. */
+/** Sleeps for the given time, or until the signal is aborted. */
 export async function pause(ms: number, signal: AbortSignal): Promise<void> {
   await within(new Promise<never>(() => {}), ms, signal);
 }
 
-/** A clock that never jumps, in milliseconds. */
+/** The monotonic clock, in milliseconds. */
 export function now(): number {
   return performance.now();
 }

@@ -3,19 +3,19 @@ import { factsOf, failure } from "./error.ts";
 import { type Patience, patienceUntil, timeoutOf } from "./patience.ts";
 import { eventsMax } from "./position.ts";
 
-/** Something to be done together with others, and what it weighs. */
+/** The size of an item in a batch. */
 export interface Weighed {
   readonly events: number;
   readonly bytes: number;
 }
 
-/** The most bytes that go together, unless a node takes less. */
+/** The initial size limit of a batch. It is halved whenever a node rejects a batch as too large. */
 const bytesMaxFirst = 262_144;
 
-/** Whoever knows better why it takes so long may say so first. */
+/** Delays an item's own timeout, so that the client can report its more specific error first. */
 const graceMs = 250;
 
-/** What an item came to: returns it or throws. */
+/** Returns the result of an item, or throws its error. */
 export type Answer<Result> = () => Result;
 
 interface Asked<Item, Result> {
@@ -24,7 +24,7 @@ interface Asked<Item, Result> {
   readonly end: (answer: Answer<Result>) => void;
 }
 
-/** Does one thing after the other, and all at once what was asked for meanwhile. */
+/** Runs one batch at a time. Items that arrive while a batch is running form the next batch. */
 export class Batches<Item extends Weighed, Result> {
   private readonly run: (items: readonly Item[], patience: Patience) => Promise<readonly Answer<Result>[]>;
   private readonly waiting: Asked<Item, Result>[] = [];
@@ -35,7 +35,7 @@ export class Batches<Item extends Weighed, Result> {
     this.run = run;
   }
 
-  /** Resolves with what the item came to, or rejects when its time is out. */
+  /** Queues an item. Resolves with its result, or rejects on timeout or cancellation. */
   async ask(item: Item, options: CallOptions): Promise<Result> {
     const { signal } = options;
     const timeoutMs = timeoutOf(options);
@@ -57,8 +57,11 @@ export class Batches<Item extends Weighed, Result> {
           throw failure(reason, message, { outcome, cause: signal?.reason });
         });
       };
-      const abort = (): void => giveUp("CANCELLED", "it was ended by its signal");
-      const timer = setTimeout(() => giveUp("DEADLINE", `it took longer than ${timeoutMs} ms`), timeoutMs + graceMs);
+      const abort = (): void => giveUp("CANCELLED", "the operation was cancelled by its AbortSignal");
+      const timer = setTimeout(
+        () => giveUp("DEADLINE", `the operation timed out after ${timeoutMs} ms`),
+        timeoutMs + graceMs,
+      );
       this.waiting.push(asked);
       signal?.addEventListener("abort", abort, { once: true });
       if (signal?.aborted === true) abort();
@@ -69,7 +72,7 @@ export class Batches<Item extends Weighed, Result> {
   private async go(): Promise<void> {
     if (this.isRunning) return;
     this.isRunning = true;
-    // What is asked for in the same turn goes along.
+    // Let items that are queued in the same tick join the batch.
     await Promise.resolve();
     while (this.waiting.length > 0) {
       const batch = this.waiting.splice(0, this.fitting());
@@ -93,7 +96,7 @@ export class Batches<Item extends Weighed, Result> {
     this.isRunning = false;
   }
 
-  /** How many of those that wait fit into one register. */
+  /** The number of waiting items that fit into one register. */
   private fitting(): number {
     let [events, bytes] = [0, 0];
     const tooMany = this.waiting.findIndex(({ item }, index) => {

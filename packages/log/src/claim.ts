@@ -3,21 +3,24 @@ import type { Client } from "@quorate/client";
 import { factsOf, uncertain } from "./error.ts";
 import type { Patience } from "./patience.ts";
 
-/** As much of a client as the structures of this package are made of. */
+/** The client methods that this package requires. */
 export type Registers = Pick<Client, "get" | "compareAndSet" | "delete" | "update" | "list" | "listKeys" | "watch">;
 
-/** Who was first at a register. */
+/** The result of a race to create a register. */
 export interface Claim {
   readonly isMine: boolean;
-  /** Of an earlier attempt nobody knows what became: it may have been the first, and deleted since. */
+  /**
+   * The error of an earlier attempt with an unknown outcome. That attempt may have won, and the register been deleted
+   * since.
+   */
   readonly doubt: Error | undefined;
 }
 
 const pauseMsMax = 50;
 
 /**
- * Writes a register that nobody has written. An attempt of unknown outcome is made again, for a register holds one value
- * whoever wrote it, and what is there tells whose it is: so no two writers may come with the same value.
+ * Creates a register if it does not exist. An attempt with an unknown outcome is retried, and the stored value then
+ * identifies the winner, so every writer must use a unique value.
  */
 export async function claim(
   client: Pick<Client, "get" | "compareAndSet">,
@@ -36,11 +39,11 @@ export async function claim(
       if (reason === "KEY_EXISTS") {
         if (doubt === undefined) return { isMine: false, doubt };
         const found = await client.get(key, patience.left()).catch((cause: unknown) => {
-          throw uncertain(`nobody could tell whose value ${key} holds`, cause);
+          throw uncertain(`could not read ${key} to determine whether the write was applied`, cause);
         });
         if (found !== undefined) return { isMine: Buffer.from(found.value).equals(Buffer.from(value)), doubt };
       } else if (outcome !== "unknown" || reason === "DEADLINE" || reason === "CANCELLED") {
-        throw doubt === undefined ? error : uncertain(`it is not known whether ${key} was written`, error);
+        throw doubt === undefined ? error : uncertain(`the outcome of the write to ${key} is unknown`, error);
       } else doubt = error as Error;
     }
     await sleep(Math.random() * pauseMsMax);

@@ -1,7 +1,7 @@
 import { type ErrorFacts, type Outcome, QuorateError } from "@quorate/client";
 import { positionOf } from "./position.ts";
 
-/** The gRPC status codes of what is refused here. */
+/** The gRPC status code of each reason that this package reports. */
 const codes = {
   CANCELLED: 1,
   OUTCOME_UNKNOWN: 2,
@@ -15,7 +15,7 @@ const codes = {
   CORRUPT: 15,
 } as const;
 
-/** An error like those of the client. */
+/** Creates a QuorateError, by default with the outcome not-applied. */
 export function failure(
   reason: keyof typeof codes,
   message: string,
@@ -24,20 +24,23 @@ export function failure(
   return new QuorateError(message, { outcome: "not-applied", retryable: false, ...facts, reason, code: codes[reason] });
 }
 
-/** What a failed operation says of itself. Its class may be that of another copy of the client. */
+/**
+ * Returns the reason and outcome of an error. Avoids instanceof, because the error can come from another copy of the
+ * client.
+ */
 export function factsOf(error: unknown): { readonly reason: string; readonly outcome: Outcome } {
   const { reason = "", outcome = "unknown" } = error instanceof Error ? (error as Partial<QuorateError>) : {};
   return { reason, outcome };
 }
 
-/** The log begins with a later batch than the one that is asked for. */
+/** Creates the error for a read before the start of a trimmed log. */
 export function trimmed(name: string, begin: number): QuorateError {
   const position = String(positionOf(begin));
-  const message = `the log ${name} was trimmed: it begins at position ${position}, and what was asked for is gone`;
+  const message = `the requested events were trimmed from log ${name}, which now begins at position ${position}`;
   return failure("LOG_TRIMMED", message, { metadata: { begin: position } });
 }
 
-/** Nobody can tell any more whether it happened. */
+/** Creates the error for an operation whose outcome cannot be determined. */
 export function uncertain(message: string, cause: unknown): QuorateError {
   return failure("OUTCOME_UNKNOWN", message, { outcome: "unknown", cause });
 }

@@ -15,30 +15,33 @@ import { factsOf, failure } from "./error.ts";
 import { type Journal, folderOf } from "./journal.ts";
 import type { Patience } from "./patience.ts";
 
-/** What the log of a machine holds: a transition that changed its state, with the input as its `apply` saw it. */
+/**
+ * An event in the log of a state machine: a transition that changed the state, with the input that its `apply`
+ * received.
+ */
 export interface Transition {
   readonly transition: string;
   readonly input?: Json;
 }
 
-/** A transition to be made, or without one a look at the state. */
+/** A transition to run, or a read of the state if `step` is undefined. */
 export interface Command extends Weighed {
   readonly step: Transition | undefined;
 }
 
-/** A state, as a JSON text, and how many events have made it, from all batches before `next`. */
+/** The JSON state after all batches before `next`. `version` is the number of events in those batches. */
 export interface Moment {
   readonly state: string;
   readonly version: number;
   readonly next: number;
 }
 
-/** What a command came to, and the state after it. */
+/** The output of a command, and the state after it. */
 export interface Done extends Pick<Moment, "state" | "version"> {
   readonly output: string;
 }
 
-/** What commands would do at the state that is known. */
+/** The result of running commands on the cached state, before it is committed. */
 interface Attempt {
   readonly after: Moment;
   readonly events: readonly string[];
@@ -51,7 +54,7 @@ interface Snapshot extends Omit<Moment, "state"> {
   readonly machineVersion?: number;
 }
 
-/** The state of one machine as its log has it: what the events make of a snapshot, or of the initial state. */
+/** Derives the state of one instance by replaying its log on top of a snapshot or the initial state. */
 export class Fold {
   private readonly client: Registers;
   private readonly definition: AnyMachine;
@@ -69,13 +72,13 @@ export class Fold {
     this.snapshotKey = `${folderOf(journal.name)}snapshot`;
   }
 
-  /** Does all of them or, where somebody else was first, as often as it takes. */
+  /** Runs the commands, and retries on the new state whenever another writer appends first. */
   async run(commands: readonly Command[], patience: Patience): Promise<Attempt> {
     for (let isCurrent = false; ; isCurrent = true) {
       const now = this.now;
       if (now !== undefined) {
         const attempt = this.attempt(now, commands);
-        // What changes nothing is true if nothing has changed meanwhile.
+        // Without events there is no write to validate the results, so they count only after catching up.
         if (attempt.events.length === 0 && isCurrent) return attempt;
         const version = versionOf(this.definition);
         if (
@@ -90,7 +93,10 @@ export class Fold {
     }
   }
 
-  /** Writes down the state that is known, unless there is a later one. Resolves with the batch that comes after it. */
+  /**
+   * Stores the cached state as the snapshot, unless a newer one exists. Resolves with the first batch after the
+   * snapshot.
+   */
   async save(options: CallOptions): Promise<number> {
     const { state, ...place } = this.now ?? this.initial();
     const mine = { ...place, machineVersion: versionOf(this.definition), state: JSON.parse(state) as Json };
@@ -120,7 +126,7 @@ export class Fold {
     return { after: { state, version, next: now.next + 1 }, events, answers };
   }
 
-  /** Reads what it has not seen yet. */
+  /** Replays the batches after the cached state. */
   private async catchUp(patience: Patience): Promise<void> {
     let now = this.now ?? (await this.snapshot(patience));
     for (;;) {
@@ -135,7 +141,7 @@ export class Fold {
         return;
       } catch (error) {
         if (factsOf(error).reason !== "LOG_TRIMMED") throw error;
-        // Whoever trims it has written down what was there.
+        // A log is trimmed only up to a snapshot, so a newer snapshot should exist.
         const later = await this.snapshot(patience);
         if (later.next <= now.next) throw error;
         now = later;
@@ -143,14 +149,14 @@ export class Fold {
     }
   }
 
-  /** The state after an event, which its machine has accepted once. */
+  /** Replays an event that the machine accepted earlier, and returns the new state. */
   private again(state: string, event: Transition, version: number): string {
     const { name, transitions } = this.definition;
     const isKnown = Object.hasOwn(transitions, event.transition);
     const made = isKnown ? this.make(state, event, replayTransition) : undefined;
     if (made?.kind === "applied") return made.state ?? state;
-    const what = `${name} does not accept any more what its log has as event ${version}, ${event.transition}`;
-    throw failure("TRANSITION_FAILED", `${what}: ${made?.message ?? "it has no such transition"}`);
+    const what = `machine ${name} cannot replay event ${version} of its log (transition ${event.transition})`;
+    throw failure("TRANSITION_FAILED", `${what}: ${made?.message ?? "the transition is no longer defined"}`);
   }
 
   private make(state: string, { transition, input }: Transition, run = runTransition): TransitionRun {
@@ -202,7 +208,7 @@ function answerOf(done: Done): Answer<Done> {
   return () => done;
 }
 
-/** The same errors as a node answers. */
+/** Creates the same errors that a node returns for a rejected or failed transition. */
 function refusalOf(place: string, { message, code, details, isMistake }: Rejection): Error {
   if (isMistake === true) return failure("TRANSITION_FAILED", `${place} failed: ${message}`);
   const refusal = code === undefined ? undefined : { code, details };

@@ -13,13 +13,13 @@ export interface Batch {
   readonly machineVersion?: number | undefined;
 }
 
-/** What is written down of a log besides its events. All of it only grows. */
+/** The metadata of a log. Every field only increases. */
 interface Bounds {
   /** The number of the first batch. */
   readonly begin: number;
-  /** A batch that was the last a while ago. */
+  /** A hint for finding the end: the number of a recent batch. */
   readonly reached: number;
-  /** How often somebody was too late again and again, and asked the others to wait. */
+  /** A counter that a starving writer increments to ask the other writers to pause. */
   readonly late: number;
   /**
    * The ids of the most recently trimmed batches, by number. A writer that finds its batch trimmed looks here to learn
@@ -28,16 +28,19 @@ interface Bounds {
   readonly trimmedIds?: Readonly<Record<number, string>>;
 }
 
-/** What a log has reached is written down about every so many batches, for those who come later. */
+/** The interval, in batches, at which the `reached` hint is updated. */
 const hintEvery = 1_000;
-/** After so many in a row that others were first at, they are asked to wait, and the end is looked for. */
+/** After this many lost races in a row, a writer asks the others to pause and looks up the end of the log. */
 const lossesMax = 4;
-/** Who is asked to waits for so many times as long as its last batch took: somebody else has to read that first. */
+/**
+ * The length of that pause, as a multiple of the pausing writer's last append. The starving writer has to read before
+ * it can write.
+ */
 const politeness = 3;
-/** What is checked together while a log is read. */
+/** The limits on the batches that a reader buffers before it checks the bounds. */
 const chunkMax = 10_000;
 const chunkBytesMax = 4_194_304;
-/** Registers that are deleted at a time. */
+/** The maximum number of concurrent deletes. */
 const deletesMax = 256;
 /** Every append reads the bounds, so the ids in them are limited to about 3 KiB. */
 const trimmedIdsMax = 100;
@@ -47,7 +50,7 @@ const trimmedIdsMax = 100;
  */
 const idleMs = 100;
 
-/** The registers of one log, each written once. Those below `begin` are deleted, after that was written. */
+/** The write-once registers of one log. Registers below `begin` are deleted only after `begin` has been stored. */
 export class Journal {
   readonly name: string;
   private readonly client: Registers;
@@ -75,7 +78,10 @@ export class Journal {
     return bounds;
   }
 
-  /** Writes events, as JSON texts, behind all others. `known` is where the log once ended. Resolves with their number. */
+  /**
+   * Appends JSON-encoded events as one batch. `known` is an earlier end of the log, used as a hint. Resolves with the
+   * batch number.
+   */
   async append(known: number | undefined, events: readonly string[], patience: Patience): Promise<number> {
     let at = known ?? (await this.end(patience.left()));
     for (;;) {
@@ -122,12 +128,12 @@ export class Journal {
     this.losses = 0;
     if (late > (this.heard ?? late)) this.pauseMs = politeness * (performance.now() - startedAt);
     this.heard = late;
-    // Nobody has to wait for it, and without it the end is only looked for longer.
+    // The hint is best-effort: without it, finding the end only takes longer.
     if (at % hintEvery === hintEvery - 1) this.advance({ reached: at }, {}).catch(() => undefined);
     return "placed";
   }
 
-  /** The number of the next batch, unless somebody is faster. */
+  /** Returns the number of the next batch, which a concurrent writer may take first. */
   async end(options: CallOptions): Promise<number> {
     const { begin, reached } = await this.bounds(options);
     let end = Math.max(begin, reached);
@@ -136,18 +142,18 @@ export class Journal {
     return end;
   }
 
-  /** All batches from this one to the end. Rejects with LOG_TRIMMED when they are deleted meanwhile. */
+  /** Yields all batches from this one to the end. Rejects with LOG_TRIMMED if they are trimmed meanwhile. */
   async *batches(from: number, options: CallOptions): AsyncGenerator<Batch, void> {
     let next = from;
     for (let attempts = 1; ; attempts++) {
       const before = next;
       let isWhole = true;
       for await (const chunk of this.chunks(next, options)) {
-        // What lies where something was deleted is not of this log, whoever wrote it.
+        // A late write can recreate a trimmed key, and is not part of the log.
         const { begin } = await this.bounds(options);
         if (begin > next) throw trimmed(this.name, begin);
         for (const batch of chunk) {
-          // A list does not show each of those that were appended while it was made.
+          // A listing can skip batches that are appended while it runs.
           isWhole = batch.number === next;
           if (!isWhole) break;
           next++;
@@ -157,11 +163,11 @@ export class Journal {
       }
       if (isWhole) return;
       if (next > before) attempts = 0;
-      else if (attempts > 1) throw failure("CORRUPT", `the log ${this.name} has lost its batch ${next}`);
+      else if (attempts > 1) throw failure("CORRUPT", `log ${this.name} is corrupt: batch ${next} is missing`);
     }
   }
 
-  /** Resolves when the log has this batch, or does not reach back to it any more. */
+  /** Resolves when this batch exists or has been trimmed. */
   async has(number: number, options: CallOptions): Promise<void> {
     const entry = this.client.watch({ key: this.keyOf(number) }, options);
     const bounds = this.client.watch({ key: this.boundsKey }, options);
@@ -173,7 +179,10 @@ export class Journal {
     }
   }
 
-  /** Lets the log begin with this batch, then deletes those before it, also what an earlier call has left. */
+  /**
+   * Moves the start of the log to this batch, then deletes all earlier batches, including any that a previous trim
+   * left.
+   */
   async trim(begin: number, options: CallOptions): Promise<void> {
     await this.advance({ begin, trimmedIds: await this.idsBefore(begin, options) }, options);
     let deletes: Promise<unknown>[] = [];
@@ -186,10 +195,10 @@ export class Journal {
     await Promise.all(deletes);
   }
 
-  /** Who writes without a pause is always ahead of who has to read first what was written. */
+  /** Records a lost race. A writer that never pauses would otherwise starve writers that have to read first. */
   private async lose(patience: Patience): Promise<"taken"> {
     if (++this.losses % lossesMax !== 0) return "taken";
-    // Nothing was applied, whatever becomes of this.
+    // The append was not applied, regardless of the outcome of this update.
     const bounds = await this.advance({ late: 1 }, patience.left()).catch(() => undefined);
     this.heard = bounds?.late ?? this.heard;
     return "taken";
@@ -225,7 +234,7 @@ export class Journal {
     return (await this.client.update<Bounds>(this.boundsKey, later, options)).value;
   }
 
-  /** Never empty-handed: the last chunk may be empty. */
+  /** Always yields at least one chunk. The last chunk may be empty. */
   private async *chunks(from: number, options: CallOptions): AsyncGenerator<readonly Batch[], void> {
     let [chunk, bytes]: [Batch[], number] = [[], 0];
     for await (const { key, value } of this.client.list(this.from(from, options))) {
@@ -254,12 +263,12 @@ export class Journal {
 
 const none: Bounds = { begin: 0, reached: 0, late: 0 };
 const text = new TextDecoder();
-/** Those of the largest safe integer. */
+/** The number of digits in Number.MAX_SAFE_INTEGER. */
 const digits = 16;
 
-/** The keys of everything that belongs to a log begin with this. */
+/** Returns the key prefix of all of a log's registers. */
 export function folderOf(name: string): string {
-  // A name may have parts, and no log lies in another one.
+  // Escape slashes, so that one log's prefix never contains another log.
   return `log/${name.replaceAll("%", "%25").replaceAll("/", "%2F")}/`;
 }
 

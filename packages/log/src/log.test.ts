@@ -144,12 +144,12 @@ describe("a log", () => {
     const memory = new Memory();
     const log = openLog<unknown>(memory.client(), "notes");
     const refusals: readonly [Promise<unknown>, string][] = [
-      [log.append([]), "a list of 1 to 1000 events"],
-      [log.append(notes(1_001)), "a list of 1 to 1000 events"],
+      [log.append([]), "1 to 1000 events"],
+      [log.append(notes(1_001)), "1 to 1000 events"],
       [log.append([{ at: Number.NaN }]), "NaN at events[0].at is not JSON"],
-      [log.append(["a"], { timeoutMs: 0 }), "timeoutMs is a number of milliseconds"],
-      [readAll(log, { from: -1 }), "from is a position"],
-      [log.trim(0.5), "before is a position"],
+      [log.append(["a"], { timeoutMs: 0 }), "timeoutMs must be"],
+      [readAll(log, { from: -1 }), "from must be"],
+      [log.trim(0.5), "before must be"],
     ];
     for (const [refused, message] of refusals) {
       await expect(refused).rejects.toMatchObject({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
@@ -157,7 +157,7 @@ describe("a log", () => {
     }
     expect(memory.held.size).toBe(0);
     await log.append(["a"]);
-    await expect(log.trim(2_000)).rejects.toThrow("the log notes ends before position 1000");
+    await expect(log.trim(2_000)).rejects.toThrow(/at most 1000.*notes.*got 2000/);
     expect(() => openLog(memory.client(), "")).toThrow(TypeError);
   });
 });

@@ -7,36 +7,42 @@ import { Journal } from "./journal.ts";
 import { requireKnownOptions } from "./options.ts";
 import { eventsMax, placeOf, positionOf } from "./position.ts";
 
-/** An event and its place in the log. Positions grow, and are not without gaps: `from: position + 1` is the next event. */
+/**
+ * An event and its position in the log. Positions increase but have gaps. To continue after an entry, read with `from:
+ * position + 1`.
+ */
 export interface LogEntry<Event> {
   readonly position: number;
   readonly event: Event;
 }
 
-/** Where to begin. Time limits are those of a step, of which a long log takes many. */
+/** Options for reading a log. `timeoutMs` applies to each request, not to the whole read. */
 export interface ReadOptions extends CallOptions {
-  /** Only events at this position or behind it; unless given all there are. */
+  /** Reads events at or after this position. Default: the beginning of the log. */
   readonly from?: number | undefined;
 }
 
-/** A log that only grows at its end, and shrinks at its beginning. Every operation rejects with a QuorateError. */
+/**
+ * An append-only log of JSON events that can be trimmed from the beginning. Failed operations reject with a
+ * QuorateError.
+ */
 export interface Log<Event> {
   readonly name: string;
   /**
-   * Appends events, 1,000 at most, next to each other, once or not at all. Resolves with the position of the first. What is
-   * appended at the same time travels together.
+   * Atomically appends up to 1,000 events at consecutive positions, at most once. Resolves with the position of the
+   * first. Concurrent appends are batched into one write.
    */
   append(events: readonly Event[], options?: CallOptions): Promise<{ readonly position: number }>;
-  /** Everything that was appended before this was called, for `for await`. */
+  /** Iterates over the log's events, including every event appended before the call. */
   read(options?: ReadOptions): AsyncGenerator<LogEntry<Event>, void>;
-  /** The same, and then what is appended, until the loop is left or the signal ends it. */
+  /** Like `read`, but then waits for new events, until the loop exits or the signal is aborted. */
   follow(options?: ReadOptions): AsyncGenerator<LogEntry<Event>, void>;
   /**
-   * Deletes events before this position, but none that was appended together with one that stays. Resolves with where the log
-   * begins now. Whoever reads what is gone is told by LOG_TRIMMED.
+   * Deletes the events before this position, except those in the same batch as a retained event. Resolves with the
+   * log's new first position. Reading deleted events fails with `LOG_TRIMMED`.
    */
   trim(before: number, options?: CallOptions): Promise<{ readonly begin: number }>;
-  /** The position of the first event, and one behind the last. */
+  /** Returns the position of the first event, and a position after the last event. */
   bounds(options?: CallOptions): Promise<{ readonly begin: number; readonly end: number }>;
 }
 
@@ -44,9 +50,10 @@ interface Appended extends Weighed {
   readonly texts: readonly string[];
 }
 
-/** The log of this name; it is there as soon as something is appended. */
+/** Opens the log with this name. The log is created by its first append. */
 export function openLog<Event = Json>(client: Registers, name: string): Log<Event> {
-  if (typeof name !== "string" || name === "") throw new TypeError("the name of a log is a text that is not empty");
+  if (typeof name !== "string" || name === "")
+    throw new TypeError(`log name must be a non-empty string, got ${name === "" ? '""' : typeof name}`);
   const journal = new Journal(client, name);
   let known: number | undefined;
   const batches = new Batches<Appended, number>(async (items, patience) => {
@@ -73,7 +80,7 @@ export function openLog<Event = Json>(client: Registers, name: string): Log<Even
       const [number] = placeOf(requirePosition("before", before));
       const { begin } = await journal.bounds(options);
       const end = number > begin ? await journal.end(options) : begin;
-      if (number > end) throw beyond(name, end);
+      if (number > end) throw beyond(name, end, before);
       await journal.trim(Math.max(begin, number), options);
       return { begin: positionOf(Math.max(begin, number)) };
     },
@@ -105,19 +112,25 @@ async function* entries<Event>(
   } while (isLive);
 }
 
-function beyond(name: string, end: number): Error {
-  return failure("INVALID_ARGUMENT", `the log ${name} ends before position ${positionOf(end)}`);
+function beyond(name: string, end: number, before: number): Error {
+  return failure(
+    "INVALID_ARGUMENT",
+    `before must be at most ${positionOf(end)}, the end of log ${name}, got ${before}`,
+  );
 }
 
 function requirePosition(what: string, position: number): number {
   if (Number.isSafeInteger(position) && position >= 0) return position;
-  throw failure("INVALID_ARGUMENT", `${what} is a position, a whole number, not ${String(position)}`);
+  throw failure("INVALID_ARGUMENT", `${what} must be a non-negative integer position, got ${String(position)}`);
 }
 
-/** The texts as they are now: whoever appends may change its events meanwhile. */
+/** Serializes the events immediately, so that the caller can modify them afterwards. */
 function appendedOf(events: readonly unknown[]): Appended {
   if (!Array.isArray(events) || events.length === 0 || events.length > eventsMax) {
-    throw failure("INVALID_ARGUMENT", `append takes a list of 1 to ${eventsMax} events`);
+    throw failure(
+      "INVALID_ARGUMENT",
+      `events must be an array of 1 to ${eventsMax} events, got ${Array.isArray(events) ? events.length : typeof events}`,
+    );
   }
   const texts = events.map((event: unknown, index) => {
     const encoded = encodeJson(event, `events[${index}]`);

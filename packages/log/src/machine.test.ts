@@ -132,9 +132,7 @@ describe("a machine on a log", () => {
     });
     const read = logMachine(memory.client(), later, "a").get();
     await expect(read).rejects.toMatchObject({ reason: "TRANSITION_FAILED" });
-    await expect(read).rejects.toThrow(
-      "counter does not accept any more what its log has as event 1, add: it has no such transition",
-    );
+    await expect(read).rejects.toThrow(/counter cannot replay event 1 .*add.*no longer defined/);
   });
 });
 

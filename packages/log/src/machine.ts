@@ -9,9 +9,9 @@ import { type Log, openLog } from "./log.ts";
 import { requireKnownOptions } from "./options.ts";
 import { positionOf } from "./position.ts";
 
-/** How a machine keeps its log short to read. */
+/** Options for {@link logMachine}. */
 export interface LogMachineOptions {
-  /** A snapshot is written about every so many events; 1,000 unless given. */
+  /** The approximate number of events between automatic snapshots. Default: 1,000. */
   readonly snapshotEvery?: number | undefined;
   /**
    * The machine version that wrote a snapshot with release 0.2.0, which did not record it. If the log was trimmed
@@ -21,17 +21,21 @@ export interface LogMachineOptions {
 }
 
 /**
- * An instance of a machine whose state is what its events make of the initial one, with the calls of `client.machine`. Its
- * transitions run in this process. `version` counts its events, and `revision` is that number as a text.
+ * An event-sourced state machine instance, with the same `execute` and `get` as `client.machine`. Transitions run in
+ * this process, and the state is derived from the log. `version` is the number of events, and `revision` is that number
+ * as a string.
  */
 export interface LogMachine<Machine extends AnyMachine> extends Pick<TypedMachine<Machine>, "execute" | "get"> {
-  /** Every transition that has changed the state. Trim it no further than a snapshot goes. */
+  /** The log of every transition that changed the state. Trim it only up to the position of a snapshot. */
   readonly log: Log<Transition>;
-  /** Writes down the state, from which others begin; resolves with the position up to which the log may be trimmed. */
+  /**
+   * Stores a snapshot of the state, from which other processes start their replay. Resolves with the position up to
+   * which the log may be trimmed.
+   */
   snapshot(options?: CallOptions): Promise<{ readonly position: number }>;
 }
 
-/** The instance `id` of a machine, kept as a log named `MACHINE/ID`. */
+/** Opens the instance `id` of a state machine, stored as the log named `MACHINE/ID`. */
 export function logMachine<Machine extends AnyMachine>(
   client: Registers,
   definition: Machine,
@@ -40,8 +44,9 @@ export function logMachine<Machine extends AnyMachine>(
 ): LogMachine<Machine> {
   requireKnownOptions("logMachine", settings, ["snapshotEvery", "legacySnapshotVersion"]);
   const { snapshotEvery = 1_000, legacySnapshotVersion } = settings;
-  if (typeof id !== "string" || id === "") throw new TypeError("the id of a machine is a text that is not empty");
-  if (!(snapshotEvery >= 1)) throw new TypeError("snapshotEvery is a number of events, 1 at least");
+  if (typeof id !== "string" || id === "")
+    throw new TypeError(`instance id must be a non-empty string, got ${id === "" ? '""' : typeof id}`);
+  if (!(snapshotEvery >= 1)) throw new TypeError(`snapshotEvery must be at least 1, got ${String(snapshotEvery)}`);
   if (
     legacySnapshotVersion !== undefined &&
     !(Number.isSafeInteger(legacySnapshotVersion) && legacySnapshotVersion >= 1)
@@ -53,7 +58,7 @@ export function logMachine<Machine extends AnyMachine>(
   const batches = new Batches<Command, Done>(async (commands, patience) => {
     const { after, events, answers } = await fold.run(commands, patience);
     const before = after.version - events.length;
-    // Nobody has to wait for it, and without it there is only more to read.
+    // Snapshots are best-effort: without one, replay only takes longer.
     if (Math.floor(after.version / snapshotEvery) > Math.floor(before / snapshotEvery))
       fold.save({}).catch(() => undefined);
     return answers;
@@ -95,7 +100,7 @@ function commandOf(definition: AnyMachine, transition: string, input: unknown): 
         metadata: { known: checked.known.join() },
       });
     case "invalid-input":
-      throw failure("INVALID_ARGUMENT", `the input of ${name}.${transition}: ${checked.message}`);
+      throw failure("INVALID_ARGUMENT", `invalid input for ${name}.${transition}: ${checked.message}`);
     case "ok": {
       const step = checked.input === undefined ? { transition } : { transition, input: checked.input };
       return { step, events: 1, bytes: Buffer.byteLength(JSON.stringify(step)) };

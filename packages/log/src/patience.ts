@@ -1,29 +1,32 @@
 import type { CallOptions } from "@quorate/client";
 import { failure } from "./error.ts";
 
-/** As long as the operations of a client take unless they say otherwise. */
+/** The same default timeout as the client's. */
 const timeoutMsDefault = 10_000;
 const timeoutMsMax = 86_400_000;
 
-/** What the steps of one operation may take together. */
+/** The deadline that all steps of one operation share. */
 export interface Patience {
-  /** What is left of it, for the next step. */
+  /** Returns the call options for the next step, with the remaining time as the timeout. */
   left(): CallOptions;
 }
 
-/** The time that an operation may take. Throws for what is none. */
+/** Returns the timeout of an operation. Throws if it is invalid. */
 export function timeoutOf({ timeoutMs = timeoutMsDefault }: CallOptions): number {
   if (timeoutMs >= 1 && timeoutMs <= timeoutMsMax) return timeoutMs;
-  throw failure("INVALID_ARGUMENT", `timeoutMs is a number of milliseconds from 1 to ${timeoutMsMax}`);
+  throw failure(
+    "INVALID_ARGUMENT",
+    `timeoutMs must be a number between 1 and ${timeoutMsMax}, got ${String(timeoutMs)}`,
+  );
 }
 
-/** Begins now. */
+/** Creates the deadline of an operation that starts now. */
 export function patienceOf(options: CallOptions): Patience {
   return patienceUntil(performance.now() + timeoutOf(options), options.signal);
 }
 
-/** Ends at a time of `performance.now()`. */
+/** Creates a deadline at a time on the clock of `performance.now()`. */
 export function patienceUntil(endBy: number, signal?: AbortSignal): Patience {
-  // A step that begins too late says so by itself.
+  // After the deadline, a step gets 1 ms and reports its own timeout.
   return { left: () => ({ timeoutMs: Math.max(1, endBy - performance.now()), signal }) };
 }

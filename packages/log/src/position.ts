@@ -1,12 +1,12 @@
-/** The most events that one register holds. */
+/** The maximum number of events in one register. */
 export const eventsMax = 1_000;
 
-/** The position of an event: one number that says in which batch it is, and which of its events. */
+/** Combines a batch number and an index within the batch into a position. */
 export function positionOf(batch: number, index = 0): number {
   return batch * eventsMax + index;
 }
 
-/** The batch that has this position, and the event in it. */
+/** Splits a position into its batch number and its index within the batch. */
 export function placeOf(position: number): readonly [batch: number, index: number] {
   return [Math.floor(position / eventsMax), position % eventsMax];
 }

@@ -3,15 +3,19 @@ import { claim } from "./claim.ts";
 import { requireKnownOptions } from "./options.ts";
 import { patienceOf } from "./patience.ts";
 
-/** A register that keeps the first value it was given. */
+/** A register that keeps the first value written to it. */
 export interface WriteOnce {
-  /** Writes a value if there is none. Resolves with what the register holds from then on: this one, or the first. */
+  /**
+   * Writes the value if the register is empty. Resolves with the register's value: this one, or the one written first.
+   */
   write(value: string, options?: CallOptions): Promise<string>;
-  /** Reads it; undefined if nobody has written it. */
+  /** Reads the value. Resolves with undefined if the register is empty. */
   read(options?: CallOptions): Promise<string | undefined>;
 }
 
-/** The write-once register under a key, for as long as nobody writes or deletes that key by other means. */
+/**
+ * Returns a write-once register stored at `key`. The guarantee holds only if nothing else writes or deletes that key.
+ */
 export function writeOnce(client: Pick<Client, "get" | "compareAndSet">, key: string): WriteOnce {
   const read = async (options: CallOptions = {}): Promise<string | undefined> => {
     requireKnownOptions("writeOnce.read", options);

@@ -16,7 +16,7 @@ export interface Patient extends Examined {
 }
 
 /** How the client words a certificate from an unknown CA, or one outside its validity period. */
-const badCertificate = /was issued by|has an issuer|expired on|counts only from/;
+const badCertificate = /was issued by|has an issuer|expired on|is not valid until/;
 
 /** Clocks that differ by less do no harm. */
 const aheadMsMax = 1_000;

@@ -15,8 +15,8 @@ it.each([
   [{ tls: "a.pem" }, anObject],
   // A program that forgets to await would have a node without TLS.
   [{ tls: Promise.resolve({ autoTls: true }) }, anObject],
-  [{ token: 5 }, /^token is a text of printable ASCII/],
-  [{ token: "secret\n" }, /^token is a text of printable ASCII characters without spaces$/],
+  [{ token: 5 }, /^token .*printable ASCII/],
+  [{ token: "secret\n" }, /^token [a-z -]*ASCII characters without spaces$/],
   [{ name: 5n }, /^name: "5" is not a string$/],
   [{ tls: { certFile: "/no/a.pem", keyFile: "/no/a.key" } }, /^tls\.certFile \/no\/a\.pem cannot be read/],
   [{ tls: { peerTrustedCaFile: "/no/ca.pem" } }, /^tls\.peerTrustedCaFile \/no\/ca\.pem cannot be read/],

@@ -247,8 +247,8 @@ describe("update", () => {
   it("refuses a key that holds something else, and a function that returns nothing", async () => {
     const { client } = local(new FakeReplica());
     await client.put("a", "plain text");
-    await expect(client.update("a", (old) => old ?? {})).rejects.toThrow("something else than JSON");
-    await expect(client.update("b", (() => undefined) as never)).rejects.toThrow("returned nothing");
+    await expect(client.update("a", (old) => old ?? {})).rejects.toThrow("not valid JSON");
+    await expect(client.update("b", (() => undefined) as never)).rejects.toThrow("got undefined");
     expect(text((await client.get("a"))?.value)).toBe("plain text");
   });
 });

@@ -13,30 +13,34 @@ import type { CallOptions, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 import { now } from "../wait.ts";
 
-/** One register of a cluster as a backup keeps it. */
+/** One register (a key, instance, lease or lock) in a backup. */
 export interface BackupEntry {
-  /** With the room that it is in: `kv/KEY`, `machine/NAME/ID`, and those that the nodes keep for themselves. */
+  /** The key with its namespace prefix: `kv/KEY`, `machine/NAME/ID`, or an internal prefix. */
   readonly key: string;
   readonly value: Uint8Array;
   readonly version: number;
+  /** For a key, the ID of its lease. For a state machine instance, the metadata stored with its state. */
   readonly tag?: string | undefined;
 }
 
-/** All that a cluster holds, as of one instant. */
+/** A consistent snapshot of all data in a cluster. */
 export interface Backup {
   readonly clusterId: string;
-  /** All that was acknowledged by then is in. */
+  /** The snapshot time. The backup contains every write acknowledged before it. */
   readonly takenAt: Date;
   readonly epoch: number;
-  /** The members that it is read from. */
+  /** The members that the snapshot is read from. */
   readonly members: readonly string[];
-  /** How many registers there are, about. */
+  /** The estimated number of registers. */
   readonly registers: number;
-  /** In the order of their keys, each once. It is whole if this ends without an error. Leave it, and the cluster lets go of it. */
+  /**
+   * Batches of entries in key order, with each key once. The backup is complete if the iteration ends without an error.
+   * Ending the iteration early releases the snapshot.
+   */
   readonly entries: AsyncIterableIterator<readonly BackupEntry[]>;
 }
 
-/** Gives an instance of a machine the state of a backup, with its alarms, whatever its transitions allow. */
+/** Restores the state and alarms of an instance from a backup entry, bypassing its transitions. */
 export async function putState(
   runner: Runner,
   { key, value, tag }: Pick<BackupEntry, "key" | "value" | "tag">,
@@ -45,7 +49,7 @@ export async function putState(
   requireOptions(options, "expected");
   if (expected !== undefined) requireExpected(expected);
   const [room, machine = "", ...id] = key.split("/");
-  if (room !== "machine") throw invalid(`${key} is not the state of a machine`);
+  if (room !== "machine") throw invalid(`entry.key must start with "machine/", got ${JSON.stringify(key)}`);
   const wanted = expected?.revision === undefined ? { absent: {} } : { revision: expected.revision };
   const state = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
   const request = { machine, id: id.join("/"), state, ...(tag === undefined ? {} : { tag }) };
@@ -59,12 +63,15 @@ export async function putState(
 
 const { path, requestSerialize, responseDeserialize } = services.Maintenance.Backup;
 
-/** Parts that wait for whoever reads them; the node sends no more meanwhile. */
+/** The number of unread parts at which the client pauses the stream. */
 const waitingMax = 4;
-/** A cut takes seconds where a member is down; whoever says nothing for so long is gone. */
+/** The idle timeout of the stream. Taking the snapshot can take seconds when a member is down. */
 const silenceMs = 90_000;
 
-/** Asks for a backup. `timeoutMs` is how long it may take to find a node for it; `signal` ends it until all of it was read. */
+/**
+ * Starts a backup. `timeoutMs` limits only the time to find a node. `signal` can cancel the backup until it has been
+ * read completely.
+ */
 export async function backup(runner: Runner, options: CallOptions = {}): Promise<Backup> {
   requireOptions(options);
   let opened: Stream | undefined;
@@ -94,7 +101,7 @@ export async function backup(runner: Runner, options: CallOptions = {}): Promise
   const { takenAtMs, epoch, members, registers } = await begin();
   const entries = entriesOf(stream, fail);
   const end = entries.return.bind(entries);
-  // A generator that was asked for nothing yet, or that waits, does not hear of its end.
+  // A generator that has not started, or is awaiting a part, does not run its `finally` block on return().
   entries.return = async (value) => {
     stream.leave();
     return await end(value);
@@ -133,7 +140,7 @@ type Next = BackupPartReceived | SessionFailure;
 /** The client's end of one `Maintenance.Backup`. */
 class Stream {
   readonly endpoint: Endpoint;
-  /** Of the first part. */
+  /** The header of the first part. */
   header: SessionHeader | null = null;
   private call: Call | undefined;
   private readonly waiting: Next[] = [];
@@ -145,7 +152,7 @@ class Stream {
     this.endpoint = endpoint;
   }
 
-  /** Answered with the stream as soon as the node has said a first word on it. */
+  /** Resolves with the stream when its first message arrives. */
   static open(this: void, endpoint: Endpoint, limitMs: number, signal: AbortSignal): Promise<Answer<Stream>> {
     return new Promise((resolve) => {
       const stream = new Stream(endpoint);
@@ -169,7 +176,7 @@ class Stream {
         },
         ended: (how) => {
           const error =
-            how.kind === "error" ? how : failure(status.UNAVAILABLE, "the backup ended before its last part");
+            how.kind === "error" ? how : failure(status.UNAVAILABLE, "the backup stream ended before it was complete");
           if (isOpen) stream.take(error);
           else settle(how.kind === "unsent" ? how : { kind: "refused", error });
         },
@@ -180,19 +187,19 @@ class Stream {
     });
   }
 
-  /** Ends by this signal from now on. */
+  /** Cancels the stream when this signal is aborted. */
   heed(signal: AbortSignal | undefined): void {
     this.signal = signal;
     if (signal?.aborted === true) this.stop();
     else if (signal !== undefined) onAbort(signal, this.stop);
   }
 
-  /** Rejects once the signal has ended it. */
+  /** Rejects if the signal has cancelled the stream. */
   async next(): Promise<Next> {
     if (this.waiting.length === 0 && this.stopped === undefined) {
       await new Promise<void>((resolve) => {
         const timer = setTimeout(() => {
-          this.waiting.push(failure(status.UNAVAILABLE, `the node said nothing for ${silenceMs / 1_000} s`));
+          this.waiting.push(failure(status.UNAVAILABLE, `the node sent no backup data for ${silenceMs / 1_000} s`));
           this.leave();
           resolve();
         }, silenceMs);
@@ -214,7 +221,7 @@ class Stream {
   }
 
   private readonly stop = (): void => {
-    this.stopped = new QuorateError("the backup was ended by its signal", {
+    this.stopped = new QuorateError("the backup was cancelled by its AbortSignal", {
       reason: "CANCELLED",
       outcome: "not-applied",
       retryable: false,

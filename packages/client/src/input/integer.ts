@@ -1,6 +1,6 @@
 import { safeInteger } from "@quorate/protos/calls";
 
-/** A received count. Beyond 2^53 - 1, which no count reaches, it is Infinity rather than a rounded neighbour. */
+/** Converts a received uint64. Returns Infinity above 2^53 - 1 instead of rounding; no real count gets that large. */
 export function integer(received: string): number {
   return safeInteger(received) ?? Number.POSITIVE_INFINITY;
 }

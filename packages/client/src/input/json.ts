@@ -3,7 +3,10 @@ import { QuorateError } from "../error.ts";
 import { status } from "../status.ts";
 import { invalid, requireSize } from "./validate.ts";
 
-/** The JSON text of a transition's input, empty for none. What JSON would drop or change silently is refused. */
+/**
+ * Encodes a transition's input as JSON, or as an empty string if it is undefined. Rejects values that JSON would
+ * silently drop or change.
+ */
 export function encodeInput(input: unknown): string {
   if (input === undefined) return "";
   let text: string;
@@ -11,18 +14,21 @@ export function encodeInput(input: unknown): string {
     text = JSON.stringify(input, refuseLoss) ?? "";
   } catch (cause) {
     if (cause instanceof QuorateError) throw cause;
-    throw invalid(`the input is not JSON: ${cause instanceof Error ? cause.message : String(cause)}`);
+    throw invalid(`input must be JSON-serializable: ${cause instanceof Error ? cause.message : String(cause)}`);
   }
-  requireSize("the input", Buffer.byteLength(text));
+  requireSize("input", Buffer.byteLength(text));
   return text;
 }
 
-/** The value in a node's JSON text. The node answered, so a broken text leaves the outcome of a write `applied`. */
+/**
+ * Parses JSON from a node's response. The operation has succeeded, so a write is `applied` even if the JSON is
+ * malformed.
+ */
 export function decodeJson(text: string, outcome: "applied" | "not-applied"): unknown {
   try {
     return JSON.parse(text);
   } catch (cause) {
-    throw new QuorateError(`the node answered what is not JSON: ${cutText(text, 100)}`, {
+    throw new QuorateError(`the node returned invalid JSON: ${cutText(text, 100)}`, {
       reason: "INTERNAL",
       outcome,
       retryable: false,
@@ -32,37 +38,37 @@ export function decodeJson(text: string, outcome: "applied" | "not-applied"): un
   }
 }
 
-/** What is asked about every value before it is written. `this` has it as it was before its `toJSON`, if it has one. */
+/** The replacer for JSON.stringify. `this[key]` is the value before any `toJSON` call. */
 function refuseLoss(this: unknown, key: string, value: unknown): unknown {
   const given = (this as Readonly<Record<string, unknown>>)[key];
-  // An optional property that is not there; in an array it would become null.
+  // An undefined property is simply omitted, but an undefined array element would become null.
   if (given === undefined && !Array.isArray(this)) return value;
   if (!isLost(given, value)) return value;
   const what = typeof given === "number" ? String(given) : nameOf(given);
   const advice = what === "Promise" ? "; an await may be missing" : "";
-  throw invalid(`the input is not JSON: ${what}${key === "" ? "" : ` at "${key}"`}${advice}`);
+  throw invalid(`input must be JSON-serializable, got ${what}${key === "" ? "" : ` at "${key}"`}${advice}`);
 }
 
 function isLost(given: unknown, value: unknown): boolean {
   if (typeof value === "number") return !Number.isFinite(value);
   if (typeof value === "string" || typeof value === "boolean") return false;
-  // An invalid Date says null of itself.
+  // An invalid Date serializes as null.
   if (value === null) return given !== null;
   if (typeof value !== "object") return true;
-  // A Buffer, too, although it has a form of its own in JSON, which nothing turns back.
+  // This includes Buffer, whose JSON form is never converted back.
   if (ArrayBuffer.isView(given)) return true;
   return given === value && !Array.isArray(value) && !isPlain(value) && hidesContent(value);
 }
 
-/** Objects of another realm count as plain too, so their prototype is judged by its shape. */
+/** Checks the shape of the prototype chain, so that plain objects from another realm also count. */
 function isPlain(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-/** Whether JSON sees nothing, or not what matters, of an instance: of a Promise, a Map, an Error, a class with private fields. */
+/** Whether JSON would lose the content of an instance, such as a Promise, Map, Error or class with private fields. */
 function hidesContent(value: object): boolean {
-  // JSON unwraps a boxed number, text or boolean.
+  // JSON unwraps boxed numbers, strings and booleans.
   if (typeof value.valueOf() !== "object") return false;
   const kind = Object.prototype.toString.call(value);
   return Object.keys(value).length === 0 || /^\[object (Error|Map|Set)\]$/.test(kind) || value instanceof Error;

@@ -30,9 +30,9 @@ it("looks once for all who would see the same, and again for who shows or believ
   came[0]?.end("HTTP/1.1 400 Bad Request\r\n\r\n");
   came[1]?.end();
   const [first, second] = await Promise.all(seen);
-  expect(first).toContain("speaks no TLS");
+  expect(first).toContain("use http://");
   expect(second).toBe(first);
-  expect(await seenByOther).toContain("ended the connection in its handshake");
+  expect(await seenByOther).toContain("TLS handshake");
 });
 
 it("looks once for everybody where no TLS is spoken", async () => {
@@ -41,7 +41,7 @@ it("looks once for everybody where no TLS is spoken", async () => {
   );
   await expect.poll(() => came.length, { interval: 1 }).toBe(1);
   came[0]?.end("HTTP/1.1 200 OK\r\n\r\n");
-  const why = expect.stringContaining("speaks HTTP/1.1 and no gRPC");
+  const why = expect.stringContaining("HTTP/1.1, not gRPC");
   expect(await Promise.all(seen)).toEqual([why, why]);
   expect(came).toHaveLength(1);
 });

@@ -3,17 +3,20 @@ import type { Encryption } from "../tls/renewal.ts";
 import { secure } from "../tls/secure.ts";
 import { placeOf } from "./url.ts";
 
-/** How long one look may take. */
+/** The timeout of one probe. */
 const lookMs = 1_000;
-/** One look at a time at each URL, however many operations wait for it: of every client its own where TLS is spoken. */
+/**
+ * The probes in flight by URL, shared by concurrent operations. TLS probes depend on the credentials, so they are per
+ * client.
+ */
 const looks = new WeakMap<object, Map<string, Promise<string>>>();
-/** Whoever speaks no TLS sees what all others see. */
+/** The key for plaintext probes, which all clients share. */
 const anybody = {};
 
 /**
- * Why some of these URLs can never be reached, where that can be told: a port that speaks HTTP/1.1, as a node's REST
- * address does, a host that does not exist, TLS at one end alone, a certificate that one end does not accept. Empty for
- * nodes that are just not there. Never rejects.
+ * Diagnoses misconfigured URLs: an HTTP/1.1 port such as a node's REST address, an unknown host, TLS at only one end,
+ * or a rejected certificate. Resolves with text to append to an error message, which is empty for nodes that are merely
+ * down. Never rejects.
  */
 export async function mistakenUrls(urls: readonly string[], encryption: Encryption): Promise<string> {
   return (await Promise.all(urls.map((url) => lookOnce(url, encryption)))).join("");
@@ -49,7 +52,7 @@ function look(url: string): Promise<string | undefined> {
     socket.on("data", (bytes) => {
       const answer = bytes.toString("latin1");
       if (!answer.startsWith("HTTP/1.")) return settle();
-      // What is a plain question at a port for TLS is told so by most servers, and by nodes.
+      // Nodes and most servers answer a plaintext request on a TLS port with a 400 that mentions HTTPS.
       settle(/^HTTP\/1.. 400 .*https/is.test(answer) ? isSecure : noGrpc);
     });
     socket.on("error", ({ code }: NodeJS.ErrnoException) => settle(code === "ENOTFOUND" ? noHost : undefined));
@@ -57,7 +60,7 @@ function look(url: string): Promise<string | undefined> {
   });
 }
 
-/** Failures of the network, not of one of the ends. */
+/** Error codes that mean that the node is down or unreachable, not misconfigured. */
 const absent: ReadonlySet<unknown> = new Set(["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH", "ETIMEDOUT"]);
 
 async function lookSecurely(url: string, encryption: Encryption): Promise<string | undefined> {
@@ -76,6 +79,6 @@ async function lookSecurely(url: string, encryption: Encryption): Promise<string
   }
 }
 
-const noHost = "names a host that does not exist";
-const noGrpc = "speaks HTTP/1.1 and no gRPC: take the node's --listen-url, not its --listen-http-url";
-const isSecure = "speaks TLS: write https:// instead of http://";
+const noHost = "has a host name that does not resolve";
+const noGrpc = "serves HTTP/1.1, not gRPC: use the node's --listen-url, not its --listen-http-url";
+const isSecure = "requires TLS: use https:// instead of http://";

@@ -20,7 +20,7 @@ describe("an option that a call does not have is rejected by name, and nothing i
     ["the expected content", "ttlMs", (client) => client.compareAndSet("k", untyped({ absent: true, ttlMs: 1 }), "v")],
     [
       "list with two objects",
-      "one object",
+      "single options object",
       (client) => withExtra(client.list.bind(client), { prefix: "a" }, { limit: 1 }),
     ],
     ["watch", "key", (client) => client.watch(untyped({ machine: "m", key: "k" })).next()],
@@ -66,8 +66,8 @@ describe("an option that a call does not have is rejected by name, and nothing i
   });
 
   it.each([
-    [{ timeout: 5 }, "there is no option timeout"],
-    [{ tls: { caFile: "ca.pem" } }, "tls: there is no option caFile"],
+    [{ timeout: 5 }, "unknown option timeout"],
+    [{ tls: { caFile: "ca.pem" } }, "tls: unknown option caFile"],
   ])("connect: %j", (options, message) => {
     expect(() => connect(untyped({ endpoints: ["127.0.0.1:1"], ...options }))).toThrow(message);
   });

@@ -31,16 +31,16 @@ describe("parseMembers", () => {
 
 describe("connect", () => {
   it.each([
-    [undefined, /at least one endpoint/],
-    [{ endpoints: [] }, /at least one endpoint/],
-    [{ endpoints: "http://h:1" }, /at least one endpoint/],
-    [{ endpoints: ["h"] }, /not "h"/],
-    [{ endpoints: ["h:1"], timeoutMs: 0 }, /timeoutMs is a number of milliseconds/],
+    [undefined, /endpoints must be a non-empty array/],
+    [{ endpoints: [] }, /endpoints must be a non-empty array/],
+    [{ endpoints: "http://h:1" }, /endpoints must be a non-empty array/],
+    [{ endpoints: ["h"] }, /got "h"/],
+    [{ endpoints: ["h:1"], timeoutMs: 0 }, /timeoutMs .*got 0/],
     [{ endpoints: ["h:1"], clusterId: "" }, /clusterId/],
-    [{ endpoints: ["h:1"], tls: true }, /^tls is an object such as/],
-    [{ endpoints: ["h:1"], tls: null }, /^tls is an object such as/],
-    [{ endpoints: ["h:1"], tls: ["ca.pem"] }, /^tls is an object such as/],
-    [{ endpoints: ["h:1"], token: null }, /^token is a text/],
+    [{ endpoints: ["h:1"], tls: true }, /^tls must be an object/],
+    [{ endpoints: ["h:1"], tls: null }, /^tls must be an object/],
+    [{ endpoints: ["h:1"], tls: ["ca.pem"] }, /^tls must be an object/],
+    [{ endpoints: ["h:1"], token: null }, /^token must be/],
   ])("refuses %j with a TypeError", (options, message) => {
     expect(() => connect(options as never)).toThrow(TypeError);
     expect(() => connect(options as never)).toThrow(message);

@@ -2,7 +2,10 @@ import { endpointsMax } from "../limits.ts";
 
 const form = /^(?:(https?):\/\/)?(\[[0-9a-f:.]+\]|[a-z0-9._-]+):(\d{1,5})\/?$/i;
 
-/** `http://host:port` or `https://host:port`, lower case, or the first for `host:port`; undefined for anything else. */
+/**
+ * Normalizes an endpoint to a lowercase `http://host:port` or `https://host:port`. The scheme defaults to http. Returns
+ * undefined if the text is invalid.
+ */
 export function parseEndpoint(text: string): string | undefined {
   const match = form.exec(text);
   const [scheme = "http", host, port] = [match?.[1], match?.[2], Number(match?.[3])];
@@ -10,24 +13,24 @@ export function parseEndpoint(text: string): string | undefined {
   return `${scheme.toLowerCase()}://${host.toLowerCase()}:${port}`;
 }
 
-/** What a URL of that form names; an IPv6 address has no brackets here. */
+/** Returns the host and port of an endpoint URL, without the brackets of an IPv6 address. */
 export function placeOf(url: string): { readonly host: string; readonly port: number } {
   const [, , host = "", port] = form.exec(url) ?? [];
   return { host: host.replace(/^\[(.*)\]$/, "$1"), port: Number(port) };
 }
 
-/** The same for what a caller passes; anything else is a TypeError that says what is expected. */
+/** Like {@link parseEndpoint}, but throws a TypeError for an invalid endpoint. */
 export function requireEndpoint(text: unknown): string {
   const url = typeof text === "string" ? parseEndpoint(text) : undefined;
   if (url === undefined) {
     throw new TypeError(
-      `an endpoint is "https://host:port", "http://host:port" or "host:port", not ${JSON.stringify(text) ?? typeof text}`,
+      `endpoint must be "https://host:port", "http://host:port" or "host:port", got ${JSON.stringify(text) ?? typeof text}`,
     );
   }
   return url;
 }
 
-/** The URLs in an error's `members`, such as "n1=http://host:port,n2=http://host:port"; what is not one is ignored. */
+/** Parses the `members` metadata of an error, such as "n1=http://host:port,n2=http://host:port". Skips invalid URLs. */
 export function parseMembers(text: string): readonly string[] {
   const urls = text.split(",", endpointsMax).map((entry) => parseEndpoint(entry.slice(entry.indexOf("=") + 1).trim()));
   return urls.filter((url) => url !== undefined);

@@ -2,55 +2,55 @@ import { QuorateError } from "../error.ts";
 import { keyBytesMax, timeoutMsMax, valueBytesMax } from "../limits.ts";
 import { status } from "../status.ts";
 
-/** A text of 1 to 1024 bytes of UTF-8: a key, a name, an id. `what` names it in the message. */
+/** Validates a key, name or ID: a string of 1 to 1024 bytes of UTF-8. `what` names the argument in the error. */
 export function requireText(what: string, text: unknown): string {
-  if (typeof text !== "string") throw invalid(`${what} is a string, not ${typeName(text)}`);
-  if (text === "") throw invalid(`${what} is empty`);
-  if (!text.isWellFormed()) throw invalid(`${what} holds half a surrogate pair, which UTF-8 cannot express`);
+  if (typeof text !== "string") throw invalid(`${what} must be a string, got ${typeName(text)}`);
+  if (text === "") throw invalid(`${what} must not be empty`);
+  if (!text.isWellFormed()) throw invalid(`${what} must be valid Unicode, got a string with a lone surrogate`);
   const bytes = Buffer.byteLength(text);
-  if (bytes > keyBytesMax) throw invalid(`${what} has ${bytes} bytes of UTF-8; at most ${keyBytesMax} are allowed`);
+  if (bytes > keyBytesMax) throw invalid(`${what} must be at most ${keyBytesMax} bytes of UTF-8, got ${bytes}`);
   return text;
 }
 
-/** A value's bytes, copied, so that the caller may change its own meanwhile. */
+/** Validates a value and copies it, so that the caller can reuse its buffer immediately. */
 export function requireValue(value: unknown): Buffer {
   if (typeof value === "string" && !value.isWellFormed()) {
-    throw invalid("the value holds half a surrogate pair, which UTF-8 cannot express; pass bytes instead");
+    throw invalid("value must be valid Unicode, got a string with a lone surrogate; pass a Uint8Array instead");
   }
   if (typeof value !== "string" && !(value instanceof Uint8Array)) {
-    throw invalid(`a value is a string or a Uint8Array, not ${typeName(value)}`);
+    throw invalid(`value must be a string or a Uint8Array, got ${typeName(value)}`);
   }
-  requireSize("the value", typeof value === "string" ? Buffer.byteLength(value) : value.length);
+  requireSize("value", typeof value === "string" ? Buffer.byteLength(value) : value.length);
   return Buffer.from(value);
 }
 
-/** Refuses what no node can be configured to take. */
+/** Rejects a value above the highest size limit that a node can be configured with. */
 export function requireSize(what: string, bytes: number): void {
   if (bytes <= valueBytesMax) return;
-  throw new QuorateError(`${what} has ${bytes} bytes; at most ${valueBytesMax} are allowed`, {
+  throw new QuorateError(`${what} must be at most ${valueBytesMax} bytes, got ${bytes}`, {
     ...refused,
     reason: "VALUE_TOO_LARGE",
     metadata: { limit: String(valueBytesMax), actual: String(bytes) },
   });
 }
 
-/** What a time limit is, for messages. */
-export const timeoutForm: string = `timeoutMs is a number of milliseconds from 1 to ${timeoutMsMax}`;
+/** The requirement on `timeoutMs`, for error messages. */
+export const timeoutForm: string = `timeoutMs must be a number between 1 and ${timeoutMsMax}`;
 
 export function isTimeout(timeoutMs: unknown): timeoutMs is number {
   return typeof timeoutMs === "number" && timeoutMs >= 1 && timeoutMs <= timeoutMsMax;
 }
 
-/** A time limit in milliseconds. */
+/** Validates a timeout in milliseconds. */
 export function requireTimeout(timeoutMs: unknown): number {
   if (isTimeout(timeoutMs)) return timeoutMs;
-  throw invalid(`${timeoutForm}, not ${String(timeoutMs)}`);
+  throw invalid(`${timeoutForm}, got ${describeValue(timeoutMs)}`);
 }
 
-/** A signal, if there is one. */
+/** Validates an optional AbortSignal. */
 export function requireSignal(signal: unknown): AbortSignal | undefined {
   if (signal === undefined || signal instanceof AbortSignal) return signal;
-  throw invalid(`signal is an AbortSignal, not ${typeName(signal)}`);
+  throw invalid(`signal must be an AbortSignal, got ${typeName(signal)}`);
 }
 
 /**
@@ -67,7 +67,9 @@ export function requireOnly(options: unknown, names: readonly string[]): void {
   if (problem !== undefined) throw invalid(problem);
 }
 
-/** Why `options` is not an object with only these names, if it is not. An option set to undefined counts as absent. */
+/**
+ * Returns an error message unless `options` is an object with only these properties. Undefined properties are ignored.
+ */
 export function optionsProblem(options: unknown, names: readonly string[]): string | undefined {
   // A signal or a promise passed in place of the options has no enumerable names, and would pass for an empty object.
   if (Object.prototype.toString.call(options) !== "[object Object]") {
@@ -75,7 +77,7 @@ export function optionsProblem(options: unknown, names: readonly string[]): stri
   }
   for (const name in options as object) {
     if (names.includes(name) || (options as Readonly<Record<string, unknown>>)[name] === undefined) continue;
-    return `there is no option ${name} here${names.length === 0 ? "" : `, only ${names.join(", ")}`}`;
+    return `unknown option ${name}; ${names.length === 0 ? "this call takes no options" : `valid options are ${names.join(", ")}`}`;
   }
   return undefined;
 }
@@ -87,13 +89,13 @@ export function requireFlags(flags: Readonly<Record<string, unknown>>): void {
   }
 }
 
-/** An epoch, if there is one. */
+/** Validates the optional `expectedEpoch`. */
 export function requireEpoch(epoch: unknown): number | undefined {
   if (epoch === undefined || (typeof epoch === "number" && Number.isSafeInteger(epoch) && epoch >= 0)) return epoch;
-  throw invalid(`expectedEpoch is a whole number, not ${typeof epoch === "number" ? epoch : typeName(epoch)}`);
+  throw invalid(`expectedEpoch must be a non-negative integer, got ${describeValue(epoch)}`);
 }
 
-/** Refuses an argument before anything is sent. */
+/** Creates the INVALID_ARGUMENT error for an argument that is rejected before anything is sent. */
 export function invalid(message: string): QuorateError {
   return new QuorateError(message, refused);
 }
@@ -105,6 +107,14 @@ const refused = {
   code: status.INVALID_ARGUMENT,
 } as const;
 
-function typeName(value: unknown): string {
+/** Describes a received value for an error message. Do not use it for secrets. */
+export function describeValue(value: unknown): string {
+  if (typeof value === "number" || typeof value === "boolean") return String(value);
+  if (typeof value === "string" && value.length <= 64) return JSON.stringify(value);
+  return Array.isArray(value) && value.length === 0 ? "an empty array" : typeName(value);
+}
+
+/** Names the type of a received value for an error message. */
+export function typeName(value: unknown): string {
   return value === null ? "null" : typeof value === "object" ? (value.constructor?.name ?? "object") : typeof value;
 }

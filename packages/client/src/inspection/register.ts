@@ -7,56 +7,68 @@ import type { PendingAlarm } from "../machines.ts";
 import type { Nodes } from "../nodes.ts";
 import type { CallOptions } from "../operations/runner.ts";
 
-/** What to look at: a key, or an instance of a machine. */
+/** The target of `inspect`: a key or a state machine instance. */
 export type Inspectable = { readonly key: string } | { readonly machine: string; readonly id: string };
 
+/** Options for `inspect`. */
 export interface InspectOptions extends CallOptions {
-  /** Whether to answer with the value, too. */
+  /** Includes the value in the result. */
   readonly withValue?: boolean | undefined;
 }
 
-/** What the store of one node holds of a register; the cluster need not have chosen it. Ballots are printed. */
+/**
+ * One node's local copy of a register, which can differ from the committed value. Ballots are formatted as
+ * `EPOCH.COUNTER.PROCESS`.
+ */
 export interface StoredRegister {
-  /** `promise` where nothing was accepted. */
+  /** `deleted` is a tombstone. `promise` means that no value has been accepted. */
   readonly kind: "value" | "deleted" | "promise";
+  /** The highest promised ballot. */
   readonly promised: string;
+  /** The ballot of the accepted value, if any. */
   readonly accepted: string | undefined;
-  /** The size of what was accepted, with all that is kept beside the value. */
+  /** The size of the accepted value, including its metadata. */
   readonly bytes: number;
   readonly revision: string | undefined;
   readonly version: number | undefined;
-  /** Only if it was asked for. */
+  /** The value, if `withValue` was set. */
   readonly value: Uint8Array | undefined;
-  /** The lease that the key was written with. */
+  /** The ID of the lease that the key is attached to. */
   readonly lease: string | undefined;
-  /** The transaction that holds it now, and the register that decides about that one. */
+  /** The transaction that has locked the register, and its primary key (`home`), which records whether it committed. */
   readonly hold: { readonly transaction: string; readonly home: string } | undefined;
-  /** A decided transaction that may have to finish these registers yet. */
+  /**
+   * The transaction commit record stored in this register, with the registers that the transaction may not have updated
+   * yet.
+   */
   readonly note: { readonly transaction: string; readonly registers: readonly string[] } | undefined;
   readonly alarms: readonly Omit<PendingAlarm, "input">[];
-  /** How far the collection of a deleted key is. */
+  /** The garbage collection state of a tombstone: `unseen`, `waiting` or `trying`. */
   readonly collection: string | undefined;
 }
 
-/** A look into the store of one node, and whom that node knows to vote. */
+/** The result of `inspect`: one node's copy of a register, and its view of the cluster configuration. */
 export interface Inspected {
   readonly clusterId: string;
   /** The node's name. */
   readonly member: string;
   readonly epoch: number;
   readonly storeId: string;
-  /** blank, forming, joining, member or retired; only members vote. */
+  /**
+   * The node's lifecycle stage: `blank`, `forming`, `joining`, `member` or `retired`. A node votes only in stage
+   * `member`.
+   */
   readonly stage: string;
-  /** The last part of all ballots that the node draws. */
+  /** The ID of the node's process, which is the last component of every ballot that it creates. */
   readonly process: string;
   readonly joint: boolean;
   readonly members: readonly Member[];
   readonly joining: readonly Member[];
-  /** Undefined where the store holds nothing. */
+  /** Undefined if the store has no record of the key or instance. */
   readonly register: StoredRegister | undefined;
 }
 
-/** Asks one node what its own store holds. */
+/** Reads a register from one node's local store. */
 export async function inspect(
   nodes: Nodes,
   endpoint: string,
@@ -68,10 +80,10 @@ export async function inspect(
   const { withValue = false, ...options } = given;
   const named =
     "key" in subject
-      ? { key: requireText("the key", subject.key) }
+      ? { key: requireText("key", subject.key) }
       : {
-          machine: requireText("the machine's name", subject.machine),
-          id: requireText("the machine's id", subject.id),
+          machine: requireText("machine name", subject.machine),
+          id: requireText("instance id", subject.id),
         };
   const request = { ...named, withValue };
   const answer = await nodes.ask("inspect", endpoint, services.Maintenance.Inspect, request, options);

@@ -5,47 +5,57 @@ import { integer } from "../input/integer.ts";
 import type { Nodes } from "../nodes.ts";
 import type { CallOptions } from "../operations/runner.ts";
 
-/** What the machine gives to a node. */
+/** The resources that the host provides to a node. */
 export interface HostFacts {
   /** The data directory. */
   readonly directory: string;
-  /** How long a small write takes to be durable there, usually and at worst; undefined where nothing can be written. */
+  /**
+   * The typical latency of a small synced write to the data directory, in microseconds. Undefined if the write failed.
+   */
   readonly syncUs: number | undefined;
+  /** The highest latency measured for that write, in microseconds. Undefined if the write failed. */
   readonly syncUsMax: number | undefined;
-  /** Why it cannot; empty if it can. */
+  /** The reason why the test write failed. Empty if it succeeded. */
   readonly problem: string;
+  /** The free space on the data directory's file system. */
   readonly freeBytes: number;
-  /** Files that the process has open; 0 where the system does not say. */
+  /** The number of open file descriptors. 0 if the operating system does not report it. */
   readonly filesOpen: number;
-  /** How many it may have; 0 for any number. */
+  /** The limit on open file descriptors. 0 if there is no known limit. */
   readonly filesMax: number;
-  /** Memory of its own, what it may have, and the least that it needs. */
+  /** The private memory that the process uses, in bytes. */
   readonly memoryBytes: number;
+  /** The memory available to the process, in bytes. */
   readonly memoryBytesMax: number;
+  /** The minimum memory that the node requires, in bytes. */
   readonly memoryBytesNeeded: number;
 }
 
-/** A certificate that a node shows to clients or to other nodes. */
+/** A certificate that a node presents to clients or peers. */
 export interface CertificateFacts {
-  /** Whose it is, and its file. */
+  /** The certificate's purpose and file name. */
   readonly name: string;
-  /** When it begins and ceases to count, in milliseconds since 1970. */
+  /** The start of the validity period, in milliseconds since the Unix epoch. */
   readonly fromMs: number;
+  /** The end of the validity period, in milliseconds since the Unix epoch. */
   readonly untilMs: number;
-  /** The host by which others call the node, if the certificate does not name it; else empty. */
+  /** The node's advertised host name if the certificate does not cover it, otherwise empty. */
   readonly unnamed: string;
 }
 
 /** A problem with the security settings of a node, as `quorate doctor` prints it. */
 export interface SecurityFinding {
-  /** Whether something must be done; otherwise it is a warning. */
+  /** True if action is required, false for a warning. */
   readonly urgent: boolean;
+  /** The name of the check. */
   readonly check: string;
+  /** A description of the problem. */
   readonly found: string;
+  /** The recommended action. */
   readonly todo: string;
 }
 
-/** What a node finds around itself. */
+/** The result of `examine`: diagnostics on one node's disk, resource limits and peers. */
 export interface Examined {
   readonly clusterId: string;
   /** The node's name. */
@@ -58,23 +68,25 @@ export interface Examined {
   readonly joining: readonly Member[];
   /** The version of Node.js. */
   readonly nodeVersion: string;
-  /** The node's time of day when it answered, in milliseconds since 1970, and how long it took to. */
+  /** The node's wall-clock time when it responded, in milliseconds since the Unix epoch. */
   readonly wallMs: number;
+  /** How long the node took to handle the request. */
   readonly tookMs: number;
   readonly host: HostFacts | undefined;
-  /** ample, low, or none: how much data the store still takes. */
+  /** The disk space available to the store: `ample`, `low` or `none`. */
   readonly room: string;
-  /** Where other members are to be reached, and this node does not reach them. */
+  /** The peer URLs of members that the node cannot reach. */
   readonly unreached: readonly string[];
   readonly certificates: readonly CertificateFacts[];
-  /** What the node finds wrong with its authentication and its CAs. Releases up to 0.2.0 report nothing. */
+  /** Problems that the node found in its authentication and CA configuration. Releases up to 0.2.0 report none. */
   readonly security?: readonly SecurityFinding[];
-  /** In PEM: the chain that it presents to other nodes, and the CAs that it trusts for theirs. Empty without a peer CA. */
+  /** The PEM certificate chain that the node presents to peers. Empty if no peer CA is configured. */
   readonly peerChain?: string;
+  /** The PEM CA certificates that the node trusts for peers. Empty if no peer CA is configured. */
   readonly peerAuthorities?: string;
 }
 
-/** Asks one node what it finds of its disk, its limits and its peers. */
+/** Requests diagnostics from one node. */
 export async function examine(nodes: Nodes, endpoint: string, options: CallOptions = {}): Promise<Examined> {
   const answer = await nodes.ask("examine", endpoint, services.Maintenance.Examine, {}, options);
   const { header, host, wallMs, tookMs, certificates, ...rest } = answer;

@@ -2,24 +2,34 @@ import { invalid, requireOptions } from "../input/validate.ts";
 import { type Holder, type Lock, type LockOptions, type Locks, holderOf, holders } from "./lock.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 
-/** Who leads, as long as it lives. An election is the lock of the same name. */
+/** A leader election. It is implemented as the lock with the same name: the holder is the leader. */
 export interface Election {
   readonly name: string;
-  /** Waits until this process leads, through any outage, unless `signal` or `timeoutMs` ends the wait. Observers see the proposal. */
+  /**
+   * Waits until this process is the leader. Keeps waiting through cluster outages, unless `signal` or `timeoutMs` ends
+   * the wait. Observers see `proposal` as the leader's value.
+   */
   campaign(proposal: string, options?: Omit<LockOptions, "value">): Promise<Leadership>;
-  /** Who leads; undefined if nobody does. */
+  /** Returns the current leader, or undefined if there is none. */
   leader(options?: CallOptions): Promise<Leader | undefined>;
-  /** Tells who leads, and then each other leader, for `for await`; undefined while there is none. */
+  /** Yields the current leader and then each change of leader. Yields undefined when there is no leader. */
   observe(options?: Pick<CallOptions, "signal">): AsyncIterableIterator<Leader | undefined>;
 }
 
-/** See {@link Lock}: the fence is the number to send along with whatever only the leader may do. */
+/**
+ * This process's term as leader. Send the fencing token `fence` with every request that only the leader may make; see
+ * {@link Lock}.
+ */
 export interface Leadership extends Pick<Lock, "fence" | "signal">, AsyncDisposable {
+  /** Gives up leadership, so that the next candidate becomes the leader. */
   resign(): Promise<void>;
 }
 
+/** The current leader of an election. */
 export interface Leader {
+  /** The leader's fencing token. */
   readonly fence: number;
+  /** The value that the leader passed to `campaign`. */
   readonly proposal: string;
 }
 

@@ -36,7 +36,7 @@ describe("R24: a holder counts on its lease", () => {
     expect(lease.signal.aborted).toBe(false);
     expect(calls.length).toBeGreaterThan(15);
     await lease.end();
-    expect([lease.signal.aborted, calls.at(-1)]).toEqual([true, "end of a lease"]);
+    expect([lease.signal.aborted, calls.at(-1)]).toEqual([true, "lease revocation"]);
   });
 
   it("for seven eighths of its time, from the sending of the last renewal that was answered", async () => {

@@ -1,40 +1,41 @@
 import { services } from "@quorate/protos/calls";
 import { QuorateError } from "../error.ts";
 import { integer } from "../input/integer.ts";
-import { invalid, requireOptions } from "../input/validate.ts";
+import { describeValue, invalid, requireOptions } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 import { now } from "../wait.ts";
 
-/** A lease that this process renews by itself, until it is ended or lost. */
+/** A lease that the client renews automatically until it is ended or lost. */
 export interface Lease extends AsyncDisposable {
   readonly id: string;
   readonly ttlMs: number;
   /**
-   * Aborted as soon as the lease cannot be counted on any more, which is before anybody else may take what belongs to it. A
-   * process that was frozen learns of it when it goes on: whatever must never be done twice needs a lock's number, too.
+   * Aborted as soon as the lease may expire, which is before the cluster deletes its keys or releases its locks. A
+   * paused process notices this only when it resumes, so mutual exclusion also requires a lock's fencing token.
    */
   readonly signal: AbortSignal;
-  /** Ends it, and deletes at once what was written with it. */
+  /** Revokes the lease, which immediately deletes the keys attached to it. */
   end(): Promise<void>;
 }
 
+/** Options for creating a lease. */
 export interface LeaseOptions extends CallOptions {
-  /** How long it outlives the last renewal; 1 s to a day, 10 s unless given. */
+  /** The lease's TTL in milliseconds, between 1 second and 24 hours. Default: 10 seconds. */
   readonly ttlMs?: number | undefined;
 }
 
 export const ttlMsDefault = 10_000;
 
-/** The holder counts on a lease for this part of its time (R24). */
+/** The fraction of the TTL for which the holder relies on a lease (R24). */
 const safeShare = 7 / 8;
-/** It is renewed after this part, and looked after so often in its time. */
+/** A lease is renewed after this fraction of its TTL, and checked `looks` times per TTL. */
 const renewShare = 1 / 3;
 const looks = 32;
-/** How long the end of a lease takes at most that was lost before. */
+/** The timeout for revoking a lease that is already lost. */
 const lostMs = 1_000;
 
-/** A moment by the clock that never jumps, and by the one that goes on while the machine sleeps. */
+/** A point in time on both the monotonic clock and the wall clock. */
 interface Moment {
   readonly steadyMs: number;
   readonly wallMs: number;
@@ -44,17 +45,20 @@ function moment(): Moment {
   return { steadyMs: now(), wallMs: Date.now() };
 }
 
-/** By whichever clock ran further: the one stands still while the machine sleeps, the other may be set back. */
+/**
+ * Uses the larger of the two differences: the monotonic clock stops during system sleep, and the wall clock can be set
+ * back.
+ */
 function elapsedMs({ steadyMs, wallMs }: Moment): number {
   return Math.max(now() - steadyMs, Date.now() - wallMs);
 }
 
-/** Begins a lease, and renews it. */
+/** Creates a lease and starts renewing it. */
 export async function beginLease(runner: Runner, given: LeaseOptions = {}): Promise<RenewedLease> {
   requireOptions(given, "ttlMs");
   const { ttlMs = ttlMsDefault, ...options } = given;
   const sentAt = moment();
-  // Chosen here, so that a repeated call finds the same lease.
+  // The client chooses the ID, so that a retry refers to the same lease.
   const request = { id: crypto.randomUUID(), ttlMs: requireTtl(ttlMs) };
   const granted = await runner.unary({ name: "lease", kind: "read", method: services.Lease.Grant, request }, options);
   return new RenewedLease(runner, granted.id, integer(granted.ttlMs), sentAt);
@@ -62,7 +66,7 @@ export async function beginLease(runner: Runner, given: LeaseOptions = {}): Prom
 
 export function requireTtl(ttlMs: unknown): number {
   if (Number.isSafeInteger(ttlMs) && Number(ttlMs) > 0) return Number(ttlMs);
-  throw invalid(`ttlMs must be a positive whole number of milliseconds, got ${String(ttlMs)}`);
+  throw invalid(`ttlMs must be a positive integer, got ${describeValue(ttlMs)}`);
 }
 
 /** See {@link beginLease}. */
@@ -73,10 +77,10 @@ export class RenewedLease implements Lease {
   private readonly loss = new AbortController();
   private readonly timer: NodeJS.Timeout;
   private readonly forget: () => void;
-  /** When the last renewal was sent that was answered. */
+  /** When the last acknowledged renewal was sent. */
   private sentAt: Moment;
   private isRenewing = false;
-  /** Whether it was to end, and not lost before. */
+  /** Whether end() was called. */
   private isEnding = false;
   private ended: Promise<void> | undefined;
 
@@ -90,7 +94,7 @@ export class RenewedLease implements Lease {
   }
 
   get signal(): AbortSignal {
-    // A process that was frozen may ask before its timers run.
+    // After a pause, the process can read the signal before its timers have run.
     if (this.isOver) this.lose("it could not be renewed in time");
     return this.loss.signal;
   }
@@ -103,7 +107,7 @@ export class RenewedLease implements Lease {
     await this.ended;
   }
 
-  /** Whether the process is to live as long as there is nothing else to do. */
+  /** Sets whether the renewal timer keeps the process alive. */
   keepProcess(isKept: boolean): void {
     if (isKept) this.timer.ref();
     else this.timer.unref();
@@ -120,14 +124,14 @@ export class RenewedLease implements Lease {
   private async revoke(): Promise<void> {
     const isLost = this.signal.aborted && !this.isEnding;
     this.isEnding = true;
-    this.lose("it was ended");
+    this.lose("it was revoked by its holder");
     const operation = {
-      name: "end of a lease",
+      name: "lease revocation",
       kind: "idempotent",
       method: services.Lease.Revoke,
       request: { id: this.id },
     } as const;
-    // Nobody is to wait for nodes, or to hear of them, because of a lease that ends by itself by now.
+    // A lost lease expires on its own, so the caller should neither wait long nor get an error.
     if (isLost) await this.runner.unary(operation, { timeoutMs: lostMs }).catch(() => undefined);
     else await this.runner.unary(operation, {});
   }
@@ -150,8 +154,9 @@ export class RenewedLease implements Lease {
       );
       if (!this.isOver) this.sentAt = sentAt;
     } catch (error) {
-      // Whatever else went wrong is tried again as long as there is time.
-      if (error instanceof QuorateError && error.reason === "LEASE_NOT_FOUND") this.lose("it has ended", error);
+      // Any other failure is retried until the lease expires.
+      if (error instanceof QuorateError && error.reason === "LEASE_NOT_FOUND")
+        this.lose("it has expired or was revoked", error);
     } finally {
       this.isRenewing = false;
     }
@@ -162,7 +167,7 @@ export class RenewedLease implements Lease {
     clearInterval(this.timer);
     this.forget();
     this.loss.abort(
-      new QuorateError(`the lease ${this.id} cannot be counted on any more: ${why}`, {
+      new QuorateError(`lease ${this.id} is no longer valid: ${why}`, {
         reason: "LEASE_LOST",
         outcome: "not-applied",
         retryable: false,

@@ -6,38 +6,46 @@ import type { CallOptions, Runner } from "../operations/runner.ts";
 import type { OnceOptions } from "../transactions/once.ts";
 import { requireTtl } from "./lease.ts";
 
-/** What a lease is now. */
+/** The current status of a lease. */
 export interface LeaseStatus {
   readonly ttlMs: number;
-  /** What is left of it, as the node that answers has seen the last renewal. */
+  /** The time until expiry, measured from when the responding node saw the last renewal. */
   readonly remainingMs: number;
-  /** The keys that go with it. */
+  /** The keys attached to the lease. */
   readonly keys: readonly string[];
 }
 
-/** Leases that nobody renews unasked, for programs that come and go. Every call may be repeated. */
+/**
+ * Low-level lease operations without automatic renewal, for example for short-lived processes. Every call is safe to
+ * retry.
+ */
 export interface Leases {
+  /** Creates a lease with this TTL in milliseconds, between 1 second and 24 hours. */
   grant(ttlMs: number, options?: CallOptions): Promise<{ readonly id: string; readonly ttlMs: number }>;
-  /** Begins the time anew; resolves with it. */
+  /** Renews a lease, restarting its TTL. Resolves with the TTL in milliseconds. */
   keepAlive(id: string, options?: CallOptions): Promise<number>;
-  /** Ends it with all that belongs to it; resolves with whether it was there. */
+  /** Revokes a lease, deleting its keys and releasing its locks. Resolves with whether the lease existed. */
   revoke(id: string, options?: CallOptions): Promise<boolean>;
+  /** Returns a lease's TTL, remaining time and keys. */
   status(id: string, options?: CallOptions): Promise<LeaseStatus>;
-  /** The ids of all leases, for `for await`. */
+  /** Iterates over the IDs of all leases. */
   list(options?: CallOptions): AsyncIterableIterator<string>;
 }
 
-/** How long a key lives that is written so. */
+/** The options that make a key expire. Set at most one of them. */
 export interface Life {
-  /** The key is deleted with this lease, unless it is written anew. */
+  /** Attaches the key to this lease. The key is deleted when the lease ends, unless it has been overwritten. */
   readonly lease?: string | { readonly id: string } | undefined;
-  /** The key is deleted so many milliseconds after it was written last. */
+  /**
+   * Deletes the key this many milliseconds after the write, unless it has been overwritten. Between 1 second and 24
+   * hours.
+   */
   readonly ttlMs?: number | undefined;
 }
 
 export function leasesOf(runner: Runner): Leases {
   const { Grant, KeepAlive, Revoke, TimeToLive, List } = services.Lease;
-  const named = (id: string): { readonly id: string } => ({ id: requireText("the lease", id) });
+  const named = (id: string): { readonly id: string } => ({ id: requireText("lease", id) });
   return {
     async grant(ttlMs, options = {}) {
       requireOptions(options);
@@ -60,7 +68,7 @@ export function leasesOf(runner: Runner): Leases {
     },
     async status(id, options = {}) {
       requireOptions(options);
-      const operation = { name: "status of a lease", kind: "read", method: TimeToLive, request: named(id) } as const;
+      const operation = { name: "lease status request", kind: "read", method: TimeToLive, request: named(id) } as const;
       const { ttlMs, remainingMs, keys } = await runner.unary(operation, options);
       return { ttlMs: integer(ttlMs), remainingMs: integer(remainingMs), keys };
     },
@@ -77,7 +85,7 @@ export function leasesOf(runner: Runner): Leases {
   };
 }
 
-/** Writes a key that is deleted by time. */
+/** Writes a key with a lease or a TTL. */
 export async function putFor(
   runner: Runner,
   key: string,
@@ -87,8 +95,8 @@ export async function putFor(
   requireOptions(options, "ttlMs", "lease", "idempotencyKey");
   if (lease !== undefined && ttlMs !== undefined) throw invalid("lease and ttlMs cannot be combined");
   const id = typeof lease === "object" && lease !== null ? lease.id : lease;
-  const life = lease === undefined ? { ttlMs: requireTtl(ttlMs) } : { lease: requireText("the lease", id) };
-  const request = { key: requireText("the key", key), value: requireValue(value), ...life };
+  const life = lease === undefined ? { ttlMs: requireTtl(ttlMs) } : { lease: requireText("lease", id) };
+  const request = { key: requireText("key", key), value: requireValue(value), ...life };
   const { Put, PutOnce } = services.Lease;
   const once =
     idempotencyKey === undefined

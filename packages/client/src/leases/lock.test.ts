@@ -204,7 +204,7 @@ describe("a place that was given up", () => {
     expect(named("lock").at(-1)?.request.lease).not.toBe(first?.request.lease);
     expect(other.signal.aborted).toBe(false);
     await settled(other.release());
-    expect(named("end of a lease")).toMatchObject([{ request: { id: first?.request.lease } }]);
+    expect(named("lease revocation")).toMatchObject([{ request: { id: first?.request.lease } }]);
     await vi.advanceTimersByTimeAsync(20_000);
     expect(named("release")).toHaveLength(4);
     await settled(next.release());

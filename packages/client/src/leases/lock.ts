@@ -1,7 +1,7 @@
 import { services } from "@quorate/protos/calls";
 import { QuorateError } from "../error.ts";
 import { integer } from "../input/integer.ts";
-import { invalid, requireOnly, requireOptions, requireText } from "../input/validate.ts";
+import { invalid, requireOnly, requireOptions, requireText, typeName } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 import { now, pause } from "../wait.ts";
@@ -9,33 +9,42 @@ import { type Lease, type LeaseOptions, requireTtl, ttlMsDefault } from "./lease
 import { Place } from "./place.ts";
 import { SharedLeases } from "./shared.ts";
 
-/** A lock that this process has. */
+/** A distributed lock that this process holds. */
 export interface Lock extends AsyncDisposable {
   readonly name: string;
   /**
-   * Higher than the number of everybody who had the lock before. Send it along with whatever the lock protects, and have
-   * that refuse a lower one than it has seen: no lock can stop a holder that has not heard of its end.
+   * The fencing token, which is higher than that of every earlier holder. Send it with each request to the protected
+   * resource, which should reject a token lower than the highest it has seen. A lock alone cannot stop a holder that
+   * does not know that its lease has expired.
    */
   readonly fence: number;
-  /** Aborted before anybody else can have the lock, unless this process is frozen. */
+  /**
+   * Aborted when the lock is released or may be lost. Unless this process is paused, that happens before another client
+   * can acquire the lock.
+   */
   readonly signal: AbortSignal;
+  /** Releases the lock. It is safe to call more than once. */
   release(): Promise<void>;
 }
 
+/**
+ * Options for acquiring a lock. `timeoutMs` limits the wait: by default there is no limit, and 0 tries once. A timeout
+ * rejects with `LOCKED`.
+ */
 export interface LockOptions extends LeaseOptions {
-  /** What others see of the holder. */
+  /** A description of the holder that other clients can read. At most 4096 bytes. */
   readonly value?: string | undefined;
 }
 
-/** Who has a lock now. */
+/** The current holder of a lock. */
 export interface Holder {
   readonly fence: number;
   readonly value: string;
 }
 
-/** How long a node lets a call wait: less than a client takes for silence. */
+/** How long each call waits on the node. It must be shorter than the timeout of a read attempt. */
 const waitMs = 1_000;
-/** How much later than that, or than the caller's time, the answer may come. */
+/** The extra time allowed for the response, beyond that wait or the caller's timeout. */
 const answerMs = 1_000;
 /** The pause before a waiter tries again to reach the cluster. */
 const retryMs = 250;
@@ -51,15 +60,18 @@ export class Locks {
   }
 
   /**
-   * Waits for a lock, first come, first served, for at most `timeoutMs` if that is given. A waiter that has joined the queue
-   * outlasts any outage. With `waitsForCluster` it also waits for a cluster that is unavailable from the start.
+   * Waits for a lock, for at most `timeoutMs` if it is set. A waiter that has joined the queue keeps waiting through
+   * outages. With `waitsForCluster` it also waits for a cluster that is unavailable from the start.
    */
   async acquire(name: string, options: LockOptions = {}, waitsForCluster = false): Promise<Lock> {
     requireOptions(options, "ttlMs", "value");
     const { ttlMs = ttlMsDefault, value = "", timeoutMs = Number.POSITIVE_INFINITY, signal } = options;
-    requireText("the name", name);
+    requireText("name", name);
     requireTtl(ttlMs);
-    if (typeof value !== "string" || !value.isWellFormed()) throw invalid("value must be a well-formed string");
+    if (typeof value !== "string" || !value.isWellFormed())
+      throw invalid(
+        `value must be a string of valid Unicode, got ${typeof value === "string" ? "a lone surrogate" : typeName(value)}`,
+      );
     if (typeof timeoutMs !== "number" || Number.isNaN(timeoutMs)) {
       throw invalid(`timeoutMs must be a number of milliseconds, got ${String(timeoutMs)}`);
     }
@@ -93,12 +105,12 @@ interface Patience {
   readonly call: () => CallOptions;
 }
 
-/** Waits until the place is the first one; resolves with its number. */
+/** Waits until the entry is first in the queue. Resolves with its fencing token. */
 async function turnOf(place: Place, name: string, { value, timeoutMs, endsAt, call }: Patience): Promise<number> {
   for (;;) {
     const leftMs = endsAt - now();
     const answer = place.wait(value, Math.max(0, Math.floor(Math.min(waitMs, leftMs))), call());
-    // The place is kept as long as the lease lives, whatever becomes of the nodes meanwhile.
+    // The queue entry lasts as long as the lease, regardless of node failures.
     const turn = await patiently(answer, () => place.wasQueued && leftMs > 0 && !place.lease.signal.aborted);
     if (turn === undefined) continue;
     place.lease.signal.throwIfAborted();
@@ -115,7 +127,10 @@ function isLoss(error: unknown): boolean {
   return error instanceof QuorateError && (error.reason === "LEASE_LOST" || error.reason === "LEASE_NOT_FOUND");
 }
 
-/** An answer; undefined if there is none for a reason that may be over soon, such as a lost quorum, and patience for that. */
+/**
+ * Resolves with the response, or with undefined after a transient failure (such as a lost quorum) if `isPatient` allows
+ * a retry.
+ */
 async function patiently<Answer>(answer: Promise<Answer>, isPatient: () => boolean): Promise<Answer | undefined> {
   try {
     return await answer;
@@ -129,7 +144,7 @@ function lockOf(name: string, fence: number, lease: Lease, leave: () => Promise<
   const given = new AbortController();
   let left: Promise<void> | undefined;
   const release = (): Promise<void> => {
-    given.abort(new Error("the lock was given back"));
+    given.abort(new Error("the lock was released"));
     left ??= leave().catch((error: unknown) => {
       left = undefined;
       throw error;
@@ -141,7 +156,7 @@ function lockOf(name: string, fence: number, lease: Lease, leave: () => Promise<
     name,
     fence,
     get signal() {
-      // Looked at first: a process that was frozen learns of it here.
+      // Reading lease.signal checks for expiry, which is how a process notices it after a pause.
       return lease.signal.aborted ? lease.signal : both;
     },
     release,
@@ -150,7 +165,7 @@ function lockOf(name: string, fence: number, lease: Lease, leave: () => Promise<
 }
 
 function taken(name: string, ahead: number, timeoutMs: number): QuorateError {
-  const state = timeoutMs === 0 ? "is held" : `was not free within ${timeoutMs} ms`;
+  const state = timeoutMs === 0 ? "is held" : `could not be acquired within ${timeoutMs} ms`;
   return new QuorateError(`the lock ${name} ${state}; ${ahead} ahead in the queue`, {
     reason: "LOCKED",
     outcome: "not-applied",
@@ -160,13 +175,13 @@ function taken(name: string, ahead: number, timeoutMs: number): QuorateError {
   });
 }
 
-/** Who has a lock; undefined if nobody does. */
+/** Returns the holder of a lock, or undefined if the lock is free. */
 export async function holderOf(runner: Runner, name: string, options: CallOptions = {}): Promise<Holder | undefined> {
   requireOptions(options);
-  return shown(await askHolder(runner, { name: requireText("the name", name) }, options));
+  return shown(await askHolder(runner, { name: requireText("name", name) }, options));
 }
 
-/** Tells who has a lock, and then each other holder; undefined while nobody has it. */
+/** Yields the holder of a lock and then each change of holder. Yields undefined when the lock is free. */
 export async function* holders(
   runner: Runner,
   name: string,
@@ -174,10 +189,10 @@ export async function* holders(
 ): AsyncGenerator<Holder | undefined, void, void> {
   requireOnly(options, ["signal"]);
   const { signal } = options;
-  const request = { name: requireText("the name", name) };
+  const request = { name: requireText("name", name) };
   for (let last: string | undefined; ; ) {
     const asked = last === undefined ? request : { ...request, otherThan: last, waitMs };
-    // Once it has begun, it goes on as soon as there are nodes again.
+    // After the first response, keep retrying through outages.
     const holder = await patiently(askHolder(runner, asked, { signal }), () => last !== undefined);
     if (holder === undefined || holder.fence === last) continue;
     last = holder.fence;

@@ -5,19 +5,19 @@ import { now, pause } from "../wait.ts";
 import type { Lease } from "./lease.ts";
 import type { Loan } from "./shared.ts";
 
-/** It is given up again so often in the time of its lease. */
+/** The interval between repeated releases, as a fraction of the lease's TTL. */
 const againShare = 1 / 3;
 
-/** A place in the row for a lock; the first one has the lock. */
+/** An entry in the wait queue of a lock. The first entry holds the lock. */
 export class Place {
-  /** Whether a node has confirmed the place. */
+  /** Whether a node has confirmed the entry. */
   wasQueued = false;
   private readonly runner: Runner;
   private readonly loan: Loan;
   private readonly request: { readonly name: string; readonly lease: string; readonly by: string };
   /**
-   * Whether a node may take the place for a call that nobody waits for any more: one that was frozen reads it when it goes
-   * on, which may be after the place was given up. Nobody would ever give it up then, while the lease serves other locks.
+   * Whether an abandoned request could still create the entry. A paused node can process the request after the entry
+   * was released. The entry would then block the lock for as long as the shared lease serves other locks.
    */
   private isDoubtful = false;
   private again: Promise<void> | undefined;
@@ -32,7 +32,7 @@ export class Place {
     return this.loan.lease;
   }
 
-  /** Takes the place, if it has not, and waits there for the lock. */
+  /** Joins the queue if necessary, and waits for the lock. */
   async wait(
     value: string,
     waitMs: number,
@@ -52,7 +52,10 @@ export class Place {
     }
   }
 
-  /** Gives it up. If that fails it may be called again, and is tried again as long as the lease lives. */
+  /**
+   * Leaves the queue. After a failure it can be called again, and is also retried in the background until the lease
+   * ends.
+   */
   async leave(options: CallOptions): Promise<void> {
     const { giveBack, retire } = this.loan;
     try {
@@ -71,7 +74,7 @@ export class Place {
 
   private async release(options: CallOptions): Promise<void> {
     const { signal } = this.loan.lease;
-    // A lease that has ended has left every row.
+    // The end of a lease removes all of its queue entries.
     if (signal.aborted) return;
     const operation = {
       name: "release",

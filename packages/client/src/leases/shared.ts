@@ -4,25 +4,28 @@ import { status } from "../status.ts";
 import { within } from "../wait.ts";
 import { type RenewedLease, beginLease } from "./lease.ts";
 
-/** A lease that several locks of this client have together. */
+/** A lease that several locks of this client share. */
 interface Shared {
-  /** It or its failure, so that nobody needs to wait for it. */
+  /** Resolves with the error instead of rejecting, so that it needs no handler. */
   readonly lease: Promise<{ readonly lease: RenewedLease } | { readonly error: unknown }>;
   users: number;
-  /** Set while nobody uses it. */
+  /** The timer that revokes the lease while it is unused. */
   end: NodeJS.Timeout | undefined;
 }
 
-/** A lease that was borrowed. */
+/** One lock's reference to a shared lease. */
 export interface Loan {
   readonly lease: RenewedLease;
-  /** It is used no more. May be called again. */
+  /** Releases the reference. Idempotent. */
   readonly giveBack: () => void;
-  /** It is lent no more, and ends as soon as nobody uses it. */
+  /** Stops sharing the lease with new locks. It is revoked when its last reference is released. */
   readonly retire: () => void;
 }
 
-/** One lease serves all locks of a client with the same time to live: to begin and to renew one for each would cost more than they do. */
+/**
+ * Shares one lease among all locks of a client that have the same TTL, because granting and renewing a lease per lock
+ * would cost more than the locks themselves.
+ */
 export class SharedLeases {
   private readonly runner: Runner;
   private readonly all = new Map<number, Shared>();
@@ -31,7 +34,7 @@ export class SharedLeases {
     this.runner = runner;
   }
 
-  /** Lends a lease that can be counted on. */
+  /** Returns a reference to a valid lease with this TTL. */
   async borrow(ttlMs: number, options: CallOptions): Promise<Loan> {
     const shared = this.all.get(ttlMs) ?? this.begin(ttlMs);
     clearTimeout(shared.end);
@@ -74,7 +77,7 @@ export class SharedLeases {
     return shared;
   }
 
-  /** Others may wait for the same lease, so whoever has no more time leaves it to them. */
+  /** Waits for the grant. A timeout does not cancel it, because other locks may be waiting for the same lease. */
   private begun({ lease }: Shared, options: CallOptions): Promise<RenewedLease> {
     return this.runner.stoppable("lock", options, async (timeoutMs, stop, interruption) => {
       const waited = await within(lease, timeoutMs, stop);
@@ -85,7 +88,7 @@ export class SharedLeases {
     });
   }
 
-  /** Nobody may use it any more. */
+  /** Schedules the revocation of the lease if it has no references left. */
   private rest(ttlMs: number, shared: Shared): void {
     if (shared.users > 0) return;
     const end = (): void => {
@@ -93,7 +96,7 @@ export class SharedLeases {
       whenBegun(shared, (lease) => lease.end());
     };
     if (this.all.get(ttlMs) !== shared) return end();
-    // It keeps no process alive; a lease that is not ended ends by itself.
+    // An unused lease must not keep the process alive. If the process exits, the lease expires.
     shared.end = setTimeout(end, ttlMs).unref();
     whenBegun(shared, async (lease) => lease.keepProcess(shared.users > 0));
   }
@@ -104,7 +107,7 @@ function whenBegun({ lease }: Shared, use: (lease: RenewedLease) => Promise<void
 }
 
 function late(timeoutMs: number): QuorateError {
-  return new QuorateError(`no lease could be begun for the lock within ${Math.round(timeoutMs)} ms`, {
+  return new QuorateError(`could not obtain a lease for the lock within ${Math.round(timeoutMs)} ms`, {
     reason: "DEADLINE",
     outcome: "not-applied",
     retryable: true,

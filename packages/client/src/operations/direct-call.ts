@@ -7,33 +7,33 @@ import type { Session } from "../connection/session.ts";
 import type { Answered } from "../connection/unary-call.ts";
 import type { Kind } from "../failure.ts";
 
-/** Where an attempt was made and how it ended; the answer is undefined if nothing could be sent there. */
+/** The endpoint and result of an attempt. `answer` is undefined if nothing could be sent. */
 export interface Attempted {
   readonly endpoint: Endpoint;
   readonly answer: Answer<Answered> | undefined;
 }
 
-/** What a {@link DirectCall} asks of whoever sent it. */
+/** The callbacks through which a {@link DirectCall} reports its result. */
 export interface DirectCallOwner {
-  /** Takes note of who answered. False unless it is a node of the client's cluster. */
+  /** Records the response header. Returns false if the node belongs to another cluster. */
   isOurs(endpoint: Endpoint, header: SessionHeader | null): boolean;
-  /** It was answered. */
+  /** Completes the operation with its response. */
   done(call: DirectCall, answer: SessionAnswer): void;
-  /** The attempt did not do it, or not plainly. */
+  /** Continues with the general retry loop after a failed or inconclusive attempt. */
   goOn(call: DirectCall, attempt: Attempted): void;
 }
 
-/** What the operation of a direct call was asked with. */
+/** The name and validated options of an operation. */
 export interface Asked {
-  /** How it is called in messages. */
+  /** The operation's name in messages. */
   readonly name: string;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
 }
 
 /**
- * The first attempt of an operation, on the endpoint that served last. Most operations are nothing more, so it does
- * without promises, timers and signals of its own.
+ * The fast path: the first attempt of an operation, on the preferred endpoint. Most operations need nothing more, so it
+ * allocates no promises, timers or signals of its own.
  */
 export class DirectCall extends SessionCall {
   readonly asked: Asked;
@@ -60,7 +60,7 @@ export class DirectCall extends SessionCall {
     this.reject = reject;
   }
 
-  /** Sends it on a session of its endpoint, to be given up at the limit and by the signal. */
+  /** Sends the operation on a session. It is abandoned after `limitMs` or when the signal is aborted. */
   begin(session: Session, limitMs: number): void {
     const { signal } = this.asked;
     if (signal !== undefined) {

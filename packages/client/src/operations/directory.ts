@@ -12,13 +12,13 @@ import { parseEndpoint } from "../input/url.ts";
 import { headerOf } from "../connection/unary-call.ts";
 import { now } from "../wait.ts";
 
-/** What a node's own status says about sending it a write. */
+/** The result of the liveness check that precedes a write. */
 export type Proof =
   | { readonly kind: "alive" }
   | { readonly kind: "foreign"; readonly error: QuorateError }
   | { readonly kind: "silent" };
 
-/** Knows which cluster this is and who its members are. Learns both from what endpoints answer. */
+/** Tracks the cluster ID and discovers the members, from the responses of endpoints. */
 export class Directory {
   private readonly pool: Pool;
   private readonly closing: AbortSignal;
@@ -35,15 +35,15 @@ export class Directory {
   }
 
   /**
-   * Takes note of the header of an answer; the first one pins the cluster if the caller did not. Another epoch than
-   * the known one starts a look at the members in the background. Answers the error if it is another cluster's.
+   * Records a response header. The first header pins the cluster ID unless the caller set one, and a newer epoch starts
+   * member discovery in the background. Returns an error if the response is from another cluster.
    */
   heard(endpoint: Endpoint, header: SessionHeader | null, kind: Kind): QuorateError | undefined {
     const time = now();
     endpoint.heardAt = time;
     const home = this.pool.dueHome(time);
     if (home !== undefined) void this.lookAt(home);
-    // A node that is no member of anything yet has no cluster id, and knows no members.
+    // A node that has not joined a cluster has no cluster ID and knows no members.
     if (header === null || header.clusterId === "") return undefined;
     this.cluster ??= header.clusterId;
     if (header.clusterId !== this.cluster) {
@@ -57,8 +57,8 @@ export class Directory {
   }
 
   /**
-   * Whether a write may go there: `alive` if the endpoint answers anything at once and belongs to this cluster. Asked
-   * once for all who want to know.
+   * Checks that an endpoint responds promptly and belongs to this cluster, before a write is sent to it. Concurrent
+   * callers share one request.
    */
   prove(endpoint: Endpoint): Promise<Proof> {
     const proof = this.proofs.get(endpoint) ?? this.ask(endpoint).finally(() => this.proofs.delete(endpoint));
@@ -78,8 +78,8 @@ export class Directory {
   }
 
   /**
-   * Has operations return to the endpoint that the client was given first, if it serves again: it may be the nearest one, and
-   * after each node has been restarted, all clients would stay at one. Never rejects.
+   * Fails back to the first configured endpoint if it is healthy again. It may be the nearest one, and without failback
+   * a rolling restart would leave all clients on one node. Never rejects.
    */
   private async lookAt(home: Endpoint): Promise<void> {
     if ((await home.connected(connectMs, this.closing)) !== "ready") return;
@@ -90,7 +90,7 @@ export class Directory {
     this.pool.prefer(home);
   }
 
-  /** Never rejects: an operation does not depend on it, and the next answer starts it again. */
+  /** Discovers the members. Never rejects: no operation depends on it, and the next response triggers it again. */
   private async learn(endpoint: Endpoint): Promise<void> {
     this.learning = true;
     this.learntAt = now();
@@ -110,12 +110,16 @@ function urlsOf(members: readonly MemberReceived[]): readonly string[] {
 }
 
 function foreignError(url: string, found: string, expected: string, kind: Kind): QuorateError {
-  return new QuorateError(`${url} belongs to cluster ${found}, not to ${expected}; correct the endpoints`, {
-    reason: "CLUSTER_ID_MISMATCH",
-    // A write is sent only after the cluster was checked; if another one answers it all the same, it may be there now.
-    outcome: kind === "read" ? "not-applied" : "unknown",
-    retryable: false,
-    code: status.FAILED_PRECONDITION,
-    metadata: { expected, found, endpoint: url },
-  });
+  return new QuorateError(
+    `${url} belongs to cluster ${found}, expected cluster ${expected}; check the client's endpoints`,
+    {
+      reason: "CLUSTER_ID_MISMATCH",
+      // The cluster ID is checked before a write is sent. If another cluster still responds, it may have applied the
+      // write.
+      outcome: kind === "read" ? "not-applied" : "unknown",
+      retryable: false,
+      code: status.FAILED_PRECONDITION,
+      metadata: { expected, found, endpoint: url },
+    },
+  );
 }

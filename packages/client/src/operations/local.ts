@@ -12,15 +12,15 @@ import {
   misanswered,
 } from "./runner.ts";
 
-/** A node in this process, as far as a client uses it without a connection. */
+/** The interface through which a client calls an embedded node. */
 export interface LocalNode {
-  /** Where it is reached from elsewhere, `http://host:port`. */
+  /** The node's URL, `http://host:port`. */
   readonly url: string;
-  /** Answers within `limitMs`, or shortly after; never rejects. */
+  /** Resolves within `limitMs`, or shortly after. Never rejects. */
   operate(operation: SessionOperation, limitMs: number): Promise<SessionResult>;
 }
 
-/** Runs operations on one node of this process, with the limits, repetitions and errors that they have on a connection. */
+/** Runs operations on an embedded node, with the same limits, retries and errors as over the network. */
 export class LocalOperator implements Operator {
   private readonly runner: Runner;
   private readonly node: LocalNode;
@@ -48,7 +48,7 @@ export class LocalOperator implements Operator {
     }
   }
 
-  /** Repeats it only while it is certain that nothing was applied (R16). */
+  /** Retries only when it is certain that nothing was applied (R16). */
   private async attempts(
     operation: SessionOperation,
     kind: Kind,
@@ -71,7 +71,7 @@ export class LocalOperator implements Operator {
   }
 }
 
-/** Undefined if the signal fires first. */
+/** Resolves with undefined if the signal is aborted first. */
 function unlessStopped<Value>(promise: Promise<Value>, stop: AbortSignal): Promise<Value | undefined> {
   return new Promise((resolve, reject) => {
     const stopped = (): void => resolve(undefined);

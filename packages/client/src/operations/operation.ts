@@ -10,34 +10,34 @@ import { now, pause, within } from "../wait.ts";
 import type { Directory } from "./directory.ts";
 import type { Pool } from "./pool.ts";
 
-/** One operation as it is tried on one endpoint after the other. */
+/** An operation that is retried across endpoints. */
 export interface Operation<Response> {
   readonly kind: Kind;
   /** It is retried like a read, but must not reach a node of another cluster. */
   readonly isIdempotentWrite?: boolean;
-  /** How long a call may take once it is sent. */
+  /** The overall timeout of the operation. */
   readonly timeoutMs: number;
-  /** How long it may take to find an endpoint to send it to. */
+  /** The time allowed for finding an endpoint to send it to. */
   readonly startMs: number;
   readonly call: (endpoint: Endpoint, limitMs: number) => Promise<Answer<Response>>;
   readonly header: (response: Response) => SessionHeader | null;
 }
 
-/** What all operations of a client share. */
+/** The state that all operations of a client share. */
 export interface Network {
   readonly pool: Pool;
   readonly directory: Directory;
 }
 
-/** How an operation began before {@link perform}. */
+/** The first attempt of an operation, made on the fast path before {@link perform}. */
 export interface Begun<Response> {
   readonly startedAt: number;
-  /** Where it was tried, and how that ended; undefined if it was not. */
+  /** The endpoint and result of that attempt. `answer` is undefined if nothing was sent. */
   readonly endpoint: Endpoint;
   readonly answer: Answer<Response> | undefined;
 }
 
-/** Why an attempt did not do it, and whether to go on. */
+/** The result of one attempt. Every kind except `done` and `over` leads to a retry. */
 type Attempt<Response> =
   | { readonly kind: "done"; readonly response: Response }
   | { readonly kind: "over"; readonly error: QuorateError }
@@ -46,13 +46,13 @@ type Attempt<Response> =
   | { readonly kind: "silent" }
   /** The operation's deadline ended the connection attempt before the connect timeout did. */
   | { readonly kind: "cut-off" }
-  /** It was sent, and not answered in time. */
+  /** The request was sent, and timed out. */
   | { readonly kind: "late" };
 
 /**
- * Runs an operation until it is answered, refused for good, or out of time. It is repeated only while it is certain
- * that nothing was applied (R16): nothing was sent, the node said so, or it is a pure read. `stop` ends it at once;
- * `interruption` then says how, given what became of it.
+ * Runs an operation until it succeeds, fails permanently or times out. It is retried only when it is certain that
+ * nothing was applied (R16): nothing was sent, the node said so, or it is a read. `stop` cancels it immediately, with
+ * the error that `interruption` creates for its outcome.
  */
 export async function perform<Response>(
   network: Network,
@@ -88,7 +88,7 @@ export async function perform<Response>(
           : settle(network, operation, endpoint, first.answer, interruption);
       first = undefined;
       if (last.kind === "done") {
-        // Another one would not or could not: that costs once.
+        // Stay on this endpoint, so that only one operation pays for the failover.
         if (attempts > 1) network.pool.prefer(endpoint);
         return last.response;
       }
@@ -98,29 +98,29 @@ export async function perform<Response>(
       onlyUnreachable &&= last.kind === "unreachable" || (last.kind === "cut-off" && attempts > 1);
       if (last.kind === "refused" && last.judgement.pause) await rest(round, startBy, stop);
     }
-    // Meanwhile, so that the failure takes no longer for its explanation.
+    // Diagnose in the background, so that the diagnosis cannot delay the error.
     if (round === 0 && onlyUnreachable)
       void network.pool.transport.diagnose(network.pool.urls()).then((found) => (mistakes = found));
     await rest(round, startBy, stop);
   }
 }
 
-/** What a node said explains more than the silence or the broken connection that came after it. */
+/** An error from a node is more informative than a later timeout or broken connection. */
 function mostTelling(before: Judgement | undefined, last: Attempt<unknown>): Judgement | undefined {
   const judgement = last.kind === "refused" ? last.judgement : undefined;
   return before?.fromServer === true && judgement?.fromServer !== true ? before : judgement;
 }
 
-/** A write sent in the last moment would trade the certainty that nothing was applied for a slim chance. */
+/** A write sent just before the deadline rarely succeeds, and would turn a not-applied outcome into an unknown one. */
 export function reserveMs({ kind, startMs }: { readonly kind: Kind; readonly startMs: number }): number {
   return kind === "read" ? 0 : Math.min(writeReserveMs, startMs / 5);
 }
 
 interface Progress {
-  /** The last moment to send anything. */
+  /** The latest time at which a request may be sent. */
   readonly startBy: number;
   readonly endBy: number;
-  /** How often every endpoint was tried before. */
+  /** The number of completed passes over all endpoints. */
   readonly round: number;
   readonly stop: AbortSignal;
   readonly interruption: (outcome: "not-applied" | "unknown") => QuorateError;
@@ -151,8 +151,8 @@ async function attempt<Response>(
 }
 
 /**
- * A write is sent only to a node of this cluster that is known to be alive, because after that there is nothing left
- * but to wait: a node that hangs would cost the caller its certainty. Undefined if there is no doubt.
+ * Checks that the node is alive and belongs to this cluster before a write is sent, because a write to a hung node
+ * cannot be retried and has an unknown outcome. Returns undefined if the write may be sent.
  */
 async function prove(network: Network, endpoint: Endpoint, progress: Progress): Promise<Attempt<never> | undefined> {
   if (endpoint.familiar && now() - endpoint.heardAt < trustMs) return undefined;
@@ -187,7 +187,7 @@ async function send<Response>(
   return settle(network, operation, endpoint, answer, interruption);
 }
 
-/** What the end of a call means for the operation and for the endpoint. */
+/** Classifies the result of a call and updates the endpoint's health. */
 function settle<Response>(
   network: Network,
   { kind, timeoutMs, header }: Operation<Response>,
@@ -218,7 +218,7 @@ function settle<Response>(
   }
 }
 
-/** While a write waits for an endpoint that has fallen silent, new operations go elsewhere. */
+/** Steers new operations away from an endpoint that sends nothing while a write is pending. */
 function watchSilence(endpoint: Endpoint): NodeJS.Timeout {
   const sentAt = now();
   return setTimeout(() => {
@@ -226,7 +226,7 @@ function watchSilence(endpoint: Endpoint): NodeJS.Timeout {
   }, silenceMs);
 }
 
-/** What a node's refusal means for the choice of endpoints. */
+/** Updates endpoint selection after an error from a node. */
 export function takeNote(pool: Pool, endpoint: Endpoint, judgement: Judgement): void {
   if (judgement.fromServer) endpoint.heardAt = now();
   if (judgement.endpoint === "failed") endpoint.failed();
@@ -235,7 +235,7 @@ export function takeNote(pool: Pool, endpoint: Endpoint, judgement: Judgement): 
   if (judgement.endpoint === "dropped" && members !== undefined) pool.hint(parseMembers(members));
 }
 
-/** Pauses differ, so that clients that failed together do not come back together. */
+/** Exponential backoff with jitter, so that clients that failed together do not retry together. */
 export async function rest(round: number, startBy: number, stop: AbortSignal): Promise<void> {
   const most = Math.min(pauseMsMax, pauseMsMin * 2 ** Math.min(round, 10));
   const chosen = most / 2 + (Math.random() * most) / 2;
@@ -243,8 +243,8 @@ export async function rest(round: number, startBy: number, stop: AbortSignal): P
 }
 
 function lateError(timeoutMs: number, endpoint: Endpoint): QuorateError {
-  const advice = "the outcome is unknown: read before you try again";
-  return new QuorateError(`${endpoint.url} did not answer within ${timeoutMs} ms; ${advice}`, {
+  const advice = "the outcome is unknown: read the current state before retrying";
+  return new QuorateError(`${endpoint.url} did not respond within ${timeoutMs} ms; ${advice}`, {
     reason: "DEADLINE",
     outcome: "unknown",
     retryable: false,
@@ -253,7 +253,10 @@ function lateError(timeoutMs: number, endpoint: Endpoint): QuorateError {
   });
 }
 
-/** Nothing was applied. A node's last refusal says most; else whether anybody was there at all. */
+/**
+ * The error for a timeout with nothing applied: the last error from a node if there is one, otherwise UNREACHABLE or
+ * DEADLINE.
+ */
 function outOfTime(
   refusal: Judgement | undefined,
   attempts: number,
@@ -275,7 +278,7 @@ function outOfTime(
     });
   }
   const unreachable = onlyUnreachable && attempts > 0;
-  const why = unreachable ? "no endpoint accepts connections" : "no endpoint answered in time";
+  const why = unreachable ? "no endpoint accepts connections" : "no endpoint responded before the timeout";
   return new QuorateError(`${why} (${effort}); nothing was applied${unreachable ? mistakes : ""}`, {
     reason: unreachable ? "UNREACHABLE" : "DEADLINE",
     outcome: "not-applied",

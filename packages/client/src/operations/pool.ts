@@ -4,7 +4,7 @@ import { awayMs, endpointsMax } from "../limits.ts";
 import { isDowngrade } from "../tls/downgrade.ts";
 import { now } from "../wait.ts";
 
-/** The endpoints an operation may go to, and which of them comes first. */
+/** The endpoints of a client, and the order in which operations try them. */
 export class Pool {
   readonly transport: Transport;
   /** Whether URLs that the cluster advertises are used in addition to the configured ones. */
@@ -13,9 +13,9 @@ export class Pool {
   private members: readonly string[] = [];
   private fallback: readonly string[] = [];
   private readonly endpoints = new Map<string, Endpoint>();
-  /** Where operations go for as long as it serves: the endpoint that was given first, or the one that stands in for it. */
+  /** The endpoint that operations try first: the first configured endpoint, or its replacement after a failover. */
   private preferred: Endpoint | undefined;
-  /** When to look whether the endpoint that was given first serves again. */
+  /** The time of the next failback check. */
   private lookAt: number = Number.POSITIVE_INFINITY;
 
   constructor(seeds: readonly string[], transport: Transport, discovery: boolean) {
@@ -26,19 +26,19 @@ export class Pool {
     this.preferred = this.home;
   }
 
-  /** The URLs in use: the members' once they are known, before that those the client was given. */
+  /** The URLs in use: the configured ones at first, and the members' after discovery. */
   urls(): readonly string[] {
     return this.members.length > 0 ? this.members : this.seeds;
   }
 
-  /** The endpoint with this URL, if it is one of the pool's. */
+  /** Returns the endpoint with this URL, if it is in the pool. */
   find(url: string): Endpoint | undefined {
     return this.endpoints.get(url);
   }
 
   /**
-   * The best endpoint that was not tried yet: those that failed lately come last, the one that served last comes
-   * first, then members, then whoever may become or know one.
+   * Returns the best endpoint that has not been tried. The order is: the preferred endpoint, members, joining or hinted
+   * nodes, configured URLs, and finally endpoints that failed recently.
    */
   next(tried: ReadonlySet<Endpoint>): Endpoint | undefined {
     const time = now();
@@ -52,39 +52,39 @@ export class Pool {
     return best;
   }
 
-  /** The endpoint that {@link next} would answer first, if that is plain: it served last, and is not avoided. */
+  /** Returns the preferred endpoint unless it is being avoided. A fast path for {@link next}. */
   first(time: number): Endpoint | undefined {
     return this.preferred !== undefined && this.preferred.avoidUntil <= time ? this.preferred : undefined;
   }
 
-  /** An operation went well there. The next ones go there too if those before failed elsewhere. */
+  /** Records a success. The endpoint becomes the preferred one if the current one has failed. */
   worked(endpoint: Endpoint): void {
     endpoint.worked();
     if (endpoint !== this.preferred && this.first(now()) === undefined) this.prefer(endpoint);
   }
 
-  /** Operations go there from now on. */
+  /** Makes this the preferred endpoint. */
   prefer(endpoint: Endpoint): void {
     if (endpoint === this.preferred) return;
     this.preferred = endpoint;
     this.lookAt = endpoint === this.home ? Number.POSITIVE_INFINITY : now() + awayMs * (1 + Math.random());
   }
 
-  /** The endpoint that was given first, if operations have gone elsewhere for so long that it should be looked at again. */
+  /** Returns the first configured endpoint if a failback check is due. */
   dueHome(time: number): Endpoint | undefined {
     if (time < this.lookAt) return undefined;
     this.lookAt = time + awayMs * (1 + Math.random());
     return this.home;
   }
 
-  /** Uses the members' URLs from now on; those of a set that is about to be in force only if no member serves. */
+  /** Switches to the members' URLs. Those of a joining set are used only if no member serves. */
   learn(members: readonly string[], joining: readonly string[]): void {
     this.members = this.usable(members).slice(0, endpointsMax);
     this.fallback = this.usable(joining).slice(0, endpointsMax);
     this.settle();
   }
 
-  /** Adds URLs that an endpoint named when it refused to serve. */
+  /** Adds the URLs that an endpoint suggested when it refused to serve. */
   hint(urls: readonly string[]): void {
     this.fallback = [...new Set([...this.usable(urls), ...this.fallback])].slice(0, endpointsMax);
     this.settle();
@@ -105,7 +105,7 @@ export class Pool {
     return this.endpoints.get(this.seeds[0] ?? "");
   }
 
-  /** Makes the map hold exactly the URLs in use, in their order, and keeps the endpoints that stay. */
+  /** Rebuilds the map from the URLs in use, in order, reusing existing endpoints. */
   private settle(): void {
     const before = new Map(this.endpoints);
     this.endpoints.clear();

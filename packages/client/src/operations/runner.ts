@@ -24,29 +24,29 @@ import { type Begun, type Network, type Operation as Performed, perform, takeNot
 import { Pool } from "./pool.ts";
 import { SentAttempts } from "./sent-attempts.ts";
 
-/** What every operation takes. */
+/** Options that every operation accepts. */
 export interface CallOptions {
-  /** How long the operation may take in all; the client's own limit unless given. */
+  /** The timeout of the whole operation including retries, in milliseconds. Default: the client's `timeoutMs`. */
   readonly timeoutMs?: number | undefined;
-  /** Ends the operation at once. What was sent by then has an unknown outcome if it is a write. */
+  /** Cancels the operation immediately. A write that was already sent has an unknown outcome. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** One operation of one answer. */
+/** An operation that is one unary RPC. */
 export interface Unary<Request, Response> {
   readonly name: string;
-  /** `idempotent` is a write that is safe to retry whatever became of it. */
+  /** `idempotent` is a write that is always safe to retry. */
   readonly kind: Kind | "idempotent";
   readonly method: Method<Request, Response>;
   readonly request: Request;
 }
 
-/** The answer to an operation of this kind. */
+/** The response type of an operation. */
 export type AnswerTo<Operation extends SessionOperation> = Extract<SessionAnswer, { readonly kind: Operation["kind"] }>;
 
-/** Runs operations on keys and machines, wherever that may be. */
+/** Runs key and machine operations, over the network or on an embedded node. */
 export interface Operator {
-  /** The bytes in the answer may be views on something larger. Throws if it cannot even begin. */
+  /** Bytes in the response may be views of a larger buffer. Throws synchronously if the operation cannot start. */
   operate<Operation extends SessionOperation>(
     name: string,
     kind: Kind,
@@ -60,18 +60,18 @@ export class Runner implements DirectCallOwner, Operator {
   private readonly network: Network;
   private readonly timeoutMs: number;
   private readonly closing = new AbortController();
-  /** One for each operation that runs. */
+  /** One controller for each operation in flight. */
   private readonly running = new Set<AbortController>();
-  /** Of the operations on keys and machines: how many run, and the bytes they hold. */
+  /** The number and total size of the key and machine operations in flight. */
   private operations = 0;
   private bytes = 0;
-  /** The header that was looked at last: all answers of a message share one. */
+  /** The last header checked. All responses in a message share one header object. */
   private known: SessionHeader | undefined;
-  /** Why it was closed, if not because somebody wanted it. */
+  /** The failure that closed the client, if any. */
   private failure: unknown;
-  /** Set once nothing more is begun. */
+  /** Set once the client stops accepting new operations. */
   private drained: Promise<void> | undefined;
-  /** Called when nothing runs any more. */
+  /** Called when no operation is in flight. */
   private idle: () => void = () => {};
 
   constructor(
@@ -88,8 +88,8 @@ export class Runner implements DirectCallOwner, Operator {
   }
 
   /**
-   * Calls back when the client is closed, unless the returned function is called before; with an error if a failure left no
-   * choice. Throws if nothing is begun any more.
+   * Invokes the callback when the client is closed, with an error if a failure closed it. Returns a function that
+   * removes the callback. Throws if the client is already closed or draining.
    */
   untilClosed(name: string, closed: (error: QuorateError | undefined) => void): () => void {
     const { signal } = this.closing;
@@ -100,14 +100,14 @@ export class Runner implements DirectCallOwner, Operator {
     return () => offAbort(signal, callback);
   }
 
-  /** Judges what a node says no with, and takes note of it. */
+  /** Classifies an error from a node and updates the endpoint's health. */
   judge(endpoint: Endpoint, error: SessionFailure): Judgement {
     const judgement = judge(error, "read", endpoint.url);
     takeNote(this.network.pool, endpoint, judgement);
     return judgement;
   }
 
-  /** The URLs that operations go to at present. */
+  /** The URLs currently in use. */
   urls(): readonly string[] {
     return this.network.pool.urls();
   }
@@ -123,8 +123,8 @@ export class Runner implements DirectCallOwner, Operator {
   }
 
   /**
-   * Runs an operation on a key or a machine on whichever endpoint serves it. The bytes in the answer are views on what
-   * was received. Throws if it cannot even begin.
+   * Runs a key or machine operation, with failover. Bytes in the response are views of the received message. Throws
+   * synchronously if the operation cannot start.
    */
   operate<Operation extends SessionOperation>(
     name: string,
@@ -174,7 +174,7 @@ export class Runner implements DirectCallOwner, Operator {
     this.attempts(operation, kind, asked, { startedAt: beganAt, ...attempted }).then(resolve, reject);
   }
 
-  /** Counts an operation until it is released. Throws where there are too many. */
+  /** Counts an operation as in flight until it is released. Throws OVERLOADED at the limit. */
   admit(operation: SessionOperation): void {
     const size = sizeOf(operation);
     if (this.operations >= operationsMax || this.bytes + size > operationBytesMax) throw overloaded();
@@ -182,13 +182,13 @@ export class Runner implements DirectCallOwner, Operator {
     this.bytes += size;
   }
 
-  /** An operation is over. */
+  /** Stops counting a finished operation. */
   release(operation: SessionOperation): void {
     this.operations--;
     this.bytes -= sizeOf(operation);
   }
 
-  /** Tries one endpoint after the other. */
+  /** Runs the retry loop across endpoints. */
   private async attempts(
     operation: SessionOperation,
     kind: Kind,
@@ -223,7 +223,7 @@ export class Runner implements DirectCallOwner, Operator {
     return { name, timeoutMs, signal: requireSignal(options.signal) };
   }
 
-  /** Runs an operation of one answer on whichever endpoint serves it. */
+  /** Runs a unary RPC, with failover. */
   unary<Request, Response extends { readonly header: ResponseHeaderReceived | null }>(
     operation: Unary<Request, Response>,
     options: CallOptions,
@@ -253,7 +253,7 @@ export class Runner implements DirectCallOwner, Operator {
     return isTraced() ? traced(name, request as object, run) : run();
   }
 
-  /** Opens something that lasts on whichever endpoint serves. It is open when its node has said a first word. */
+  /** Opens a long-lived stream, with failover. The stream counts as open when its first message arrives. */
   open<Opened extends { readonly header: SessionHeader | null }>(
     name: string,
     options: CallOptions,
@@ -276,8 +276,8 @@ export class Runner implements DirectCallOwner, Operator {
   }
 
   /**
-   * Runs a change of the members on the first endpoint that works, until its stream of messages ends. Finding that
-   * endpoint takes no longer than any operation, the change itself may.
+   * Runs a membership change until its progress stream ends. The client's default timeout applies to finding an
+   * endpoint, and a longer one to the change itself.
    */
   change<Request, Response>(
     operation: { readonly name: string; readonly method: Method<Request, Response>; readonly request: Request },
@@ -302,7 +302,7 @@ export class Runner implements DirectCallOwner, Operator {
     );
   }
 
-  /** Runs anything that ends by the caller's signal or the closing of the client. */
+  /** Runs a task that is cancelled by the caller's signal or by closing the client. */
   async stoppable<Result>(
     name: string,
     options: CallOptions,
@@ -323,7 +323,7 @@ export class Runner implements DirectCallOwner, Operator {
     }
   }
 
-  /** From now on nothing is begun. Resolves when what runs has its answer. */
+  /** Stops accepting new operations. Resolves when those in flight have finished. */
   drain(): Promise<void> {
     this.drained ??= new Promise((resolve) => {
       this.idle = resolve;
@@ -332,7 +332,7 @@ export class Runner implements DirectCallOwner, Operator {
     return this.drained;
   }
 
-  /** Ends everything; `failure` is what left no choice. */
+  /** Cancels all operations and closes the connections. `failure` is the error that forced this, if any. */
   close(failure?: unknown): void {
     this.failure ??= failure;
     this.closing.abort();
@@ -345,34 +345,40 @@ export class Runner implements DirectCallOwner, Operator {
     const cancelled = signal?.aborted === true;
     const words =
       outcome === "unknown" ? "after it was sent, so its outcome is unknown" : "before anything was applied";
-    const closed = failure === undefined ? "closing the client" : "a failure of its node";
-    return new QuorateError(`the ${name} was ended by ${cancelled ? "its signal" : closed} ${words}`, {
-      reason: cancelled ? "CANCELLED" : "CLIENT_CLOSED",
-      outcome,
-      retryable: false,
-      code: status.CANCELLED,
-      cause: cancelled ? signal.reason : failure,
-    });
+    const closed = failure === undefined ? "the client was closed" : "the embedded node failed";
+    return new QuorateError(
+      `the ${name} was cancelled ${words}: ${cancelled ? "its AbortSignal was aborted" : closed}`,
+      {
+        reason: cancelled ? "CANCELLED" : "CLIENT_CLOSED",
+        outcome,
+        retryable: false,
+        code: status.CANCELLED,
+        cause: cancelled ? signal.reason : failure,
+      },
+    );
   }
 }
 
-/** The error of an operation that was stopped, given what became of it. */
+/** Creates the error for a cancelled operation, given its outcome. */
 export type Interruption = (outcome: "not-applied" | "unknown") => QuorateError;
 
 function overloaded(): QuorateError {
   const limits = `${operationsMax} operations or ${operationBytesMax} bytes`;
-  return new QuorateError(`more than ${limits} of this client wait for an answer; wait for some before the next`, {
-    reason: "OVERLOADED",
-    outcome: "not-applied",
-    retryable: true,
-    code: status.RESOURCE_EXHAUSTED,
-    metadata: { operations: String(operationsMax), bytes: String(operationBytesMax) },
-  });
+  return new QuorateError(
+    `the client has reached its limit of ${limits} in flight; wait for some to complete before starting more`,
+    {
+      reason: "OVERLOADED",
+      outcome: "not-applied",
+      retryable: true,
+      code: status.RESOURCE_EXHAUSTED,
+      metadata: { operations: String(operationsMax), bytes: String(operationBytesMax) },
+    },
+  );
 }
 
-/** The error of an operation that got the answer of another kind. */
+/** Creates the error for a response whose kind does not match its request. */
 export function misanswered(operation: SessionOperation, kind: Kind, answer: SessionAnswer): QuorateError {
-  return new QuorateError(`the node answered ${operation.kind} with the answer of ${answer.kind}`, {
+  return new QuorateError(`expected a ${operation.kind} response from the node, got ${answer.kind}`, {
     reason: "INTERNAL",
     outcome: kind === "read" ? "not-applied" : "unknown",
     retryable: false,

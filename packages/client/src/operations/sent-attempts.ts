@@ -14,7 +14,7 @@ export class SentAttempts {
   private isSent = false;
   private isInDoubt = false;
 
-  /** Notes how an attempt ended. */
+  /** Records the result of an attempt. */
   add(answer: Answer<unknown>): void {
     if (answer.kind === "unsent" || (answer.kind === "stopped" && !answer.sent)) return;
     this.isSent = true;

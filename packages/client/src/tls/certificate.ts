@@ -1,12 +1,12 @@
 import type { X509Certificate } from "node:crypto";
 
-/** A certificate in a message: whose it is, and its file. */
+/** Describes a certificate for messages, by its subject and file. */
 export function named(certificate: X509Certificate, origin?: string): string {
-  const subject = nameIn(certificate.subject) || `number ${certificate.serialNumber}`;
+  const subject = nameIn(certificate.subject) || `with serial number ${certificate.serialNumber}`;
   return `the certificate ${subject}${origin === undefined ? "" : ` (${origin})`}`;
 }
 
-/** The common name in a subject or an issuer, or all of it where there is none. */
+/** Returns the common name of a subject or issuer, or the whole name if it has no common name. */
 function nameIn(subject: string | undefined): string {
   const lines = (subject ?? "").split("\n");
   return lines.find((line) => line.startsWith("CN=")) ?? lines.join(", ");
@@ -19,7 +19,7 @@ export function commonNamesOf(certificate: X509Certificate): readonly string[] {
   return [subject?.CN ?? []].flat();
 }
 
-/** The addresses that a certificate is for. */
+/** Returns the host names and IP addresses in a certificate's subject alternative names. */
 export function hostsOf({ subjectAltName = "" }: Pick<X509Certificate, "subjectAltName">): readonly string[] {
   return subjectAltName
     .split(", ")
@@ -27,28 +27,28 @@ export function hostsOf({ subjectAltName = "" }: Pick<X509Certificate, "subjectA
     .map((host) => host.replace(/^"(.*)"$/, "$1"));
 }
 
-/** A moment as the messages have it. */
+/** Formats a time for messages. */
 export function moment(date: Date): string {
   return `${date.toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }
 
-/** Why a certificate does not count at this moment; undefined if it does. */
+/** Explains why a certificate is outside its validity period. Returns undefined if it is valid at `now`. */
 export function untimely(
   { validFrom, validTo }: Pick<X509Certificate, "validFrom" | "validTo">,
   now: Date,
 ): string | undefined {
   const [from, to] = [new Date(validFrom), new Date(validTo)];
-  if (now > to) return `expired on ${moment(to)}: renew it, or correct the clock if it is not ${moment(now)}`;
+  if (now > to) return `expired on ${moment(to)}: renew it, or correct the system clock, which reads ${moment(now)}`;
   if (now >= from) return undefined;
-  return `counts only from ${moment(from)}, and it is ${moment(now)} here: correct the clock that is wrong`;
+  return `is not valid until ${moment(from)}, and the system clock reads ${moment(now)}: check the clocks of this host and of the issuer`;
 }
 
-/** What somebody showed, and what it was looked at for. */
+/** A certificate that the other end presented, and the context in which it was verified. */
 export interface Shown {
   readonly certificate: X509Certificate | undefined;
-  /** Whom it was to be for; undefined for one that a caller showed. */
+  /** The host that a server certificate must match. Undefined for a client certificate. */
   readonly host?: string | undefined;
-  /** Where the authorities are from, such as the path of their file. */
+  /** The source of the trusted CAs, such as a file path. */
   readonly authorities: string;
   readonly now: Date;
 }
@@ -62,7 +62,7 @@ const unknownIssuer: ReadonlySet<string> = new Set([
   "CERT_SIGNATURE_FAILURE",
 ]);
 
-/** Why a certificate that did not pass is refused, by the code that OpenSSL or Node gives. */
+/** Explains a certificate verification failure, given the error code from OpenSSL or Node.js. */
 export function refusal(code: string, { certificate, host, authorities, now }: Shown): string {
   if (certificate === undefined) return `its certificate is not valid (${code})`;
   const it = named(certificate);
@@ -72,22 +72,22 @@ export function refusal(code: string, { certificate, host, authorities, now }: S
       if (why !== undefined)
         return one === certificate ? `${it} ${why}` : `${it} has an issuer, ${named(one)}, that ${why}`;
     }
-    return `${it} has an issuer among ${authorities} that does not count at ${moment(now)}: renew that authority`;
+    return `${it} was issued by a CA in ${authorities} that is expired or not yet valid at ${moment(now)}: renew that CA certificate`;
   }
   if (unknownIssuer.has(code)) {
     const issuer = nameIn(certificate.issuer);
-    const from = issuer === nameIn(certificate.subject) ? "nobody but itself" : issuer;
-    const advice = "give its authority there, and any intermediate ones behind the certificate in its own file";
-    return `${it} was issued by ${from}, which ${authorities} does not lead to: ${advice}`;
+    const from = issuer === nameIn(certificate.subject) ? "itself (self-signed)" : issuer;
+    const advice = "add its CA there, and append any intermediate CAs to the certificate file";
+    return `${it} was issued by ${from}, which is not trusted by ${authorities}: ${advice}`;
   }
   if (code === "INVALID_PURPOSE") {
     const use = host === undefined ? "clientAuth" : "serverAuth";
-    return `${it} may not be used for this: ${whyUnusable(certificate, use)}; nodes need both serverAuth and clientAuth`;
+    return `${it} has the wrong key usage: ${whyUnusable(certificate, use)}; nodes need both serverAuth and clientAuth`;
   }
   if (code === "ERR_TLS_CERT_ALTNAME_INVALID") {
     const hosts = hostsOf(certificate);
-    const names = hosts.length === 0 ? "names no address at all" : `is for ${hosts.join(", ")}`;
-    return `${it} ${names}, and not for ${host}: use such an address, or make a certificate that names ${host}`;
+    const names = hosts.length === 0 ? "has no subject alternative names" : `is valid for ${hosts.join(", ")}`;
+    return `${it} ${names}, so it does not match ${host}: connect to a name that it covers, or issue a certificate for ${host}`;
   }
   return `${it} is not valid (${code})`;
 }

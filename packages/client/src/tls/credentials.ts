@@ -4,52 +4,57 @@ import { named } from "./certificate.ts";
 import { type Pem, TlsError, certificatesIn, readPem } from "./pem.ts";
 
 /**
- * What connections to nodes at `https://` URLs need. Each part is PEM text, or the path of a file, which is read again for
- * new connections, so that renewed certificates are used by themselves.
+ * TLS options for `https://` endpoints. `ca`, `cert` and `key` each take PEM text or a file path. Files are reloaded
+ * for new connections, so renewed certificates take effect automatically.
  */
 export interface TlsOptions {
-  /** The authorities that the nodes' certificates come from; those that Node.js knows unless given. */
+  /** The CA certificates to verify nodes against. Default: the default CAs of Node.js. */
   readonly ca?: string | Uint8Array | undefined;
-  /** The certificate of this client, for nodes that want one, with any intermediate authorities behind it. */
+  /** The client certificate for mutual TLS, followed by any intermediate CAs. */
   readonly cert?: string | Uint8Array | undefined;
-  /** The key of that certificate. */
+  /** The private key of the client certificate. */
   readonly key?: string | Uint8Array | undefined;
-  /** Talks to whoever is there, whatever certificate it shows. Encrypts, and protects from nobody who is on the way. */
+  /**
+   * Disables verification of the node's certificate. Traffic is still encrypted, but is open to man-in-the-middle
+   * attacks.
+   */
   readonly insecureSkipVerify?: boolean | undefined;
   /** The name to send in the handshake (SNI); the endpoint's host by default. The certificate must still match that host. */
   readonly serverName?: string | undefined;
 }
 
-/** A certificate with the key that belongs to it. */
+/** A certificate with its private key. */
 export interface Pair {
   readonly certificate: X509Certificate;
   readonly origin: string;
-  /** The certificate, then those above it. */
+  /** The certificate followed by its intermediate CAs, as PEM. */
   readonly chain: string;
   readonly key: string;
 }
 
-/** What one end of a connection shows and asks for, ready to be used. */
+/** The loaded certificate and trusted CAs of one end of a connection. */
 export interface Credentials {
   readonly context: SecureContext;
   readonly own: Pair | undefined;
-  /** Where the authorities are from, for messages. */
+  /** The source of the trusted CAs, for messages. */
   readonly authorities: string;
   readonly verifies: boolean;
 }
 
-/** Reads what a client was given. Throws a {@link TlsError}. */
+/** Loads the credentials that the options name. Throws a {@link TlsError} if they are invalid. */
 export function readCredentials({ ca, cert, key, insecureSkipVerify }: TlsOptions): Credentials {
   if ((cert === undefined) !== (key === undefined)) {
     throw new TlsError(
-      cert === undefined ? "the key needs its certificate, too" : "the certificate needs its key, too",
+      cert === undefined
+        ? "a private key was given without a certificate; both are required"
+        : "a certificate was given without a private key; both are required",
     );
   }
   const own = cert === undefined || key === undefined ? undefined : pairOf(readPem(cert, "cert"), readPem(key, "key"));
   return credentialsOf(own, ca === undefined ? undefined : readAuthorities(ca, "ca"), insecureSkipVerify !== true);
 }
 
-/** The same of parts that were read. */
+/** Builds credentials from a certificate and CAs that are already loaded. */
 export function credentialsOf(
   own: Pair | undefined,
   authorities: Pem | undefined,
@@ -62,36 +67,37 @@ export function credentialsOf(
     // An intermediate CA is trusted without its root.
     ...(authorities === undefined ? {} : { ca: authorities.text, allowPartialTrustChain: true }),
   });
-  return { context, own, authorities: authorities?.origin ?? "the list of authorities of Node.js", verifies };
+  return { context, own, authorities: authorities?.origin ?? "the default CA list of Node.js", verifies };
 }
 
-/** Reads the certificates of authorities. Throws a {@link TlsError}. */
+/** Loads CA certificates. Throws a {@link TlsError} if there are none or one is invalid. */
 export function readAuthorities(source: string | Uint8Array, option: string): Pem {
   const pem = readPem(source, option);
   const certificates = certificatesIn(pem.text);
-  if (certificates.length === 0) throw new TlsError(`${pem.origin} holds no certificate`);
+  if (certificates.length === 0) throw new TlsError(`${pem.origin} contains no certificate`);
   for (const certificate of certificates) parsed(certificate, pem.origin);
   return { ...pem, text: certificates.join("\n") };
 }
 
-/** Puts a certificate and its key together. Throws a {@link TlsError} if they do not fit. */
+/** Pairs a certificate with its private key. Throws a {@link TlsError} if they do not match. */
 export function pairOf(cert: Pem, key: Pem): Pair {
   const texts = certificatesIn(cert.text);
   const certificates = texts.map((text) => parsed(text, cert.origin));
   const [first] = certificates;
   if (first === undefined) {
-    if (cert.text.includes("BEGIN CERTIFICATE"))
-      throw new TlsError(`${cert.origin} holds only a part of a certificate`);
-    const advice = cert.text.includes("PRIVATE KEY") ? ": it holds a key; were the two exchanged?" : "";
-    throw new TlsError(`${cert.origin} holds no certificate${advice}`);
+    if (cert.text.includes("BEGIN CERTIFICATE")) throw new TlsError(`${cert.origin} contains a truncated certificate`);
+    const advice = cert.text.includes("PRIVATE KEY")
+      ? " but a private key; check whether the certificate and key are swapped"
+      : "";
+    throw new TlsError(`${cert.origin} contains no certificate${advice}`);
   }
   const secret = keyIn(key);
-  // Some put the authorities first; whom the key fits is meant.
+  // Some files list the CAs first, so the leaf is the certificate that matches the key.
   const own = certificates.findIndex((certificate) => certificate.checkPrivateKey(secret));
   const certificate = certificates[own];
   if (certificate === undefined) {
     throw new TlsError(
-      `the key ${key.origin} does not belong to ${named(first, cert.origin)}: give the key that it was made with`,
+      `the private key ${key.origin} does not match ${named(first, cert.origin)}: use the key that the certificate was issued for`,
     );
   }
   const chain = [texts[own], ...texts.filter((_, index) => index !== own)].join("\n");
@@ -120,22 +126,23 @@ function parsed(text: string, origin: string): X509Certificate {
   try {
     return new X509Certificate(text);
   } catch (error) {
-    throw new TlsError(`${origin} holds a certificate that cannot be read, or only a part of one`, { cause: error });
+    throw new TlsError(`${origin} contains a malformed or truncated certificate`, { cause: error });
   }
 }
 
 function keyIn({ text, origin }: Pem): KeyObject {
   if (!text.includes("PRIVATE KEY-----")) {
-    const advice = certificatesIn(text).length > 0 ? ": it holds a certificate; were the two exchanged?" : "";
-    throw new TlsError(`${origin} holds no private key${advice}`);
+    const advice =
+      certificatesIn(text).length > 0 ? " but a certificate; check whether the certificate and key are swapped" : "";
+    throw new TlsError(`${origin} contains no private key${advice}`);
   }
   try {
     return createPrivateKey(text);
   } catch (error) {
     const isLocked = text.includes("ENCRYPTED");
     const why = isLocked
-      ? `is locked by a passphrase: write it without one, \`openssl pkey -in ${origin}\``
-      : "cannot be read, or is only a part of a key";
+      ? `is encrypted with a passphrase, which is not supported: decrypt it with \`openssl pkey -in ${origin}\``
+      : "is malformed or truncated";
     throw new TlsError(`the key in ${origin} ${why}`, { cause: error });
   }
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { brandError } from "@quorate/protos/calls";
 
-/** What is wrong with a certificate, a key, or whoever shows one. The message is for whoever has to put it right. */
+/** A problem with a certificate, a private key or a TLS handshake. The message is addressed to the operator. */
 export class TlsError extends Error {
   static {
     brandError(this, "@quorate/client.TlsError");
@@ -13,7 +13,7 @@ export class TlsError extends Error {
   }
 }
 
-/** PEM text, and where it is from. */
+/** PEM text and its source, for messages. */
 export interface Pem {
   readonly text: string;
   readonly origin: string;
@@ -22,8 +22,8 @@ export interface Pem {
 const begin = "-----BEGIN ";
 
 /**
- * Reads PEM that was given as such, or the file of that path. `option` says for messages what it was given as. Throws a
- * {@link TlsError}.
+ * Reads PEM from a string, from bytes or from a file path. `option` names the source in messages. Throws a {@link
+ * TlsError} on failure.
  */
 export function readPem(source: string | Uint8Array, option: string): Pem {
   if (typeof source !== "string" || source.includes(begin)) return { text: plain(source, option), origin: option };
@@ -36,11 +36,11 @@ export function readPem(source: string | Uint8Array, option: string): Pem {
   }
 }
 
-/** As OpenSSL takes it: editors and shells put marks before the text, and spaces before its lines. */
+/** Normalizes PEM for OpenSSL by removing the byte order marks and whitespace that editors and shells add. */
 function plain(content: string | Uint8Array, origin: string): string {
   const text = typeof content === "string" ? content : decoded(content);
   if (!text.includes(begin)) {
-    const advice = text.trim() === "" ? "is empty" : `is not PEM, which begins with ${begin}…`;
+    const advice = text.trim() === "" ? "is empty" : `is not in PEM format: it has no "${begin}…" line`;
     throw new TlsError(`${origin} ${advice}`);
   }
   return text.replaceAll(/^[\ufeff \t]+|[ \t\r]+$/gm, "");
@@ -52,7 +52,7 @@ function decoded(bytes: Uint8Array): string {
   return new TextDecoder("utf-8").decode(bytes);
 }
 
-/** The certificates in a text, one PEM each. */
+/** Splits PEM text into its individual certificates. */
 export function certificatesIn(text: string): readonly string[] {
   return text.match(/-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----[^-]+-----END [^-]+-----/g) ?? [];
 }

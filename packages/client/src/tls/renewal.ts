@@ -3,22 +3,24 @@ import { now } from "../wait.ts";
 import { TlsError } from "./pem.ts";
 import { type Credentials, type TlsOptions, readCredentials } from "./credentials.ts";
 
-/** How long what was read counts, in milliseconds. */
+/** How long loaded credentials are cached, in milliseconds. */
 const freshMs = 1_000;
 
-/** What a client needs for nodes at `https://` URLs. */
+/** The TLS credentials and the token of a client. */
 export interface Encryption {
-  /** Whether anything was said of TLS, so that it is tried where the address does not say so. */
+  /**
+   * Whether any TLS option was set. If so, the client also tries TLS on an `http://` URL that turns out to require it.
+   */
   readonly isGiven: boolean;
-  /** What to call every node, if not by its host. */
+  /** The server name to send (SNI). Default: the endpoint's host. */
   readonly serverName?: string | undefined;
-  /** Says with each call who this is, encrypted or not. */
+  /** The bearer token to send with each call, with or without TLS. */
   readonly token?: string | undefined;
-  /** What counts now. */
+  /** Returns the current credentials. */
   current(): Credentials;
 }
 
-/** The credentials of a client, read again where new connections are made. */
+/** The credentials of a client, reloaded for new connections. */
 export class Renewal implements Encryption {
   readonly token: string | undefined;
   readonly serverName: string | undefined;
@@ -26,12 +28,12 @@ export class Renewal implements Encryption {
   private credentials: Credentials | undefined;
   private readAt: number = now();
 
-  /** Throws a TlsError for what cannot be used. */
+  /** Throws a TlsError if the options are invalid. */
   constructor(options: TlsOptions | undefined, token?: string) {
     this.token = token;
     this.options = options ?? {};
     this.serverName = checkServerName(options?.serverName);
-    // Without any, the list of authorities that Node.js knows is loaded, which is long, only if it is needed.
+    // Without TLS options, defer loading the default CAs until they are needed, because that is slow.
     if (options !== undefined) this.credentials = readCredentials(options);
   }
 
@@ -45,7 +47,7 @@ export class Renewal implements Encryption {
     try {
       this.credentials = readCredentials(this.options);
     } catch (error) {
-      // Somebody may just be writing the files: what there was goes on to count.
+      // The files may be in the middle of a rotation, so keep the previous credentials.
       if (this.credentials === undefined) throw error;
     }
     return this.credentials;

@@ -5,25 +5,25 @@ import { named, refusal, untimely } from "./certificate.ts";
 import type { Credentials } from "./credentials.ts";
 import { TlsError } from "./pem.ts";
 
-/** Whom to connect to. */
+/** The server to connect to. */
 export interface Destination {
-  /** A name or an address, an IPv6 one without brackets: whom the certificate has to be for. */
+  /** The host name or IP address (IPv6 without brackets) that the certificate must match. */
   readonly host: string;
   readonly port: number;
-  /** The connection, if there is one already. */
+  /** An existing TCP connection to use. */
   readonly socket?: Socket | undefined;
-  /** What to call the other end, if not by its host. */
+  /** The server name to send (SNI). Default: `host`. */
   readonly serverName?: string | undefined;
 }
 
-/** An encrypted connection that is being had. */
+/** A TLS connection attempt in progress. */
 export interface Securing {
-  /** Resolves once the other end is known and has said its first word. Rejects with a {@link TlsError} that says why not. */
+  /** Resolves once the server is verified and has sent its first bytes. Rejects with a {@link TlsError}. */
   readonly ready: Promise<TLSSocket>;
   readonly cancel: () => void;
 }
 
-/** Connects to an HTTP/2 server, and checks who it is before a word is said. */
+/** Opens a TLS connection to an HTTP/2 server, and verifies the server before any data is sent. */
 export function secure(destination: Destination, credentials: Credentials): Securing {
   const { host, port, socket: given, serverName = isIP(host) === 0 ? host : undefined } = destination;
   const { context, verifies, authorities } = credentials;
@@ -32,7 +32,7 @@ export function secure(destination: Destination, credentials: Credentials): Secu
     ...(serverName === undefined ? {} : { servername: serverName }),
     secureContext: context,
     ALPNProtocols: ["h2"],
-    // Looked at below, where the certificate can still be named.
+    // Verification is enforced below, where the error can name the certificate.
     rejectUnauthorized: false,
     checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
   });
@@ -48,18 +48,18 @@ export function secure(destination: Destination, credentials: Credentials): Secu
       socket.off("readable", heard).off("close", lost).off("error", lost);
       resolve(socket);
     };
-    // One that stays, so that an error after all this ends no process.
+    // A permanent listener, so that a later socket error cannot crash the process.
     socket.on("error", () => undefined);
     socket.once("error", lost).once("close", lost);
     socket.once("secureConnect", () => {
       const code = String(socket.authorizationError);
       if (verifies && !socket.authorized) {
-        // Whoever asks for it takes it away from whoever asks next.
+        // Call this only once: it consumes the certificate chain.
         const certificate = socket.getPeerX509Certificate();
         return refuse(refusal(code, { certificate, host, authorities, now: new Date() }));
       }
       isKnown = true;
-      // The last word on the certificate of this end comes after the handshake, in place of the first one of the server.
+      // In TLS 1.3 the server rejects a client certificate only after the handshake, so wait for its first bytes.
       socket.on("readable", heard);
     });
   });
@@ -67,21 +67,26 @@ export function secure(destination: Destination, credentials: Credentials): Secu
 }
 
 const alerts: readonly (readonly [code: RegExp, why: string])[] = [
-  [/WRONG_VERSION|PACKET_LENGTH|RECORD_LAYER|HTTP_REQUEST/, "speaks no TLS: write http:// instead of https://"],
-  [/NO_APPLICATION_PROTOCOL/, "speaks TLS and no gRPC: take the node's --listen-url, not its --listen-http-url"],
-  [/PROTOCOL_VERSION|UNSUPPORTED_PROTOCOL/, "has no version of TLS in common with this end (see --tls-min-version)"],
+  [/WRONG_VERSION|PACKET_LENGTH|RECORD_LAYER|HTTP_REQUEST/, "does not use TLS: use http:// instead of https://"],
+  [
+    /NO_APPLICATION_PROTOCOL/,
+    "uses TLS but does not serve gRPC: use the node's --listen-url, not its --listen-http-url",
+  ],
+  [/PROTOCOL_VERSION|UNSUPPORTED_PROTOCOL/, "supports no TLS version that this end accepts (see --tls-min-version)"],
 ];
 
-/** Why a connection ended before the other end said a word. */
+/** Explains why a connection closed before the server sent any data. */
 function whyLost(error: unknown, isKnown: boolean, { own }: Credentials): string {
   const { code = "", message = "" } = (error ?? {}) as { readonly code?: string; readonly message?: string };
   const known = alerts.find(([pattern]) => pattern.test(code));
   if (known !== undefined) return known[1];
   const isAboutCertificate = isKnown || /CERTIFICATE|HANDSHAKE_FAILURE|UNKNOWN_CA/.test(code);
   if (!isAboutCertificate && code !== "ECONNRESET") return message || "the connection was closed";
-  const ended = "ended the connection in its handshake";
-  if (own === undefined) return `${ended}: it wants a certificate from this end`;
+  const ended = "closed the connection during the TLS handshake";
+  if (own === undefined) return `${ended}: it requires a client certificate`;
   const it = named(own.certificate, own.origin);
   const why = untimely(own.certificate, new Date());
-  return why === undefined ? `${ended}: it may not accept ${it}; its log says why` : `${ended}: ${it} ${why}`;
+  return why === undefined
+    ? `${ended}: it may have rejected ${it}; see its log for the reason`
+    : `${ended}: ${it} ${why}`;
 }

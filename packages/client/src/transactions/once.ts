@@ -8,9 +8,10 @@ import { status } from "../status.ts";
 /** The option that makes a write safe to retry. */
 export interface OnceOptions {
   /**
-   * Unique to one request, and the same for each retry of it. For ten minutes the cluster applies the request at most once,
-   * through any node, and repeats its first result, including a rejection. The client then retries by itself where the
-   * outcome would be unknown. Each user has its own keys. The result has no revision.
+   * A key that is unique to one request and the same for each retry of it. For ten minutes the cluster applies the
+   * request at most once, through any node, and returns its first result, including a rejection. The client then
+   * retries automatically when the outcome would otherwise be unknown. Keys are scoped to the user. The result has no
+   * revision.
    */
   readonly idempotencyKey?: string | undefined;
 }
@@ -29,7 +30,7 @@ export async function transactOnce(
   return txnAnswerOf(await runner.unary({ name, kind: "idempotent", method: services.KV.TxnOnce, request }, options));
 }
 
-/** Runs one write at most once. With `expected` it rejects with REVISION_MISMATCH or KEY_EXISTS if the content differs. */
+/** Runs one write at most once. Rejects with REVISION_MISMATCH or KEY_EXISTS if the `expected` condition fails. */
 export async function stepOnce<Kind extends Write["kind"]>(
   runner: Runner,
   name: string,

@@ -8,26 +8,26 @@ import { now, pause, within } from "../wait.ts";
 import type { OnceOptions } from "./once.ts";
 
 /**
- * The longest pause before a function runs again. It is as long as its last run at most, and shorter with each: whoever was
- * faster has to read first what this one knows already, and who has lost often is to come next.
+ * The maximum backoff before a function runs again. The backoff is at most the duration of the last run, and shrinks
+ * with each conflict, so that a transaction that has lost often goes next.
  */
 const pauseMsMax = 250;
 
-/** The transaction whose function runs the present code. */
+/** The transaction whose function is currently running, used to detect nesting. */
 const around = new AsyncLocalStorage<{ readonly operator: Operator; isOver: boolean }>();
 
-/** How a run ended. It is of no use if what it read has changed meanwhile. */
+/** The result of one run. `changed` means that its reads are out of date and it must run again. */
 export type Ended<Result> = { readonly kind: "done"; readonly result: Result } | { readonly kind: "changed" };
 
-/** The time and the patience that all runs of a function share. */
+/** Applies the deadline and the signal that all runs of a function share. */
 export interface Attempt {
   /** Runs the caller's function. Rejects only on a timeout or cancellation, even if the function is still running. */
   act<Result>(act: () => Result | Promise<Result>): Promise<PromiseSettledResult<Awaited<Result>>>;
-  /** Runs an operation with what is left of the time. */
+  /** Runs an operation with the remaining time as its timeout. */
   ask<Result>(operate: (options: CallOptions) => Promise<Result>): Promise<Result>;
 }
 
-/** Runs it until what it read has not changed meanwhile. Whatever else goes wrong ends it, an unknown outcome first of all. */
+/** Runs `runOnce` until it completes without a conflict. Any error ends the loop, in particular an unknown outcome. */
 export async function repeat<Result>(
   { runner, operator, name }: { readonly runner: Runner; readonly operator: Operator; readonly name: string },
   options: CallOptions,
@@ -40,12 +40,13 @@ export async function repeat<Result>(
   const outer = around.getStore();
   if (outer?.isOver === false && outer.operator === operator) {
     throw invalid(
-      `this ${name} would happen again whenever the transaction around it runs again; use what that was given`,
+      `${name} cannot be called inside a transaction or update function, which may run more than once; use the function's argument instead`,
     );
   }
   return await runner.stoppable(name, options, async (timeoutMs, stop, interruption) => {
     const endBy = now() + timeoutMs;
-    // What is begun in the last moment trades the certainty that nothing was applied for a slim chance.
+    // A commit that starts just before the deadline rarely succeeds, and would turn a not-applied outcome into an
+    // unknown one.
     const startBy = endBy - reserveMs({ kind: "write", startMs: timeoutMs });
     const late = (why: string): QuorateError => outOfTime(name, timeoutMs, why);
     const attempt: Attempt = {
@@ -55,13 +56,13 @@ export async function repeat<Result>(
         const waited = await within(Promise.allSettled([acting]), startBy - now(), stop);
         mark.isOver = true;
         if (waited.kind === "value") return waited.value[0];
-        throw waited.kind === "stopped" ? interruption("not-applied") : late("its function has not returned");
+        throw waited.kind === "stopped" ? interruption("not-applied") : late("its function did not return");
       },
       async ask(operate) {
         try {
           return await operate({ timeoutMs: Math.max(1, endBy - now()), signal: stop });
         } catch (error) {
-          // Whether that was the caller's signal or the end of the client is not known there.
+          // The inner operation cannot tell whether the caller's signal or client.close() cancelled it.
           const isStopped =
             error instanceof QuorateError && error.reason === "CANCELLED" && error.outcome !== "applied";
           throw isStopped ? interruption(error.outcome) : error;
@@ -75,13 +76,13 @@ export async function repeat<Result>(
       const most = Math.min(pauseMsMax, (now() - beganAt) / runs);
       await pause(Math.min(Math.random() * most, startBy - now()), stop);
       if (stop.aborted) throw interruption("not-applied");
-      if (now() >= startBy) throw late(`what it read was changed by others in each of ${runs} runs`);
+      if (now() >= startBy) throw late(`all ${runs} attempts conflicted with concurrent writes`);
     }
   });
 }
 
 function outOfTime(name: string, timeoutMs: number, why: string): QuorateError {
-  return new QuorateError(`the ${name} did not end within ${timeoutMs} ms: ${why}; nothing was applied`, {
+  return new QuorateError(`the ${name} timed out after ${timeoutMs} ms: ${why}; nothing was applied`, {
     reason: "DEADLINE",
     outcome: "not-applied",
     retryable: true,

@@ -7,67 +7,79 @@ import type { Entry } from "../kv.ts";
 import type { Executed, MachineState } from "../machines.ts";
 import { status } from "../status.ts";
 
-/** What a transaction can do. All that it changes happens at one instant when its function has returned, or not at all. */
+/**
+ * The argument of a transaction function. Its writes are committed atomically when the function returns, or not at all.
+ */
 export interface Transaction {
-  /** Reads a key as the transaction has left it; undefined if there is none. */
+  /** Reads a key, including the transaction's own writes. Resolves with undefined if the key does not exist. */
   get(key: string): Promise<Entry | undefined>;
+  /** Writes a key when the transaction commits. */
   put(key: string, value: string | Uint8Array): Promise<void>;
+  /** Deletes a key when the transaction commits. */
   delete(key: string): Promise<void>;
-  /** The instance `id` of a machine, typed by its definition, or untyped by its name. */
+  /**
+   * Returns a handle for the instance `id` of a state machine in this transaction, typed by the machine's definition.
+   */
   machine<Machine extends AnyMachine>(definition: Machine, id: string): TransactionMachine<Machine>;
+  /** Returns an untyped handle for the instance `id` of the named state machine in this transaction. */
   machine(name: string, id: string): UntypedTransactionMachine;
 }
 
-/** One instance of a machine in a transaction. What the transaction itself has changed has no revision yet. */
+/** A state machine instance in a transaction. A state that the transaction itself has changed has no revision yet. */
 export interface TransactionMachine<Machine extends AnyMachine> {
-  /** Runs a transition. One that refuses ends the whole transaction, even where its error is caught. */
+  /** Runs a transition. A rejected transition aborts the whole transaction, even if the error is caught. */
   execute<Name extends TransitionName<Machine>>(
     transition: Name,
     ...rest: undefined extends InputOf<Machine, Name>
       ? [input?: InputOf<Machine, Name>]
       : [input: InputOf<Machine, Name>]
   ): Promise<Executed<OutputOf<Machine, Name>>>;
+  /** Reads the state, including the effects of this transaction. */
   get(): Promise<MachineState<StateOf<Machine>>>;
+  /** Resets the instance to its initial state when the transaction commits. */
   delete(): Promise<void>;
 }
 
-/** The same of which only the name is known. */
+/** A state machine instance in a transaction, with untyped JSON inputs, outputs and state. */
 export interface UntypedTransactionMachine {
+  /** Runs a transition. A rejected transition aborts the whole transaction, even if the error is caught. */
   execute(transition: string, input?: unknown): Promise<Executed<Json>>;
+  /** Reads the state, including the effects of this transaction. */
   get(): Promise<MachineState<Json>>;
+  /** Resets the instance to its initial state when the transaction commits. */
   delete(): Promise<void>;
 }
 
-/** Asks a node what these operations would answer one after the other, at one instant. */
+/** Dry-runs these operations atomically on a node and returns their results. */
 export type Preview = (steps: readonly TxnStep[]) => Promise<readonly (TxnStepAnswer | undefined)[]>;
 
-/** What was found at one instant, by the texts of what names it. */
+/** The results of one atomic read, keyed by the serialized name of each key or instance. */
 export type Known = ReadonlyMap<string, TxnStepAnswer>;
 
 type Execute = Omit<TxnStep & { readonly kind: "execute" }, "moment"> & { moment?: string };
 
-/** What a run knows of a key, or of an instance of a machine, and does to it. */
+/** The reads and writes of one run on one key or instance. */
 interface Subject {
   readonly name: Pick<TxnComparison, "key" | "machine" | "id">;
-  /** Reads it. */
+  /** The operation that reads it. */
   readonly look: TxnStep & { readonly kind: "get" | "readState" };
-  /** The revision that was there when it was first looked at; empty if nothing was. */
+  /** The revision at the first read. Empty if the key or instance did not exist. */
   seen: string | undefined;
-  /** What the first look at it answered. */
+  /** The result of the first read. */
   found: Promise<TxnStepAnswer> | undefined;
   readonly steps: TxnStep[];
 }
 
 /**
- * One run of a transaction's function: it remembers what it read and gathers what it writes. What a transition answers is
- * asked of a node, on the state that was read and with all that was done to it since.
+ * One run of a transaction function. It records the read set and buffers the writes. A transition's output comes from a
+ * dry run on a node, which replays the earlier steps on the state that was read.
  */
 export class Run implements Transaction {
-  /** What it changes, in the order in which that was asked for. */
+  /** The buffered writes, in call order. */
   readonly steps: TxnStep[] = [];
-  /** What went wrong first. Nothing of this run is done then. */
+  /** The first error. A run with an error is never committed. */
   failure: Error | undefined;
-  /** Whether something that it read has changed since. */
+  /** Whether a value in the read set is known to have changed. */
   isStale = false;
   private readonly preview: Preview;
   private readonly known: Known;
@@ -75,13 +87,13 @@ export class Run implements Transaction {
   private readonly pending = new Set<Promise<unknown>>();
   private isOver = false;
 
-  /** `known` is what was there a moment ago, and need not be read again. */
+  /** `known` holds values that the previous commit attempt returned, which need not be read again. */
   constructor(preview: Preview, known: Known) {
     this.preview = preview;
     this.known = known;
   }
 
-  /** What has to be there still when its changes are made. */
+  /** The comparisons that validate the read set at commit. */
   get compare(): readonly TxnComparison[] {
     return this.read.map(({ name, seen = "" }) => ({
       ...name,
@@ -90,12 +102,12 @@ export class Run implements Transaction {
     }));
   }
 
-  /** Reads again all that it read. */
+  /** The operations that reread the read set. */
   get looks(): readonly TxnStep[] {
     return this.read.map(({ look }) => look);
   }
 
-  /** What the answers to these tell the next run. */
+  /** Converts the results of {@link looks} into the cache for the next run. */
   knownBy(answers: readonly (TxnStepAnswer | undefined)[]): Known {
     return new Map(
       this.read.flatMap(({ name }, index) => {
@@ -109,7 +121,7 @@ export class Run implements Transaction {
     return [...this.subjects.values()].filter(({ seen }) => seen !== undefined);
   }
 
-  /** Takes nothing any more; resolves when all that was asked for is answered. */
+  /** Rejects further operations, and resolves when the pending ones have settled. */
   async end(): Promise<void> {
     this.isOver = true;
     await Promise.allSettled(this.pending);
@@ -152,12 +164,12 @@ export class Run implements Transaction {
 
   private async execute(machine: string, id: string, transition: string, input: unknown): Promise<Executed<Json>> {
     const subject = this.instance(machine, id);
-    const named = { machine, id, transition: requireText("the transition", transition) };
+    const named = { machine, id, transition: requireText("transition", transition) };
     const step: Execute = { kind: "execute", ...named, inputJson: encodeInput(input) };
     this.add(subject, step);
     const answer = await this.ask(subject, subject.steps);
     if (answer?.kind !== "execute") throw misanswered();
-    // Or it would be made with another time and other random numbers than the function has seen.
+    // The commit must use the same time and random numbers as the dry run whose output the function saw.
     if (answer.moment !== undefined) step.moment = answer.moment;
     return {
       output: decodeJson(answer.outputJson, "not-applied") as Json,
@@ -179,7 +191,7 @@ export class Run implements Transaction {
     };
   }
 
-  /** However often it is read, it is what it was. */
+  /** Repeatable read: every read returns the result of the first. */
   private find(subject: Subject): Promise<TxnStepAnswer> {
     const known = subject.seen === undefined ? this.known.get(textOf(subject.name)) : undefined;
     if (known !== undefined && "revision" in known) {
@@ -190,7 +202,7 @@ export class Run implements Transaction {
     return subject.found;
   }
 
-  /** What the last of the steps answers after the others; without any what is there. */
+  /** Dry-runs the steps and returns the result of the last. Without steps, returns the current value. */
   private async ask(subject: Subject, steps: readonly TxnStep[]): Promise<TxnStepAnswer> {
     const answers = await this.preview([subject.look, ...steps]);
     const [found, last] = [answers[0], answers.at(-1)];
@@ -207,13 +219,13 @@ export class Run implements Transaction {
   }
 
   private keyed(key: string): Subject {
-    requireText("the key", key);
+    requireText("key", key);
     return this.subject({ key, machine: "", id: "" }, { kind: "get", key });
   }
 
   private instance(machine: string, id: string): Subject {
-    requireText("the machine's name", machine);
-    requireText("the machine's id", id);
+    requireText("machine name", machine);
+    requireText("instance id", id);
     return this.subject({ key: "", machine, id }, { kind: "readState", machine, id });
   }
 
@@ -237,7 +249,7 @@ export class Run implements Transaction {
       return act();
     });
     this.pending.add(result);
-    // Whoever does not wait for it hears of it from the transaction.
+    // If the function does not await the operation, the transaction itself reports the error.
     result.catch(() => undefined);
     return result;
   }
@@ -258,11 +270,11 @@ function textOf({ key, machine, id }: Subject["name"]): string {
 }
 
 function tooLate(): QuorateError {
-  return invalid("this transaction is over: await what it does before its function returns");
+  return invalid("the transaction has already ended: await all of its operations before its function returns");
 }
 
 function changed(): QuorateError {
-  return new QuorateError("what the transaction read has changed; its function runs again", {
+  return new QuorateError("a value that the transaction read has changed; the transaction will be retried", {
     reason: "REVISION_MISMATCH",
     outcome: "not-applied",
     retryable: true,
@@ -271,7 +283,7 @@ function changed(): QuorateError {
 }
 
 function misanswered(): QuorateError {
-  return new QuorateError("the node did not answer what the transaction asked", {
+  return new QuorateError("the node's response does not match the transaction's request", {
     reason: "INTERNAL",
     outcome: "not-applied",
     retryable: false,

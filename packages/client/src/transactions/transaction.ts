@@ -1,6 +1,6 @@
 import type { Txn, TxnStep } from "@quorate/protos/contract";
 import { QuorateError } from "../error.ts";
-import { invalid } from "../input/validate.ts";
+import { invalid, typeName } from "../input/validate.ts";
 import type { AnswerTo, CallOptions, Operator, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 import { type Attempt, type Ended, repeat } from "./repeat.ts";
@@ -10,8 +10,8 @@ import { kindOf } from "./txn.ts";
 type Ask = (txn: Partial<Txn<TxnStep>>) => Promise<AnswerTo<Txn<TxnStep>>>;
 
 /**
- * Runs a function whose reads and writes happen at one instant. It runs again when something that it read has changed
- * meanwhile, even if it threw. Otherwise an exception ends the transaction, with nothing changed.
+ * Runs a function as an atomic transaction. The function runs again if a value that it read has changed, even if it
+ * threw. Otherwise an exception aborts the transaction.
  */
 export async function transaction<Result>(
   runner: Runner,
@@ -19,7 +19,8 @@ export async function transaction<Result>(
   act: (transaction: Transaction) => Result | Promise<Result>,
   options: CallOptions = {},
 ): Promise<Result> {
-  if (typeof act !== "function") throw invalid("transaction takes a function: async (tx) => { … }");
+  if (typeof act !== "function")
+    throw invalid(`transaction requires a function such as async (tx) => { … }, got ${typeName(act)}`);
   let known: Known = new Map();
   return await repeat({ runner, operator, name: "transaction" }, options, async (attempt) => {
     const ask: Ask = async (parts) => {
@@ -29,7 +30,7 @@ export async function transaction<Result>(
     const run = new Run(async (success) => (await ask({ success, preview: true })).results, known);
     known = new Map();
     const ended = await ending(run, ask, attempt, act);
-    // One thing alone was there at one instant in any case.
+    // A single read is atomic by itself and needs no validation.
     if (ended.kind === "changed" || (run.steps.length === 0 && run.compare.length <= 1)) return ended;
     const { succeeded, results } = await commit(run, ask);
     if (succeeded) return ended;
@@ -55,18 +56,21 @@ async function ending<Result>(
   throw acted.status === "rejected" ? acted.reason : run.failure;
 }
 
-/** Makes the changes if all that was read is there still, else reads it anew, at one instant: so others are less often faster. */
+/**
+ * Commits if the read set is unchanged. Otherwise rereads it in the same request, which shortens the window for the
+ * next conflict.
+ */
 async function commit({ compare, steps, looks }: Run, ask: Ask): ReturnType<Ask> {
   try {
     return await ask({ compare, success: steps, failure: looks });
   } catch (error) {
-    // What is there now may be too much for one answer.
+    // The reread values may be too large for one response.
     if (!(error instanceof QuorateError) || error.reason !== "VALUE_TOO_LARGE") throw error;
     return await ask({ compare, success: steps });
   }
 }
 
-/** Whether everything that the run read is unchanged. Rejects if an outage or a cancellation leaves that open. */
+/** Whether the read set is unchanged. Rejects if an outage or a cancellation prevents the check. */
 async function isCurrent({ compare, failure }: Run, ask: Ask): Promise<boolean> {
   // An outage that ended the run has nothing to do with its reads.
   if (compare.length === 0 || isTransient(failure)) return true;

@@ -7,10 +7,13 @@ import { invalid, requireOptions, requireSize } from "../input/validate.ts";
 import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
 import { type OnceOptions, transactOnce } from "./once.ts";
 
-/** A key, or an instance of a machine. */
+/** A key or a state machine instance. */
 export type TxnSubject = { readonly key: string } | { readonly machine: string; readonly id: string };
 
-/** Holds if what is there has this revision, version or value, or is absent; with a `result` if it stands so to that. */
+/**
+ * Compares the revision, version or value of a key or instance, or tests that it is absent. `result` is the relation of
+ * the current value to the given one, and defaults to `EQUAL`.
+ */
 export type TxnComparison = TxnSubject & {
   readonly result?: "EQUAL" | "NOT_EQUAL" | "GREATER" | "LESS" | undefined;
 } & (
@@ -34,38 +37,44 @@ export type TxnOperation =
       };
     };
 
-/** Comparisons, what to do if all of them hold, and what else; each operation sees what those before it did. */
+/** An etcd-style transaction. Each operation sees the effects of the earlier ones. */
 export interface TxnRequest {
+  /** The comparisons, at most 128. */
   readonly compare?: readonly TxnComparison[] | undefined;
+  /** The operations to run, in order, if every comparison succeeds. At most 128. */
   readonly then?: readonly TxnOperation[] | undefined;
+  /** The operations to run, in order, if any comparison fails. At most 128. */
   readonly else?: readonly TxnOperation[] | undefined;
 }
 
-/** What an operation answered; each has the fields of its kind. */
+/** The result of one operation in a transaction. The fields that are set depend on the operation. */
 export interface TxnResult {
-  /** Of a get: the key, and its value, undefined if there is no such key. */
+  /** For a `get` of a key: the key. */
   readonly key?: string;
+  /** For a `get` of a key: the value, or undefined if the key does not exist. */
   readonly value?: Uint8Array | undefined;
-  /** Of a get of a machine. */
+  /** For a `get` of a state machine instance: its state. */
   readonly state?: Json;
-  /** Of either; undefined where nothing is stored, or only what the transaction itself wrote. */
+  /** For a `get`: the revision. Undefined if nothing is stored, or if the transaction itself wrote the value. */
   readonly revision?: string | undefined;
   readonly version?: number;
-  /** Of a put: whether the key was absent before. */
+  /** For a `put`: whether it created the key. */
   readonly created?: boolean;
-  /** Of a delete: 0 if there was nothing. */
+  /** For a `delete`: 1 if the key or instance existed, otherwise 0. */
   readonly deleted?: number;
-  /** Of a transition. */
+  /** For an `execute`: the transition's output. */
   readonly output?: Json;
 }
 
+/** The result of a {@link TxnRequest}. */
 export interface TxnResponse {
-  /** Whether every comparison held, so that `then` was done, and not `else`. */
+  /** True if every comparison succeeded and `then` ran, false if `else` ran. */
   readonly succeeded: boolean;
+  /** One result for each operation that ran, in order. */
   readonly results: readonly TxnResult[];
 }
 
-/** Does a whole transaction that is known beforehand. */
+/** Runs a {@link TxnRequest}. */
 export async function transact(
   runner: Runner,
   operator: Operator,
@@ -81,7 +90,7 @@ export async function transact(
   return { succeeded: answer.succeeded, results: txnOutcomes(txn, answer).map(resultOf) };
 }
 
-/** One that changes nothing may be asked again, whatever became of it. */
+/** A transaction that changes nothing counts as a read, so it is always safe to retry. */
 export function kindOf({ success, failure, preview }: Txn<TxnStep>): Kind {
   const isRead = [...success, ...failure].every((step) => step?.kind === "get" || step?.kind === "readState");
   return preview || isRead ? "read" : "write";
@@ -91,7 +100,7 @@ function txnOf(request: TxnRequest): Txn<TxnStep> {
   try {
     const txn = readTxnDocument(request, encodeInput);
     const steps = [...txn.success, ...txn.failure];
-    for (const step of steps) if (step?.kind === "put") requireSize("the value", step.value.length);
+    for (const step of steps) if (step?.kind === "put") requireSize("value", step.value.length);
     return txn;
   } catch (error) {
     throw error instanceof TxnError ? invalid(error.message) : error;
@@ -101,6 +110,6 @@ function txnOf(request: TxnRequest): Txn<TxnStep> {
 function resultOf({ outputJson, stateJson, ...result }: TxnOutcome): TxnResult {
   if (outputJson !== undefined) return { output: decodeJson(outputJson, "applied") as Json };
   if (stateJson !== undefined) return { state: decodeJson(stateJson, "applied") as Json, ...result };
-  // What arrives is a view on the received frame, which it would keep alive.
+  // Copy the value: a view would keep the whole received frame in memory.
   return result.value === undefined ? result : { ...result, value: new Uint8Array(result.value) };
 }

@@ -1,12 +1,12 @@
 import type { Json } from "@quorate/machine";
 import { QuorateError } from "../error.ts";
 import { encodeInput } from "../input/json.ts";
-import { invalid } from "../input/validate.ts";
+import { invalid, typeName } from "../input/validate.ts";
 import { type Entry, KeyValue, type Written } from "../kv.ts";
 import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
 import { repeat } from "./repeat.ts";
 
-/** What a key with JSON holds, unless it is said otherwise. */
+/** A JSON object: the default value type of `update`. */
 export interface JsonObject {
   readonly [name: string]: Json;
 }
@@ -14,8 +14,8 @@ export interface JsonObject {
 const utf8 = new TextDecoder("utf-8", { fatal: true });
 
 /**
- * Changes the JSON of one key by a function of what it holds, undefined if there is no such key. The function runs again when
- * the key has changed meanwhile, even if it threw.
+ * Atomically updates the JSON value of a key. The function runs again if the key has changed meanwhile, even if it
+ * threw.
  */
 export async function update<Value>(
   runner: Runner,
@@ -24,7 +24,8 @@ export async function update<Value>(
   act: (old: Value | undefined) => Value | Promise<Value>,
   options: CallOptions = {},
 ): Promise<Written & { readonly value: Value }> {
-  if (typeof act !== "function") throw invalid("update takes a key and a function: (old) => ({ … })");
+  if (typeof act !== "function")
+    throw invalid(`update requires a function such as (old) => ({ … }) as its second argument, got ${typeName(act)}`);
   const kv = new KeyValue(runner, operator);
   return await repeat({ runner, operator, name: "update" }, options, async (attempt) => {
     const entry = await attempt.ask((within) => kv.get(key, within));
@@ -38,7 +39,7 @@ export async function update<Value>(
     const { value } = acted;
     const text = encodeInput(value);
     if (text === "")
-      throw invalid("the function of an update returned nothing; return the old value to leave it as it is");
+      throw invalid("the update function must return a value, got undefined; return the old value to keep it");
     const expected = entry === undefined ? ({ absent: true } as const) : { revision: entry.revision };
     try {
       const written = await attempt.ask((within) => kv.compareAndSet(key, expected, text, within));
@@ -56,6 +57,6 @@ function jsonIn(key: string, { value }: Entry): unknown {
   try {
     return JSON.parse(utf8.decode(value));
   } catch {
-    throw invalid(`the key ${JSON.stringify(key)} holds something else than JSON`);
+    throw invalid(`cannot update key ${JSON.stringify(key)}: its current value is not valid JSON`);
   }
 }

@@ -4,68 +4,72 @@ import { integer } from "../input/integer.ts";
 import { invalid, requireOnly, requireOptions } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 
-/** What a role allows: on one key (`kv/KEY`) or instance of a machine (`machine/NAME/ID`), or on all that begin so. */
+/** A right that a role grants on keys or state machine instances. */
 export interface Permission {
-  /** `read`, `write`, `execute`, or `admin`, which is all of them. */
+  /** `read`, `write`, `execute`, or `admin`, which includes the other three. */
   readonly right: string;
+  /** The resource: `kv/KEY` or `machine/NAME/ID`. */
   readonly on: string;
-  /** With an empty `on` it is everything there is. */
+  /** If true, the permission covers every resource that starts with `on`. An empty `on` then covers all resources. */
   readonly prefix: boolean;
 }
 
-/** Who a client is to the node that answers. */
+/** The user as which a client is authenticated. */
 export interface Identity {
-  /** Whether users are asked who they are. */
+  /** Whether authentication is enabled. */
   readonly enabled: boolean;
-  /** Undefined if nobody is known by what the client shows. */
+  /** The user name. Undefined if the client sent no credentials, or if they match no user. */
   readonly user: string | undefined;
   readonly roles: readonly string[];
   readonly permissions: readonly Permission[];
 }
 
+/** A user, with its roles and tokens. */
 export interface User {
   readonly name: string;
   readonly roles: readonly string[];
-  /** Never the tokens themselves. */
+  /** The ID and creation time of each token, without the secrets. */
   readonly tokens: readonly { readonly id: string; readonly createdMs: number }[];
 }
 
+/** A named set of permissions. */
 export interface Role {
   readonly name: string;
   readonly permissions: readonly Permission[];
 }
 
-/** One change of the users, such as `{ addUser: "alice" }`. */
+/** One change to users, roles or tokens, such as `{ addUser: "alice" }`. */
 export type AuthChange =
   | { readonly enabled: boolean }
   | { readonly addUser: string }
   | { readonly deleteUser: string }
   | { readonly giveRole: { readonly user: string; readonly role: string } }
   | { readonly takeRole: { readonly user: string; readonly role: string } }
-  /** For this user. */
+  /** Creates a token for the named user. */
   | { readonly addToken: string }
-  /** By its id. */
+  /** Revokes the token with this ID. */
   | { readonly revokeToken: string }
   | { readonly addRole: string }
   | { readonly deleteRole: string }
   | { readonly grant: { readonly role: string; readonly permission: Permission } }
   | { readonly revoke: { readonly role: string; readonly permission: Permission } };
 
-/** The users of a cluster. All of it rejects with a QuorateError. */
+/** Manages the users, roles and tokens of a cluster. */
 export interface Auth {
-  /** Whether users are asked who they are. Anybody may ask this. */
+  /** Reports whether authentication is enabled. Requires no credentials. */
   isEnabled(options?: CallOptions): Promise<boolean>;
+  /** Returns this client's user name, roles and permissions. */
   whoAmI(options?: CallOptions): Promise<Identity>;
-  /** All users and roles, for administrators. */
+  /** Lists all users and roles. Requires an administrator. */
   list(options?: CallOptions): Promise<{ readonly users: readonly User[]; readonly roles: readonly Role[] }>;
-  /** Makes one change. A token that was added is in the answer, and nowhere else ever again. */
+  /** Applies one change. For `addToken` the result contains the token's secret, which cannot be retrieved later. */
   change(
     change: AuthChange,
     options?: CallOptions,
   ): Promise<{
     readonly token: string | undefined;
     readonly tokenId: string | undefined;
-    /** After enabling authentication: what is still unprotected, if anything. */
+    /** After enabling authentication: describes any access that is still unprotected. */
     readonly warning?: string;
   }>;
 }
@@ -119,7 +123,7 @@ const changeNames = [
   "revoke",
 ];
 
-/** The encoding would drop unknown names, and all changes but one. */
+/** Protobuf encoding would silently drop unknown properties, and all changes but one. */
 function requireChange(change: AuthChange): AuthChangeRequest {
   requireOnly(change, changeNames);
   const request = change as AuthChangeRequest;

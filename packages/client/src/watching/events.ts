@@ -3,13 +3,16 @@ import { decodeJson } from "../input/json.ts";
 import type { ListedEntry, ListedState } from "../lists.ts";
 import type { News } from "./memory.ts";
 
-/** A change of a key. `synced` comes once: all that was there at the beginning has been told. */
+/** An event of a key watch. `synced` is delivered once, after all initial values. */
 export type KeyEvent =
   | ({ readonly type: "put" } & ListedEntry)
   | { readonly type: "delete"; readonly key: string }
   | { readonly type: "synced" };
 
-/** The same of a machine's instances; a deleted one has its initial state again. */
+/**
+ * An event of a state machine watch. `delete` means that the instance was reset to its initial state. `synced` is
+ * delivered once, after all initial states.
+ */
 export type StateEvent<State> =
   | ({ readonly type: "put" } & ListedState<State>)
   | { readonly type: "delete"; readonly id: string }

@@ -9,9 +9,9 @@ import { Watcher, type Watching } from "./watcher.ts";
 import type { Watch } from "./watches.ts";
 import type { WatchOptions, Watchable, WatchedKeys, WatchedMachines } from "./what.ts";
 
-/** A map of what is watched, by key or by the id of an instance, that is kept current. */
+/** A read-only map, by key or instance ID, that a watch keeps up to date. */
 export interface Followed<Held, Event> extends ReadonlyMap<string, Held> {
-  /** Resolves when everything is there; rejects if that cannot be. */
+  /** Resolves when the initial contents are loaded. Rejects if the watch fails or is closed before that. */
   readonly ready: Promise<void>;
   /**
    * Resolves when the map is no longer updated: with the error, or with undefined after `close()`. Never rejects. An outage does
@@ -23,19 +23,19 @@ export interface Followed<Held, Event> extends ReadonlyMap<string, Held> {
    * Advances about once a second and stands still during an outage. Undefined until the map is ready.
    */
   readonly currentAt: Date | undefined;
-  /** Calls back after each change of the map, until the returned function is called. */
+  /** Calls the listener after each change of the map. Returns a function that removes the listener. */
   on(name: "change", listener: (change: Event) => void): () => void;
-  /** Keeps the map as it is, and follows no longer. */
+  /** Stops updating the map. Its contents remain readable. */
   close(): void;
 }
 
-/** What the map of a machine holds of an instance. */
+/** The value that a {@link Followed} map holds for a state machine instance. */
 export type FollowedState<State> = Omit<ListedState<State>, "id">;
 
 type KeyChange = Exclude<KeyEvent, { readonly type: "synced" }>;
 type StateChange<State> = Exclude<StateEvent<State>, { readonly type: "synced" }>;
 
-/** Follows what can be watched, with the same arguments. */
+/** The signatures of `client.follow`, which takes the same arguments as `client.watch`. */
 export interface Follow {
   (what: string | WatchedKeys, options?: CallOptions): Followed<Entry, KeyChange>;
   <Machine extends AnyMachine>(
@@ -75,13 +75,13 @@ class Following extends Map<string, Entry | FollowedState<Json>> {
       synced = resolve;
       failed = reject;
     });
-    // Whoever does not wait for it hears of it by `closed`.
+    // A caller that does not await `ready` gets the error from `closed`.
     this.ready.catch(() => undefined);
     this.closed = this.follow(synced).then(
       () => undefined,
       (error: QuorateError) => error,
     );
-    // Nothing happens where it was ready before.
+    // This has no effect if `ready` has already resolved.
     void this.closed.then((error) => failed(error ?? closedEarly()));
   }
 
@@ -121,7 +121,7 @@ function heldBy(change: Change & { readonly type: "put" }): Entry | FollowedStat
   return "id" in change ? { state: change.state, revision, version } : { value: change.value, revision, version };
 }
 
-/** A callback that throws is its author's to hear of, and must not end what it was called from. */
+/** Rethrows an exception from the listener as an uncaught exception, so that it does not end the watch. */
 function report(listener: (change: Change) => void, change: Change): void {
   try {
     listener(change);
@@ -133,7 +133,7 @@ function report(listener: (change: Change) => void, change: Change): void {
 }
 
 function closedEarly(): QuorateError {
-  return new QuorateError("it was closed before everything was there", {
+  return new QuorateError("the map was closed before its initial contents were loaded", {
     reason: "CANCELLED",
     outcome: "not-applied",
     retryable: false,

@@ -5,23 +5,26 @@ import { rest } from "../operations/operation.ts";
 import { ProgressPoll } from "./progress.ts";
 import type { Listener, Source, Target, Told } from "./told.ts";
 
-/** A watch at a node of this process. */
+/** A watch on an embedded node. */
 export interface LocalWatch {
-  /** The next events, or why there are none; undefined once it is closed, or the node stops. Never rejects. */
+  /**
+   * Resolves with the next events or a failure, or with undefined once the watch is closed or the node stops. Never
+   * rejects.
+   */
   next(): Promise<readonly Told[] | SessionFailure | undefined>;
   /** Requests a `PROGRESS` event. */
   progress?(): void;
   close(): void;
 }
 
-/** A node in this process, as far as it is watched without a connection. */
+/** The watch interface of an embedded node. */
 export interface WatchableNode {
   readonly url: string;
-  /** Begins behind the position, or with all there is if that is empty. */
+  /** Starts a watch after the given position, or with the current values if `after` is empty. */
   watch(target: Target, after: string): LocalWatch;
 }
 
-/** Has one node of this process tell. */
+/** Serves watches from an embedded node. */
 export class LocalSource implements Source {
   private readonly node: WatchableNode;
   private readonly listeners = new Map<Listener, AbortController>();
@@ -54,7 +57,7 @@ export class LocalSource implements Source {
   private async tell(listener: Listener, stop: AbortSignal): Promise<void> {
     for (let round = 0; !stop.aborted; round++) {
       const failure = await this.tellOnce(listener, stop);
-      // A node that stops closes its client, too.
+      // A node that stops also closes its client.
       if (failure === undefined) return;
       const { error, again } = judge(failure, "read", this.node.url);
       if (!again) return listener.end(error);

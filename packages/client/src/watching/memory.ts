@@ -1,27 +1,27 @@
 import type { Told } from "./told.ts";
 
-/** What is news to a watcher: a key's new content, its deletion, or that all there was at the beginning has been told. */
+/** An event to deliver to the consumer: a new value, a deletion, or the end of the initial values. */
 export type News = Told & { readonly kind: "PUT" | "DELETE" | "SYNCED" };
 
-/** The revision of a key that was deleted while not everything was told. */
+/** The placeholder revision of a key that was deleted before the initial values were complete. */
 const deleted = "";
 
 /**
- * What a watcher knows, so that it hears the same whichever nodes tell (R22). A node that takes over begins with all there is,
- * and may be behind the last one until it has told that: what differs from what is known waits until then. Keys that are not
- * among it were deleted meanwhile.
+ * Tracks the revisions delivered to a watcher, so that failover causes no duplicate or stale events (R22). After a
+ * failover the new node resends all current values, and may lag until it sends SYNCED, so differences are held back
+ * until then. Known keys that it did not resend were deleted meanwhile.
  */
 export class Memory {
-  /** Of the last event. */
+  /** The position of the last event. */
   position = "";
   private readonly revisions = new Map<string, string>();
-  /** The keys that were told since a node began with all there is; undefined once that is complete. */
+  /** The keys received since the node started sending its initial values. Undefined after SYNCED. */
   private found: Set<string> | undefined = new Set();
-  /** What another node than the first has told that differs, until it has told all. */
+  /** The changes received after a failover, held back until SYNCED. */
   private differing: Map<string, News> | undefined;
   private isSynced = false;
 
-  /** Keeps what is news of what a node tells. */
+  /** Records events from a node and returns those to deliver. */
   take(told: readonly Told[]): readonly News[] {
     const news = told.flatMap((one) => this.newsIn(one));
     this.position = told.at(-1)?.position ?? this.position;
@@ -66,7 +66,7 @@ export class Memory {
     const { key } = told;
     this.found?.delete(key);
     if (this.differing !== undefined) {
-      // If it is known, it is missing in the end.
+      // If the key is known, SYNCED reports it as deleted.
       this.differing.delete(key);
       return [];
     }

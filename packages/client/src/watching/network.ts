@@ -11,23 +11,23 @@ import { ProgressPoll } from "./progress.ts";
 import { Stream, type StreamEvents } from "./stream.ts";
 import type { Listener, Source } from "./told.ts";
 
-/** A stream that ended sooner does not count as one that worked. */
+/** A stream that ends sooner than this does not reset the backoff. */
 const shortMs = 1_000;
 
 /** How long the other endpoints are tried while one of them belongs to a different cluster. */
 const foreignMs = 5_000;
 
-/** Has one node at a time tell all watches of a client, and another one go on where that one is lost. */
+/** Serves all watches of a client from one stream to one node, and fails over when that stream is lost. */
 export class NetworkSource implements Source, StreamEvents {
   private readonly runner: Runner;
   private readonly listeners = new Set<Listener>();
   private stream: Stream | undefined;
-  /** Ends the search for a node. */
+  /** Cancels the search for a node. */
   private search: AbortController | undefined;
-  /** Attempts since a node told for long. */
+  /** The number of attempts since the last long-lived stream, for backoff. */
   private round = 0;
   private openedAt = 0;
-  /** Nodes that do not know what a watch is. */
+  /** The URLs of nodes that do not support watches. */
   private readonly lacking = new Set<string>();
   /** Endpoints that answered for a different cluster since this one last answered, and when the first of them did. */
   private foreign: { readonly since: number; readonly urls: Set<string | undefined> } | undefined;
@@ -48,7 +48,7 @@ export class NetworkSource implements Source, StreamEvents {
     this.poll.remove(listener);
     this.stream?.cancel(listener);
     if (this.listeners.size > 0) return;
-    // Whoever comes next does not wait for what others did.
+    // The next watch should not inherit the backoff of earlier ones.
     this.round = 0;
     this.foreign = undefined;
     this.search?.abort();
@@ -88,7 +88,7 @@ export class NetworkSource implements Source, StreamEvents {
     if (this.listeners.has(listener)) this.stream?.create(listener);
   }
 
-  /** Goes on at another node than this stream's. */
+  /** Closes this stream and fails over to another node. */
   private goOn(stream: Stream): void {
     if (stream !== this.stream) return;
     stream.leave();
@@ -97,7 +97,7 @@ export class NetworkSource implements Source, StreamEvents {
     if (this.listeners.size > 0) void this.open();
   }
 
-  /** Looks for a node until there is one, or nobody who wants it. */
+  /** Retries until a stream is open or no watches are left. */
   private async open(): Promise<void> {
     while (this.stream === undefined && this.listeners.size > 0) {
       const search = new AbortController();
@@ -157,9 +157,9 @@ export class NetworkSource implements Source, StreamEvents {
     this.lacking.delete(endpoint.url);
     if (answer.kind !== "refused" || answer.error.code !== status.UNIMPLEMENTED) return answer;
     this.lacking.add(endpoint.url);
-    // While a release is rolled out, others may have it.
+    // During a rolling upgrade, other nodes may support watches.
     const isLast = this.runner.urls().every((url) => this.lacking.has(url));
-    const message = "this node runs an older release, which has no watches";
+    const message = "the node runs an older release that does not support watches; upgrade it";
     const reason = isLast ? "UNIMPLEMENTED" : "NOT_READY";
     return { kind: "refused", error: { ...answer.error, message, reason, outcome: "not-applied" } };
   }

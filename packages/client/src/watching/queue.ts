@@ -1,12 +1,15 @@
 import { queuedEvents } from "../limits.ts";
 import type { News } from "./memory.ts";
 
-/** What a watcher was told and has not taken. Once there is much, only the last event of each key is kept, and the last one before the mark. */
+/**
+ * The events that a watcher's consumer has not read yet. A long queue is compacted to the last event of each key,
+ * separately before and after SYNCED.
+ */
 export class Queue {
-  /** Of keys and values. */
+  /** The total size of the queued keys and values. */
   bytes = 0;
   private news: News[] = [];
-  /** The place of the first one that was not taken. */
+  /** The index of the first unread event. */
   private first = 0;
   private compactAt = queuedEvents;
 
@@ -25,7 +28,7 @@ export class Queue {
     if (one === undefined) return undefined;
     this.first++;
     this.bytes -= sizeOf(one);
-    // Seldom enough to cost nothing, and often enough to keep nothing.
+    // Drop read events in batches, to amortize the copy without retaining them for long.
     if (this.first >= queuedEvents || this.first === this.news.length) this.keep(this.news.slice(this.first));
     return one;
   }
@@ -39,10 +42,10 @@ export class Queue {
     const parts = [new Map<string, News>()];
     for (const one of this.news.slice(this.first)) {
       const last = parts.at(-1);
-      // The key is taken out first, so that it has the place of its last event.
+      // Delete the key first, so that it moves to the position of its last event.
       last?.delete(one.key);
       last?.set(one.key, one);
-      // All that was there has to be told before the mark that says so, even if it has changed since.
+      // Every initial value must be delivered before SYNCED, even if it has changed since.
       if (one.kind === "SYNCED") parts.push(new Map());
     }
     this.keep(parts.flatMap((part) => [...part.values()]));

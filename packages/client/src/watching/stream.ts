@@ -12,22 +12,22 @@ import type { Listener, Told } from "./told.ts";
 
 const { path, requestSerialize, responseDeserialize } = services.Watch.Watch;
 
-/** What a stream tells its owner once it has begun. */
+/** The callbacks of an open stream. */
 export interface StreamEvents {
   /** The node reports another configuration or cluster than before. The owner may leave the stream. */
   moved(stream: Stream): void;
-  /** The node refuses a watch, or can tell of it no longer. The stream goes on without it. */
+  /** The node rejected or ended one watch. The stream continues without it. */
   refused(stream: Stream, listener: Listener, error: SessionFailure): void;
-  /** A listener has all it can keep. The stream goes on without it. */
+  /** A listener's buffer is full. The stream continues without that watch. */
   full(listener: Listener, room: Promise<void>): void;
-  /** Nothing more comes. */
+  /** The stream has ended. */
   ended(stream: Stream, why: "draining" | "broken"): void;
 }
 
-/** The client's end of one `Watch.Watch` stream, for all watches that are told by one node. */
+/** The client side of one `Watch.Watch` stream, which carries all watches on one node. */
 export class Stream {
   readonly endpoint: Endpoint;
-  /** Of what the node said last. */
+  /** The header of the last message. */
   header: SessionHeader | null = null;
   private readonly events: StreamEvents;
   private hasBegun = false;
@@ -44,7 +44,7 @@ export class Stream {
     this.events = events;
   }
 
-  /** Answered with the stream as soon as the node has said a first word on it. */
+  /** Resolves with the stream when its first message arrives. */
   static open(endpoint: Endpoint, limitMs: number, signal: AbortSignal, events: StreamEvents): Promise<Answer<Stream>> {
     return new Promise((resolve) => {
       const stream = new Stream(endpoint, events);
@@ -72,7 +72,7 @@ export class Stream {
     });
   }
 
-  /** Has the node tell somebody, from where that is. */
+  /** Creates a watch for the listener, resuming from its position. */
   create(listener: Listener): void {
     if (this.ids.has(listener)) return;
     const id = this.nextId++;
@@ -97,12 +97,12 @@ export class Stream {
     this.call?.write(requestSerialize({ cancel: id }));
   }
 
-  /** Whether it may still tell something. */
+  /** Whether the stream can still deliver events. */
   get isOpen(): boolean {
     return !this.isOver;
   }
 
-  /** Ends it without a word to its owner. */
+  /** Closes the stream without invoking the `ended` callback. */
   leave(): void {
     if (this.isOver) return;
     this.isOver = true;
@@ -123,7 +123,7 @@ export class Stream {
     if (this.isOver) return;
     for (const { id, events, error } of watches) {
       const listener = this.listeners.get(id);
-      // It was cancelled.
+      // The watch was cancelled.
       if (listener === undefined) continue;
       if (events.length > 0) listener.take(events.map(toldOf));
       if (error !== null) {
@@ -139,7 +139,7 @@ export class Stream {
     if (draining) this.end("draining");
   }
 
-  /** A program that was busy for long finds what came meanwhile behind one beat, not behind several. */
+  /** Counts timer ticks instead of elapsed time, so that a blocked event loop counts as only one missed heartbeat. */
   private beat(): void {
     if (++this.silentBeats > silentBeatsMax) this.end("broken");
   }

@@ -1,17 +1,17 @@
 import type { QuorateError } from "../error.ts";
 
-/** What a node is asked to tell of, as `WatchCreate` has it. */
+/** The target of a watch, in the form of `WatchCreate`. */
 export type Target =
   | { readonly key: string }
   | { readonly prefix: string }
   | { readonly machine: { readonly name: string; readonly id?: string; readonly prefix?: string } };
 
-/** What a node tells of a watch. The bytes may be a view on something larger. */
+/** A watch event from a node. `value` may be a view of a larger buffer. */
 export interface Told {
   readonly kind: "PUT" | "DELETE" | "RESET" | "SYNCED" | "PROGRESS";
-  /** The key, or the id of an instance. */
+  /** The key, or the ID of the instance. */
   readonly key: string;
-  /** Of a machine its state, a JSON text. */
+  /** The key's value, or the instance's state as JSON. */
   readonly value: Uint8Array;
   readonly revision: string;
   readonly version: number;
@@ -24,27 +24,27 @@ export interface AwaitedMark {
   readonly requestedAt: Date;
 }
 
-/** Somebody who watches, whichever node tells. */
+/** The receiver of one watch's events, across failovers. */
 export interface Listener {
   readonly target: Target;
-  /** Of the last event that it took; empty before the first. */
+  /** The position of the last event received. Empty before the first. */
   readonly position: string;
-  /** Until when it waits for the first event, by `now`. */
+  /** The deadline for the first event, on the clock of `now()`. */
   readonly deadline: number;
-  /** Whether it took any. From then on it waits as long as it takes. */
+  /** Whether any event has arrived. After that, the watch has no deadline. */
   readonly hasBegun: boolean;
   /** Set by the source when it creates the watch or requests progress; cleared by the listener when the mark arrives. */
   awaitedMark: AwaitedMark | undefined;
   take(told: readonly Told[]): void;
-  /** Undefined while it may be told more; otherwise resolves when it may again. */
+  /** Returns undefined if the buffer has space. Otherwise returns a promise that resolves when it has. */
   room(): Promise<void> | undefined;
-  /** Why it was told nothing lately: what a node said explains more than that time is over. */
+  /** The last error from a node, which is reported instead of a less informative timeout. */
   trouble: QuorateError | undefined;
-  /** It is told no more: it cannot be, or the client is closed, which is no error. */
+  /** Ends the watch with an error, or with undefined if the client was closed. */
   end(error: QuorateError | undefined): void;
 }
 
-/** Has nodes tell. */
+/** Delivers watch events from nodes to listeners. */
 export interface Source {
   add(listener: Listener): void;
   remove(listener: Listener): void;

@@ -8,33 +8,34 @@ import { Queue } from "./queue.ts";
 import type { AwaitedMark, Listener, Source, Target, Told } from "./told.ts";
 
 /**
- * What there is, then `synced`, then what changes, for `for await`. It goes on until it is closed, whichever nodes come and
- * go: no change comes twice, and the last one of each key always comes. Whoever is slow may not see those in between.
+ * An async iterator over the events of a watch: the current values, then `synced`, then changes. It continues across
+ * node failures until it is closed. No change is delivered twice, and the latest value of each key is always delivered,
+ * but intermediate values may be skipped.
  */
 export interface Watching<Event> extends AsyncIterableIterator<Event, undefined> {
-  /** Ends it, as `break` does in a loop. What was not taken is dropped. */
+  /** Ends the watch and discards unread events, like `break` in a `for await` loop. */
   close(): void;
   return(): Promise<IteratorResult<Event, undefined>>;
   [Symbol.asyncIterator](): Watching<Event>;
 }
 
-/** What a watcher is made of. */
+/** The constructor options of a {@link Watcher}. */
 export interface WatcherOptions<Event> {
   readonly target: Target;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
   readonly eventOf: (news: News) => Event;
-  /** Called when it has ended. */
+  /** Called when the watch has ended. */
   readonly onEnd: () => void;
 }
 
 type Taken<Event> = IteratorResult<Event, undefined>;
 
 const over = { done: true, value: undefined } as const;
-/** A source that looks for a node in vain has the better words for it. */
+/** Delays the watcher's own timeout, so that the source can report its more specific error first. */
 const graceMs = 250;
 
-/** One watch of a client: keeps what was told until it is taken. */
+/** One watch of a client. Buffers events until the consumer reads them. */
 export class Watcher<Event> implements Watching<Event>, Listener {
   readonly target: Target;
   readonly deadline: number;
@@ -50,10 +51,10 @@ export class Watcher<Event> implements Watching<Event>, Listener {
   private readonly memory = new Memory();
   private readonly queue = new Queue();
   private readonly takers: ((taken: Taken<Event> | Promise<Taken<Event>>) => void)[] = [];
-  /** Called when enough was taken for more. */
+  /** Called when the buffer has space again. */
   private waiting: (() => void)[] = [];
   private isOver = false;
-  /** What it ended of, until somebody heard of it. */
+  /** The error that ended the watch, until the consumer has received it. */
   private error: QuorateError | undefined;
   private readonly patience: NodeJS.Timeout;
 
@@ -63,7 +64,7 @@ export class Watcher<Event> implements Watching<Event>, Listener {
     this.options = options;
     this.target = target;
     this.deadline = now() + timeoutMs;
-    // Whoever has more to say than that it is late says so by then.
+    // A fallback: the source normally reports a more specific error before this fires.
     this.patience = setTimeout(() => this.end(this.trouble ?? lateError(timeoutMs)), timeoutMs + graceMs);
     if (signal?.aborted === true) this.abort();
     else {
@@ -81,7 +82,7 @@ export class Watcher<Event> implements Watching<Event>, Listener {
     this.hasBegun = true;
     this.trouble = undefined;
     clearTimeout(this.patience);
-    // What arrives is a view on what was received, which it would keep alive.
+    // Copy the value: a view would keep the whole received message in memory.
     for (const one of this.memory.take(told)) this.queue.push({ ...one, value: new Uint8Array(one.value) });
     while (this.takers.length > 0 && this.queue.length > 0) this.takers.shift()?.(this.taken());
     const mark = this.awaitedMark;
@@ -141,7 +142,7 @@ export class Watcher<Event> implements Watching<Event>, Listener {
     return { done: false, value: this.options.eventOf(news) };
   }
 
-  /** The error comes once; after it there is nothing. */
+  /** Throws the error once. Later calls report the end of the iteration. */
   private async last(): Promise<typeof over> {
     const { error } = this;
     this.error = undefined;
@@ -156,7 +157,7 @@ export class Watcher<Event> implements Watching<Event>, Listener {
   private readonly abort = (): void => {
     this.queue.clear();
     this.end(
-      new QuorateError("the watch was ended by its signal", {
+      new QuorateError("the watch was cancelled by its AbortSignal", {
         reason: "CANCELLED",
         outcome: "not-applied",
         retryable: false,
@@ -167,7 +168,7 @@ export class Watcher<Event> implements Watching<Event>, Listener {
   };
 }
 
-/** A watch that cannot begin: says why to whoever takes the first event. */
+/** Returns a watch that failed to start: its first `next()` rejects with the error. */
 export function refused(error: unknown): Watching<never> {
   let isTold = false;
   const watching: Watching<never> = {
@@ -189,7 +190,7 @@ export function refused(error: unknown): Watching<never> {
 }
 
 function lateError(timeoutMs: number): QuorateError {
-  return new QuorateError(`no node has told anything of the watch within ${timeoutMs} ms; a majority may be down`, {
+  return new QuorateError(`the watch did not start within ${timeoutMs} ms; the cluster may have lost its quorum`, {
     reason: "DEADLINE",
     outcome: "not-applied",
     retryable: true,

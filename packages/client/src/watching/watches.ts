@@ -5,7 +5,10 @@ import type { Source } from "./told.ts";
 import { Watcher, type Watching, refused } from "./watcher.ts";
 import { type WatchOptions, type Watchable, type WatchedKeys, type WatchedMachines, targetOf } from "./what.ts";
 
-/** Watches a key, keys with a prefix, or instances of a machine, typed by its definition or untyped by its name. */
+/**
+ * The signatures of `client.watch`. It watches a key, a key prefix, or state machine instances, which are typed if the
+ * machine's definition is passed.
+ */
 export interface Watch {
   (what: string | WatchedKeys, options?: CallOptions): Watching<KeyEvent>;
   <Machine extends AnyMachine>(what: Machine, options?: WatchOptions): Watching<StateEvent<StateOf<Machine>>>;
@@ -14,8 +17,8 @@ export interface Watch {
 }
 
 /**
- * The watches of a client. They begin at once. What is wrong with one, even with what was asked for, is said to whoever
- * takes the first event.
+ * Creates `client.watch`. A watch starts immediately. Errors, including invalid arguments, are thrown by its first
+ * `next()`.
  */
 export function watchOf(runner: Runner, source: Source): Watch {
   const watch = (what: Watchable, options: WatchOptions = {}): Watching<KeyEvent | StateEvent<Json>> => {

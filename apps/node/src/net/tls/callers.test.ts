@@ -56,21 +56,17 @@ describe("a certificate and its key", () => {
     [
       "of different pairs",
       () => pairOf(pem(node.cert), pem(client.key, "b.key")),
-      /b\.key does not belong to .*CN=n1 \(file\.pem\)/,
+      /b\.key does not match .*CN=n1 \(file\.pem\)/,
     ],
-    ["exchanged", () => pairOf(pem(node.key), pem(node.cert)), /holds a key; were the two exchanged/],
-    [
-      "half written",
-      () => pairOf(pem(node.cert.slice(0, 200)), pem(node.key)),
-      /file\.pem holds only a part of a certificate/,
-    ],
-    ["half a key", () => pairOf(pem(node.cert), pem(node.key.slice(0, 100))), /only a part of a key/],
+    ["exchanged", () => pairOf(pem(node.key), pem(node.cert)), /private key.*swapped/],
+    ["half written", () => pairOf(pem(node.cert.slice(0, 200)), pem(node.key)), /file\.pem .*truncated certificate/],
+    ["half a key", () => pairOf(pem(node.cert), pem(node.key.slice(0, 100))), /key .*truncated/],
     [
       "that are not there",
       () => readPem("/there/is/none.pem", "--cert"),
       /--cert \/there\/is\/none\.pem cannot be read/,
     ],
-    ["that are not PEM", () => readPem(Buffer.from([48, 130]), "cert"), /is not PEM/],
+    ["that are not PEM", () => readPem(Buffer.from([48, 130]), "cert"), /not in PEM format/],
   ])("%s are refused with what is wrong", (_, read, message) => {
     expect(read).toThrow(TlsError);
     expect(read).toThrow(message);
@@ -91,19 +87,19 @@ describe("why a certificate is refused", () => {
   it("names the day on which it ended, or the clock that is wrong", () => {
     expect(refusal("CERT_HAS_EXPIRED", shown(old))).toMatch(/CN=n0 expired on \d{4}-\d\d-\d\d .*renew it/);
     const early = new Date(now.getTime() - 5 * dayMs);
-    expect(untimely(certificateIn(node), early)).toMatch(/counts only from .*correct the clock/);
+    expect(untimely(certificateIn(node), early)).toMatch(/not valid until .*clock/);
     expect(untimely(certificateIn(node), now)).toBeUndefined();
   });
 
   it("names the addresses that it is for", () => {
     const text = refusal("ERR_TLS_CERT_ALTNAME_INVALID", { ...shown(node), host: "n2.example" });
-    expect(text).toMatch(/CN=n1 is for n1\.example, \*\.db\.example, 10\.0\.0\.1, .*and not for n2\.example/);
+    expect(text).toMatch(/CN=n1 is valid for n1\.example, \*\.db\.example, 10\.0\.0\.1, .*not match n2\.example/);
     expect(hostsOf(certificateIn(client))).toEqual([]);
   });
 
   it("names the authority that nobody knows", () => {
     expect(refusal("UNABLE_TO_VERIFY_LEAF_SIGNATURE", shown(foreign))).toMatch(
-      /CN=n9 was issued by CN=theirs, which \/ca\.pem/,
+      /CN=n9 was issued by CN=theirs, .*\/ca\.pem/,
     );
   });
 });

@@ -51,7 +51,7 @@ it("closes only the connection whose handler throws", async () => {
   await once(server, "listening");
   const destination = { host: "127.0.0.1", port: (server.address() as AddressInfo).port };
   const dial = () => secure(destination, readCredentials({ insecureSkipVerify: true })).ready;
-  await expect(dial()).rejects.toThrow("ended the connection");
+  await expect(dial()).rejects.toThrow("closed the connection");
   expect(lines.join("")).toContain("a bug in the handler");
   const socket = await dial();
   expect(String(socket.read())).toBe("hello");
@@ -80,7 +80,7 @@ it("trusts an intermediate CA without its root, and nothing else that the root h
   await putWith(n1.url, full, ca);
   await putWith(n2.url, bare, ca);
   const cousin = await issue("cousin", { subject: "CN=cousin", issuer: sibling, chain: [sibling, root] });
-  await expect(putWith(n1.url, cousin, ca)).rejects.toThrow("may not accept the certificate CN=cousin");
+  await expect(putWith(n1.url, cousin, ca)).rejects.toThrow("rejected the certificate CN=cousin");
 }, 30_000);
 
 it("keeps to the key usages and the expiry of an intermediate CA", async () => {
@@ -93,6 +93,6 @@ it("keeps to the key usages and the expiry of an intermediate CA", async () => {
     const ca = await issue("ca", { subject: "CN=ca", isCa: true, issuer: root, ...limit });
     const alice = await issue("alice", { subject: "CN=alice", issuer: ca });
     const { url } = await start(name, { tls: tlsWith(server, ca) });
-    await expect(putWith(url, alice, root), name).rejects.toThrow("may not accept the certificate CN=alice");
+    await expect(putWith(url, alice, root), name).rejects.toThrow("rejected the certificate CN=alice");
   }
 }, 30_000);

@@ -56,7 +56,7 @@ export function neighbourAt(url: string, signal: AbortSignal, encrypt?: Encrypt,
         return answer;
       } catch (second) {
         secure.close();
-        throw second instanceof AskError && second.message.includes("speaks no TLS") ? error : second;
+        throw second instanceof AskError && second.message.includes("does not use TLS") ? error : second;
       }
     }
   };
