@@ -5,7 +5,7 @@ export type { ChangeOptions, Member, Members, Progress, ReconfigurationStatus } 
 export { type ErrorFacts, type MachineRefusal, type Outcome, QuorateError } from "./error.ts";
 export type { Health } from "./connection/health.ts";
 export type { Inspectable, InspectOptions, Inspected, StoredRegister } from "./inspection/register.ts";
-export type { CertificateFacts, Examined, HostFacts, SecurityFinding } from "./inspection/surroundings.ts";
+export type { CertificateFacts, Examined, HostFacts, SecurityFinding } from "./inspection/examine.ts";
 export type { DeleteOptions, Entry, ExpectedEntry, Written } from "./kv.ts";
 export type { Election, Leader, Leadership } from "./leases/election.ts";
 export { Fence } from "./leases/fence.ts";
@@ -27,9 +27,9 @@ export type { KeyEvent, StateEvent } from "./watching/events.ts";
 export type { Follow, Followed, FollowedState } from "./watching/followed.ts";
 export type { Watching } from "./watching/watcher.ts";
 export type { Watch } from "./watching/watches.ts";
-export type { WatchOptions, WatchedKeys, WatchedMachines } from "./watching/what.ts";
+export type { WatchOptions, WatchedKeys, WatchedMachines } from "./watching/target.ts";
 export type { TlsOptions } from "./tls/credentials.ts";
-export type { OnceOptions } from "./transactions/once.ts";
+export type { OnceOptions } from "./transactions/idempotency.ts";
 export type { Transaction, TransactionMachine, UntypedTransactionMachine } from "./transactions/run.ts";
 export type {
   TxnComparison,

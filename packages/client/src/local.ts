@@ -14,7 +14,7 @@ export type { TraceHeaders } from "./connection/tracing.ts";
 export type { ConnectAttempt, Connection, Transport } from "./connection/transport.ts";
 export type { LocalNode } from "./operations/local.ts";
 export type { LocalWatch, WatchableNode } from "./watching/local.ts";
-export type { Target, Told } from "./watching/told.ts";
+export type { Target, Told } from "./watching/source.ts";
 
 /** A client of an embedded node, with the controls that the node's owner needs. */
 export interface LocalConnection {

@@ -1,6 +1,6 @@
 import type { CallOptions } from "@quorate/client";
 import { factsOf, failure } from "./error.ts";
-import { type Patience, patienceUntil, timeoutOf } from "./patience.ts";
+import { type Patience, patienceUntil, timeoutOf } from "./deadline.ts";
 import { eventsMax } from "./position.ts";
 
 /** The size of an item in a batch. */

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@quorate/client";
 import { factsOf, uncertain } from "./error.ts";
-import type { Patience } from "./patience.ts";
+import type { Patience } from "./deadline.ts";
 
 /** The client methods that this package requires. */
 export type Registers = Pick<Client, "get" | "compareAndSet" | "delete" | "update" | "list" | "listKeys" | "watch">;

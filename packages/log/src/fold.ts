@@ -13,7 +13,7 @@ import type { Answer, Weighed } from "./batches.ts";
 import type { Registers } from "./claim.ts";
 import { factsOf, failure } from "./error.ts";
 import { type Journal, folderOf } from "./journal.ts";
-import type { Patience } from "./patience.ts";
+import type { Patience } from "./deadline.ts";
 
 /**
  * An event in the log of a state machine: a transition that changed the state, with the input that its `apply`

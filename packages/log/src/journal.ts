@@ -3,7 +3,7 @@ import type { CallOptions, KeyEvent, ListOptions, Watching } from "@quorate/clie
 import type { Json } from "@quorate/machine";
 import { type Registers, claim } from "./claim.ts";
 import { failure, trimmed, uncertain } from "./error.ts";
-import type { Patience } from "./patience.ts";
+import type { Patience } from "./deadline.ts";
 
 /** Events that were appended together, in one register. The registers of a log are numbered without a gap. */
 export interface Batch {

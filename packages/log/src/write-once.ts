@@ -1,7 +1,7 @@
 import type { CallOptions, Client } from "@quorate/client";
 import { claim } from "./claim.ts";
 import { requireKnownOptions } from "./options.ts";
-import { patienceOf } from "./patience.ts";
+import { patienceOf } from "./deadline.ts";
 
 /** A register that keeps the first value written to it. */
 export interface WriteOnce {

@@ -1,4 +1,4 @@
-import { mistakenUrls } from "../input/mistaken.ts";
+import { mistakenUrls } from "../input/endpoint-diagnostics.ts";
 import { type Encryption, Renewal } from "../tls/renewal.ts";
 import { anewMs, anewPatienceMs, approachMs } from "../limits.ts";
 import { Http2Connection } from "./http2-connection.ts";

@@ -6,7 +6,7 @@ import type { CallOptions, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 import { now, pause } from "../wait.ts";
 import { type Lease, type LeaseOptions, requireTtl, ttlMsDefault } from "./lease.ts";
-import { Place } from "./place.ts";
+import { Place } from "./queue-entry.ts";
 import { SharedLeases } from "./shared.ts";
 
 /** A distributed lock that this process holds. */

@@ -7,7 +7,7 @@ import { parseMembers } from "../input/url.ts";
 import { connectMs, pauseMsMax, pauseMsMin, readAttemptMs, silenceMs, trustMs, writeReserveMs } from "../limits.ts";
 import { status } from "../status.ts";
 import { now, pause, within } from "../wait.ts";
-import type { Directory } from "./directory.ts";
+import type { Directory } from "./discovery.ts";
 import type { Pool } from "./pool.ts";
 
 /** An operation that is retried across endpoints. */

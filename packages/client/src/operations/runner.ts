@@ -19,7 +19,7 @@ import { changeTimeoutMsDefault, operationBytesMax, operationsMax, readAttemptMs
 import { status } from "../status.ts";
 import { now } from "../wait.ts";
 import { type Asked, type Attempted, type DirectCallOwner, DirectCall } from "./direct-call.ts";
-import { Directory } from "./directory.ts";
+import { Directory } from "./discovery.ts";
 import { type Begun, type Network, type Operation as Performed, perform, takeNote } from "./operation.ts";
 import { Pool } from "./pool.ts";
 import { SentAttempts } from "./sent-attempts.ts";

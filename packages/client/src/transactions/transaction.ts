@@ -3,7 +3,7 @@ import { QuorateError } from "../error.ts";
 import { invalid, typeName } from "../input/validate.ts";
 import type { AnswerTo, CallOptions, Operator, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
-import { type Attempt, type Ended, repeat } from "./repeat.ts";
+import { type Attempt, type Ended, repeat } from "./retry.ts";
 import { type Known, Run, type Transaction } from "./run.ts";
 import { kindOf } from "./txn.ts";
 

@@ -4,7 +4,7 @@ import { encodeInput } from "../input/json.ts";
 import { invalid, typeName } from "../input/validate.ts";
 import { type Entry, KeyValue, type Written } from "../kv.ts";
 import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
-import { repeat } from "./repeat.ts";
+import { repeat } from "./retry.ts";
 
 /** A JSON object: the default value type of `update`. */
 export interface JsonObject {

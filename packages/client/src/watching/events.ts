@@ -1,7 +1,7 @@
 import type { Json } from "@quorate/machine";
 import { decodeJson } from "../input/json.ts";
 import type { ListedEntry, ListedState } from "../lists.ts";
-import type { News } from "./memory.ts";
+import type { News } from "./deduplication.ts";
 
 /** An event of a key watch. `synced` is delivered once, after all initial values. */
 export type KeyEvent =

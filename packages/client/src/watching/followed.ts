@@ -7,7 +7,7 @@ import { status } from "../status.ts";
 import type { KeyEvent, StateEvent } from "./events.ts";
 import { Watcher, type Watching } from "./watcher.ts";
 import type { Watch } from "./watches.ts";
-import type { WatchOptions, Watchable, WatchedKeys, WatchedMachines } from "./what.ts";
+import type { WatchOptions, Watchable, WatchedKeys, WatchedMachines } from "./target.ts";
 
 /** A read-only map, by key or instance ID, that a watch keeps up to date. */
 export interface Followed<Held, Event> extends ReadonlyMap<string, Held> {

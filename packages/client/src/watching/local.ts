@@ -3,7 +3,7 @@ import { offAbort, onAbort } from "../abort.ts";
 import { judge } from "../failure.ts";
 import { rest } from "../operations/operation.ts";
 import { ProgressPoll } from "./progress.ts";
-import type { Listener, Source, Target, Told } from "./told.ts";
+import type { Listener, Source, Target, Told } from "./source.ts";
 
 /** A watch on an embedded node. */
 export interface LocalWatch {

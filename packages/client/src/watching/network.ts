@@ -9,7 +9,7 @@ import { status } from "../status.ts";
 import { now } from "../wait.ts";
 import { ProgressPoll } from "./progress.ts";
 import { Stream, type StreamEvents } from "./stream.ts";
-import type { Listener, Source } from "./told.ts";
+import type { Listener, Source } from "./source.ts";
 
 /** A stream that ends sooner than this does not reset the backoff. */
 const shortMs = 1_000;

@@ -1,4 +1,4 @@
-import type { Listener } from "./told.ts";
+import type { Listener } from "./source.ts";
 
 /** How often progress is requested, and for how many listeners at a time. Further listeners take turns. */
 const pollMs = 1_000;

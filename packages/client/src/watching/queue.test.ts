@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { queuedEvents } from "../limits.ts";
-import type { News } from "./memory.ts";
+import type { News } from "./deduplication.ts";
 import { Queue } from "./queue.ts";
 
 function news(kind: News["kind"], key: string, revision: string): News {

@@ -1,5 +1,5 @@
 import { queuedEvents } from "../limits.ts";
-import type { News } from "./memory.ts";
+import type { News } from "./deduplication.ts";
 
 /**
  * The events that a watcher's consumer has not read yet. A long queue is compacted to the last event of each key,

@@ -8,7 +8,7 @@ import { offAbort, onAbort } from "../abort.ts";
 import { integer } from "../input/integer.ts";
 import { heartbeatMs, silentBeatsMax } from "../limits.ts";
 import { now } from "../wait.ts";
-import type { Listener, Told } from "./told.ts";
+import type { Listener, Told } from "./source.ts";
 
 const { path, requestSerialize, responseDeserialize } = services.Watch.Watch;
 

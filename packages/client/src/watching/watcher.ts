@@ -3,9 +3,9 @@ import { QuorateError } from "../error.ts";
 import { queuedBytesMax } from "../limits.ts";
 import { status } from "../status.ts";
 import { now } from "../wait.ts";
-import { Memory, type News } from "./memory.ts";
+import { Memory, type News } from "./deduplication.ts";
 import { Queue } from "./queue.ts";
-import type { AwaitedMark, Listener, Source, Target, Told } from "./told.ts";
+import type { AwaitedMark, Listener, Source, Target, Told } from "./source.ts";
 
 /**
  * An async iterator over the events of a watch: the current values, then `synced`, then changes. It continues across

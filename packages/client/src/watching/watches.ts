@@ -1,9 +1,9 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { type KeyEvent, type StateEvent, keyEventOf, stateEventOf } from "./events.ts";
-import type { Source } from "./told.ts";
+import type { Source } from "./source.ts";
 import { Watcher, type Watching, refused } from "./watcher.ts";
-import { type WatchOptions, type Watchable, type WatchedKeys, type WatchedMachines, targetOf } from "./what.ts";
+import { type WatchOptions, type Watchable, type WatchedKeys, type WatchedMachines, targetOf } from "./target.ts";
 
 /**
  * The signatures of `client.watch`. It watches a key, a key prefix, or state machine instances, which are typed if the

@@ -3,7 +3,7 @@ import { type AddressInfo, type Server, type Socket, createServer } from "node:n
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { useEventLoopClock } from "../clock.test-support.ts";
 import { Renewal } from "../tls/renewal.ts";
-import { mistakenUrls } from "./mistaken.ts";
+import { mistakenUrls } from "./endpoint-diagnostics.ts";
 
 let server: Server;
 let place: string;

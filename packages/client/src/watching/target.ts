@@ -1,7 +1,7 @@
 import type { AnyMachine } from "@quorate/machine";
 import { invalid, requireOnly, requireOptions, requireText, typeName } from "../input/validate.ts";
 import type { CallOptions } from "../operations/runner.ts";
-import type { Target } from "./told.ts";
+import type { Target } from "./source.ts";
 
 /** The keys to watch: one key, or all keys with a prefix. */
 export type WatchedKeys =

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { Memory } from "./memory.ts";
-import type { Told } from "./told.ts";
+import { Memory } from "./deduplication.ts";
+import type { Told } from "./source.ts";
 
 let position = 0;
 

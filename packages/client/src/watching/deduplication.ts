@@ -1,4 +1,4 @@
-import type { Told } from "./told.ts";
+import type { Told } from "./source.ts";
 
 /** An event to deliver to the consumer: a new value, a deletion, or the end of the initial values. */
 export type News = Told & { readonly kind: "PUT" | "DELETE" | "SYNCED" };
