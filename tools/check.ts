@@ -21,10 +21,9 @@ const checks: Readonly<Record<string, () => Promise<Ended>>> = {
   tidy: script("checks/tidy.ts"),
   generated: script("checks/generated.ts"),
   packages: script("checks/packages.ts"),
-  readmes: script("checks/readmes.ts"),
 };
 
-const longChecks = new Set(["unused", "generated", "packages", "readmes"]);
+const longChecks = new Set(["unused", "generated", "packages"]);
 
 const { values, positionals: selected } = parseArgs({ allowPositionals: true, options: { long: { type: "boolean" } } });
 const isLong = values.long === true;

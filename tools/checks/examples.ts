@@ -13,11 +13,7 @@ export interface Example {
 
 /** The runnable examples in the README of a folder relative to the repository, in order; none if it has no README. */
 export function readExamples(path: string): readonly Example[] {
-  return examplesIn(join(path, "README.md"));
-}
-
-/** The runnable examples in a Markdown file relative to the repository; none if there is no such file. */
-export function examplesIn(file: string): readonly Example[] {
+  const file = join(path, "README.md");
   let text: string;
   try {
     text = readFileSync(join(root, file), "utf8");

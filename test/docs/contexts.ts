@@ -1,0 +1,297 @@
+// What the examples assume and their pages say only in prose, such as a running node. A block that needs nothing has no entry.
+
+/** What surrounds one block when it runs. The shell functions are those of `session.sh`. */
+export interface BlockContext {
+  /** Shell commands to run before and after the block. */
+  readonly before?: string;
+  readonly after?: string;
+  /** Code around a fragment of a program. A fragment that uses `client` also gets one, connected to the default port. */
+  readonly prelude?: string;
+  readonly epilogue?: string;
+  /** Replaces a placeholder that the reader would replace. */
+  readonly replace?: readonly [placeholder: string, value: string];
+  /** Saves the block under this name instead of running it. */
+  readonly saveAs?: string;
+  /** For a program that never exits: it passes once its output matches this `grep` pattern. */
+  readonly until?: string;
+  /** Must match the standard output of the block and of `after`. Match values, not the wording of messages. */
+  readonly prints?: RegExp;
+  /** Why the block cannot run here. `coverage.test.ts` still checks its syntax, scripts and flags. */
+  readonly notRun?: string;
+}
+
+/** What one page needs. */
+export interface PageContext {
+  /** Programs beyond Bash, curl, Node.js and quorate. Their directories are added to PATH. */
+  readonly programs?: readonly string[];
+  /** Shell commands to run before the first block. */
+  readonly setup?: string;
+  /** By an excerpt that occurs in exactly one block of the page. */
+  readonly blocks?: Readonly<Record<string, BlockContext>>;
+}
+
+const rebuilds = { notRun: "rebuilds the clone that the tests are running in, and runs for minutes" };
+const rehearsed = { notRun: "needs Docker or Kubernetes; `npm run rehearse` runs it" };
+const needsKubernetes = { notRun: "needs Kubernetes" };
+
+const importDefineMachine = `import { defineMachine } from "@quorate/machine";`;
+const copyIcbm = `cp "$REPOSITORY/packages/machine/examples/icbm.ts" .`;
+const script = (name: string, body: string): string =>
+  `printf '#!/bin/sh\\n%s\\n' '${body}' >${name}; chmod +x ${name}`;
+
+/** A machine definition with one transition, which accepts and stores any input. */
+function machine(name: string, initial: object, transition: string): string {
+  const anyInput = `{ "~standard": { version: 1, vendor: "test", validate: (value) => ({ value }) } }`;
+  const transitions = `{ ${transition}: { input: ${anyInput}, apply: (state, input) => ({ state: { ...state, input } }) } }`;
+  return `defineMachine({ name: "${name}", initial: ${JSON.stringify(initial)}, transitions: ${transitions} })`;
+}
+
+function saveMachine(name: string, initial: object, transition: string): string {
+  return `cat >${name}.ts <<'END'\n${importDefineMachine}\nexport default ${machine(name, initial, transition)};\nEND`;
+}
+
+/** The contexts of all pages, by path. */
+export const contexts: Readonly<Record<string, PageContext>> = {
+  "README.md": {
+    blocks: {
+      "npm start": rebuilds,
+      "quorate put greeting": { prints: /^hello$[^]*^holding the lock$[^]*hello/m },
+      "--join": {
+        before: `stop_all
+          peers=n1=http://10.0.0.1:4270,n2=http://10.0.0.2:4270,n3=http://10.0.0.3:4270
+          printf 'QUORATE_%s\\n' NAME=n1 INSECURE=true LISTEN_URL=http://10.0.0.1:4270 INITIAL_CLUSTER=$peers >env
+          start_machines env
+          export QUORATE_ENDPOINTS=http://10.0.0.1:4270`,
+        after: "quorate member list | cut -d, -f1 | xargs",
+        prints: /^n1 n2 n4$/m,
+      },
+    },
+  },
+  "docs/getting-started/installation.md": {
+    blocks: {
+      "git+https": { notRun: "needs GitHub; test/consume/git-url.test.ts installs from a local Git URL" },
+      "git clone": { notRun: "needs GitHub; the other examples install what this clone packs" },
+      "quorate-node.tgz": {
+        after: `"$npm_config_prefix/bin/quorate" version; node -e 'import("@quorate/client")'`,
+      },
+    },
+  },
+  "docs/guides/custom-register.md": {
+    blocks: {
+      "node counter.mts": { prints: /a: 1\n.*c: 2\n.*a: 3\n.*c: 4\n/ },
+      "tls: {": {
+        before: "quorate cert n1=10.0.0.1 n2=10.0.0.2",
+        prelude: `
+          import assert from "node:assert/strict";
+          import { readFileSync } from "node:fs";
+          import { connect } from "node:tls";
+          import { once } from "node:events";
+          import { addMember } from "@quorate/replica";
+          import { openLevelStore } from "@quorate/store-level";
+          import { deadlineIn, serveReplica } from "@quorate/transport-grpc";
+          const pem = (name) => readFileSync("certs/" + name);
+          const tls = { ca: pem("ca.pem"), cert: pem("n2.pem"), key: pem("n2.key") };
+          const n2 = await serveReplica({
+            node: "n2", address: "https://10.0.0.2:4270", store: openLevelStore({ directory: "n2" }), tls,
+          });`,
+        epilogue: `
+          await n2.replica.change("key", () => ({ kind: "write", payload: new Uint8Array(1) }), deadlineIn(60_000));
+          // A client without a certificate must not receive the server's first HTTP/2 frame.
+          const anonymous = connect({ host: "10.0.0.1", port: 4270, ca, ALPNProtocols: ["h2"] });
+          await assert.rejects(once(anonymous, "data"));
+          await Promise.all([n1.close(), n2.close()]);`,
+      },
+    },
+  },
+  "docs/guides/embedding.md": {
+    blocks: {
+      "const peers": {
+        before: "export NAME=a",
+        prelude: `${importDefineMachine}
+          const order = ${machine("order", {}, "pay")};
+          const all = { a: "http://10.0.0.1:4270", b: "http://10.0.0.2:4270", c: "http://10.0.0.3:4270" };
+          const others = ["b", "c"].map((name) => open({ name, peers: all, machines: [order], insecure: true }));`,
+        epilogue: `
+          await db.machine(order, "1").execute("pay", {});
+          for (const member of [db, ...(await Promise.all(others))]) await member.close();`,
+      },
+    },
+  },
+  "docs/guides/grpc.md": {
+    programs: ["grpcurl", "python-grpc-tools-protoc"],
+    blocks: {
+      "KV/Get": { prints: /"SERVING"[^]*"aGVsbG8="[^]*"output_?[jJ]son": "1"/ },
+      "pip install": { notRun: "needs PyPI; .ci/install-tools installs the same packages" },
+      "python client.py": { prints: /bye\nREVISION_MISMATCH not-applied\nvisits: 2\n[^]*visits: 3\n/ },
+      "-cacert": {
+        before: `stop_all
+          quorate cert n1=10.0.0.1
+          start_node --data-dir secure --listen-url https://10.0.0.1:4270 \\
+            --cert-file certs/n1.pem --key-file certs/n1.key --trusted-ca-file certs/ca.pem --client-cert-auth
+          export QUORATE_ENDPOINTS=https://10.0.0.1:4270
+          export QUORATE_CACERT=certs/ca.pem QUORATE_CERT=certs/client.pem QUORATE_KEY=certs/client.key
+          quorate user add alice --role admin --out alice.token
+          quorate auth enable --token-file alice.token`,
+        prints: /"name": "n1"/,
+      },
+    },
+  },
+  "docs/guides/idempotency.md": {
+    setup: `${saveMachine("account", {}, "withdraw")}\nstart_node --machines account.ts`,
+    blocks: { idempotencyKey: { prelude: `import account from "./account.ts"; const requestId = "request-1";` } },
+  },
+  "docs/guides/leases.md": { setup: "start_node" },
+  "docs/guides/locks.md": {
+    setup: "start_node",
+    blocks: {
+      "./report.sh": { before: script("report.sh", "echo fence=$QUORATE_FENCE"), prints: /fence=\d+/ },
+      "election.observe": { until: "undefined" },
+    },
+  },
+  "docs/guides/machines.md": {
+    blocks: {
+      "quorate execute": { before: "start_node --machines counter.ts", prints: /2\n$/ },
+      "migrate:": {
+        prelude: `${importDefineMachine}
+          const order = defineMachine({ name: "order", initial: {}, transitions: { pay: { apply: (state) => ({ state }) } },`,
+        epilogue: "}); console.log(order.version);",
+        prints: /^2$/m,
+      },
+    },
+  },
+  "docs/guides/transactions.md": {
+    setup: `${copyIcbm}\nstart_node --machines icbm.ts`,
+    blocks: {
+      '"compare"': {
+        before: "quorate put account/a 10",
+        saveAs: "txn.json",
+        after: "curl --data @txn.json http://127.0.0.1:4280/v1/txn",
+        prints: /"succeeded":true/,
+      },
+      'value("account/a")': {
+        before: "quorate put account/a 10",
+        saveAs: "txn.txt",
+        after: "quorate txn - <txn.txt",
+        prints: /^SUCCESS$/m,
+      },
+    },
+  },
+  "docs/guides/watches.md": {
+    setup: `${saveMachine("orders", {}, "pay")}
+      start_node --machines orders.ts
+      quorate put config/limit 10
+      quorate execute orders 1 pay {}`,
+    blocks: {
+      "client.watch(": { until: "config/limit" },
+      "client.follow(": { prints: /put config\/limit/ },
+      "./reload.sh": { before: script("reload.sh", "echo reloaded $(cat)"), prints: /reloaded 10/ },
+      EventSource: {
+        before: "export NODE_OPTIONS=--experimental-eventsource",
+        // A browser resolves the URL against its page.
+        replace: ['"/v1/', '"http://127.0.0.1:4280/v1/'],
+        epilogue: `events.addEventListener("synced", () => { console.log(...config); events.close(); });`,
+        prints: /config\/limit', '10'/,
+      },
+    },
+  },
+  "docs/operations/authentication.md": {
+    blocks: {
+      "new.token": {
+        before: "stop_all; unset QUORATE_TOKEN_FILE QUORATE_ENDPOINTS",
+        after: "start_node; until quorate get billing/1; do sleep 0.1; done",
+        prints: /^paid$/m,
+      },
+    },
+  },
+  "docs/operations/backup.md": {
+    setup: "start_node; quorate put greeting hello",
+    blocks: {
+      "backup save": {
+        before: "mkdir -p /etc/quorate; echo a long passphrase >/etc/quorate/backup.key",
+        after: "quorate backup get /backups/*.backup greeting --passphrase-file /etc/quorate/backup.key",
+        prints: /^hello/m,
+      },
+      "--restore": {
+        before: "quorate backup save monday.backup",
+        after: "quorate get greeting --endpoints http://127.0.0.1:4370",
+        prints: /^hello$/m,
+      },
+    },
+  },
+  "docs/operations/deployment.md": {
+    blocks: {
+      // All three machines are this one. Its users are left alone, so remote commands are only parsed.
+      "quorate cert": {
+        before: `mkdir -p /etc/quorate
+          ssh() { bash -n -c "\${*:2}"; }
+          scp() { local target=\${!#}; cp "\${@:1:$#-1}" "\${target#*:}"; }`,
+      },
+      QUORATE_NAME: { saveAs: "quorate.env", after: "start_machines quorate.env" },
+      "--insecure": {
+        before: `stop_all
+          unset \${!QUORATE_@}
+          for n in 2 3; do
+            quorate start --insecure --name n$n --listen-url http://10.0.0.$n:4270 --listen-http-url http://10.0.0.$n:4280 \\
+              --initial-cluster n1=http://10.0.0.1:4270,n2=http://10.0.0.2:4270,n3=http://10.0.0.3:4270 &
+          done`,
+        after: "quorate put greeting hello --endpoints http://10.0.0.1:4270",
+      },
+    },
+  },
+  "docs/operations/disaster-recovery.md": { blocks: { "quorate rescue": { prints: /hello\n$/ } } },
+  "docs/operations/membership.md": {
+    programs: ["grpcurl"],
+    blocks: {
+      "member replace": { prints: /^n1,.*\nn4,.*\ngreeting\nhello$/m },
+      MemberAdd: { prints: /DONE"[^]*"name": "n5"[^]*DONE"/ },
+      "node resize.mts": { prints: /^n1 n6$/m },
+    },
+  },
+  "docs/operations/upgrading.md": { setup: "start_node" },
+  "docs/reference/performance.md": { blocks: { "npm run bench": rebuilds } },
+  "apps/bench/README.md": { blocks: { "npm run bench": rebuilds } },
+  "apps/demo/README.md": {
+    setup: `mkdir -p node_modules/@quorate; ln -s "$REPOSITORY/apps/demo" node_modules/@quorate/demo`,
+    blocks: { "npm start": rebuilds },
+  },
+  "apps/node/README.md": { blocks: { "await open(": { before: "provide @quorate/machine" } } },
+  "apps/visualizer/README.md": { blocks: { "npm run visualizer": rebuilds } },
+  "deploy/README.md": {
+    blocks: {
+      "docker build": rehearsed,
+      "down --volumes": rehearsed,
+      "compose.tls.yaml": rehearsed,
+      newName: rehearsed,
+      "generic quorate-tls": rehearsed,
+      "generic quorate-admin": needsKubernetes,
+      "kubectl exec": needsKubernetes,
+      QUORATE_NAME: {
+        saveAs: "quorate.env",
+        after: "start_machines quorate.env; export QUORATE_ENDPOINTS=http://10.0.0.1:4270",
+      },
+      "--no-discovery": {
+        before: "quorate put greeting hello; unset QUORATE_ENDPOINTS",
+        replace: ["https://store.example.com:443", "http://10.0.0.2:4270"],
+        prints: /^hello$/m,
+      },
+      "npm run rehearse": rebuilds,
+    },
+  },
+  "packages/client/README.md": {
+    setup: `provide @quorate/machine zod
+      ${copyIcbm}
+      ${saveMachine("article", { stock: 5 }, "take")}
+      start_node --machines icbm.ts --machines article.ts`,
+    blocks: {
+      "client.listKeys(": { before: "quorate put config/limit 10", prints: /config\/limit 2\nconfig\/limit\n/ },
+      "client.transaction(": { prelude: `import article from "./article.ts";` },
+      "client.addMember(": {
+        before: `quorate start --standby --name n4 --machines icbm.ts --machines article.ts \\
+          --insecure --listen-url http://10.0.0.4:4270 --listen-http-url http://10.0.0.4:4280`,
+        prints: /^DONE /m,
+      },
+      "readings.map(": { prelude: `const readings = [{ key: "a", value: "1" }, { key: "b", value: "2" }];` },
+    },
+  },
+  "packages/simulator/README.md": { blocks: { "npm run simulate -- --seeds": rebuilds } },
+};

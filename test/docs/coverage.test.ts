@@ -1,0 +1,87 @@
+import { spawnSync } from "node:child_process";
+import { globSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { readManifest, root } from "../../tools/workspace.ts";
+import { parseBlocks, readPages } from "./blocks.ts";
+import { contexts } from "./contexts.ts";
+import { type Step, stepsOf } from "./steps.ts";
+
+// Checks, without running anything, that no example escapes `examples.long.test.ts`.
+
+const pages = readPages();
+const steps = [...pages].flatMap(([page, blocks]) => stepsOf(page, blocks));
+const placesOf = (found: readonly Step[]): readonly string[] => found.map(({ place }) => place);
+
+it("finds fenced, nested and indented blocks", () => {
+  const text = "1. Save:\n\n   ```ts file=a.ts\n   one\n\n       two\n   ```\n\n    three\n\n~~~\nfour\n~~~\n";
+  expect(parseBlocks("a.md", text)).toEqual([
+    { place: "a.md:3", language: "ts", file: "a.ts", code: "one\n\n    two\n" },
+    { place: "a.md:9", language: "", file: undefined, code: "three\n" },
+    { place: "a.md:11", language: "", file: undefined, code: "four\n" },
+  ]);
+});
+
+describe("every code block", () => {
+  it("is run, is `text`, or has a reason in contexts.ts", () => {
+    expect(placesOf(steps.filter(({ action }) => action === "unknown"))).toEqual([]);
+  });
+
+  it("that is `text` contains no command", () => {
+    const command = /^(\$ )?(quorate|npm|node|curl|grpcurl|docker|kubectl|import|const|await) /m;
+    expect(placesOf(steps.filter(({ action, code }) => action === "text" && command.test(code)))).toEqual([]);
+  });
+
+  it("that is saved is used by a command on its page", () => {
+    const unused = [...pages].flatMap(([page, blocks]) => {
+      const all = stepsOf(page, blocks);
+      const commands = all.flatMap(({ action, before, code, after }) => [before, action === "shell" && code, after]);
+      return all.filter(({ file }) => file !== undefined && !commands.join("\n").includes(file));
+    });
+    expect(placesOf(unused)).toEqual([]);
+  });
+});
+
+it("every context belongs to exactly one block", () => {
+  const stale = Object.entries(contexts).flatMap(([page, { blocks = {} }]) => {
+    const codes = pages.get(page)?.map(({ code }) => code);
+    if (codes === undefined) return [page];
+    return Object.entries(blocks).flatMap(([excerpt, { replace }]) => {
+      const matching = codes.filter((code) => code.includes(excerpt));
+      return matching.length === 1 && matching[0]?.includes(replace?.[0] ?? "") ? [] : [`${page}: ${excerpt}`];
+    });
+  });
+  expect(stale).toEqual([]);
+});
+
+describe("shell blocks that are not run", () => {
+  const notRun = steps.filter(({ action, language }) => action === "not-run" && language === "sh");
+
+  it("are valid Bash", () => {
+    expect(placesOf(notRun.filter(({ code }) => spawnSync("bash", ["-n", "-c", code]).status !== 0))).toEqual([]);
+  });
+
+  it("name npm scripts that exist, with flags that their sources declare", () => {
+    const { scripts = {} } = readManifest(".");
+    const calls = /\bnpm (?:run (?:-s )?|(?=start|test))([\w:]+)([^#\n]*)/g;
+    const unknown = notRun.flatMap(({ place, code }) =>
+      [...code.matchAll(calls)].flatMap(([, name = "", args = ""]) => {
+        const script = scripts[name];
+        if (script === undefined) return [`${place}: ${name}`];
+        const entry = /launch\.cjs (\S+)/.exec(script)?.[1];
+        const flags = [...args.matchAll(/ --([a-z-]+)/g)].map(([, flag = ""]) => flag);
+        if (entry === undefined || flags.length === 0) return [];
+        const sources = sourcesBeside(entry);
+        const isDeclared = (flag: string): boolean => new RegExp(`\\b${flag}"?: \\{ type:|"--${flag}\\b`).test(sources);
+        return flags.filter((flag) => !isDeclared(flag)).map((flag) => `${place}: ${name} --${flag}`);
+      }),
+    );
+    expect(unknown).toEqual([]);
+  });
+});
+
+function sourcesBeside(entry: string): string {
+  const folder = join(root, dirname(entry).replace(/dist$/, "src"));
+  const files = globSync("{,*/}*.ts", { cwd: folder }).filter((file) => !file.endsWith(".test.ts"));
+  return files.map((file) => readFileSync(join(folder, file), "utf8")).join("\n");
+}

@@ -1,0 +1,85 @@
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, dirname, join } from "node:path";
+import { afterAll, beforeAll, it } from "vitest";
+import { run } from "../../tools/run.ts";
+import { catalogVersion, root } from "../../tools/workspace.ts";
+import { requireProgram } from "../support/programs.ts";
+import { readPages } from "./blocks.ts";
+import { contexts } from "./contexts.ts";
+import { marker, scriptOf } from "./script.ts";
+import { type Step, isRun, stepsOf } from "./steps.ts";
+
+// Follows every page as a reader would: installs the packed tarballs, then runs the blocks in order in one Bash session.
+// The session has its own network namespace, in which 10.0.0.0/24 is local, so examples keep their addresses and ports.
+
+const folder = mkdtempSync(join(tmpdir(), "quorate-docs-"));
+const clone = join(folder, "clone");
+/** The project for pages without installation commands, which run in its subdirectories. */
+const shared = join(folder, "shared");
+const deadlineMs = 240_000;
+
+const namespace = process.getuid?.() === 0 ? ["--net"] : ["--net", "--map-root-user"];
+const canIsolate = spawnSync("unshare", [...namespace, "true"]).status === 0;
+const npmSettings = { npm_config_prefer_offline: "true", npm_config_audit: "false", npm_config_fund: "false" };
+
+async function succeed(command: string, args: readonly string[], cwd: string): Promise<void> {
+  const { code, output } = await run(command, args, { cwd, env: npmSettings, deadlineMs });
+  if (code !== 0) throw new Error(`${command} ${args.join(" ")} exited with ${code}:\n${output}`);
+}
+
+beforeAll(async () => {
+  await succeed(process.execPath, ["tools/pack/whole.ts", join(clone, "packed")], root);
+  symlinkSync(join(root, "protos"), join(clone, "protos"));
+  mkdirSync(shared);
+  writeFileSync(join(shared, "package.json"), "{}");
+  const names = ["node", "client", "machine", "simulator", "visualizer"];
+  const tarballs = names.map((name) => join(clone, `packed/quorate-${name}.tgz`));
+  await succeed("npm", ["install", ...tarballs, `zod@${catalogVersion("zod")}`], shared);
+}, 2 * deadlineMs);
+
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const pages = [...readPages()]
+  .map(([page, blocks]) => ({ page, steps: stepsOf(page, blocks).filter(isRun) }))
+  .filter(({ steps }) => steps.length > 0);
+
+for (const { page, steps } of pages) {
+  it.concurrent(`follows ${page}`, { timeout: 2 * deadlineMs }, async (test) => {
+    if (!canIsolate) test.skip("network namespaces are not available");
+    const { setup = "", programs = [] } = contexts[page] ?? {};
+    const ip = requireProgram(test, "ip");
+    const tools = programs.map((name) => dirname(requireProgram(test, name))).toReversed();
+    const installs = steps.filter(({ action }) => action === "install");
+    // Outside the shared project, a page can import only what it tells the reader to install.
+    const cwd = mkdtempSync(join(installs.length === 0 ? shared : folder, "page-"));
+    const binaries = [cwd, shared].map((project) => join(project, "node_modules/.bin"));
+    const env = {
+      ...npmSettings,
+      npm_config_prefix: join(cwd, "global"),
+      PATH: [dirname(process.execPath), ...binaries, ...tools, process.env["PATH"]].join(delimiter),
+      TMPDIR: cwd,
+      CLONE: clone,
+      SHARED: shared,
+      REPOSITORY: root,
+    };
+
+    async function follow(launcher: readonly string[], first: string, selected: readonly Step[]): Promise<void> {
+      const script = `${cwd}.sh`;
+      writeFileSync(script, scriptOf(first, selected, cwd));
+      const { stdout, output } = await run("env", [...launcher, "bash", script], { cwd, env, deadlineMs });
+      // Not the exit code, which an example's EXIT trap can change.
+      test.expect(stdout.includes(marker("end")), `the step after the last ### failed:\n${output}`).toBe(true);
+      for (const { place, prints } of selected) {
+        const printed = stdout.split(marker(place))[1]?.split("\n### ")[0];
+        if (prints !== undefined) test.expect(printed, place).toMatch(prints);
+      }
+    }
+
+    if (installs.length > 0) await follow([], "echo {} >package.json", installs);
+    const network = `${ip} link set lo up; ${ip} address add 10.0.0.1/24 dev lo`;
+    const others = steps.filter((step) => !installs.includes(step));
+    await follow(["unshare", ...namespace], `${network}\n${setup}`, others);
+  });
+}

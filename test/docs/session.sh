@@ -1,0 +1,60 @@
+# Sourced by the Bash session of every page, before its first example.
+set -euo pipefail
+
+# Without --fail, an HTTP error would pass.
+curl() { command curl --silent --show-error --fail "$@"; }
+
+# A reader runs `quorate start` and `quorate watch` in another terminal, unless the example appends `&`.
+quorate() {
+  if [[ $1 != start && $1 != watch ]]; then command quorate "$@"
+  elif [[ $BASHPID != "$$" ]]; then exec quorate "$@"
+  else background_until . quorate "$@"
+  fi
+}
+
+# background_until PATTERN COMMAND...: starts the command, and returns once its standard output matches.
+background_until() {
+  local output
+  output=$(mktemp)
+  "${@:2}" >"$output" &
+  await_output "$1" "$output" $!
+  cat "$output"
+}
+
+# await_output PATTERN FILE PID: fails if the process exits before the file matches.
+await_output() {
+  until grep -qs -- "$1" "$2"; do
+    kill -0 "$3" 2>/dev/null || grep -q -- "$1" "$2"
+    sleep 0.05
+  done
+}
+
+# start_node FLAGS...: a one-node cluster on the default ports.
+start_node() { quorate start --form --name n1 "$@"; }
+
+# start_machines FILE: three nodes on 10.0.0.1 to 10.0.0.3, from the systemd environment file of the first.
+start_machines() {
+  local n pids=()
+  for n in 1 2 3; do
+    (
+      set -a
+      QUORATE_LISTEN_HTTP_URL=http://127.0.0.1:428$n
+      source <(sed -E "/INITIAL_CLUSTER/!{s/\bn1\b/n$n/; s/10\.0\.0\.1/10.0.0.$n/}" "$1")
+      quorate start --data-dir "machine$n" >"machine$n.json"
+    ) &
+    pids[n]=$!
+  done
+  for n in 1 2 3; do await_output ready "machine$n.json" "${pids[n]}"; done
+}
+
+# Stops every background process of the session.
+stop_all() {
+  kill $(jobs -p)
+  wait
+}
+
+# provide PACKAGE...: adds packages that an example's own files need to a project that the page installed itself.
+provide() {
+  local name
+  for name; do ln -s "$SHARED/node_modules/$name" "node_modules/$name"; done
+}
