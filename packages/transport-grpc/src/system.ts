@@ -1,6 +1,8 @@
 import { getRandomValues } from "node:crypto";
 import type { Clock, Random } from "@quorate/replica";
 
+// Also exported as `@quorate/transport-grpc/system`, for programs that must start without loading gRPC.
+
 // Captured at load time. The host program may replace the globals later, for example with fake timers in its tests,
 // and a timer that a replica started then would never fire.
 const { clearTimeout, setImmediate, setTimeout } = globalThis;

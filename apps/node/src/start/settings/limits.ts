@@ -1,15 +1,13 @@
-import type { ReplicaLimits } from "@quorate/replica";
-import type { TransportLimits } from "@quorate/transport-grpc";
+import { type ReplicaLimits, defaultReplicaLimits } from "@quorate/replica";
+import { type TransportLimits, defaultTransportLimits } from "@quorate/transport-grpc";
 import type { CrowdLimits } from "../../net/connection-limiter.ts";
 import { descriptorsMax } from "../../net/descriptors.ts";
 import { type Budget, budgetOf } from "../../base/memory-budget.ts";
 import { memoryBytes } from "../../base/memory-limit.ts";
 import type { StartOptions } from "./options.ts";
 
-const kibibyte = 1024;
-const mebibyte = 1024 * kibibyte;
-const frameBytesMax = 4 * mebibyte;
-const pendingOperationsMax = 10_000;
+const mebibyte = 1024 * 1024;
+const { change, frameBytesMax, pendingOperationsMax, roundMs } = defaultReplicaLimits;
 
 /** How this node divides its memory. */
 export function budget({ machineFiles }: Pick<StartOptions, "machineFiles">): Budget {
@@ -21,33 +19,15 @@ export function replicaLimits(options: StartOptions): ReplicaLimits {
   const { requestTimeoutMs, reconfigTimeoutMs, valueBytesMax } = options;
   const { cachedRegisters, packedRegisters, cachedPromises, waiting } = budget(options);
   return {
-    change: {
-      probeMs: Math.min(5_000, reconfigTimeoutMs),
-      reachMs: reconfigTimeoutMs,
-      graceMs: 2_000,
-      retryMs: 500,
-      catchUp: "copy",
-      // Where disks and networks allow more, the rest is for clients.
-      copyKeysPerSecond: 100_000,
-      copyBytesPerSecond: 64 * mebibyte,
-    },
-    // A client's key of 1 KiB, or a machine's name and id, behind the prefix of its kind.
-    keyBytesMax: 2 * kibibyte,
+    ...defaultReplicaLimits,
+    change: { ...change, probeMs: Math.min(change.probeMs, reconfigTimeoutMs), reachMs: reconfigTimeoutMs },
     payloadBytesMax: valueBytesMax,
-    frameBytesMax,
-    pageBytesMax: mebibyte,
-    pageEntriesMax: 1_000,
     cachedRegistersBytesMax: cachedRegisters,
     cachedPromisesBytesMax: cachedPromises,
     packedRegistersBytesMax: packedRegisters,
     waitingBytesMax: waiting,
-    pendingOperationsMax,
     // A round that is lost to a dead peer leaves time for another, though a busy node waits up to twice as long.
-    roundMs: Math.min(1_000, Math.ceil(requestTimeoutMs / 4)),
-    backoffMinMs: 2,
-    backoffMaxMs: 200,
-    settleMs: 2_000,
-    watchMs: 1_000,
+    roundMs: Math.min(roundMs, Math.ceil(requestTimeoutMs / 4)),
   };
 }
 
@@ -74,13 +54,10 @@ export function crowdLimits(): CrowdLimits {
 
 /** The bounds and the patience of the peer network. */
 export const transportLimits: TransportLimits = {
-  frameBytesMax,
+  ...defaultTransportLimits,
   // Two frames at least: one that is sent, and one behind it.
-  queueBytesMax: Math.max(2 * frameBytesMax, Math.min(8 * frameBytesMax, Math.floor(memoryBytes() / 16))),
-  handshakeMs: 3_000,
-  backoffMinMs: 50,
-  backoffMaxMs: 3_000,
-  keepaliveMs: 10_000,
-  keepaliveTimeoutMs: 3_000,
-  closeMs: 1_000,
+  queueBytesMax: Math.max(
+    2 * frameBytesMax,
+    Math.min(defaultTransportLimits.queueBytesMax, Math.floor(memoryBytes() / 16)),
+  ),
 };

@@ -1,0 +1,40 @@
+import { afterEach, expect, test, vi } from "vitest";
+import { systemClock, systemRandom } from "./system.ts";
+
+const busyMs = 6;
+const delayMs = 8;
+
+afterEach(() => {
+  vi.useRealTimers();
+});
+
+/** Blocks the event loop, so that its cached time is stale. */
+function work(): void {
+  const untilMs = performance.now() + busyMs;
+  while (performance.now() < untilMs);
+}
+
+test("a task runs when its delay has passed by the clock, and not earlier", async () => {
+  const startedAtMs = await new Promise<number>((resolve) => {
+    setImmediate(() => {
+      work();
+      resolve(systemClock.now());
+    });
+  });
+  await new Promise<void>((resolve) => systemClock.after(delayMs, resolve));
+  expect(systemClock.now() - startedAtMs).toBeGreaterThanOrEqual(delayMs);
+});
+
+test("the clock keeps running when the host program installs fake timers", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setImmediate", "Date", "performance"] });
+  const startedAtMs = systemClock.now();
+  await new Promise<void>((resolve) => systemClock.defer(resolve));
+  await new Promise<void>((resolve) => systemClock.after(delayMs, resolve));
+  expect(systemClock.now() - startedAtMs).toBeGreaterThanOrEqual(delayMs);
+});
+
+test("random numbers do not repeat when the pool is refilled", () => {
+  const drawn = Array.from({ length: 2_000 }, () => systemRandom.uint32());
+  // Among 2,000 32-bit numbers, one collision occurs once in 2,000 runs, and two practically never.
+  expect(new Set(drawn).size).toBeGreaterThanOrEqual(1_999);
+});
