@@ -1,4 +1,4 @@
-import { lossyPart } from "../../../services/base/json-text.ts";
+import { lossyPart } from "@quorate/services/base/json-text";
 import { BadRecord, type JsonRecord, type Position } from "./json-records.ts";
 
 /** The output of `quorate export`, `etcdctl get -w json` and `consul kv export`. */

@@ -1,6 +1,7 @@
 import { ExitCode } from "../../../base/exit-code.ts";
 import type { Session } from "../../command.ts";
-import { CommandError, InvalidInput, isQuorateError } from "../../failure.ts";
+import { isQuorateError } from "../../../diagnostics/client-errors.ts";
+import { CommandError, InvalidInput } from "../../failure.ts";
 import { countLine } from "../backup/count-line.ts";
 import { concurrently } from "./concurrently.ts";
 import type { Format } from "./formats.ts";

@@ -1,5 +1,5 @@
 import type { Client } from "@quorate/client";
-import { isQuorateError } from "../../failure.ts";
+import { isQuorateError } from "../../../diagnostics/client-errors.ts";
 
 /** The caller's permissions on keys, to detect a denial before the first write. The nodes still enforce them. */
 export interface KeyPermissions {

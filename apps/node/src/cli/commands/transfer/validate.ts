@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import type { Client } from "@quorate/client";
-import { isQuorateError } from "../../failure.ts";
+import { isQuorateError } from "../../../diagnostics/client-errors.ts";
 import { EntryReader, type Format } from "./formats.ts";
 import type { Input } from "./input.ts";
 import { BadRecord, type Position, describePosition, jsonRecords } from "./json-records.ts";
