@@ -27,7 +27,7 @@ import { alarmsOf, untypedMachine } from "./machines.ts";
 import type { PendingAlarm, TypedMachine, UntypedMachine } from "./machines.ts";
 import { Nodes } from "./nodes.ts";
 import type { NodeStatus } from "./nodes.ts";
-import type { OnceOptions } from "./transactions/idempotency.ts";
+import type { OnceOptions } from "./operations/idempotency.ts";
 import type { Transaction } from "./transactions/run.ts";
 import { transaction } from "./transactions/transaction.ts";
 import { type TxnRequest, type TxnResponse, transact } from "./transactions/txn.ts";

@@ -29,7 +29,7 @@ export type { Watching } from "./watching/watcher.ts";
 export type { Watch } from "./watching/watches.ts";
 export type { WatchOptions, WatchedKeys, WatchedMachines } from "./watching/target.ts";
 export type { TlsOptions } from "./tls/credentials.ts";
-export type { OnceOptions } from "./transactions/idempotency.ts";
+export type { OnceOptions } from "./operations/idempotency.ts";
 export type { Transaction, TransactionMachine, UntypedTransactionMachine } from "./transactions/run.ts";
 export type {
   TxnComparison,

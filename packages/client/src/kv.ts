@@ -1,6 +1,6 @@
 import type { ExpectedContent } from "@quorate/protos/contract";
 import type { CallOptions, Operator, Runner } from "./operations/runner.ts";
-import { type OnceOptions, deleteOnce, stepOnce } from "./transactions/idempotency.ts";
+import { type OnceOptions, deleteOnce, stepOnce } from "./operations/idempotency.ts";
 import { invalid, requireText, requireValue, requireOptions } from "./input/validate.ts";
 
 /** The value of a key, with its revision and version. */

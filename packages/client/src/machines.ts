@@ -4,7 +4,7 @@ import { decodeJson, encodeInput } from "./input/json.ts";
 import type { DeleteOptions } from "./kv.ts";
 import type { CallOptions, Operator, Runner } from "./operations/runner.ts";
 import { requireText, requireOptions } from "./input/validate.ts";
-import { type OnceOptions, deleteOnce, stepOnce } from "./transactions/idempotency.ts";
+import { type OnceOptions, deleteOnce, stepOnce } from "./operations/idempotency.ts";
 
 /** The result of a transition. */
 export interface Executed<Output> {

@@ -33,6 +33,6 @@ export const idempotency: readonly Mutant[] = [
     rewrites: [
       { file: "packages/client/src/operations/sent-attempts.ts", from: "this.isInDoubt ||=", to: "this.isInDoubt =" },
     ],
-    killer: scripted("packages/client/src/transactions/idempotency.test.ts", "then an unrecorded rejection"),
+    killer: scripted("packages/client/src/operations/idempotency.test.ts", "then an unrecorded rejection"),
   },
 ];

@@ -9,7 +9,7 @@ import { introduceSelf } from "../start/security/member-token.ts";
 import { keepToken } from "../cli/token.ts";
 import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
 import { writeSmallFile } from "./small-file.ts";
-import { damageNote, removedNote } from "../start/recovery/note.ts";
+import { damageNote, removedNote } from "../start/member-note.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
 
 let directory: string;

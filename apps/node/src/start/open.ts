@@ -19,7 +19,7 @@ import { checkStage } from "./joining/bootstrap.ts";
 import { type Parts, compose } from "./compose.ts";
 import type { Host } from "./host.ts";
 import type { StartOptions } from "./settings/options.ts";
-import { openStore } from "./recovery/open-store.ts";
+import { openStore } from "./open-store.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
 import { UsageError } from "./settings/sources.ts";
 

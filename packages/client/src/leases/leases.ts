@@ -3,7 +3,7 @@ import { integer } from "../input/integer.ts";
 import { invalid, requireOptions, requireText, requireValue } from "../input/validate.ts";
 import type { Written } from "../kv.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
-import type { OnceOptions } from "../transactions/idempotency.ts";
+import type { OnceOptions } from "../operations/idempotency.ts";
 import { requireTtl } from "./lease.ts";
 
 /** The current status of a lease. */

@@ -5,7 +5,7 @@ import { reserveMs } from "../operations/operation.ts";
 import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 import { now, pause, within } from "../wait.ts";
-import type { OnceOptions } from "./idempotency.ts";
+import type { OnceOptions } from "../operations/idempotency.ts";
 
 /**
  * The maximum backoff before a function runs again. The backoff is at most the duration of the last run, and shrinks

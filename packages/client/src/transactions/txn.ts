@@ -5,7 +5,7 @@ import type { Kind } from "../failure.ts";
 import { decodeJson, encodeInput } from "../input/json.ts";
 import { invalid, requireOptions, requireSize } from "../input/validate.ts";
 import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
-import { type OnceOptions, transactOnce } from "./idempotency.ts";
+import { type OnceOptions, transactOnce } from "../operations/idempotency.ts";
 
 /** A key or a state machine instance. */
 export type TxnSubject = { readonly key: string } | { readonly machine: string; readonly id: string };

@@ -12,7 +12,7 @@ import { formatUrl, isWildcard } from "@quorate/services/base/url";
 import { Rarely } from "../../base/log-throttle.ts";
 import { type Neighbour, neighbourAt } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
-import { seekReplacement } from "../recovery/replacement.ts";
+import { seekReplacement } from "./replacement.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import { type Word, requireWord } from "../settings/bootstrap-mode.ts";
 

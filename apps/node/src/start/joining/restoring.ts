@@ -9,7 +9,7 @@ import { ExitCode } from "../../base/exit-code.ts";
 import { RestoredFences } from "@quorate/services/leases/fencing-tokens";
 import type { Logger } from "../../base/log.ts";
 import { systemRandom } from "../../base/random.ts";
-import { memberNote } from "../recovery/note.ts";
+import { memberNote } from "../member-note.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { addressAtBirth } from "./address.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { LostDataError } from "@quorate/replica";
 import { openLevelStore, StoreError } from "@quorate/store-level";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { type Membership, damageNote, memberNote } from "./note.ts";
+import { type Membership, damageNote, memberNote } from "../member-note.ts";
 import { isDamage, noteDamage, noteSuccessor, resumeRecovery } from "./recovery.ts";
 
 const member: Membership = {

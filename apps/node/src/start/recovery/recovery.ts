@@ -4,7 +4,7 @@ import { type Configuration, memberWith, membersOf, registerQuorum, storesIn } f
 import { LostDataError, type ReplicaStatus } from "@quorate/replica";
 import { StoreError, asidePrefix, setAsideStore } from "@quorate/store-level";
 import { type StoreId, isQuorum } from "@quorate/synod";
-import { type Damage, type Membership, damageNote, memberNote, removedNote } from "./note.ts";
+import { type Damage, type Membership, damageNote, memberNote, removedNote } from "../member-note.ts";
 
 /** So many stores are kept aside. A disk that damages one after the other fills itself no further, and gets no fourth. */
 const keptMax = 3;

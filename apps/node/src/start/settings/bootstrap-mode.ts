@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import type { NodeId, Target } from "@quorate/membership";
 import { type NodeUrl, formatUrl, isWildcard } from "@quorate/services/base/url";
-import type { Membership } from "../recovery/note.ts";
+import type { Membership } from "../member-note.ts";
 import { UsageError } from "./sources.ts";
 
 /** What to do on a directory without a membership. On a member's directory it is not looked at. */

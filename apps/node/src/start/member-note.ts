@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import * as v from "valibot";
-import { removeSmallFile, writeSmallFile } from "../../base/small-file.ts";
+import { removeSmallFile, writeSmallFile } from "../base/small-file.ts";
 
 /** The member that a directory belongs to, readable though its store is not. */
 export interface Membership {

@@ -1,22 +1,22 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Failpoint, type Replica, type ReplicaEvent, openReplica } from "@quorate/replica";
 import { StoreError, openLevelStore } from "@quorate/store-level";
-import { ExitCode } from "../../base/exit-code.ts";
-import { keepAgesIn } from "../lease-age-file.ts";
-import { namesIn } from "../../telemetry/slow-log.ts";
-import { bothHear } from "../../telemetry/tracing.ts";
-import { tell, tellRoom } from "../../telemetry/event-log.ts";
-import { systemRandom } from "../../base/random.ts";
-import { addressAtBirth, addressOfMember } from "../joining/address.ts";
-import { restoreIfAsked } from "../joining/restoring.ts";
-import { encryptWith } from "../../net/tls/dial.ts";
-import type { Parts } from "../compose.ts";
-import { budget, replicaLimits } from "../settings/limits.ts";
-import type { StartOptions } from "../settings/options.ts";
-import { StartRefusal } from "../../base/start-refusal.ts";
-import type { Damage } from "./note.ts";
-import { Irreplaceable, isDamage, noteDamage, rememberMember, resumeRecovery } from "./recovery.ts";
-import { refuseCopy } from "./copied.ts";
+import { ExitCode } from "../base/exit-code.ts";
+import { keepAgesIn } from "./lease-age-file.ts";
+import { namesIn } from "../telemetry/slow-log.ts";
+import { bothHear } from "../telemetry/tracing.ts";
+import { tell, tellRoom } from "../telemetry/event-log.ts";
+import { systemRandom } from "../base/random.ts";
+import { addressAtBirth, addressOfMember } from "./joining/address.ts";
+import { restoreIfAsked } from "./joining/restoring.ts";
+import { encryptWith } from "../net/tls/dial.ts";
+import type { Parts } from "./compose.ts";
+import { budget, replicaLimits } from "./settings/limits.ts";
+import type { StartOptions } from "./settings/options.ts";
+import { StartRefusal } from "../base/start-refusal.ts";
+import type { Damage } from "./member-note.ts";
+import { Irreplaceable, isDamage, noteDamage, rememberMember, resumeRecovery } from "./recovery/recovery.ts";
+import { refuseCopy } from "./joining/copied.ts";
 
 /** How often a node without room looks for it. */
 const roomMs = 1_000;

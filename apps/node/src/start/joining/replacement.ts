@@ -3,12 +3,12 @@ import type { Encrypt } from "@quorate/transport-grpc";
 import { ExitCode } from "../../base/exit-code.ts";
 import { passIn } from "../security/member-token.ts";
 import type { Logger } from "../../base/log.ts";
-import { type Self, standingIn, storeMismatch } from "../joining/identity.ts";
-import { AskError, type Neighbour, neighbourAt } from "../joining/peer-client.ts";
+import { type Self, standingIn, storeMismatch } from "./identity.ts";
+import { AskError, type Neighbour, neighbourAt } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
-import type { Membership } from "./note.ts";
-import { noteSuccessor } from "./recovery.ts";
+import type { Membership } from "../member-note.ts";
+import { noteSuccessor } from "../recovery/recovery.ts";
 
 const retryMinMs = 250;
 const retryMaxMs = 5_000;

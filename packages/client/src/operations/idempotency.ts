@@ -2,7 +2,7 @@ import { type Txn, type TxnStep, type TxnStepAnswer, services, txnAnswerOf, txnR
 import type { ExpectedContent, TxnAnswer, TxnComparison } from "@quorate/protos/contract";
 import { QuorateError } from "../error.ts";
 import { requireText } from "../input/validate.ts";
-import type { CallOptions, Runner } from "../operations/runner.ts";
+import type { CallOptions, Runner } from "./runner.ts";
 import { status } from "../status.ts";
 
 /** The option that makes a write safe to retry. */

@@ -2,10 +2,10 @@ import type { Encrypt } from "@quorate/transport-grpc";
 import { ExitCode } from "../../base/exit-code.ts";
 import { passIn } from "../security/member-token.ts";
 import { formatUrl } from "@quorate/services/base/url";
-import { AskError, neighbourAt } from "../joining/peer-client.ts";
+import { AskError, neighbourAt } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
-import { memberNote } from "./note.ts";
+import { memberNote } from "../member-note.ts";
 
 /**
  * Throws a {@link StartRefusal} if the member whose store this directory holds runs elsewhere. Two processes would vote
