@@ -22,6 +22,14 @@ const forbidden: readonly (readonly [file: string, source: string, rule: string]
   ["packages/replica/src/memory/c.ts", `import "@quorate/store-level";`, "no-restricted-imports"],
   ["packages/replica/src/content/h.ts", `import "../rounds/exchange.ts";`, "no-restricted-imports"],
   ["packages/replica/src/repair/i.ts", `import "../core.ts";`, "no-restricted-imports"],
+  ["packages/services/src/kv/a.ts", `import "../leases/lease.ts";`, "no-restricted-imports"],
+  ["packages/services/src/kv/b.ts", `import "node:net";`, "no-restricted-imports"],
+  ["packages/services/src/kv/c.ts", `import "pino";`, "no-restricted-imports"],
+  ["packages/services/src/kv/d.ts", `export { randomBytes } from "node:crypto";`, "no-restricted-imports"],
+  ["packages/services/src/kv/e.ts", `export const timer: unknown = setTimeout(() => {});`, "no-restricted-globals"],
+  ["apps/node/src/net/a.ts", `import "../grpc/server.ts";`, "no-restricted-imports"],
+  ["apps/node/src/net/tls/b.ts", `import "../../grpc/server.ts";`, "no-restricted-imports"],
+  ["apps/node/src/net/tls/c.ts", `import "../../main.ts";`, "no-restricted-imports"],
   ["packages/store-level/src/a.ts", `import "@quorate/synod";`, "no-restricted-imports"],
   ["packages/transport-grpc/src/a.ts", `import "@quorate/membership";`, "no-restricted-imports"],
   ["packages/client/src/a.ts", `import "@quorate/replica";`, "no-restricted-imports"],
@@ -75,6 +83,8 @@ const allowed: readonly (readonly [file: string, source: string])[] = [
   ["packages/synod/src/ok.test-support.ts", `import "fast-check"; export const now: number = Date.now();`],
   ["packages/replica/src/repair/ok.ts", `import "../api/ports.ts"; import "./tour.ts";`],
   ["packages/replica/src/api/ok.test.ts", `import "../core.ts";`],
+  ["packages/services/src/kv/ok.ts", `export { createHash } from "node:crypto"; import "../base/error.ts";`],
+  ["apps/node/src/net/tls/ok.ts", `import "../listener.ts"; import "../../base/log.ts";`],
   ["apps/node/src/ok.ts", `import "@quorate/store-level"; import "fastify";`],
 ];
 

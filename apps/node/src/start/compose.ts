@@ -78,18 +78,7 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
   });
   // Until a request has presented credentials, it has no permissions.
   const anonymous = withCaller(node, node.access.anonymous);
-  const metrics = createMetrics({
-    version: node.version,
-    status,
-    peers: () => peers.among(status()),
-    watchers: node.watchers,
-    inFlight: () => node.inFlight.count,
-    probes: () => node.access.ownReads,
-    damaged: () => damagedIn(options.dataDirectory).length,
-    dataDirectory: options.dataDirectory,
-    certificates,
-    isAsked: options.listenHttp !== undefined,
-  });
+  const metrics = metricsOf(node, options, { peers, status, certificates });
   const peerSecurity = new PeerSecurity(node, {
     directory: options.dataDirectory,
     certificates,
@@ -135,16 +124,30 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
   return { metrics, slow, transport, certificates, peerSecurity, grpc, http, exits, node, attach };
 }
 
+/** What metrics and diagnostics observe besides the services. */
+interface Observed extends Pick<Given, "certificates"> {
+  readonly peers: PeerWatch;
+  readonly status: () => ReturnType<Replica["status"]> | undefined;
+}
+
+function metricsOf(node: Services, options: StartOptions, { peers, status, certificates }: Observed): Metrics {
+  return createMetrics({
+    version: node.version,
+    status,
+    peers: () => peers.among(status()),
+    watchers: node.watchers,
+    inFlight: () => node.inFlight.count,
+    probes: () => node.access.ownReads,
+    damaged: () => damagedIn(options.dataDirectory).length,
+    dataDirectory: options.dataDirectory,
+    certificates,
+    isAsked: options.listenHttp !== undefined,
+  });
+}
+
 function hostDiagnostics(
   { dataDirectory: directory, valueBytesMax, machineFiles }: StartOptions,
-  {
-    peers,
-    status,
-    certificates,
-  }: Pick<Given, "certificates"> & {
-    readonly peers: PeerWatch;
-    readonly status: () => ReturnType<Replica["status"]> | undefined;
-  },
+  { peers, status, certificates }: Observed,
 ): HostDiagnostics {
   const ownAddress = (): string | undefined => {
     const { configuration, store } = status() ?? {};

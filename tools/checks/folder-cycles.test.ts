@@ -1,0 +1,23 @@
+import { expect, it } from "vitest";
+import { folderCycles } from "./folder-cycles.ts";
+
+function cyclesOf(imports: Readonly<Record<string, string>>): readonly string[] {
+  const sources = Object.entries(imports).map(([file, to]) => [`p/src/${file}`, `import type { X } from "${to}";`]);
+  return folderCycles(new Map(sources as [string, string][]));
+}
+
+it("finds a cycle between nested folders whose files form none", () => {
+  const [cycle, ...more] = cyclesOf({ "x/a/1.ts": "../b/2.ts", "x/b/deep/3.ts": "../../a/4.ts" });
+  expect(cycle).toContain("p/src/x/a/1.ts imports p/src/x/b/2.ts");
+  expect(cycle).toContain("p/src/x/b/deep/3.ts imports p/src/x/a/4.ts");
+  expect(more).toEqual([]);
+});
+
+it("finds a cycle between a folder and a file beside it", () => {
+  expect(cyclesOf({ "main.ts": "./a/1.ts", "a/2.ts": "../main.ts" })).toHaveLength(1);
+});
+
+it("accepts shared dependencies and any import of a test", () => {
+  const imports = { "main.ts": "./a/1.ts", "a/1.ts": "../error.ts", "b/2.ts": "../a/1.ts", "a/1.test.ts": "../b/2.ts" };
+  expect(cyclesOf(imports)).toEqual([]);
+});

@@ -1,0 +1,44 @@
+import { posix } from "node:path";
+
+/** For each entry of a folder: the sibling entries that it imports, with one such import as an example. */
+type Graph = Map<string, Map<string, string>>;
+
+const relativeImport = /(?:\bfrom |\bimport\(?\s*)"(\.\.?\/[^"]+)"/g;
+
+/**
+ * Finds import cycles between the entries of a folder, at any depth. A subfolder counts as one entry, so it must not
+ * import a file or folder that imports it. Tests are exempt, and imports of types count.
+ */
+export function folderCycles(sources: ReadonlyMap<string, string>): readonly string[] {
+  const graph: Graph = new Map();
+  for (const [file, text] of sources) {
+    if (!/\/src\/.*\.tsx?$/.test(file) || /\.test(-support)?\.ts$/.test(file)) continue;
+    for (const [, specifier = ""] of text.matchAll(relativeImport)) {
+      const target = posix.join(posix.dirname(file), specifier);
+      const [from, to] = siblingsOf(file, target);
+      graph.set(from, (graph.get(from) ?? new Map<string, string>()).set(to, `${file} imports ${target}`));
+    }
+  }
+  return cyclesIn(graph).map((imports) => `folder cycle:\n  ${imports.join("\n  ")}`);
+}
+
+/** The two entries of the deepest common folder that contain these files. */
+function siblingsOf(one: string, other: string): readonly [string, string] {
+  const [ones, others] = [one.split("/"), other.split("/")];
+  const depth = ones.findIndex((part, index) => part !== others[index]) + 1;
+  return [ones.slice(0, depth).join("/"), others.slice(0, depth).join("/")];
+}
+
+/** One cycle for each edge that leads back to an entry on the path of a depth-first search. */
+function cyclesIn(graph: Graph): readonly (readonly string[])[] {
+  const cycles: (readonly string[])[] = [];
+  const visited = new Set<string>();
+  const visit = (entry: string, path: readonly string[], imports: readonly string[]): void => {
+    if (path.includes(entry)) cycles.push(imports.slice(path.indexOf(entry)));
+    if (visited.has(entry)) return;
+    visited.add(entry);
+    for (const [next, example] of graph.get(entry) ?? []) visit(next, [...path, entry], [...imports, example]);
+  };
+  for (const entry of graph.keys()) visit(entry, [], []);
+  return cycles;
+}
