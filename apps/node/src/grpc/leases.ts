@@ -6,7 +6,8 @@ import {
   safeInteger,
 } from "@quorate/protos/contract";
 import { grantLease, listLeases, renewLease, revokeLease, showLease } from "@quorate/services/leases/lease";
-import { type Expiry, putWithLease } from "@quorate/services/leases/put";
+import type { Expiry } from "@quorate/services/leases/attach";
+import { putWithLease } from "@quorate/services/leases/put";
 import { acquireLock, holderOf, releaseLock } from "@quorate/services/leases/lock";
 import { putWithLeaseOnce } from "@quorate/services/idempotency/idempotency";
 import { isRestricted } from "@quorate/services/leases/permissions";

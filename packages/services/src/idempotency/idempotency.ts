@@ -2,13 +2,12 @@ import { levelOf } from "@quorate/membership";
 import { txnRequestOf } from "@quorate/protos/calls";
 import { type Txn, type TxnStep, type TxnStepAnswer, services } from "@quorate/protos/contract";
 import { ServiceError } from "../base/error.ts";
-import { type Condition, checkText, registerOfKey } from "../kv/kv.ts";
-import { type Operation, type Plan, planOf } from "../txn/plan.ts";
-import { type Answer, type Recorder, answerOf, transactRecorded } from "../txn/txn.ts";
+import { type Condition, checkText, shown, nameOfKey, conditionFailed } from "../kv/kv.ts";
+import { type Operation, type Plan, planOf, type TxnContext } from "../txn/plan.ts";
+import { type Answer, type Recorder, answerOf, runPlan } from "../txn/txn.ts";
 import { isFinal, recorderOf } from "./record.ts";
-import { type LeasedPut, type Expiry, leasedPut } from "../leases/put.ts";
-import type { MachineContext } from "../transitions/context.ts";
-import type { LeaseContext } from "../leases/permissions.ts";
+import type { Expiry } from "../leases/attach.ts";
+import type { ExpiringPut } from "../leases/put.ts";
 
 const keyBytesMax = 255;
 
@@ -22,7 +21,7 @@ type AnswerTo<Kind> = Extract<TxnStepAnswer, { readonly kind: Kind }>;
  * atomically with the writes (R23). `node` must be the caller's view, because keys are scoped to the user.
  */
 export async function transactOnce(
-  node: MachineContext & LeaseContext,
+  node: TxnContext,
   idempotencyKey: string,
   txn: Txn<TxnStep>,
   deadline: number,
@@ -34,40 +33,73 @@ export async function transactOnce(
   return await runOnce(node, recorder, planOf(node, txn, deadline), deadline);
 }
 
-/** Runs one operation at most once for its idempotency key. */
-export async function stepOnce<Kind extends TxnStepAnswer["kind"]>(
-  node: MachineContext & LeaseContext,
-  idempotencyKey: string,
-  step: TxnStep & { readonly kind: Kind },
-  deadline: number,
-): Promise<AnswerTo<Kind>> {
-  const { results } = await transactOnce(node, idempotencyKey, txnOf(step), deadline);
-  return results[0] as AnswerTo<Kind>;
-}
-
 /** A precondition, and the text that identifies it in a retry. */
 export interface Precondition extends Condition {
   readonly text: string;
 }
 
-/** Like {@link stepOnce}, if the precondition holds. A precondition that failed once fails for every retry. */
-export async function stepOnceIf<Kind extends TxnStepAnswer["kind"]>(
-  node: MachineContext & LeaseContext,
+/** The options of a single write that runs as a transaction. */
+export interface StepOptions {
+  readonly idempotencyKey?: string | undefined;
+  readonly precondition?: Precondition | undefined;
+  /** Only for a put. */
+  readonly expiry?: Expiry | undefined;
+}
+
+/** Runs one write as a transaction. With an idempotency key, a precondition that failed once fails for every retry. */
+export async function runStep<Kind extends TxnStepAnswer["kind"]>(
+  node: TxnContext,
+  step: TxnStep & { readonly kind: Kind },
+  { idempotencyKey, precondition, expiry }: StepOptions,
+  deadline: number,
+): Promise<AnswerTo<Kind>> {
+  const plain: TxnStep = step;
+  const expiring =
+    expiry !== undefined && plain.kind === "put" ? { ...plain, kind: "expiringPut" as const, expiry } : plain;
+  const modifier =
+    expiry === undefined ? precondition?.text : ["lease" in expiry ? expiry.lease : expiry.ttlMs, precondition?.text];
+  const recorder =
+    idempotencyKey === undefined ? undefined : recorderFor(node, idempotencyKey, contentOf(txnOf(step), modifier));
+  const planning = planOf(node, { ...txnOf(step), success: [expiring] }, deadline).then((plan) =>
+    precondition ? conditional(plan, precondition) : plan,
+  );
+  const { succeeded, results } = await (recorder === undefined
+    ? runPlan(node, await planning, undefined, deadline)
+    : runOnce(node, recorder, planning, deadline));
+  if (succeeded || precondition === undefined) return results[0] as AnswerTo<Kind>;
+  const name = "key" in plain ? nameOfKey(plain.key) : `${plain.machine} ${shown(plain.id)}`;
+  throw conditionFailed(name, precondition, (results[0] as AnswerTo<"get">).revision || undefined);
+}
+
+/** Runs one operation at most once for its idempotency key. */
+export function stepOnce<Kind extends TxnStepAnswer["kind"]>(
+  node: TxnContext,
+  idempotencyKey: string,
+  step: TxnStep & { readonly kind: Kind },
+  deadline: number,
+): Promise<AnswerTo<Kind>> {
+  return runStep<Kind>(node, step, { idempotencyKey }, deadline);
+}
+
+/** Like {@link stepOnce}, if the precondition holds. */
+export function stepOnceIf<Kind extends TxnStepAnswer["kind"]>(
+  node: TxnContext,
   idempotencyKey: string,
   step: TxnStep & { readonly kind: Kind },
   precondition: Precondition | undefined,
   deadline: number,
 ): Promise<AnswerTo<Kind>> {
-  if (precondition === undefined) return await stepOnce<Kind>(node, idempotencyKey, step, deadline);
-  const txn = txnOf(step);
-  const recorder = recorderFor(node, idempotencyKey, contentOf(txn, precondition.text));
-  const planning = planOf(node, txn, deadline).then((plan) => conditional(plan, precondition));
-  const { succeeded, results } = await runOnce(node, recorder, planning, deadline);
-  if (succeeded) return results[0] as AnswerTo<Kind>;
-  const { revision } = results[0] as AnswerTo<"get">;
-  const found = revision === "" ? "nothing was stored" : `the revision was ${revision}`;
-  const facts = revision === "" ? {} : { currentRevision: revision };
-  throw new ServiceError(precondition.refusal, `the precondition failed: ${found}${precondition.never ?? ""}`, facts);
+  return runStep<Kind>(node, step, { idempotencyKey, precondition }, deadline);
+}
+
+/** Writes a key with a TTL or a lease at most once. */
+export function putWithLeaseOnce(
+  node: TxnContext,
+  idempotencyKey: string,
+  { key, value, life }: ExpiringPut,
+  deadline: number,
+): Promise<AnswerTo<"put">> {
+  return runStep(node, { kind: "put", key, value }, { idempotencyKey, expiry: life }, deadline);
 }
 
 /** A failed comparison, unlike a rejection, can be recorded at every format level. Its result is the revision it found. */
@@ -85,38 +117,9 @@ function conditional({ success }: Plan, condition: Condition): Plan {
   };
 }
 
-/** Writes a key with a TTL or a lease at most once, so a retry does not restart the TTL either. */
-export async function putWithLeaseOnce(
-  node: MachineContext & LeaseContext,
-  idempotencyKey: string,
-  put: { readonly key: string; readonly value: Uint8Array; readonly life: Expiry },
-  deadline: number,
-): Promise<AnswerTo<"put">> {
-  const { key, value, life } = put;
-  const recorder = recorderFor(node, idempotencyKey, contentOf(txnOf({ kind: "put", key, value }), life));
-  const write = async ({ registers, transform }: LeasedPut): Promise<Answer> => {
-    const answering = recorder.around((contents) => {
-      const { output, ...changes } = transform(contents);
-      const version = (contents.get(registerOfKey(key))?.version ?? 0) + 1;
-      const result = { kind: "put", revision: "", version, created: output.created } as const;
-      return { ...changes, output: { kind: "txn", succeeded: true, results: [result] } };
-    });
-    return answerOf(await node.replica().transact([...registers, ...recorder.registers], answering, deadline));
-  };
-  const { results } = await leasedPut(node, put, deadline).then(write, (error: unknown) =>
-    rejectOnce(node, recorder, error, deadline),
-  );
-  return results[0] as AnswerTo<"put">;
-}
-
-function runOnce(
-  node: MachineContext & LeaseContext,
-  recorder: Recorder,
-  planning: Promise<Plan>,
-  deadline: number,
-): Promise<Answer> {
+function runOnce(node: TxnContext, recorder: Recorder, planning: Promise<Plan>, deadline: number): Promise<Answer> {
   return planning.then(
-    (plan) => transactRecorded(node, plan, recorder, deadline),
+    (plan) => runPlan(node, plan, recorder, deadline),
     (error: unknown) => rejectOnce(node, recorder, error, deadline),
   );
 }
@@ -125,18 +128,13 @@ function runOnce(
  * Validation depends on the node's limits and machines, so another node may accept a request that this one rejects.
  * Such a rejection therefore goes through the recorder too.
  */
-async function rejectOnce(
-  node: MachineContext & LeaseContext,
-  recorder: Recorder,
-  error: unknown,
-  deadline: number,
-): Promise<Answer> {
+async function rejectOnce(node: TxnContext, recorder: Recorder, error: unknown, deadline: number): Promise<Answer> {
   if (!isFinal(error)) throw error;
   const rejecting = recorder.around(() => Promise.reject(error));
   return answerOf(await node.replica().transact(recorder.registers, rejecting, deadline));
 }
 
-function recorderFor(node: MachineContext & LeaseContext, idempotencyKey: string, content: Uint8Array): Recorder {
+function recorderFor(node: TxnContext, idempotencyKey: string, content: Uint8Array): Recorder {
   checkText("idempotency_key", idempotencyKey, keyBytesMax);
   const { configuration } = node.replica().status();
   const { caller, access } = node;
@@ -149,7 +147,7 @@ function txnOf(step: TxnStep): Txn<TxnStep> {
 }
 
 /** Without a `modifier` these are the bytes whose digest release 0.2.0 records. */
-function contentOf(txn: Txn<TxnStep>, modifier?: string | Expiry): Buffer {
+function contentOf(txn: Txn<TxnStep>, modifier?: unknown): Buffer {
   const bytes = services.KV.Txn.requestSerialize(txnRequestOf(txn));
   return modifier === undefined ? bytes : Buffer.concat([Buffer.from(JSON.stringify(modifier)), bytes]);
 }

@@ -71,7 +71,7 @@ export async function putKeyIf(
   const change = provided(condition, putChange(checkedValue(node, value)));
   const applied = await changeKey(node, key, change, deadline);
   const { output } = applied;
-  if (output.kind === "refused") throw refused(nameOfKey(key), condition.refusal, output.current, condition.never);
+  if (output.kind === "refused") throw conditionFailed(nameOfKey(key), condition, output.current);
   return written(applied, output.output.created);
 }
 
@@ -91,9 +91,9 @@ export async function compareAndSetKey(
     case "set":
       return written(applied, output.created);
     case "revision-mismatch":
-      throw refused(nameOfKey(key), "REVISION_MISMATCH", output.current);
+      throw conditionFailed(nameOfKey(key), { refusal: "REVISION_MISMATCH" }, output.current);
     case "key-exists":
-      throw refused(nameOfKey(key), "KEY_EXISTS", output.current);
+      throw conditionFailed(nameOfKey(key), { refusal: "KEY_EXISTS" }, output.current);
     default:
       return unreachable(output);
   }
@@ -117,11 +117,12 @@ export async function deleteRegister(
   if (typeof expected !== "object") {
     const command = deleteCommand(expected);
     const { output } = await node.replica().change(register, deleteChange(expected), deadline, command);
-    if (output.kind === "revision-mismatch") throw refused(name, "REVISION_MISMATCH", output.current);
+    if (output.kind === "revision-mismatch")
+      throw conditionFailed(name, { refusal: "REVISION_MISMATCH" }, output.current);
     return output.count;
   }
   const { output } = await node.replica().change(register, provided(expected, deleteChange()), deadline);
-  if (output.kind === "refused") throw refused(name, expected.refusal, output.current, expected.never);
+  if (output.kind === "refused") throw conditionFailed(name, expected, output.current);
   return output.output.kind === "deleted" ? output.output.count : 0;
 }
 
@@ -189,13 +190,19 @@ function written({ revision, version }: Applied<unknown>, created: boolean): Wri
   return { revision, version, created };
 }
 
-function refused(name: string, reason: Condition["refusal"], current: string | undefined, never = ""): ServiceError {
-  const found = current === undefined ? "is missing" : `has revision ${current}`;
-  const facts = current === undefined ? {} : { currentRevision: current };
-  return new ServiceError(reason, `${name} ${found}${never}`, facts);
+/** The error of a write whose condition did not hold. `current` is the revision that it found, if any. */
+export function conditionFailed(
+  name: string,
+  { refusal, never = "" }: Pick<Condition, "refusal" | "never">,
+  current: string | undefined,
+): ServiceError {
+  if (current === undefined) return new ServiceError(refusal, `${name} does not exist${never}`);
+  const found = refusal === "KEY_EXISTS" ? "already exists, at" : "does not have the expected revision; it is at";
+  return new ServiceError(refusal, `${name} ${found} revision ${current}${never}`, { currentRevision: current });
 }
 
-function nameOfKey(key: string): string {
+/** Names a key in a message. */
+export function nameOfKey(key: string): string {
   return `key ${shown(key)}`;
 }
 

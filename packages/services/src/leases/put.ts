@@ -1,253 +1,174 @@
-import { createHash } from "node:crypto";
-import type { Contents, Current, Replica, Resolution } from "@quorate/replica";
+import type { Contents, Replica, Resolution } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
-import { type Written, checkedValue, registerOfKey } from "../kv/kv.ts";
-import { type Lease, amended, encoded, leaseIn, leasePrefix, withRegister } from "./content.ts";
-import { attachedAmong, checkTtl, noSuchLease, ownMark, registerOfLease } from "./lease.ts";
-import { checkAttach, type LeaseContext } from "./permissions.ts";
+import { type Condition, type Written, checkedValue, conditionFailed, nameOfKey, registerOfKey } from "../kv/kv.ts";
+import { type Expiry, LeaseChanges, type LeaseTarget, leaseFor, leaseFull, pruneLease } from "./attach.ts";
+import { leasePrefix } from "./content.ts";
+import type { LeaseContext } from "./permissions.ts";
 
-/** The keys of one lease: all of them go at one instant. */
-const registersMax = 1_000;
-
-/** The most that is written together with one lease, and that waits for it. */
-const togetherMax = 100;
-const togetherBytesMax = 1024 * 1024;
+/** The limits of one batch of puts with the same lease, and of the queue behind it. */
+const batchMax = 100;
+const batchBytesMax = 1024 * 1024;
 const waitingMax = 10_000;
 
-/** How long a written key lives: as long as a lease, or for a time of its own. */
-export type Expiry = { readonly lease: string } | { readonly ttlMs: number };
-
-interface KeyWrite {
-  readonly register: string;
+/** A put of a key that expires. */
+export interface ExpiringPut {
+  readonly key: string;
   readonly value: Uint8Array;
-  /** The node as the caller sees it: puts of different users are batched together. */
-  readonly view: LeaseContext;
+  readonly life: Expiry;
+  readonly condition?: Condition | undefined;
 }
 
-interface Put extends KeyWrite {
+interface PendingPut extends Omit<ExpiringPut, "life"> {
+  readonly register: string;
+  /** Each put keeps its own principal, because puts of different users are batched together. */
+  readonly context: LeaseContext;
   readonly deadline: number;
   readonly resolve: (written: Written) => void;
   readonly reject: (error: unknown) => void;
 }
 
-/** Keys to write at one instant, with the lease `id`; with `ttlMs` it is their own. */
-interface Group {
-  readonly id: string;
-  readonly ttlMs?: number;
-  readonly puts: readonly Put[];
-}
-
-/** What a key has become. */
-interface Became {
+/** The revision and version of a key after the transaction. */
+interface Stored {
   readonly revision: string | undefined;
   readonly version: number;
 }
 
-/** The puts that wait for those before them with the same lease, by replica and lease. */
-const waiting = new WeakMap<Replica, Map<string, Put[]>>();
+/** The puts that wait for the running batch of their lease, by replica and lease id. */
+const waiting = new WeakMap<Replica, Map<string, PendingPut[]>>();
 
-/** Writes a key that is deleted with a lease, unless it is written again by then. */
+/** Writes a key that is deleted when its lease or TTL expires, unless it has been overwritten by then. */
 export function putWithLease(
   node: LeaseContext,
-  { key, value, life }: { readonly key: string; readonly value: Uint8Array; readonly life: Expiry },
+  { key, value, life, condition }: ExpiringPut,
   deadline: number,
 ): Promise<Written> {
   return new Promise((resolve, reject) => {
     const register = registerOfKey(key);
-    const put = { register, value: checkedValue(node, value), deadline, view: node, resolve, reject };
-    begin(node, life, key, put).catch(reject);
+    const put = {
+      key,
+      register,
+      value: checkedValue(node, value),
+      condition,
+      deadline,
+      context: node,
+      resolve,
+      reject,
+    };
+    const lease = leaseFor(key, life);
+    (lease.ttlMs === undefined ? enqueue(node, lease, put) : writeBatch(node, lease, [put])).catch(reject);
   });
 }
 
-async function begin(node: LeaseContext, life: Expiry, key: string, put: Put): Promise<void> {
-  const lease = leaseFor(key, life);
-  if (lease.ttlMs === undefined) await writeTogether(node, lease.id, put);
-  else await write(node, { ...lease, puts: [put] });
-}
-
-function leaseFor(key: string, life: Expiry): Omit<Group, "puts"> {
-  if ("lease" in life) {
-    registerOfLease(life.lease);
-    return { id: life.lease };
-  }
-  checkTtl(life.ttlMs);
-  return { id: ownMark + createHash("sha256").update(key).digest("base64url").slice(0, 24), ttlMs: life.ttlMs };
-}
-
-/** One put with a TTL or a lease, to be made part of another transaction. */
-export interface LeasedPut {
-  readonly registers: readonly string[];
-  /** Throws if the lease is missing, full or another user's. */
-  readonly transform: (contents: Contents) => Resolution<{ readonly created: boolean }>;
-}
-
-/** Validates a put, and makes room in its lease if that is full. */
-export async function leasedPut(
-  node: LeaseContext,
-  { key, value, life }: { readonly key: string; readonly value: Uint8Array; readonly life: Expiry },
-  deadline: number,
-): Promise<LeasedPut> {
-  const put = { register: registerOfKey(key), value: checkedValue(node, value), view: node };
-  const lease = leaseFor(key, life);
-  if (lease.ttlMs === undefined) await forgetOthers(node, lease.id, deadline);
-  return {
-    registers: [put.register, leasePrefix + lease.id],
-    transform(contents) {
-      const { output, ...changes } = changesOf(lease, [put], contents);
-      const outcome = output.get(put.register);
-      if (outcome === undefined) throw leaseFull(lease.id);
-      if ("denial" in outcome) throw outcome.denial;
-      return { ...changes, output: outcome };
-    },
-  };
-}
-
-function leaseFull(id: string): ServiceError {
-  const detail = `lease ${id} already has the maximum of ${registersMax} keys; use another lease`;
-  return new ServiceError("INVALID_ARGUMENT", detail, { field: "lease", limit: String(registersMax) });
-}
-
-/**
- * Writes a put with what else comes for the same lease meanwhile. Each write changes the lease too, so that a hundred would take
- * seconds one after the other.
- */
-async function writeTogether(node: LeaseContext, lease: string, put: Put): Promise<void> {
+/** Batches concurrent puts with the same lease. Each put also changes the lease, so they would otherwise run serially. */
+async function enqueue(node: LeaseContext, lease: LeaseTarget, put: PendingPut): Promise<void> {
   const replica = node.replica();
-  const leases = waiting.get(replica) ?? new Map<string, Put[]>();
-  waiting.set(replica, leases);
-  const others = leases.get(lease);
-  if (others !== undefined) {
-    if (others.length >= waitingMax) throw tooMany(lease);
-    others.push(put);
+  const queues = waiting.get(replica) ?? new Map<string, PendingPut[]>();
+  waiting.set(replica, queues);
+  const running = queues.get(lease.id);
+  if (running !== undefined) {
+    if (running.length >= waitingMax) throw overloaded(lease);
+    running.push(put);
     return;
   }
-  const rest = [put];
-  leases.set(lease, rest);
-  while (rest.length > 0) {
-    const [next, nowMs] = [taken(rest), node.clock.now()];
-    for (const { deadline, reject } of next) if (deadline <= nowMs) reject(tooMany(lease));
-    const puts = next.filter(({ deadline }) => deadline > nowMs);
-    if (puts.length > 0) await write(node, { id: lease, puts });
+  const queue = [put];
+  queues.set(lease.id, queue);
+  while (queue.length > 0) {
+    const [batch, nowMs] = [takeBatch(queue), node.clock.now()];
+    for (const { deadline, reject } of batch) if (deadline <= nowMs) reject(overloaded(lease));
+    const puts = batch.filter(({ deadline }) => deadline > nowMs);
+    if (puts.length > 0) await writeBatch(node, lease, puts);
   }
-  leases.delete(lease);
+  queues.delete(lease.id);
 }
 
-function tooMany(lease: string): ServiceError {
-  return new ServiceError("OVERLOADED", `too many keys are written with the lease ${lease} at a time; try again`);
+function overloaded({ id }: LeaseTarget): ServiceError {
+  return new ServiceError("OVERLOADED", `too many concurrent puts use lease ${id}; retry later`);
 }
 
-/** Takes the first ones that can be written together: of each key one, so that their order is kept. */
-function taken(rest: Put[]): readonly Put[] {
+/** A batch has at most one put of each key, which preserves their order. */
+function takeBatch(queue: PendingPut[]): readonly PendingPut[] {
   const keys = new Set<string>();
   let bytes = 0;
-  const end = rest.findIndex(({ register, value }, index) => {
+  const end = queue.findIndex(({ register, value }, index) => {
     bytes += value.length;
-    if (keys.has(register) || index === togetherMax || (index > 0 && bytes > togetherBytesMax)) return true;
+    if (keys.has(register) || index === batchMax || (index > 0 && bytes > batchBytesMax)) return true;
     keys.add(register);
     return false;
   });
-  return rest.splice(0, end < 0 ? rest.length : end);
+  return queue.splice(0, end < 0 ? queue.length : end);
 }
 
-/** Writes a group; each of its puts is settled in the end. */
-async function write(node: LeaseContext, group: Group): Promise<void> {
-  const { id, puts } = group;
+/** Every put of the batch is eventually resolved or rejected. */
+async function writeBatch(node: LeaseContext, lease: LeaseTarget, puts: readonly PendingPut[]): Promise<void> {
+  let unsettled = puts;
   try {
-    const full = await writeWhatFits(node, group);
-    if (full.length === 0) return;
-    await forgetOthers(node, id, deadlineOf(full));
-    for (const { reject } of await writeWhatFits(node, { ...group, puts: full })) reject(leaseFull(id));
+    unsettled = await writeWhatFits(node, lease, puts);
+    if (unsettled.length === 0) return;
+    await pruneLease(node, lease.id, unsettled.length, deadlineOf(unsettled));
+    for (const { reject } of await writeWhatFits(node, lease, unsettled)) reject(leaseFull(lease.id));
   } catch (error) {
-    for (const { reject } of puts) reject(error);
+    // A put that was written may still be waiting for its revision, and must not be told `not-applied`.
+    for (const { reject } of unsettled) reject(error);
   }
 }
 
-/** Writes what the lease has room for, and returns the rest. Each put is settled as soon as its key's revision is known. */
-async function writeWhatFits(node: LeaseContext, group: Group): Promise<readonly Put[]> {
-  const { id, puts } = group;
-  const keys = [...puts.map(({ register }) => register), leasePrefix + id];
-  const became = new Map(keys.map((key) => [key, Promise.withResolvers<Became | undefined>()]));
+/** Returns the puts for which the lease had no room. The others are settled as soon as their revision is known. */
+async function writeWhatFits(
+  node: LeaseContext,
+  lease: LeaseTarget,
+  puts: readonly PendingPut[],
+): Promise<readonly PendingPut[]> {
+  const keys = [...puts.map(({ register }) => register), leasePrefix + lease.id];
+  const stored = new Map(keys.map((key) => [key, Promise.withResolvers<Stored | undefined>()]));
   const outcomes = await node.replica().transact(
     keys,
-    (contents) => changesOf(group, puts, contents),
+    (contents) => changesOf(lease, puts, contents),
     deadlineOf(puts),
     undefined,
-    (key, told) => became.get(key)?.resolve(told),
+    (key, after) => stored.get(key)?.resolve(after),
   );
-  const full: Put[] = [];
-  for (const put of puts) {
-    const outcome = outcomes.get(put.register);
-    if (outcome === undefined) full.push(put);
-    else if ("denial" in outcome) put.reject(outcome.denial);
-    else void became.get(put.register)?.promise.then((told) => settle(put, outcome.created, told));
+  const full: PendingPut[] = [];
+  for (const [put, outcome] of outcomes) {
+    if (outcome === "full") full.push(put);
+    else if (outcome instanceof ServiceError) put.reject(outcome);
+    else void stored.get(put.register)?.promise.then((after) => settle(put, outcome.created, after));
   }
   return full;
 }
 
-function settle({ resolve, reject }: Put, created: boolean, became: Became | undefined): void {
-  if (became?.revision !== undefined) return resolve({ revision: became.revision, version: became.version, created });
-  // The answer to the round that wrote it was lost, or another node made it: only that it was written is known.
-  reject(new ServiceError("OUTCOME_UNKNOWN", "the key was written, and its revision is not known", {}, "unknown"));
+function settle({ resolve, reject }: PendingPut, created: boolean, after: Stored | undefined): void {
+  if (after?.revision !== undefined) return resolve({ revision: after.revision, version: after.version, created });
+  // The response to the round that wrote the key was lost, or another node completed the transaction.
+  reject(new ServiceError("OUTCOME_UNKNOWN", "the key was written, but its revision is unknown", {}, "unknown"));
 }
 
-function deadlineOf(puts: readonly Put[]): number {
+function deadlineOf(puts: readonly PendingPut[]): number {
   return Math.max(...puts.map(({ deadline }) => deadline));
 }
 
-type Outcome = { readonly created: boolean } | { readonly denial: unknown };
+type Outcome = { readonly created: boolean } | ServiceError | "full";
 
-/** The writes of a group, and the outcome for each key. A key for which the lease has no room has no outcome. */
+/** The writes of a batch, and the outcome of each put. As in a transaction, the condition is checked before the lease. */
 function changesOf(
-  { id, ttlMs }: Omit<Group, "puts">,
-  puts: readonly KeyWrite[],
+  lease: LeaseTarget,
+  puts: readonly PendingPut[],
   contents: Contents,
-): Resolution<ReadonlyMap<string, Outcome>> {
+): Resolution<ReadonlyMap<PendingPut, Outcome>> {
   const [writes, tags] = [new Map<string, Uint8Array | undefined>(), new Map<string, string>()];
-  const outcomes = new Map<string, Outcome>();
-  const shared = ttlMs === undefined ? contents.get(leasePrefix + id) : undefined;
-  const before: Lease = ttlMs === undefined ? sharedLease(shared, id) : { ttlMs, registers: [] };
-  let lease = before;
-  for (const { register, value, view } of puts) {
-    try {
-      checkAttach(view, "put", id, before, register);
-    } catch (denial) {
-      outcomes.set(register, { denial });
-      continue;
-    }
-    const next = withRegister(lease, register);
-    if (next.registers.length > registersMax) continue;
-    lease = next;
+  const outcomes = new Map<PendingPut, Outcome>();
+  const leases = new LeaseChanges(contents);
+  for (const put of puts) {
+    const { key, register, value, condition, context } = put;
+    const current = contents.get(register);
+    const refusal =
+      condition?.holds(current?.revision) === false
+        ? conditionFailed(nameOfKey(key), condition, current?.revision)
+        : leases.attach(context, lease, register);
+    outcomes.set(put, refusal ?? { created: current === undefined });
+    if (refusal !== undefined) continue;
     writes.set(register, value);
-    tags.set(register, id);
-    outcomes.set(register, { created: contents.get(register) === undefined });
+    tags.set(register, lease.id);
   }
-  // A put restarts the key's own TTL, but never that of a shared lease.
-  if (lease !== before) writes.set(leasePrefix + id, shared === undefined ? encoded(lease) : amended(shared, lease));
+  leases.addTo(writes);
   return { writes, tags, output: outcomes };
-}
-
-function sharedLease(current: Current | undefined, id: string): Lease {
-  if (current === undefined) throw noSuchLease(id);
-  return leaseIn(current);
-}
-
-/** If a lease is full, drops the keys that were deleted or overwritten since they were attached. */
-async function forgetOthers(node: LeaseContext, id: string, deadline: number): Promise<void> {
-  const register = leasePrefix + id;
-  const current = await node.replica().read(register, deadline);
-  if (current === undefined) return;
-  const { registers } = leaseIn(current);
-  if (registers.length < registersMax) return;
-  const isOthers = (key: Current | undefined): boolean => key?.tag !== id;
-  const attached = new Set(await attachedAmong(node, id, registers, deadline));
-  const others = registers.filter((each) => !attached.has(each));
-  if (others.length === 0) return;
-  const prune = (contents: Contents): Resolution<undefined> => {
-    const lease = contents.get(register);
-    if (lease === undefined) return { writes: new Map(), output: undefined };
-    const gone = new Set(others.filter((each) => isOthers(contents.get(each))));
-    const left = leaseIn(lease).registers.filter((each) => !gone.has(each));
-    return { writes: new Map([[register, amended(lease, { ...leaseIn(lease), registers: left })]]), output: undefined };
-  };
-  await node.replica().transact([register, ...others], prune, deadline);
 }

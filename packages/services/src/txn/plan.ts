@@ -16,6 +16,20 @@ import {
   rejected,
 } from "../machines/execute.ts";
 import type { MachineContext } from "../transitions/context.ts";
+import type { LeaseContext } from "../leases/permissions.ts";
+import { type Expiry, type LeaseTarget, type LeaseChanges, pruneLease, leaseFor, leaseFull } from "../leases/attach.ts";
+
+/** The dependencies of transactions. */
+export type TxnContext = MachineContext & LeaseContext;
+
+export type Step =
+  | TxnStep
+  | {
+      readonly kind: "expiringPut";
+      readonly key: string;
+      readonly value: Uint8Array;
+      readonly expiry: Expiry | undefined;
+    };
 
 /** The most comparisons, and operations of each list. */
 const partsMax = 128;
@@ -36,7 +50,9 @@ export interface Comparison {
 export interface Operation {
   readonly register: string;
   readonly mayChange: boolean;
-  readonly make: (current: Current | undefined) => Made | Refusal | Promise<Made | Refusal>;
+  /** The lease that a put attaches its key to. The transaction must include its register. */
+  readonly lease?: LeaseTarget | undefined;
+  readonly make: (current: Current | undefined, leases: LeaseChanges) => Made | Refusal | Promise<Made | Refusal>;
 }
 
 /** What an operation makes of what its register holds. */
@@ -50,7 +66,7 @@ export interface Made {
 export type Refusal = () => ServiceError;
 
 /** Checks all that can be known before anything is read. Throws what the caller is to hear. */
-export async function planOf(node: MachineContext, txn: Txn<TxnStep>, deadline: number): Promise<Plan> {
+export async function planOf(node: TxnContext, txn: Txn<Step>, deadline: number): Promise<Plan> {
   const lists = [["compare", txn.compare] as const, ["then", txn.success] as const, ["else", txn.failure] as const];
   for (const [name, parts] of lists) {
     if (parts.length <= partsMax) continue;
@@ -59,13 +75,20 @@ export async function planOf(node: MachineContext, txn: Txn<TxnStep>, deadline: 
     throw invalid(name, `"${name}" has ${parts.length} parts; at most ${partsMax} are allowed${hint}`, facts);
   }
   const compare = txn.compare.map((comparison) => comparisonOf(node, comparison));
-  const checked = (steps: Txn<TxnStep>["success"]): Promise<readonly Operation[]> =>
+  const checked = (steps: Txn<Step>["success"]): Promise<readonly Operation[]> =>
     Promise.all(steps.map((step) => operationOf(node, step, deadline, txn.preview)));
   const [success, failure] = await Promise.all([checked(txn.success), checked(txn.failure)]);
+  await Promise.all([success, failure].map((operations) => pruneLeases(node, operations, deadline)));
   return { compare, success, failure };
 }
 
-function comparisonOf(node: MachineContext, { key, machine, id, result, target }: TxnComparison): Comparison {
+/** Makes room in each shared lease for the keys that these operations attach to it. */
+async function pruneLeases(node: TxnContext, operations: readonly Operation[], deadline: number): Promise<void> {
+  const ids = operations.flatMap(({ lease }) => (lease === undefined || lease.ttlMs !== undefined ? [] : [lease.id]));
+  await Promise.all([...Map.groupBy(ids, (id) => id)].map(([id, puts]) => pruneLease(node, id, puts.length, deadline)));
+}
+
+function comparisonOf(node: TxnContext, { key, machine, id, result, target }: TxnComparison): Comparison {
   if ((key === "") === (machine === "" && id === "")) {
     throw invalid("compare", "a comparison names either a key, or a machine and its id");
   }
@@ -106,8 +129,8 @@ const relations = {
 };
 
 async function operationOf(
-  node: MachineContext,
-  step: TxnStep | undefined,
+  node: TxnContext,
+  step: Step | undefined,
   deadline: number,
   isPreview: boolean,
 ): Promise<Operation> {
@@ -116,17 +139,11 @@ async function operationOf(
       throw invalid("operation", "the transaction has an operation that this node does not know");
     case "get":
       return { register: registerOfKey(step.key), mayChange: false, make: (current) => ({ answer: got(current) }) };
-    case "put": {
-      const payload = checkedValue(node, step.value);
-      return {
-        register: registerOfKey(step.key),
-        mayChange: true,
-        make: (current) => ({
-          answer: { kind: "put", revision: "", version: 0, created: current === undefined },
-          write: { payload },
-        }),
-      };
-    }
+    case "put":
+      return putOf(node, step.key, step.value, undefined);
+    case "expiringPut":
+      if (step.expiry === undefined) throw invalid("expiry", "expiring_put must have a lease or a ttl_ms");
+      return putOf(node, step.key, step.value, step.expiry);
     case "delete":
     case "deleteState": {
       if (step.ifRevision !== undefined) {
@@ -168,6 +185,23 @@ async function operationOf(
   }
 }
 
+function putOf(node: TxnContext, key: string, value: Uint8Array, expiry: Expiry | undefined): Operation {
+  const [register, payload] = [registerOfKey(key), checkedValue(node, value)];
+  const lease = expiry && leaseFor(key, expiry);
+  return {
+    register,
+    mayChange: true,
+    lease,
+    make: (current, leases) => {
+      const refusal = lease && leases.attach(node, lease, register);
+      if (lease !== undefined && refusal !== undefined)
+        return () => (refusal === "full" ? leaseFull(lease.id) : refusal);
+      const answer = { kind: "put", revision: "", version: 0, created: current === undefined } as const;
+      return { answer, write: { payload, tag: lease?.id } };
+    },
+  };
+}
+
 /** The text in which a preview tells the moment of a transition, for the transaction that follows it. */
 function textOf({ now, seed }: Moment): string {
   return `${now}.${seed}`;
@@ -179,11 +213,7 @@ function momentIn(text: string): Moment {
   return { now: Number(now), seed: Number(seed) };
 }
 
-function transitionOf(
-  node: MachineContext,
-  { machine, register, place, step }: Prepared,
-  isPreview: boolean,
-): Operation {
+function transitionOf(node: TxnContext, { machine, register, place, step }: Prepared, isPreview: boolean): Operation {
   const change = machine.change(place.id, step);
   const moment = isPreview ? momentOf(step) : undefined;
   const seen = moment === undefined ? {} : { moment: textOf(moment) };

@@ -4,8 +4,9 @@ import { type DueBy, afterDueAlarms, checkAlarms } from "../alarms/catch-up.ts";
 import { smallBytes } from "../base/byte-budget.ts";
 import { ServiceError } from "../base/error.ts";
 import { readRegister } from "../kv/kv.ts";
-import { type Plan, type Refusal, planOf } from "./plan.ts";
-import type { MachineContext } from "../transitions/context.ts";
+import { type Plan, type Refusal, planOf, type TxnContext } from "./plan.ts";
+import { leasePrefix } from "../leases/content.ts";
+import { LeaseChanges } from "../leases/attach.ts";
 
 /** The most bytes that the operations may answer: others than our own clients take no message above 4 MiB. */
 const answerBytesMax = 3 * 1024 * 1024;
@@ -26,17 +27,17 @@ export interface Recorder {
  * Atomically runs one of two lists of operations, chosen by the comparisons (R23). All input is validated before
  * anything is read, and if one operation is rejected none is applied.
  */
-export async function transact(node: MachineContext, txn: Txn<TxnStep>, deadline: number): Promise<Answer> {
+export async function transact(node: TxnContext, txn: Txn<TxnStep>, deadline: number): Promise<Answer> {
   const plan = await planOf(node, txn, deadline);
   const isReading = txn.preview || ![...plan.success, ...plan.failure].some(({ mayChange }) => mayChange);
   return answerOf(await run(node, plan, isReading, deadline));
 }
 
-/** Runs a validated transaction through a recorder. */
-export async function transactRecorded(
-  node: MachineContext,
+/** Runs a validated transaction, through a recorder if there is one. */
+export async function runPlan(
+  node: TxnContext,
   plan: Plan,
-  recorder: Recorder,
+  recorder: Recorder | undefined,
   deadline: number,
 ): Promise<Answer> {
   return answerOf(await run(node, plan, false, deadline, recorder));
@@ -50,7 +51,7 @@ export function answerOf(outcome: Answer | Refusal): Answer {
 
 /** A transaction that may write, and its preview, see every instance after its due alarms (R24). */
 function run(
-  node: MachineContext,
+  node: TxnContext,
   plan: Plan,
   isReading: boolean,
   deadline: number,
@@ -62,19 +63,21 @@ function run(
 }
 
 async function attempt(
-  node: MachineContext,
+  node: TxnContext,
   plan: Plan,
   isReading: boolean,
   deadline: number,
   dueBy: DueBy,
   recorder?: Recorder,
 ): Promise<Answer | Refusal> {
-  const registers = [...new Set([...plan.compare, ...plan.success, ...plan.failure].map(({ register }) => register))];
+  const operations = [...plan.success, ...plan.failure];
+  const named = [...new Set([...plan.compare, ...operations].map(({ register }) => register))];
+  const registers = [...named, ...new Set(operations.flatMap(({ lease }) => (lease ? [leasePrefix + lease.id] : [])))];
   if (registers.length === 0 && recorder === undefined) return { kind: "txn", succeeded: true, results: [] };
   const together = isReading ? await readTogether(node, registers, deadline) : undefined;
   if (together !== undefined) return (await resolve(plan, together, dueBy)).output;
   const replica = node.replica();
-  const bytes = registers.reduce((sum, register) => sum + (replica.sizeAtHand?.(register) ?? node.valueBytesMax), 0);
+  const bytes = named.reduce((sum, register) => sum + (replica.sizeAtHand?.(register) ?? node.valueBytesMax), 0);
   const isLarge = bytes > smallBytes;
   if (isLarge) await node.answering.take(bytes, deadline);
   try {
@@ -95,7 +98,7 @@ async function attempt(
  * so that only one such register can be looked at between the others.
  */
 async function readTogether(
-  node: MachineContext,
+  node: TxnContext,
   registers: readonly string[],
   deadline: number,
 ): Promise<Contents | undefined> {
@@ -124,11 +127,13 @@ async function resolve(
   const succeeded = compare.every(({ register, holds }) => holds(contents.get(register)));
   const writes = new Map<string, Uint8Array | undefined>();
   const tags = new Map<string, string>();
+  const leases = new LeaseChanges(contents);
   const results: TxnStepAnswer[] = [];
   let bytes = 0;
   for (const { register, make } of succeeded ? success : failure) {
     const before = contents.get(register);
-    const made = await make(writes.has(register) ? written(before, writes.get(register), tags.get(register)) : before);
+    const current = writes.has(register) ? written(before, writes.get(register), tags.get(register)) : before;
+    const made = await make(current, leases);
     if (typeof made === "function") return { writes: new Map(), output: made };
     if (made.write !== undefined) {
       writes.set(register, made.write.payload);
@@ -144,6 +149,7 @@ async function resolve(
   for (const [register, payload] of writes) {
     if (payload === undefined && contents.get(register) === undefined) writes.delete(register);
   }
+  leases.addTo(writes);
   return { writes, tags, output: { kind: "txn", succeeded, results } };
 }
 

@@ -1,5 +1,6 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { type Expiry, putWithLease } from "@quorate/services/leases/put";
+import type { Expiry } from "@quorate/services/leases/attach";
+import { putWithLease } from "@quorate/services/leases/put";
 import { ServiceError } from "@quorate/services/base/error";
 import { type Condition, type Written, deleteKey, getKey, putKey, putKeyIf } from "@quorate/services/kv/kv";
 import { nodeFor } from "@quorate/services/api/view";
