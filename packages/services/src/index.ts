@@ -5,3 +5,4 @@ export type { Logger } from "./base/context.ts";
 export { type ErrorReason, ServiceError } from "./base/error.ts";
 export type { HostedMachine, Machines } from "./transitions/hosted-machine.ts";
 export { inlineMachines } from "./transitions/inline.ts";
+export { type Put, type WriteOptions, executeTransition, put, remove, removeState, runTxn } from "./writes/write.ts";

@@ -196,9 +196,8 @@ export function conditionFailed(
   { refusal, never = "" }: Pick<Condition, "refusal" | "never">,
   current: string | undefined,
 ): ServiceError {
-  if (current === undefined) return new ServiceError(refusal, `${name} does not exist${never}`);
-  const found = refusal === "KEY_EXISTS" ? "already exists, at" : "does not have the expected revision; it is at";
-  return new ServiceError(refusal, `${name} ${found} revision ${current}${never}`, { currentRevision: current });
+  if (current === undefined) return new ServiceError(refusal, `${name} is missing${never}`);
+  return new ServiceError(refusal, `${name} has revision ${current}${never}`, { currentRevision: current });
 }
 
 /** Names a key in a message. */

@@ -1,0 +1,139 @@
+import { defineMachine } from "@quorate/machine";
+import { afterAll, describe, expect, it } from "vitest";
+import { getKey } from "../kv/kv.ts";
+import { grantLease, revokeLease, showLease } from "../leases/lease.ts";
+import { farDeadline as soon, memoryCluster } from "../testing/memory-cluster.test-support.ts";
+import { type Put, executeTransition, put, remove, removeState } from "./write.ts";
+
+const counter = defineMachine({
+  name: "counter",
+  initial: 0,
+  transitions: { add: { apply: (state: number) => ({ state: state + 1, output: state + 1 }) } },
+});
+const { nodes, close } = await memoryCluster(3, [counter]);
+afterAll(close);
+const [n1, n2] = [nodes[0]!, nodes[1]!];
+
+let count = 0;
+const unique = (): string => `u${count++}`;
+const [first, second] = [Buffer.from("first"), Buffer.from("second")];
+const absent = { kind: "absent" } as const;
+const read = (key: string) => getKey(n2, key, soon());
+const newLease = async (): Promise<string> => (await grantLease(n1, { id: "", ttlMs: 600_000 }, soon())).id;
+
+const combinations = ["none", "ttl", "lease"].flatMap((expiry) => [false, true].map((once) => ({ expiry, once })));
+
+describe.each(combinations)("a put with expiry $expiry, idempotency key $once", ({ expiry, once }) => {
+  async function options(): Promise<Pick<Put, "expiry" | "idempotencyKey">> {
+    const given = expiry === "ttl" ? { ttlMs: 600_000 } : expiry === "lease" ? { lease: await newLease() } : undefined;
+    return { expiry: given, idempotencyKey: once ? unique() : undefined };
+  }
+
+  it("creates an absent key on exactly one of the nodes that race for it", async () => {
+    const key = unique();
+    const racing = nodes.map(async (node) => {
+      return await put(node, { key, value: Buffer.from(node.name), condition: absent, ...(await options()) }, soon());
+    });
+    const results = await Promise.allSettled(racing);
+    const reasons = results.map((result) => (result.status === "fulfilled" ? "created" : result.reason.reason));
+    expect(reasons.filter((reason) => reason !== "KEY_EXISTS")).toEqual([
+      // Without an idempotency key, a put whose transaction another node completed cannot know its revision.
+      expect.stringMatching(once ? /^created$/ : /^(created|OUTCOME_UNKNOWN)$/),
+    ]);
+    const stored = await read(key);
+    expect(Buffer.from(stored!.payload).toString()).toBe(nodes[reasons.findIndex((one) => one !== "KEY_EXISTS")]!.name);
+    expect(stored!.tag !== undefined).toBe(expiry !== "none");
+  });
+
+  it("replaces the expected revision, and changes nothing for another one", async () => {
+    const key = unique();
+    const { revision } = await put(n1, { key, value: first }, soon());
+    const stale = { key, value: second, condition: { kind: "revision", revision: "other" } } as const;
+    await expect(put(n1, { ...stale, ...(await options()) }, soon())).rejects.toMatchObject({
+      reason: "REVISION_MISMATCH",
+      outcome: "not-applied",
+      metadata: { currentRevision: revision },
+    });
+    expect(await read(key)).toMatchObject({ revision });
+    expect((await read(key))?.tag).toBeUndefined();
+    const written = await put(
+      n1,
+      { ...stale, condition: { kind: "revision", revision }, ...(await options()) },
+      soon(),
+    );
+    expect(written).toEqual({
+      ...written,
+      created: false,
+      version: 2,
+      revision: once ? "" : (await read(key))?.revision,
+    });
+  });
+});
+
+describe("a conditional put with an expiry", () => {
+  it("expires after its TTL, and the key can then be created again", async () => {
+    const request = { key: unique(), value: first, condition: absent, expiry: { ttlMs: 1_000 } };
+    await put(n1, { ...request, idempotencyKey: unique() }, soon());
+    await expect.poll(() => read(request.key), { interval: 100 }).toBeUndefined();
+    expect(await put(n1, { ...request, idempotencyKey: unique() }, soon())).toMatchObject({ created: true });
+  });
+
+  it("is answered with its first result when it is retried through another node", async () => {
+    const lease = await newLease();
+    const request = { key: unique(), value: first, condition: absent, expiry: { lease }, idempotencyKey: unique() };
+    const written = await put(n1, request, soon());
+    await revokeLease(n1, lease, soon());
+    expect(await put(n2, request, soon())).toEqual(written);
+    expect(await read(request.key)).toBeUndefined();
+    for (const other of [{ expiry: { ttlMs: 5_000 } }, { expiry: undefined }, { condition: undefined }]) {
+      const reused = put(n2, { ...request, ...other }, soon());
+      await expect(reused).rejects.toMatchObject({ metadata: { field: "idempotency_key" } });
+    }
+  });
+
+  it("fails alone in a batch, and attaches nothing", async () => {
+    const [lease, taken, free] = [await newLease(), unique(), [unique(), unique()]];
+    await put(n1, { key: taken, value: first }, soon());
+    const puts = [free[0]!, taken, free[1]!].map((key) =>
+      put(n1, { key, value: second, condition: absent, expiry: { lease } }, soon()),
+    );
+    expect((await Promise.allSettled(puts)).map(({ status }) => status)).toEqual([
+      "fulfilled",
+      "rejected",
+      "fulfilled",
+    ]);
+    expect((await showLease(n1, lease, soon())).keys).toEqual(free);
+  });
+
+  it.each([false, true])("reports the condition before a missing lease, idempotency key %s", async (once) => {
+    const request = { key: unique(), value: first, condition: absent, expiry: { lease: "missing" } };
+    const attempt = () => put(n1, { ...request, idempotencyKey: once ? unique() : undefined }, soon());
+    await expect(attempt()).rejects.toMatchObject({ reason: "LEASE_NOT_FOUND" });
+    await put(n1, { key: request.key, value: first }, soon());
+    await expect(attempt()).rejects.toMatchObject({ reason: "KEY_EXISTS" });
+  });
+});
+
+describe.each([false, true])("with idempotency key %s", (once) => {
+  const at = (revision: string) =>
+    ({ condition: { kind: "revision", revision }, idempotencyKey: once ? unique() : undefined }) as const;
+  const mismatch = { reason: "REVISION_MISMATCH", outcome: "not-applied" };
+
+  it("a delete checks its revision", async () => {
+    const key = unique();
+    const { revision } = await put(n1, { key, value: first }, soon());
+    await expect(remove(n2, { key, ...at("other") }, soon())).rejects.toMatchObject(mismatch);
+    expect(await remove(n2, { key, ...at(revision) }, soon())).toBe(1);
+  });
+
+  it("a transition and the deletion of its state check their revision", async () => {
+    const instance = { machine: "counter", id: unique() };
+    const add = { ...instance, transition: "add", input: undefined };
+    const { revision } = await executeTransition(n1, add, soon());
+    expect(await executeTransition(n2, { ...add, ...at(revision!) }, soon())).toMatchObject({ output: 2, version: 2 });
+    await expect(executeTransition(n2, { ...add, ...at(revision!) }, soon())).rejects.toMatchObject(mismatch);
+    await expect(removeState(n2, { ...instance, ...at(revision!) }, soon())).rejects.toMatchObject(mismatch);
+    const latest = await executeTransition(n1, add, soon());
+    expect(await removeState(n2, { ...instance, ...at(latest.revision!) }, soon())).toBe(1);
+  });
+});
