@@ -4,10 +4,10 @@ import { type Check, checkAgreement, checkIncrements, checkLaunches, checkLoad, 
 import type { SentIncrements } from "./load.ts";
 import type { CounterState } from "./machines/counter.ts";
 
-const ALL_IN = "every acknowledged increment is in";
-const ONCE = "no increment is in twice";
-const NONE_INVENTED = "of the unknown and refused increments only unknown ones may be in";
-const SUMS = "every counter's value is the number of its increments";
+const ALL_IN = "every acknowledged increment was applied";
+const ONCE = "no increment was applied twice";
+const NONE_INVENTED = "no rejected or unsent increment was applied";
+const SUMS = "every counter equals the number of its increments";
 
 const sent = (book: Partial<SentIncrements> = {}): SentIncrements[] => [
   { client: "a", counter: "c", acknowledged: [1, 2, 4], unknown: [3, 5], refused: [6], ...book },
@@ -73,13 +73,13 @@ describe("the launches", () => {
     "fail if %j launched",
     (by) => {
       expect(failed(checkLaunches(launch(by), told))).toEqual([
-        "every launch had two sign-offs, by different generals",
+        "every launch had sign-offs from two different clients",
       ]);
     },
   );
 
   it("fail if a launch a general was told of is undone or gone", () => {
-    const claim = "every launch a general was told of happened";
+    const claim = "every launch reported to a client happened";
     expect(failed(checkLaunches(launch(null), told))).toContain(claim);
     expect(failed(checkLaunches([{ id: "l2", state: { signed: [], launchedBy: ["Lee", "Ross"] } }], told))).toEqual([
       claim,

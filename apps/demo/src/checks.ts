@@ -47,22 +47,27 @@ export function checkIncrements(sent: readonly SentIncrements[], counters: Count
   const doubledCount = states.reduce((sum, [, state]) => sum + state.doubled, 0);
   const wrongSums = states.flatMap(([id, state]) => {
     const sum = Object.values(state.applied).reduce((total, intervals) => total + size(intervals), 0) + state.doubled;
-    return sum === state.value ? [] : [`${id} is ${state.value}, its increments are ${sum}`];
+    return sum === state.value ? [] : [`${id} is ${state.value}, but has ${sum} increments`];
   });
   const acknowledged = total(sent.map((book) => book.acknowledged.length));
   const unknown = total(sent.map((book) => book.unknown.length));
   const refused = total(sent.map((book) => book.refused.length));
   return [
-    check("every acknowledged increment is in", lost.length, lost, `${acknowledged} acknowledged`),
-    check("no increment is in twice", doubledCount, doubled, `${acknowledged} acknowledged, ${unknown} unknown`),
+    check("every acknowledged increment was applied", lost.length, lost, `${acknowledged} acknowledged`),
     check(
-      "of the unknown and refused increments only unknown ones may be in",
-      invented.length,
-      invented,
-      `${unknown} unknown, of which ${unknownIn} are in; ${refused} refused, of which none is in`,
+      "no increment was applied twice",
+      doubledCount,
+      doubled,
+      `${acknowledged} acknowledged, ${unknown} with unknown outcome`,
     ),
     check(
-      "every counter's value is the number of its increments",
+      "no rejected or unsent increment was applied",
+      invented.length,
+      invented,
+      `${refused} rejected, none applied; ${unknown} with unknown outcome, ${unknownIn} applied`,
+    ),
+    check(
+      "every counter equals the number of its increments",
       wrongSums.length,
       wrongSums,
       states.map(([id, { value }]) => `${id} ${value}`).join(", "),
@@ -87,15 +92,15 @@ export function checkLaunches(
   );
   const seen = Object.entries(launchedByGeneral).map(([general, ids]) => `${general} saw ${ids.length}`);
   const shown = unlawful.map(({ id, state }) => `${id} by ${state.launchedBy?.join(" and ")}`);
-  const enough = launched.length === 0 ? ["there was no launch at all"] : shown;
+  const enough = launched.length === 0 ? ["no launch happened"] : shown;
   return [
     check(
-      "every launch had two sign-offs, by different generals",
+      "every launch had sign-offs from two different clients",
       enough.length,
       enough,
       `${launched.length} launches`,
     ),
-    check("every launch a general was told of happened", untrue.length, untrue, seen.join(", ")),
+    check("every launch reported to a client happened", untrue.length, untrue, seen.join(", ")),
   ];
 }
 
@@ -103,10 +108,10 @@ export function checkLaunches(
 export function checkOrders(signed: LaunchState, unsigned: LaunchState): Check {
   const wrong = [
     ...(signed.launchedBy === null ? ["the order that was signed in time was not launched"] : []),
-    ...(unsigned.limit === "passed" ? [] : ["the order that nobody else signed did not expire"]),
+    ...(unsigned.limit === "passed" ? [] : ["the order without a second sign-off did not expire"]),
   ];
-  const claim = "an order expires unless the second general signs in time";
-  return check(claim, wrong.length, wrong, "one launched, one expired while members came and went");
+  const claim = "a launch order expires unless it gets a second sign-off in time";
+  return check(claim, wrong.length, wrong, "one launched, one expired during the membership changes");
 }
 
 /** All surviving nodes tell the same of the counters. */
@@ -115,18 +120,18 @@ export function checkAgreement(countersByNode: Readonly<Record<string, Counters>
   const expected = JSON.stringify(first?.[1]);
   const differing = others.filter(([, counters]) => JSON.stringify(counters) !== expected).map(([node]) => node);
   const nodes = Object.keys(countersByNode);
-  const offenders = nodes.length < 2 ? ["fewer than two nodes were asked"] : differing;
+  const offenders = nodes.length < 2 ? ["fewer than two nodes were read"] : differing;
   return check("every surviving node reads the same counters", offenders.length, offenders, nodes.join(", "));
 }
 
 /** The members are those that were asked for. */
 export function checkMembers(expected: readonly string[], actual: readonly string[], joint: boolean): Check {
   const wrong = expected.toSorted().join() !== actual.toSorted().join() || joint;
-  const shown = `${actual.toSorted().join(", ")}${joint ? ", in the middle of a change" : ""}`;
+  const shown = `${actual.toSorted().join(", ")}${joint ? ", with a change in progress" : ""}`;
   return check(
-    "the members are those asked for",
+    "the final membership is as requested",
     wrong ? 1 : 0,
-    [`asked for ${expected.join(", ")}, got ${shown}`],
+    [`expected ${expected.join(", ")}, got ${shown}`],
     shown,
   );
 }
@@ -142,7 +147,7 @@ export function checkLoad(phases: readonly Phase[], clients: readonly string[], 
   );
   const longest = phases.reduce((most, { longestPauseMs }) => Math.max(most, longestPauseMs), 0);
   return [
-    check("the load never stopped: every client got on in every phase", idle.length, idle, clients.join(", ")),
+    check("every client made progress in every phase", idle.length, idle, clients.join(", ")),
     check(
       `no client paused longer than ${pauseMaxMs / 1_000} s`,
       shown.length,

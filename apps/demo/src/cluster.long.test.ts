@@ -43,7 +43,7 @@ describe("the harness", () => {
     const directory = await mkdtemp(join(tmpdir(), "quorate-harness-"));
     try {
       const options = { name: "n1", directory: join(directory, "n1"), flags: [] };
-      await expect(startNode(options)).rejects.toThrow(/n1 ended before it was ready \(exit code 64\)[^]*--form/);
+      await expect(startNode(options)).rejects.toThrow(/n1 exited before it was ready \(exit code 64\)[^]*--form/);
       const spawned = spawnNode({ ...options, flags: ["--no-such-flag"] });
       expect(await within("the node to end", 30_000, spawned.exited)).toEqual({ code: 64, signal: null });
       expect(spawned.logs().join("\n")).toContain("--no-such-flag");
@@ -57,7 +57,7 @@ describe("a deadline", () => {
   it("names what took too long", async () => {
     const late = within("the answer", 5, new Promise<never>(() => undefined));
     await expect(late).rejects.toThrow(DeadlineError);
-    await expect(late).rejects.toThrow("the answer took longer than 0.005 s");
+    await expect(late).rejects.toThrow(/0\.005 s .*the answer/);
     expect(await within("the answer", 1_000, Promise.resolve(42))).toBe(42);
   });
 });

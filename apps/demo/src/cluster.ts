@@ -124,7 +124,7 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
       );
       const ready = await Promise.all(starting);
       nodes.push(...ready);
-      if (ready.length > 1) await within("the first members to agree", MEMBERS_MS, unite(ready, tls));
+      if (ready.length > 1) await within("the initial members to form a cluster", MEMBERS_MS, unite(ready, tls));
     },
     async start(name, flags, settings) {
       const node = await whenReady(spawnOne(name, await listening(flags), settings));

@@ -74,7 +74,7 @@ export function createCrew(cluster: Cluster, account: Account, now: () => number
       stop.abort();
       try {
         const all = Promise.all([Promise.all(generals), Promise.all(incrementers)]);
-        const [launched, sent] = await within("the load's last operations", FINISH_WITHIN_MS, all);
+        const [launched, sent] = await within("the pending operations to finish", FINISH_WITHIN_MS, all);
         return { sent: sent.flat(), launchedByGeneral: Object.fromEntries(launched), errors };
       } finally {
         close();

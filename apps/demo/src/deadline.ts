@@ -1,7 +1,7 @@
 /** Something that had to happen within a time did not. */
 export class DeadlineError extends Error {
   constructor(what: string, afterMs: number) {
-    super(`${what} took longer than ${afterMs / 1_000} s`);
+    super(`timed out after ${afterMs / 1_000} s waiting for ${what}`);
     this.name = "DeadlineError";
   }
 }

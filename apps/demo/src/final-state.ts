@@ -36,7 +36,7 @@ export async function readLaunches(clients: readonly Client[], ids: readonly str
   const reader = async (): Promise<void> => {
     for (const [index, id] of waiting) {
       const client = clients[index % clients.length];
-      if (client === undefined) throw new Error("there is no client to read the launches with");
+      if (client === undefined) throw new Error("at least one client is required to read the launches");
       launches.push({ id, state: (await client.machine(icbm, id).get({ timeoutMs: READ_WITHIN_MS })).state });
     }
   };
@@ -47,7 +47,7 @@ export async function readLaunches(clients: readonly Client[], ids: readonly str
 async function readCounter(httpUrl: string, id: string, tls: Cluster["tls"]): Promise<CounterState> {
   const url = `${httpUrl}/v1/machines/counter/${encodeURIComponent(id)}`;
   const { status, body } = await read(url, tls);
-  if (status !== 200) throw new Error(`GET ${url} answered ${status}: ${body.slice(0, 500)}`);
+  if (status !== 200) throw new Error(`GET ${url} returned ${status}: ${body.slice(0, 500)}`);
   return (JSON.parse(body) as { readonly state: CounterState }).state;
 }
 

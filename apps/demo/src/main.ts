@@ -16,9 +16,11 @@ interface Options {
 
 const USAGE = `usage: npm start [-- [--report FILE] [--keep] [--tls]]
 
-  --report FILE  writes the whole account as JSON; the path is relative to your folder
-  --keep         stays up until Ctrl-C and prints how to talk to the cluster
-  --tls          everything is encrypted, with certificates that are made for the run
+Resize a local cluster under load and verify that no acknowledged write is lost.
+
+  --report FILE  write the full report as JSON; FILE is relative to the current directory
+  --keep         keep the cluster running until Ctrl-C, and print example commands
+  --tls          use TLS for all connections, with certificates generated for this run
 `;
 const EXIT_USAGE = 64;
 const EXIT_INTERRUPTED = 130;
@@ -28,7 +30,7 @@ const startedAtMs = performance.now();
 const now = (): number => performance.now() - startedAtMs;
 const say = (line: string): void => void process.stdout.write(`${(now() / 1_000).toFixed(1).padStart(5)} s  ${line}\n`);
 
-// Without a reader there is nothing to say, but the checks and the clean-up still matter.
+// A closed stdout must not prevent the checks or the cleanup.
 process.stdout.on("error", () => undefined);
 process.exit(await main(process.argv.slice(2)));
 
@@ -46,7 +48,7 @@ async function main(argv: readonly string[]): Promise<number> {
     tls: options.tls,
   });
   try {
-    const run = within("the main job", RUN_WITHIN_MS, runMainJob(cluster, options, stop.signal));
+    const run = within("the demo", RUN_WITHIN_MS, runMainJob(cluster, options, stop.signal));
     const code = await Promise.race([run, interruption]);
     if (code !== "interrupted" && options.keep) {
       explainUse(cluster);
@@ -56,8 +58,10 @@ async function main(argv: readonly string[]): Promise<number> {
     process.stderr.write("interrupted; stopping the nodes\n");
     return EXIT_INTERRUPTED;
   } catch (error) {
-    process.stderr.write(`\nFAIL the main job broke: ${error instanceof Error ? error.message : String(error)}\n`);
-    process.stderr.write(`\nThe nodes' last words:\n${cluster.logs()}\n`);
+    process.stderr.write(
+      `\nFAIL the demo did not complete: ${error instanceof Error ? error.message : String(error)}\n`,
+    );
+    process.stderr.write(`\nLast log lines of each node:\n${cluster.logs()}\n`);
     return 1;
   } finally {
     stop.abort();
@@ -66,17 +70,18 @@ async function main(argv: readonly string[]): Promise<number> {
 }
 
 async function runMainJob(cluster: Cluster, options: Options, stop: AbortSignal): Promise<number> {
-  say("starting three nodes as processes of their own: n1 forms a cluster, n2 and n3 join it");
+  say("starting three node processes: n1 forms a cluster, then n2 and n3 join it");
   for (const name of ["n1", "n2", "n3"]) {
     const { info } = await cluster.start(name, name === "n1" ? ["--form"] : ["--join", cluster.endpoints().join(",")]);
     say(`  ${name} is ready: gRPC ${info.grpcUrl}, REST ${info.httpUrl}`);
   }
-  say(`General Lee signs through n1, General Ross through n2; the counters ${COUNTERS.join(", ")} count through all`);
+  say("workload 1: clients Lee (through n1) and Ross (through n2) sign off on launches, which need both sign-offs");
+  say(`workload 2: one client per node increments the counters ${COUNTERS.join(", ")}`);
   const result = await runScenario({ cluster, now, say, stop, onPhase: (phase) => say(phaseLine(phase)) });
   const passed = conclude(result);
   if (options.report !== undefined) {
     await writeReport(options.report, result, now());
-    say(`the report is in ${options.report}`);
+    say(`report written to ${options.report}`);
   }
   return passed ? 0 : 1;
 }
@@ -84,11 +89,11 @@ async function runMainJob(cluster: Cluster, options: Options, stop: AbortSignal)
 function conclude({ phases, checks, load }: RunResult): boolean {
   const { operations, longestPauseMs, longestPauseClient } = totals(phases);
   const pause = `${Math.round(longestPauseMs)} ms (${longestPauseClient})`;
-  say(`${operations} operations in all; the longest pause any client saw was ${pause}`);
+  say(`${operations} operations in total; the longest client pause was ${pause}`);
   const failures = checks.filter(({ passed }) => !passed).length;
   process.stdout.write(`\n${checks.map((check) => `${checkLine(check)}\n`).join("")}\n`);
   if (failures > 0 && load.errors.length > 0) {
-    process.stdout.write(`The first errors clients saw:\n${load.errors.slice(0, 10).join("\n")}\n`);
+    process.stdout.write(`First client errors:\n${load.errors.slice(0, 10).join("\n")}\n`);
   }
   say(failures === 0 ? `all ${checks.length} checks passed` : `${failures} of ${checks.length} checks FAILED`);
   return failures === 0;
@@ -97,14 +102,14 @@ function conclude({ phases, checks, load }: RunResult): boolean {
 function explainUse(cluster: Cluster): void {
   const { info } = cluster.running()[0] ?? {};
   if (info === undefined) return;
-  // One endpoint is enough: a client learns the others. Only the verb that asks each for itself needs them all.
+  // A client discovers the other endpoints from one. Only `endpoint status` needs all of them.
   const { tls } = cluster;
   const files = tls === undefined ? "" : ` --cacert ${tls.ca} --cert ${tls.cert} --key ${tls.key}`;
   const cli = `npm run -s quorate --${files} --endpoints ${info.grpcUrl}`;
   const everyEndpoint = `npm run -s quorate --${files} --endpoints ${cluster.endpoints().join(",")}`;
   const curl = `curl${files}`;
   process.stdout.write(`
-The cluster stays up until Ctrl-C. Talk to it from another terminal, in this folder:
+The cluster runs until you press Ctrl-C. Try these commands in another terminal, from this directory:
 
   ${curl} -X PUT --data-binary hello ${info.httpUrl}/v1/kv/greeting
   ${curl} -i ${info.httpUrl}/v1/kv/greeting

@@ -99,7 +99,7 @@ export function spawnNode(options: NodeOptions): NodeProcess {
   forEachLine(child.stderr, log);
   const signal = async (chosen: NodeJS.Signals, withinMs: number): Promise<Exit> => {
     child.kill(chosen);
-    return await within(`${name} to end after ${chosen}`, withinMs, exited);
+    return await within(`${name} to exit after ${chosen}`, withinMs, exited);
   };
   const node: NodeProcess = {
     name,
@@ -144,7 +144,7 @@ export async function whenReady(node: NodeProcess): Promise<ReadyNode> {
 
 /** The end of a log, as the tail of a message. */
 export function lastLines(logs: readonly string[]): string {
-  return logs.length === 0 ? "; it logged nothing" : `; its last lines:\n${logs.slice(-LOG_LINES_SHOWN).join("\n")}`;
+  return logs.length === 0 ? "; it logged nothing" : `; last log lines:\n${logs.slice(-LOG_LINES_SHOWN).join("\n")}`;
 }
 
 /** How a process ended: `SIGKILL` or `exit code 5`. */
@@ -191,5 +191,5 @@ function forEachLine(stream: Readable, act: (line: string) => void): void {
 }
 
 function endedEarly(name: string, exit: Exit, logs: readonly string[]): Error {
-  return new Error(`${name} ended before it was ready (${exitInWords(exit)})${lastLines(logs)}`);
+  return new Error(`${name} exited before it was ready (${exitInWords(exit)})${lastLines(logs)}`);
 }

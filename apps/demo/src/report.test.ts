@@ -35,7 +35,7 @@ describe("the report", () => {
     expect(checkLine({ passed: true, claim: "all is well", detail: "3" })).toBe("PASS all is well (3)");
     expect(checkLine({ passed: false, claim: "all is well", detail: "1: x" })).toBe("FAIL all is well (1: x)");
     expect(PHASES.map(phaseLine)).toEqual([
-      "  100 operations in 2.0 s, 50 per second; longest pause 30 ms (Lee); 1 refused, 2 unknown",
+      "  100 operations in 2.0 s, 50 per second; longest pause 30 ms (Lee); 1 not applied, 2 with unknown outcome",
       "  5 operations in 1.0 s, 5 per second; longest pause 900 ms (Ross); no failures",
     ]);
   });

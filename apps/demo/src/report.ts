@@ -14,7 +14,8 @@ export function phaseLine(phase: Phase): string {
   const seconds = lengthMs(phase) / 1_000;
   const rate = Math.round(phase.operations / Math.max(seconds, 0.001));
   const { notApplied, unknown, operations, longestPauseMs, longestPauseClient } = phase;
-  const failures = notApplied + unknown === 0 ? "no failures" : `${notApplied} refused, ${unknown} unknown`;
+  const failures =
+    notApplied + unknown === 0 ? "no failures" : `${notApplied} not applied, ${unknown} with unknown outcome`;
   const pause = `longest pause ${Math.round(longestPauseMs)} ms (${longestPauseClient})`;
   return `  ${operations} operations in ${seconds.toFixed(1)} s, ${rate} per second; ${pause}; ${failures}`;
 }

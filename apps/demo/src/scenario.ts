@@ -99,7 +99,7 @@ async function playPhases(stage: Stage, account: Account, crew: Crew, watch: Wat
     for (const { name } of cluster.running()) crew.addIncrements(name);
     await giveOrders(cluster);
   });
-  await phase("kill -9 n2, the node of General Ross", PHASE_MS, async () => {
+  await phase("kill -9 n2, the node that Ross uses", PHASE_MS, async () => {
     watch.release("n2");
     await cluster.node("n2").kill();
   });
@@ -111,22 +111,22 @@ async function playPhases(stage: Stage, account: Account, crew: Crew, watch: Wat
       crew.addIncrements(name);
     }
   });
-  await phase("remove n2, which is dead", PHASE_MS, async () => {
+  await phase("remove the failed node n2", PHASE_MS, async () => {
     await change(stage, "remove n2", cluster.endpoints(), (client, options) => client.removeMember("n2", options));
     await rm(cluster.node("n2").directory, { recursive: true });
   });
-  await phase("replace n1, the node of General Lee, by n6", PHASE_MS, async () => {
+  await phase("replace n1, the node that Lee uses, with n6", PHASE_MS, async () => {
     const members = cluster.endpoints();
     const url = await startStandby("n6");
     watch.release("n1");
-    await change(stage, "replace n1 by n6", members, (client, options) =>
+    await change(stage, "replace n1 with n6", members, (client, options) =>
       client.replaceMember("n1", "n6", url, options),
     );
     crew.addIncrements("n6");
-    removed = await within("n1, which was removed, to end by itself", REMOVED_EXIT_MS, cluster.node("n1").exited);
+    removed = await within("the removed node n1 to exit", REMOVED_EXIT_MS, cluster.node("n1").exited);
     await rm(cluster.node("n1").directory, { recursive: true });
   });
-  await phase("four members, none of the first two, steady load", STEADY_MS, async () => undefined);
+  await phase("four members (n3 to n6), steady load", STEADY_MS, async () => undefined);
   if (removed === undefined) throw new Error("n1 was not removed");
   return removed;
 }
@@ -158,7 +158,7 @@ async function change(
   };
   try {
     // The client has a deadline of its own; this one is for a client that forgets it.
-    await within(name, CHANGE_MS + 5_000, act(client, { onProgress, timeoutMs: CHANGE_MS }));
+    await within("the membership change", CHANGE_MS + 5_000, act(client, { onProgress, timeoutMs: CHANGE_MS }));
     say(
       `  ${name}: ${steps.join(", ").toLowerCase().replaceAll("_", "-")} in ${((now() - startedAtMs) / 1_000).toFixed(1)} s`,
     );
@@ -172,15 +172,19 @@ async function change(
 async function runChecks(stage: Stage, account: Account, load: LoadResult, removed: Exit): Promise<readonly Check[]> {
   const { cluster } = stage;
   const nodes = cluster.running();
-  stage.say(`reading everything back through ${nodes.map(({ name }) => name).join(", ")} …`);
+  stage.say(`reading the final state through ${nodes.map(({ name }) => name).join(", ")} …`);
   const clients = nodes.map(({ name }) => connect({ endpoints: cluster.endpoints(name), tls: cluster.tls }));
   try {
     const seen = Object.values(load.launchedByGeneral);
     // The launch after the last one a general saw may have happened just when the load ended.
     const count = Math.max(0, ...seen.map((ids) => ids.length)) + 1;
     const ids = Array.from({ length: count }, (_, index) => launchId(index + 1));
-    const launches = await within("reading the launches", CHANGE_MS, readLaunches(clients, ids));
-    const countersByNode = await within("reading the counters", CHANGE_MS, readCounters(nodes, COUNTERS, cluster.tls));
+    const launches = await within("the launches to be read", CHANGE_MS, readLaunches(clients, ids));
+    const countersByNode = await within(
+      "the counters to be read",
+      CHANGE_MS,
+      readCounters(nodes, COUNTERS, cluster.tls),
+    );
     const counters = Object.values(countersByNode)[0] ?? {};
     const [client] = clients;
     if (client === undefined) throw new Error("no node survived");
@@ -198,9 +202,9 @@ async function runChecks(stage: Stage, account: Account, load: LoadResult, remov
       checkAgreement(countersByNode),
       checkMembers(["n3", "n4", "n5", "n6"], names, joint),
       check(
-        "the removed node ended by itself with exit code 0",
+        "the removed node shut down with exit code 0",
         removed.code === 0 ? 0 : 1,
-        [`it ended with ${exitInWords(removed)}`],
+        [`it exited with ${exitInWords(removed)}`],
         "n1",
       ),
       ...checkLoad(account.phases(), firstClients, PAUSE_MAX_MS),

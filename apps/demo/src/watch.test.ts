@@ -14,7 +14,7 @@ describe("the watch", () => {
     const { node, end } = fakeNode("n1");
     watch.add(node);
     end({ code: 1, signal: null });
-    await expect(watch.lost).rejects.toThrow(/n1 ended though nobody asked it to \(exit code 1\)[^]*its last words/);
+    await expect(watch.lost).rejects.toThrow(/n1 exited unexpectedly \(exit code 1\)[^]*its last words/);
   });
 
   it("says nothing of a node that was released, or of any after the end", async () => {
@@ -25,7 +25,7 @@ describe("the watch", () => {
     first.end({ code: 0, signal: null });
     await first.node.exited;
     second.end({ code: null, signal: "SIGKILL" });
-    await expect(watch.lost).rejects.toThrow("n2 ended");
+    await expect(watch.lost).rejects.toThrow("n2 exited");
 
     const ended = watchNodes();
     ended.add(third.node);

@@ -20,7 +20,7 @@ export function watchNodes(): Watch {
   const follow = async (node: NodeProcess): Promise<void> => {
     const exit = await node.exited;
     if (ended || released.has(node.name)) return;
-    reject(new Error(`${node.name} ended though nobody asked it to (${exitInWords(exit)})${lastLines(node.logs())}`));
+    reject(new Error(`${node.name} exited unexpectedly (${exitInWords(exit)})${lastLines(node.logs())}`));
   };
   return {
     lost,
