@@ -31,11 +31,11 @@ describe("readArguments", () => {
   it.each([
     [["--fast"], "--fast"],
     [["put"], "put"],
-    [["--quick", "--full"], "exclude each other"],
+    [["--quick", "--full"], "mutually exclusive"],
     [["--repetitions", "0"], '"0"'],
     [["--repetitions", "2.5"], '"2.5"'],
     [["--repetitions", "101"], "from 1 to 100"],
-    [["--results="], "--results is empty"],
+    [["--results="], "--results must be a directory"],
     [["--only"], "--only"],
   ])("refuses %j and says what is wrong", (given, message) => {
     expect(() => readArguments(given)).toThrow(UsageError);

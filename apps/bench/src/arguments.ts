@@ -20,13 +20,15 @@ export class UsageError extends Error {}
 
 export const usage: string = `usage: npm run bench [-- options]
 
-  --quick          put, get and read-modify-write at 256 in flight, once: about a minute
-  --full           everything, for hours; what is finished is kept in the results and not measured again
-  --only PATTERN   only the cells whose name matches; * stands for anything; may be repeated
-  --repetitions N  how often each is measured, interleaved (5; quick: 1)
-  --results DIR    where the table, the JSON and the pictures go (apps/bench/results)
-  --list           names the cells and ends
-  --help           prints this
+Benchmark quorate against etcd and the limits of this machine. A cell is one workload with fixed parameters.
+
+  --quick          run put, get and read-modify-write once, with 256 in flight (about a minute)
+  --full           run all cells (several hours); cells completed by an earlier run are skipped
+  --only PATTERN   run only the cells whose name matches PATTERN; * is a wildcard; repeatable
+  --repetitions N  number of interleaved measurements per cell (default: 5, or 1 with --quick)
+  --results DIR    directory for the table, JSON and chart (default: apps/bench/results)
+  --list           list the cells and exit
+  --help           show this help
 `;
 
 const REPETITIONS_MAX = 100;
@@ -35,8 +37,8 @@ const REPETITIONS_MAX = 100;
 export function readArguments(argv: readonly string[]): Arguments | "help" {
   const values = parsed(argv);
   if (values.help === true) return "help";
-  if (values.quick === true && values.full === true) throw new UsageError("--quick and --full exclude each other");
-  if (values.results === "") throw new UsageError("--results is empty; give a folder");
+  if (values.quick === true && values.full === true) throw new UsageError("--quick and --full are mutually exclusive");
+  if (values.results === "") throw new UsageError("--results must be a directory, got an empty string");
   return {
     mode: values.quick === true ? "quick" : values.full === true ? "full" : "normal",
     results: values.results,
@@ -75,5 +77,5 @@ function parsed(argv: readonly string[]) {
 function repetitionsOf(text: string): number {
   const value = Number(text);
   if (/^\d+$/.test(text) && value >= 1 && value <= REPETITIONS_MAX) return value;
-  throw new UsageError(`--repetitions is ${JSON.stringify(text)}; give an integer from 1 to ${REPETITIONS_MAX}`);
+  throw new UsageError(`--repetitions must be an integer from 1 to ${REPETITIONS_MAX}, got ${JSON.stringify(text)}`);
 }

@@ -19,7 +19,7 @@ process.stdout.on("error", () => undefined);
 // Whatever was started ends with this process, on every way out.
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
   process.on(signal, () => {
-    process.stderr.write("interrupted; ending what was started\n");
+    process.stderr.write("interrupted; stopping child processes\n");
     process.exit(EXIT_INTERRUPTED);
   });
 }
@@ -40,7 +40,7 @@ async function main(argv: readonly string[]): Promise<number> {
     const folder = given.results === undefined ? fileURLToPath(new URL("../results", import.meta.url)) : given.results;
     const broken = await runPlan(plan, { folder: resolve(folder), say });
     if (broken.length === 0) return 0;
-    process.stderr.write(`bench: not measured, because they broke: ${broken.join(", ")}\n`);
+    process.stderr.write(`bench: these cells failed and were not measured: ${broken.join(", ")}\n`);
     return EXIT_FAILED;
   } catch (error) {
     if (error instanceof UsageError) {

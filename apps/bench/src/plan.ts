@@ -41,7 +41,7 @@ export function planOf({ mode, repetitions, only }: Arguments): Plan {
   const cells = only.length === 0 ? all : all.filter(({ id }) => only.some((pattern) => matches(pattern, id)));
   if (cells.length === 0) {
     const names = all.map(({ id }) => id).join(", ");
-    throw new UsageError(`--only ${only.join(" --only ")} matches none of the cells of this mode: ${names}`);
+    throw new UsageError(`--only ${only.join(" --only ")} matches no cell; the cells of this mode are: ${names}`);
   }
   return { mode, cells, ...times[mode], repetitions: repetitions ?? times[mode].repetitions };
 }

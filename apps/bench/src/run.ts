@@ -32,7 +32,7 @@ export async function runPlan(plan: Plan, outlet: Outlet): Promise<readonly stri
   const done = plan.mode === "full" ? keptOf(plan, outlet) : [];
   const facts = machineFacts(tools);
   if (facts.loadBefore > BUSY) {
-    say(`something else uses this machine (load ${facts.loadBefore.toFixed(1)}): only the ratios mean anything`);
+    say(`this machine is busy (load average ${facts.loadBefore.toFixed(1)}): only the ratios are meaningful`);
   }
   const broken: string[] = [];
   let arena = createArena(plan.keys, say);
@@ -43,7 +43,7 @@ export async function runPlan(plan: Plan, outlet: Outlet): Promise<readonly stri
         done.push(result);
         if (plan.mode === "full") keepCell(folder, KEPT, result);
       } catch (error) {
-        say(`${cell.id} BROKE: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
+        say(`${cell.id} FAILED: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
         broken.push(cell.id);
         // Whatever state it left behind is not the next one's.
         await arena.close();
@@ -56,7 +56,7 @@ export async function runPlan(plan: Plan, outlet: Outlet): Promise<readonly stri
   }
   write(plan, outlet, facts, done);
   say(`\n${textOf(plan, done)}`);
-  say(`the table, every sample and the picture are in ${folder}/${plan.mode}.{txt,json,svg}`);
+  say(`wrote the table, samples and chart to ${folder}/${plan.mode}.{txt,json,svg}`);
   return broken;
 }
 
@@ -64,7 +64,8 @@ export async function runPlan(plan: Plan, outlet: Outlet): Promise<readonly stri
 function keptOf({ cells }: Plan, { folder, say }: Outlet): CellResult[] {
   const wanted = new Set(cells.map(({ id }) => id));
   const kept = keptCells(folder, KEPT).filter(({ cell }) => wanted.has(cell));
-  if (kept.length > 0) say(`${kept.length} cells are in ${folder}/${KEPT} already; delete it to measure them again`);
+  if (kept.length > 0)
+    say(`skipping ${kept.length} cells recorded in ${folder}/${KEPT}; delete that file to measure them again`);
   return kept;
 }
 
@@ -87,8 +88,9 @@ function write(plan: Plan, { folder }: Outlet, facts: object, done: readonly Cel
 function textOf({ repetitions, practiceMs }: Plan, done: readonly CellResult[]): string {
   const results = resultsOf(done);
   const errors = errorText(results);
-  const cold = practiceMs === 0 ? ", while nodes compile what they run, which halves their speed" : "";
-  const once = repetitions === 1 ? [`Measured once, in short windows${cold}: good for a first look only.`] : [];
+  const cold = practiceMs === 0 ? " and without JIT warm-up, which halves throughput" : "";
+  const once =
+    repetitions === 1 ? [`Measured once, in short windows${cold}: treat the results as rough estimates.`] : [];
   const parts = [
     ...once,
     throughputText(results),
@@ -100,6 +102,6 @@ function textOf({ repetitions, practiceMs }: Plan, done: readonly CellResult[]):
 }
 
 function sayWhatIsMissing({ etcd, h2load }: Tools, say: (line: string) => void): void {
-  if (etcd === undefined) say("etcd is not installed (Debian: etcd-server): its columns stay empty");
-  if (h2load === undefined) say("h2load is not installed (Debian: nghttp2-client): its columns stay empty");
+  if (etcd === undefined) say("etcd is not installed (Debian package: etcd-server); its results are omitted");
+  if (h2load === undefined) say("h2load is not installed (Debian package: nghttp2-client); its results are omitted");
 }

@@ -46,7 +46,7 @@ export async function endOwned(child: ChildProcess): Promise<void> {
   if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
   const ended = new Promise<void>((resolve) => child.once("close", () => resolve()));
   child.kill("SIGKILL");
-  await within(`process ${child.pid} to end`, END_WITHIN_MS, ended);
+  await within(`process ${child.pid} to exit`, END_WITHIN_MS, ended);
 }
 
 function watchExit(): void {

@@ -13,7 +13,7 @@ export async function servedBy(cluster: StoreCluster): Promise<Served> {
   const pages = await Promise.all(
     cluster.nodes.map(async ({ metricsUrl }) => {
       const response = await fetch(metricsUrl, { signal: AbortSignal.timeout(SCRAPE_MS) });
-      if (!response.ok) throw new Error(`${metricsUrl} answers ${response.status}`);
+      if (!response.ok) throw new Error(`${metricsUrl} returned status ${response.status}`);
       return servedIn(await response.text(), cluster.system);
     }),
   );

@@ -96,7 +96,7 @@ function startNode({ name, clientUrl, listenPeerUrl, peerUrl }: Plan, initial: s
     log: () => log,
     async kill() {
       child.kill("SIGKILL");
-      await within(`${name} to end`, KILL_WITHIN_MS, gone);
+      await within(`${name} to exit`, KILL_WITHIN_MS, gone);
     },
     pause: () => void child.kill("SIGSTOP"),
     resume: () => void child.kill("SIGCONT"),
@@ -110,7 +110,7 @@ function withoutSettings(): NodeJS.ProcessEnv {
 
 function deathOf({ name, child }: EtcdNode): Promise<never> {
   return new Promise((_, reject) => {
-    child.once("close", (code) => reject(new Error(`${name} ended with ${code ?? "a signal"}`)));
+    child.once("close", (code) => reject(new Error(`${name} exited with ${code ?? "a signal"}`)));
     child.once("error", reject);
   });
 }
@@ -132,7 +132,7 @@ async function leaderOf(nodes: readonly EtcdNode[]): Promise<StoreNode> {
     }
     await sleep(POLL_MS);
   }
-  throw new Error(`no etcd node was the leader within ${READY_WITHIN_MS} ms`);
+  throw new Error(`etcd did not elect a leader within ${READY_WITHIN_MS} ms`);
 }
 
 async function statusOf({ endpoint }: StoreNode): Promise<StatusResponse | undefined> {

@@ -16,7 +16,7 @@ export async function memoryOf(pid: number): Promise<Memory> {
   const status = await readFile(`/proc/${pid}/status`, "latin1");
   const mebibytes = (field: string): number => {
     const kibibytes = Number(new RegExp(`^${field}:\\s+(\\d+) kB`, "m").exec(status)?.[1]);
-    if (!Number.isFinite(kibibytes)) throw new Error(`/proc/${pid}/status tells no ${field}`);
+    if (!Number.isFinite(kibibytes)) throw new Error(`/proc/${pid}/status has no ${field} field`);
     return (kibibytes * 1024) / MEBIBYTE;
   };
   return { residentMiB: mebibytes("VmRSS"), mappedMiB: mebibytes("RssFile") };

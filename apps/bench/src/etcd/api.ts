@@ -128,7 +128,7 @@ export function connectEtcd(endpoint: string): EtcdConnection {
           { deadline: Date.now() + timeoutMs },
           (error, response) => {
             if (error === null && response !== undefined) resolve(response);
-            else reject(error ?? new Error(`${method.path} answered nothing`));
+            else reject(error ?? new Error(`${method.path} returned no response`));
           },
         );
       }),

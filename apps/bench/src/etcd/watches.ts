@@ -26,7 +26,7 @@ export function etcdWatches(connection: EtcdConnection): (what: Watched, tell: T
   function take({ watchId, created, canceled, cancelReason, events }: WatchResponse): void {
     const watch = watches.get(watchId);
     if (created) watch?.stands();
-    if (canceled) watch?.fails(new Error(`etcd ended a watch: ${cancelReason}`));
+    if (canceled) watch?.fails(new Error(`etcd cancelled a watch: ${cancelReason}`));
     for (const { type, kv } of events) if (type === "PUT") watch?.tell(kv.key, kv.value);
   }
 

@@ -7,7 +7,7 @@ import { type Account, type Ledger, transferBy } from "./transfer.ts";
 /** etcd through grpc-js; a read-modify-write is a get and a transaction on what it found. */
 export function etcdDriver(endpoints: readonly string[]): Driver {
   const [endpoint] = endpoints;
-  if (endpoint === undefined) throw new Error("no endpoint was given");
+  if (endpoint === undefined) throw new Error("at least one endpoint is required");
   const connection = connectEtcd(endpoint);
   const read = (key: string) => connection.call(etcd.Range, { key }, OPERATION_MS);
   const put = async (key: string, value: Buffer): Promise<void> => {
@@ -39,7 +39,7 @@ export function etcdDriver(endpoints: readonly string[]): Driver {
         const swap = swapOf(key, found?.modRevision ?? "0", value);
         if ((await txn(swap)).succeeded) return retries;
       }
-      throw new Error("lost every race");
+      throw new Error("conflict retries exhausted");
     },
     prepare: put,
     async list(prefix, limit = 0) {

@@ -46,11 +46,11 @@ export async function startGenerator(drivers: readonly DriverOptions[]): Promise
   return {
     run(load) {
       const { warmUpMs, measureMs, lastMs = 0 } = load;
-      return ask("a load", warmUpMs + measureMs + lastMs + SLACK_MS, { kind: "run", load });
+      return ask("the load run", warmUpMs + measureMs + lastMs + SLACK_MS, { kind: "run", load });
     },
     async preload(filling) {
-      const [report] = await ask("the filling", filling.withinMs + SLACK_MS, { kind: "fill", filling });
-      if (report === undefined) throw new Error("the filling reported nothing");
+      const [report] = await ask("the key preload", filling.withinMs + SLACK_MS, { kind: "fill", filling });
+      if (report === undefined) throw new Error("the key preload returned no result");
       return report;
     },
     async watch(watching) {
@@ -70,7 +70,7 @@ function nextResponse(child: ChildProcess): Promise<Response> {
       act();
     };
     const onMessage = (message: unknown): void => settle(() => resolve(message as Response));
-    const onClose = (): void => settle(() => reject(new Error("the load generator ended by itself")));
+    const onClose = (): void => settle(() => reject(new Error("the load generator exited unexpectedly")));
     child.on("message", onMessage);
     child.on("close", onClose);
   });

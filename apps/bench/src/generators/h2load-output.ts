@@ -21,7 +21,7 @@ export function parseH2load(output: string): H2loadReport {
   }
   const [, , done, succeeded, failed, errored, timeout] = counts.map(Number);
   const requests = Number(succeeded);
-  if (requests === 0) throw new Error(`h2load got no answer:\n${output.slice(-1_000)}`);
+  if (requests === 0) throw new Error(`h2load received no responses:\n${output.slice(-1_000)}`);
   return {
     perSecond: Number(finished[1]),
     requests,
@@ -49,6 +49,7 @@ export function together(reports: readonly H2loadReport[]): H2loadReport {
 export function milliseconds(text: string): number {
   const [, number, unit = ""] = /^([\d.]+)(us|ms|s|m|h)$/.exec(text) ?? [];
   const factor = { us: 0.001, ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }[unit];
-  if (number === undefined || factor === undefined) throw new Error(`h2load printed the time ${JSON.stringify(text)}`);
+  if (number === undefined || factor === undefined)
+    throw new Error(`cannot parse the h2load duration ${JSON.stringify(text)}`);
   return Number(number) * factor;
 }

@@ -34,7 +34,7 @@ describe("parseH2load", () => {
 
   it("does not take a run without an answer for a slow one", () => {
     const none = "0 total, 0 started, 0 done, 0 succeeded, 0 failed, 0 errored, 0 timeout";
-    expect(() => parseH2load(report(none))).toThrow("no answer");
+    expect(() => parseH2load(report(none))).toThrow("no responses");
   });
 
   it("shows what was printed in place of a report", () => {

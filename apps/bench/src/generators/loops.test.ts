@@ -74,7 +74,7 @@ describe("a closed load", () => {
     const list = async (prefix: string) => soon().then(() => [{ key: `${prefix}0`, value: new Uint8Array() }]);
     const { operations, errors } = onlyReport(await runLoad([{ ...idle, list }], { ...load, operation: "all" }).done);
     expect(operations).toBe(0);
-    expect(errors["listed 1 keys of 3"]).toBeGreaterThan(0);
+    expect(errors["expected 3 keys in the list, got 1"]).toBeGreaterThan(0);
   });
 
   it("transfers between different accounts", async () => {
@@ -141,6 +141,6 @@ describe("a filling", () => {
   it("gives up in time", async () => {
     const put = (): Promise<void> => new Promise(() => undefined);
     const filling = { what: "put", keys: { prefix: "k", count: 2 }, valueBytes: 1, inFlight: 1 } as const;
-    await expect(fill([{ ...idle, put }], { ...filling, withinMs: 20 })).rejects.toThrow("writing 2 keys");
+    await expect(fill([{ ...idle, put }], { ...filling, withinMs: 20 })).rejects.toThrow("2 keys to be written");
   });
 });

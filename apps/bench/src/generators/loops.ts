@@ -48,7 +48,7 @@ export function runLoad(drivers: readonly Driver[], load: Load): RunningLoad {
     over.abort();
     state.ended = true;
     if (load.lastMs === undefined) state.recorder.end(performance.now());
-    await within("the last operations to end", load.lastMs ?? END_WITHIN_MS, Promise.all(closed));
+    await within("the pending operations to finish", load.lastMs ?? END_WITHIN_MS, Promise.all(closed));
     if (load.lastMs !== undefined) state.recorder.end(performance.now());
     return state.recorder.reports();
   };
@@ -140,7 +140,7 @@ async function perform(driver: Driver, state: State): Promise<number | undefined
 
 async function listed(driver: Driver, prefix: string, count: number, limit?: number): Promise<void> {
   const { length } = await driver.list(prefix, limit);
-  if (length !== count) throw new Error(`listed ${length} keys of ${count}`);
+  if (length !== count) throw new Error(`expected ${count} keys in the list, got ${length}`);
 }
 
 async function noRetries(operation: Promise<void>): Promise<0> {
@@ -150,7 +150,7 @@ async function noRetries(operation: Promise<void>): Promise<0> {
 
 /** Different keys, in the order in which they were drawn. */
 function someOf(keys: Keys, count: number, random: () => number): readonly string[] {
-  if (count > keys.count) throw new Error(`there are no ${count} different keys of ${keys.count}`);
+  if (count > keys.count) throw new Error(`cannot pick ${count} distinct keys out of ${keys.count}`);
   const drawn = new Set<number>();
   while (drawn.size < count) drawn.add(Math.floor(random() * keys.count));
   return [...drawn].map((index) => keyOf(keys, index));
@@ -183,10 +183,10 @@ export async function fill(drivers: readonly Driver[], filling: Filling): Promis
   };
   const writers = Array.from({ length: inFlight }, (_, index) => write(driverFor(drivers, index), index));
   try {
-    await within(`writing ${keys.count} keys`, withinMs, Promise.all(writers));
+    await within(`${keys.count} keys to be written`, withinMs, Promise.all(writers));
   } catch (error) {
     const { operations, errors } = result();
-    const what = `${operations} were written, failures: ${JSON.stringify(errors)}`;
+    const what = `${operations} keys were written, failures: ${JSON.stringify(errors)}`;
     throw new Error(`${error instanceof Error ? error.message : String(error)}; ${what}`, { cause: error });
   } finally {
     late = true;
@@ -196,7 +196,7 @@ export async function fill(drivers: readonly Driver[], filling: Filling): Promis
   function result(): LoadReport {
     recorder.end(performance.now());
     const [report] = recorder.reports();
-    if (report === undefined) throw new Error("nothing was recorded");
+    if (report === undefined) throw new Error("no measurements were recorded");
     return report;
   }
 }
@@ -208,7 +208,7 @@ export function keyOf({ prefix, digits = 0 }: Keys, index: number | ""): string 
 
 function driverFor(drivers: readonly Driver[], index: number): Driver {
   const driver = drivers[index % drivers.length];
-  if (driver === undefined) throw new Error("a load needs a driver");
+  if (driver === undefined) throw new Error("a load run requires a driver");
   return driver;
 }
 

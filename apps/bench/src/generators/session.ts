@@ -41,7 +41,7 @@ export function sessionDriver(endpoints: readonly string[]): Driver {
             if (event.type === "synced") resolve();
             if (event.type === "put") tell(event.key, event.value);
           }
-          throw new Error("a watch ended by itself");
+          throw new Error("a watch ended unexpectedly");
         };
         listen().catch(reject);
       }),

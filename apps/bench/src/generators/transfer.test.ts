@@ -9,7 +9,7 @@ it("moves one to each of the others, and keeps the total and the rest of the val
   expect(after.map((value) => value.readBigInt64LE() - filled.readBigInt64LE())).toEqual([-2n, 1n, 1n]);
   expect(totalOf(after)).toBe(totalOf(before));
   expect(after[0]?.subarray(8)).toEqual(filled.subarray(8));
-  expect(() => transferred([new Uint8Array()])).toThrow("no balance");
+  expect(() => transferred([new Uint8Array()])).toThrow("invalid account balance");
 });
 
 it("begins again on what there is while others are faster, and writes only that", async () => {

@@ -36,7 +36,7 @@ export async function transferBy(
     if (others === undefined) return retries;
     accounts = others;
   }
-  throw new Error("lost every race");
+  throw new Error("conflict retries exhausted");
 }
 
 /** The values after the first account has given one to each of the others. */
@@ -58,6 +58,6 @@ export function totalOf(values: readonly Uint8Array[]): bigint {
 }
 
 function balanceOf(value: Uint8Array): bigint {
-  if (value.length < BALANCE_BYTES) throw new Error(`an account holds ${value.length} bytes, which is no balance`);
+  if (value.length < BALANCE_BYTES) throw new Error(`invalid account balance of ${value.length} bytes`);
   return Buffer.from(value.buffer, value.byteOffset, BALANCE_BYTES).readBigInt64LE();
 }

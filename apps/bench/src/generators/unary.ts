@@ -18,7 +18,7 @@ export function unaryDriver(endpoints: readonly string[]): Driver {
   const next = (): (typeof stubs)[number] => {
     turn = (turn + 1) % stubs.length;
     const stub = stubs[turn];
-    if (stub === undefined) throw new Error("no endpoints were given");
+    if (stub === undefined) throw new Error("at least one endpoint is required");
     return stub;
   };
   const execute = async (id: string, transition: string, input: object): Promise<void> => {

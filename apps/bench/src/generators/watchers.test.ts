@@ -50,7 +50,7 @@ describe("watchers", () => {
     put("k/007");
     put("k/008");
     const report = await watchers.hear(0, Promise.resolve());
-    expect(report).toMatchObject({ operations: 0, errors: { "a last state that was never told": 20 } });
+    expect(report).toMatchObject({ operations: 0, errors: { "final state not delivered": 20 } });
   });
 });
 

@@ -43,7 +43,7 @@ export async function startWatchers(
     const watcher: Watcher = { known: new Map(), missing: new Map() };
     all.push(watcher);
     byRange.set(range, [...(byRange.get(range) ?? []), watcher]);
-    if (driver.watch === undefined) throw new Error("this client does not watch");
+    if (driver.watch === undefined) throw new Error("this client does not support watches");
     await driver.watch(range.length === lengthOf(keys) ? { key: range } : { prefix: range }, (key, value) => {
       const date = dateOf(value);
       watcher.known.set(key, date);
@@ -71,7 +71,7 @@ export async function startWatchers(
 
   const ranges = rangesOf(keys, watchers);
   const rangeLength = ranges[0]?.length ?? 0;
-  await within(`${watchers} watches to begin`, withinMs, Promise.all(ranges.map(begin)));
+  await within(`${watchers} watches to start`, withinMs, Promise.all(ranges.map(begin)));
   return {
     async hear(warmUpMs, load) {
       await Promise.race([sleep(warmUpMs, undefined, { ref: false }), load]);
@@ -81,10 +81,10 @@ export async function startWatchers(
       await awaitLast(await driver.list(keyOf(keys, "")));
       counting.end(performance.now());
       recorder = undefined;
-      for (; missing > 0; missing--) counting.fail(new Error("a last state that was never told"));
+      for (; missing > 0; missing--) counting.fail(new Error("final state not delivered"));
       for (const watcher of all) watcher.missing.clear();
       const [report] = counting.reports();
-      if (report === undefined) throw new Error("nothing was recorded");
+      if (report === undefined) throw new Error("no measurements were recorded");
       return report;
     },
     close: () => driver.close(),

@@ -66,7 +66,7 @@ async function watch(watching: Watching): Promise<void> {
   watchers?.close();
   watchers = undefined;
   const [first] = options;
-  if (first === undefined) throw new Error("watchers need a driver");
+  if (first === undefined) throw new Error("watchers require a driver");
   if (watching.watchers > 0) watchers = await startWatchers(driverOf(first), watching);
 }
 

@@ -19,7 +19,7 @@ const MEASURE_MS = 800;
 export function limitsCell(valueBytes: number): Cell {
   return {
     id: `limits/${sizeInWords(valueBytes).replace(" ", "")}`,
-    title: `limits of the machine, ${sizeInWords(valueBytes)}`,
+    title: `component limits of this machine, ${sizeInWords(valueBytes)}`,
     async run({ repetitions, tools, note }) {
       const samples: Sample[] = [];
       const add = (repetition: number, contender: string, perSecond: number): void => {

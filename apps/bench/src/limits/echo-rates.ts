@@ -46,7 +46,7 @@ export async function echoRates(valueBytes: number, measureMs: number, hasH2load
 function portOf(child: ChildProcess): Promise<number> {
   return new Promise((resolve, reject) => {
     child.once("message", (port) => resolve(Number(port)));
-    child.once("close", () => reject(new Error("the echo server ended by itself")));
+    child.once("close", () => reject(new Error("the echo server exited unexpectedly")));
   });
 }
 

@@ -35,7 +35,9 @@ export function parseKept(text: string, file: string): readonly CellResult[] {
   return lines.map((line, index) => {
     const result = parsed(line);
     if (result !== undefined) return result;
-    throw new Error(`${file}:${index + 1} is no result of a cell; delete the line, or give --results another folder`);
+    throw new Error(
+      `${file}:${index + 1} is not a valid cell result; delete the line, or pass another directory to --results`,
+    );
   });
 }
 

@@ -23,5 +23,5 @@ export function pictureOf(results: Results): string {
     });
     return bars.length === 0 ? [] : [{ title: cell, bars }];
   });
-  return svgOf("operations per second: medians, least and most", groups);
+  return svgOf("operations per second: median, minimum and maximum", groups);
 }

@@ -27,7 +27,7 @@ const faultTargets: readonly Target[] = faults
   .filter((fault) => fault !== "calm")
   .flatMap((fault): Target[] => [
     {
-      measure: `longest pause of a client at a live node, above the longest without a fault: ${fault}`,
+      measure: `longest client pause at a healthy node, in excess of the fault-free run: ${fault}`,
       sense: "at most",
       required: 100,
       unit: "ms",
@@ -39,7 +39,7 @@ const faultTargets: readonly Target[] = faults
         ),
     },
     {
-      measure: `failed operations of clients at live nodes: ${fault}`,
+      measure: `failed operations at healthy nodes: ${fault}`,
       sense: "at most",
       required: 0,
       unit: "failed",
@@ -51,14 +51,14 @@ const shared = sharedId(256);
 
 const sharedTargets: readonly Target[] = [
   {
-    measure: "put of shared keys through all nodes, 256 in flight: grpc-js against etcd's leader",
+    measure: "put of shared keys through all nodes, 256 in flight: grpc-js vs etcd's leader",
     sense: "at least",
     required: 1,
     unit: "x",
     values: multiple(shared, [contenders.quorateUnary, "perSecond"], [contenders.etcdUnary, "perSecond"]),
   },
   {
-    measure: "the same by one session for each node against etcd's better generator",
+    measure: "put of shared keys, one session per node, vs etcd's fastest generator",
     sense: "at least",
     required: 1.3,
     unit: "x",
@@ -71,7 +71,7 @@ const sharedTargets: readonly Target[] = [
       ),
   },
   {
-    measure: "the same: processor time of the nodes for a put, against one session at one node",
+    measure: "put of shared keys, one session per node: CPU time per put vs a single session",
     sense: "at most",
     required: 1.6,
     unit: "x",
@@ -80,7 +80,7 @@ const sharedTargets: readonly Target[] = [
 ];
 
 const wideAreaTargets: readonly Target[] = regions.map((region) => ({
-  measure: `wide area, read-modify-write in ${region}: median against the nearest other node's round trip`,
+  measure: `wide area, read-modify-write in ${region}: median latency vs round-trip time to the nearest node`,
   sense: "at most",
   required: 1.1,
   unit: "x",
@@ -96,10 +96,10 @@ const wideAreaTargets: readonly Target[] = regions.map((region) => ({
 const manyKeysTargets: readonly Target[] = [
   ...[
     ["through grpc-js", contenders.quorateUnary],
-    ["of a session", contenders.quorateSession],
+    ["through a session", contenders.quorateSession],
   ].map(
     ([client = "", ours = ""]): Target => ({
-      measure: `lists of 1,000 keys ${client} against etcd's linearizable ranges`,
+      measure: `list of 1,000 keys ${client} vs etcd's linearizable range`,
       sense: "at least",
       required: 1,
       unit: "x",
@@ -107,14 +107,14 @@ const manyKeysTargets: readonly Target[] = [
     }),
   ),
   {
-    measure: "10,000 watchers under 1,000 puts/s: p99 from the sending of a put until it is heard of",
+    measure: "10,000 watchers at 1,000 puts/s: p99 latency from put to delivery",
     sense: "at most",
     required: 100,
     unit: "ms",
     values: (results) => of(results, watchId(10_000), contenders.quorateSession, "p99Ms"),
   },
   {
-    measure: "10,000 watchers: what others can put beside them, against without them",
+    measure: "10,000 watchers: put throughput with vs without watchers",
     sense: "at least",
     required: 0.8,
     unit: "x",
@@ -125,7 +125,7 @@ const manyKeysTargets: readonly Target[] = [
     ),
   },
   {
-    measure: "transfers between 2 of 10,000 accounts: session against etcd's transactions",
+    measure: "transfers between 2 of 10,000 accounts: session vs etcd transactions",
     sense: "at least",
     required: 0.5,
     unit: "x",
@@ -140,35 +140,35 @@ export const scenarioTargets: readonly Target[] = [
   ...manyKeysTargets,
   ...wideAreaTargets,
   {
-    measure: "10,000,000 keys against 10,000: puts",
+    measure: "10,000,000 vs 10,000 keys: put throughput",
     sense: "at least",
     required: 0.8,
     unit: "x",
     values: multiple(largest, [scaleContender(10_000_000), "perSecond"], [scaleContender(10_000), "perSecond"]),
   },
   {
-    measure: "10,000,000 keys against 10,000: resident memory of the largest node",
+    measure: "10,000,000 vs 10,000 keys: resident memory of the largest node",
     sense: "at most",
     required: 1.5,
     unit: "x",
     values: multiple(largest, [scaleContender(10_000_000), "residentMiB"], [scaleContender(10_000), "residentMiB"]),
   },
   {
-    measure: "9 members against 3 on the same processors: puts",
+    measure: "9 vs 3 members on the same CPUs: put throughput",
     sense: "at least",
     required: 0.3,
     unit: "x",
     values: multiple(membersId, [membersContender(9), "perSecond"], [membersContender(3), "perSecond"]),
   },
   {
-    measure: "a member that missed 1,000 writes among 100,000 keys: time until it holds all",
+    measure: "catch-up time of a member that missed 1,000 writes among 100,000 keys",
     sense: "at most",
     required: 10_000,
     unit: "ms",
     values: (results) => of(results, repairId, "quorate", "wholeMs"),
   },
   {
-    measure: "a member that gets what it missed: foreground p99 against a return without that",
+    measure: "rejoining member: foreground p99 with vs without catch-up",
     sense: "at most",
     required: 1.5,
     unit: "x",
@@ -182,7 +182,7 @@ export const scenarioTargets: readonly Target[] = [
     values: (results) => of(results, changeId(1_000_000), "quorate", "copyPerSecond"),
   },
   {
-    measure: "change from 3 to 4 members: foreground p99 against before",
+    measure: "change from 3 to 4 members: foreground p99 during vs before the change",
     sense: "at most",
     required: 2,
     unit: "x",

@@ -52,14 +52,14 @@ describe("the targets", () => {
       ["put/256/128B", etcd(60)],
       ["modify/256/128B", [sampleOf(contenders.quorateSession, 1, 100), sampleOf(contenders.etcdUnary, 1, 5)]],
     ]);
-    expect(valueOf("read-modify-write, 256 in flight: session against etcd's get and put", results)).toBeCloseTo(5);
+    expect(valueOf("read-modify-write, 256 in flight: session vs etcd's get and put", results)).toBeCloseTo(5);
   });
 
   it("count a pause by what it is longer than without a fault", () => {
     const metrics = { calmGapMs: 30, pauseGapMs: 150, isolateGapMs: 20, killGapMs: 30 };
     const results = new Map([["faults", [{ contender: "quorate", repetition: 1, metrics, errors: {} }]]]);
-    expect(valueOf("a fault: pause", results)).toBe(120);
-    expect(valueOf("a fault: isolate", results)).toBe(0);
+    expect(valueOf("fault-free run: pause", results)).toBe(120);
+    expect(valueOf("fault-free run: isolate", results)).toBe(0);
   });
 
   it("measure a distance by the nearest other node", () => {
@@ -74,8 +74,8 @@ describe("the targets", () => {
     const metrics = { p99Ms: 40, putsPerSecond: 900, unwatchedPerSecond: 1_000 };
     const sample = { contender: contenders.quorateSession, repetition: 1, metrics, errors: {} };
     const results = new Map([["watch/10000", [sample]]]);
-    expect(valueOf("what others can put", results)).toBe(0.9);
-    expect(valueOf("until it is heard of", results)).toBe(40);
+    expect(valueOf("with vs without watchers", results)).toBe(0.9);
+    expect(valueOf("from put to delivery", results)).toBe(40);
   });
 
   it("are not measured by a run of nothing", () => {

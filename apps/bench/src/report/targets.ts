@@ -72,7 +72,7 @@ const etcdModifyAtBest = (results: Results): ReadonlyMap<number, number> =>
 /** The targets of throughput and latency. */
 export const throughputTargets: readonly Target[] = [
   {
-    measure: "put, 256 in flight: plain gRPC by h2load against etcd's leader",
+    measure: "put, 256 in flight: unary gRPC (h2load) vs etcd's leader",
     sense: "at least",
     required: 0.7,
     aim: 1,
@@ -82,7 +82,7 @@ export const throughputTargets: readonly Target[] = [
   },
   ...[256, 1024].map(
     (inFlight): Target => ({
-      measure: `put, ${inFlight} in flight: session against etcd's better generator`,
+      measure: `put, ${inFlight} in flight: session vs etcd's fastest generator`,
       sense: "at least",
       required: 2.5,
       aim: 4,
@@ -94,10 +94,10 @@ export const throughputTargets: readonly Target[] = [
   ...[
     ["h2load", quorateH2load, etcdH2load],
     ["grpc-js", quorateUnary, etcdUnary],
-    ["session against grpc-js", quorateSession, etcdUnary],
+    ["session vs grpc-js", quorateSession, etcdUnary],
   ].map(
     ([name, ours = "", theirs = ""]): Target => ({
-      measure: `put, sequential: mean latency against etcd, ${name}`,
+      measure: `put, sequential: mean latency vs etcd, ${name}`,
       sense: "at most",
       required: 1,
       aim: 0.8,
@@ -107,7 +107,7 @@ export const throughputTargets: readonly Target[] = [
     }),
   ),
   {
-    measure: "linearizable get, 256 in flight: plain gRPC by h2load",
+    measure: "linearizable get, 256 in flight: unary gRPC (h2load)",
     sense: "at least",
     required: 1.2,
     unit: "x",
@@ -115,14 +115,14 @@ export const throughputTargets: readonly Target[] = [
       ratios(ratesOf(results, "get/256/128B", quorateH2load), ratesOf(results, "get/256/128B", etcdH2load)),
   },
   {
-    measure: "linearizable get, 256 in flight: session against etcd's better generator",
+    measure: "linearizable get, 256 in flight: session vs etcd's fastest generator",
     sense: "at least",
     required: 4,
     unit: "x",
     values: (results) => ratios(ratesOf(results, "get/256/128B", quorateSession), etcdAtBest(results, "get/256/128B")),
   },
   {
-    measure: "read-modify-write, 256 in flight: plain gRPC against get and txn, both through grpc-js",
+    measure: "read-modify-write, 256 in flight: unary gRPC vs etcd's get and txn, both through grpc-js",
     sense: "at least",
     required: 2,
     unit: "x",
@@ -130,14 +130,14 @@ export const throughputTargets: readonly Target[] = [
       ratios(ratesOf(results, "modify/256/128B", quorateUnary), ratesOf(results, "modify/256/128B", etcdUnary)),
   },
   {
-    measure: "read-modify-write, 256 in flight: plain gRPC by h2load against etcd's get and put by h2load",
+    measure: "read-modify-write, 256 in flight: unary gRPC vs etcd's get and put, both through h2load",
     sense: "at least",
     required: 2,
     unit: "x",
     values: (results) => ratios(ratesOf(results, "modify/256/128B", quorateH2load), etcdModifyAtBest(results)),
   },
   {
-    measure: "read-modify-write, 256 in flight: session against get and txn through grpc-js",
+    measure: "read-modify-write, 256 in flight: session vs etcd's get and txn through grpc-js",
     sense: "at least",
     required: 6,
     unit: "x",
@@ -145,7 +145,7 @@ export const throughputTargets: readonly Target[] = [
       ratios(ratesOf(results, "modify/256/128B", quorateSession), ratesOf(results, "modify/256/128B", etcdUnary)),
   },
   {
-    measure: "read-modify-write, 256 in flight: session against etcd's get and put by h2load, if that is better",
+    measure: "read-modify-write, 256 in flight: session vs etcd's get and put through h2load, if faster",
     sense: "at least",
     required: 6,
     unit: "x",
@@ -153,10 +153,10 @@ export const throughputTargets: readonly Target[] = [
   },
   ...[
     ["grpc-js", quorateUnary],
-    ["session against grpc-js", quorateSession],
+    ["session vs grpc-js", quorateSession],
   ].map(
     ([name, ours = ""]): Target => ({
-      measure: `list of 1,000 keys, sequential: mean latency against etcd, ${name}`,
+      measure: `list of 1,000 keys, sequential: mean latency vs etcd, ${name}`,
       sense: "at most",
       required: 1,
       unit: "x",

@@ -28,13 +28,13 @@ export function throughputText(results: Results): string {
     "cell",
     "contender",
     "per second",
-    "of etcd",
+    "vs etcd",
     "p50",
     "p99",
     "mean",
-    "gap",
-    "node µs",
-    "of a limit",
+    "max gap",
+    "CPU µs/op",
+    "of limit",
     "failed",
   ];
   const rows = [...results]
@@ -59,7 +59,7 @@ export function otherText(results: Results): string {
           }),
       ),
     );
-  return rows.length === 0 ? "" : table([["cell", "of", "median"], ...rows]);
+  return rows.length === 0 ? "" : table([["cell", "contender", "median"], ...rows]);
 }
 
 /** What the targets came to; of those that were not measured their number only. */
@@ -69,8 +69,9 @@ export function verdictText(verdicts: readonly Verdict[]): string {
     return [[target.measure, inUnit(target.unit, value), boundInWords(target), String(repetitions), verdict]];
   });
   const missing = verdicts.length - rows.length;
-  const rest = missing === 0 ? "" : `${missing} targets were not measured, or not with what they compare.`;
-  const shown = rows.length === 0 ? "" : table([["target", "median", "wanted", "repetitions", "verdict"], ...rows]);
+  const rest =
+    missing === 0 ? "" : `${missing} targets were not evaluated, because their cells or baselines were not measured.`;
+  const shown = rows.length === 0 ? "" : table([["target", "median", "required", "repetitions", "verdict"], ...rows]);
   return [shown, rest].filter((part) => part !== "").join("\n\n");
 }
 

@@ -35,7 +35,7 @@ const CHANGE_MS = 900_000;
 export function changeCell(count: number): Cell {
   return {
     id: changeId(count),
-    title: `a fourth member with ${count} keys of ${VALUE_BYTES} B, under ${PER_SECOND} puts/s`,
+    title: `add a fourth member with ${count} keys of ${VALUE_BYTES} B, at ${PER_SECOND} puts/s`,
     async run({ repetitions, note, say }) {
       const samples: Sample[] = [];
       for (let repetition = 1; repetition <= repetitions; repetition++) {
@@ -119,7 +119,7 @@ async function addMember(
   };
   try {
     const change = client.addMember(name, endpoint, { onProgress, timeoutMs: CHANGE_MS });
-    await within("the change of members", CHANGE_MS, change);
+    await within("the membership change", CHANGE_MS, change);
   } finally {
     client.close();
   }
@@ -127,7 +127,7 @@ async function addMember(
   const copyFrom = seenAt.get("CATCH_UP");
   const copyTo = seenAt.get("COMMITTING") ?? seenAt.get("ADOPTING") ?? endedAt;
   if (copyFrom === undefined)
-    throw new Error(`the change said nothing of a catch-up: ${[...seenAt.keys()].join(", ")}`);
+    throw new Error(`the membership change reported no catch-up phase, got: ${[...seenAt.keys()].join(", ")}`);
   return { copyMs: copyTo - copyFrom, totalMs: endedAt - startedAt };
 }
 
@@ -135,7 +135,7 @@ function inPhases(reports: readonly LoadReport[]): Readonly<Record<string, numbe
   const names = ["before", "during", "after"];
   const entries = names.flatMap((name, index): [string, number][] => {
     const report = reports[index];
-    if (report === undefined) throw new Error(`the load has no part ${name} the change`);
+    if (report === undefined) throw new Error(`no load was measured ${name} the change`);
     const { p50Ms, p99Ms, maxMs } = latenciesOf(report);
     return [
       [`${name}P50Ms`, p50Ms],

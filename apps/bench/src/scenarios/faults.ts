@@ -34,7 +34,7 @@ const HEAL_MS = 2_000;
 export function faultsCell(): Cell {
   return {
     id: faultsId,
-    title: "one node of three paused, isolated or killed: longest pauses of clients at the others",
+    title: "one of three nodes paused, isolated or killed: longest client pauses at the other nodes",
     async run({ repetitions, tools, note }) {
       const systems: readonly System[] = tools.etcd === undefined ? ["quorate"] : ["quorate", "etcd"];
       const samples: Sample[] = [];
@@ -109,7 +109,7 @@ async function runUnder(
       measureMs,
     };
     const [[report]] = await Promise.all([generator.run(load), sleep(WARM_UP_MS + BEFORE_MS).then(act)]);
-    if (report === undefined) throw new Error("the generator reported nothing");
+    if (report === undefined) throw new Error("the load generator returned no result");
     return report;
   } finally {
     await generator.close();

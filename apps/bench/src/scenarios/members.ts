@@ -41,7 +41,7 @@ export function membersCell(): Cell {
               warmUpMs: 2 * warmUpMs,
               measureMs,
             });
-            if (report === undefined) throw new Error("the generator reported nothing");
+            if (report === undefined) throw new Error("the load generator returned no result");
             const contender = membersContender(members);
             const sample = { contender, repetition, metrics: loadMetrics(report), errors: report.errors };
             note(sample);

@@ -30,7 +30,7 @@ const POLL_MS = 100;
 export function repairCell(): Cell {
   return {
     id: repairId,
-    title: `a member that was away among ${KEYS.count} keys of ${VALUE_BYTES} B, under ${PER_SECOND} puts/s`,
+    title: `catch-up of a rejoining member, ${KEYS.count} keys of ${VALUE_BYTES} B, at ${PER_SECOND} puts/s`,
     async run({ repetitions, note, say }) {
       const cluster = await startQuorate({ members: 3 });
       let generator: Generator | undefined;
@@ -55,7 +55,7 @@ export function repairCell(): Cell {
           const [parts, wholeMs] = await Promise.all([load, leaveAndReturnTwice(cluster, victim, generator)]);
           const [before, , unrepaired, away, repaired] = parts;
           if (before === undefined || unrepaired === undefined || away === undefined || repaired === undefined) {
-            throw new Error("the load has not all its parts");
+            throw new Error("some measurement intervals of the load are missing");
           }
           const [first, without, during] = [before, unrepaired, repaired].map(latenciesOf);
           const metrics = {
@@ -117,7 +117,7 @@ async function untilWhole(client: Client, endpoint: string): Promise<number> {
     const { storeId, standings } = await client.status(endpoint);
     const tookMs = performance.now() - startedAt;
     if (standings.find((standing) => standing.storeId === storeId)?.state === "whole") return tookMs;
-    if (tookMs > START_MS) throw new Error(`${endpoint} is still behind after ${START_MS} ms`);
+    if (tookMs > START_MS) throw new Error(`${endpoint} is still lagging after ${START_MS} ms`);
     await sleep(POLL_MS);
   }
 }

@@ -20,7 +20,7 @@ type Machine = Pick<Tally, "execute" | "get">;
 export function replicationCell(): Cell {
   return {
     id: "replication",
-    title: `a machine on a register and on a log, after ${EVENTS} transitions`,
+    title: `a state machine on a register vs on a log, after ${EVENTS} transitions`,
     async run({ repetitions, note }) {
       const cluster = await startQuorate({ members: 3 });
       const client = connect({ endpoints: endpointsOf(cluster), timeoutMs: 60_000 });
@@ -105,7 +105,8 @@ async function load(machine: Machine): Promise<number> {
   };
   const ms = await tookMs(() => Promise.all(Array.from({ length: IN_FLIGHT }, work)));
   const { count } = (await machine.get()).state;
-  if (count - before !== EVENTS) throw new Error(`${EVENTS} transitions made ${before} to ${count}`);
+  if (count - before !== EVENTS)
+    throw new Error(`unexpected count after ${EVENTS} transitions: it changed from ${before} to ${count}`);
   return (EVENTS * 1_000) / ms;
 }
 

@@ -46,7 +46,7 @@ interface Standing {
 export function scaleCell(count: number): Cell {
   return {
     id: scaleId(count),
-    title: `${count} keys of ${VALUE_BYTES} B against ${BASE}: puts, and memory of the nodes`,
+    title: `${count} vs ${BASE} keys of ${VALUE_BYTES} B: put throughput and node memory`,
     async run(context) {
       requireSpace(count, context.say);
       const standing: Standing[] = [];
@@ -97,7 +97,7 @@ async function sampleOf(
   const pace = { kind: "closed", inFlight: IN_FLIGHT } as const;
   const load = { operation: "put", pace, keys: { prefix: "scale", count }, valueBytes: VALUE_BYTES } as const;
   const [report] = await generator.run({ ...load, seed: repetition, warmUpMs, measureMs });
-  if (report === undefined) throw new Error("the generator reported nothing");
+  if (report === undefined) throw new Error("the load generator returned no result");
   const memory = await Promise.all(cluster.nodes.map(({ pid }) => memoryOf(pid)));
   const metrics = { ...loadMetrics(report), fillPerSecond, ...largestOf(memory) };
   return { contender: scaleContender(count), repetition, metrics, errors: report.errors };
@@ -116,7 +116,7 @@ function requireSpace(count: number, say: (line: string) => void): void {
   const [wanted, free] = [needed, bavail * bsize].map((bytes) => `${(bytes / 1024 ** 3).toFixed(1)} GiB`);
   if (bavail * bsize < needed) {
     throw new Error(
-      `${count} keys may need ${wanted} in ${tmpdir()}, and ${free} are free; set TMPDIR to a larger disk`,
+      `${count} keys may need ${wanted} in ${tmpdir()}, but only ${free} are free; set TMPDIR to a larger disk`,
     );
   }
   say(`${count} keys may need ${wanted} in ${tmpdir()}; ${free} are free`);

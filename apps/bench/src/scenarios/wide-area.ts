@@ -38,7 +38,7 @@ const VALUE_BYTES = 128;
 export function wideAreaCell(): Cell {
   return {
     id: wideAreaId,
-    title: "read-modify-write by a client in each of three regions, 21.8, 169 and 189.2 ms apart",
+    title: "read-modify-write from each of three regions, with round-trip times of 21.8, 169 and 189.2 ms",
     async run({ repetitions, tools, note, say }) {
       const systems: readonly System[] = tools.etcd === undefined ? ["quorate"] : ["quorate", "etcd"];
       const samples: Sample[] = [];
@@ -91,7 +91,7 @@ async function modifyIn(
   index: number,
 ): Promise<Pick<Sample, "metrics" | "errors">> {
   const endpoint = nodes[index]?.endpoint;
-  if (endpoint === undefined) throw new Error(`no node stands in ${region}`);
+  if (endpoint === undefined) throw new Error(`region ${region} has no node`);
   const generator = await startGenerator([{ kind: system === "quorate" ? "session" : "etcd", endpoints: [endpoint] }]);
   try {
     const load: Load = {
@@ -104,7 +104,7 @@ async function modifyIn(
       measureMs: MEASURE_MS,
     };
     const [report] = await generator.run(load);
-    if (report === undefined) throw new Error("the generator reported nothing");
+    if (report === undefined) throw new Error("the load generator returned no result");
     const { p50Ms, p99Ms } = latenciesOf(report);
     const metrics = {
       [`${region}P50Ms`]: p50Ms,

@@ -58,7 +58,7 @@ export function createArena(keysMax: number, say: (line: string) => void): Arena
   };
 
   const fill = async (keys: Keys, valueBytes: number, user: DriverKind): Promise<Keys> => {
-    say(`writing ${keys.count} keys of ${valueBytes} B by ${user}`);
+    say(`writing ${keys.count} keys of ${valueBytes} B with ${user}`);
     await write("put", keys, valueBytes, user);
     return keys;
   };

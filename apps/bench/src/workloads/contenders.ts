@@ -91,7 +91,7 @@ async function measureDriver(
   const load: Load = { ...what, pace, seed: repetition, warmUpMs, measureMs };
   const { result, cores } = await watched(cluster, () => generator.run(load));
   const [report] = result;
-  if (report === undefined) throw new Error("the generator reported nothing");
+  if (report === undefined) throw new Error("the load generator returned no result");
   const metrics = loadMetrics(report);
   return { metrics: { ...metrics, ...perOperation(cores, metrics.perSecond) }, errors: report.errors };
 }
@@ -121,7 +121,7 @@ async function measurePlain(
   const calls = isEtcd
     ? etcdCalls(operation, await cluster.leader(), keys, value)
     : quorateCalls(operation, cluster.nodes, keys, value);
-  if (calls === undefined) throw new Error(`h2load cannot do ${operation}`);
+  if (calls === undefined) throw new Error(`h2load does not support ${operation}`);
   const before = await servedBy(cluster);
   const { result, cores } = await watched(cluster, () =>
     runH2load({ calls: calls.slice(0, processes), inFlight, warmUpMs, measureMs }),

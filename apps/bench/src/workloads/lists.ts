@@ -19,7 +19,7 @@ export function listCell(count: number): Cell {
   const id = listId(count);
   return {
     id,
-    title: `list of ${count} keys of ${VALUE_BYTES} B, one after the other`,
+    title: `list of ${count} keys of ${VALUE_BYTES} B, sequential`,
     run: (context) =>
       // Without a warm-up, which would end somewhere in a list.
       takeTurns(

@@ -20,7 +20,7 @@ export async function practise(
   const inFlight = Math.max(IN_FLIGHT_MIN, task.inFlight);
   for (const contender of contenders) {
     if (!arena.isFirst(`${contender}: ${task.operation}`)) continue;
-    say(`  ${contender} practises`);
+    say(`  warming up ${contender}`);
     const keys = await keysFor(contender);
     await measure({ ...context, warmUpMs: 0, measureMs: practiceMs }, contender, {
       ...task,

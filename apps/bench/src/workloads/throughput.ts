@@ -53,7 +53,7 @@ const words: Readonly<Record<ThroughputOperation, string>> = {
   put: "put",
   get: "linearizable get",
   modify: "read-modify-write",
-  mixed: "nine gets for each put",
+  mixed: "90% gets, 10% puts",
   hot: "read-modify-write of one key",
   list: "list of 1,000 keys",
 };

@@ -29,7 +29,7 @@ const WATCH_MS = 60_000;
 export function watchCell(watchers: number): Cell {
   return {
     id: watchId(watchers),
-    title: `${watchers} watchers of ${KEYS.count} keys under ${PER_SECOND} puts/s`,
+    title: `${watchers} watchers of ${KEYS.count} keys at ${PER_SECOND} puts/s`,
     async run(context) {
       const { repetitions, tools, note } = context;
       const systems = [contenders.quorateSession, ...(tools.etcd === undefined ? [] : [contenders.etcdUnary])];
@@ -79,12 +79,12 @@ async function sampleOf(context: Context, contender: Contender, watchers: number
 
 /** What the watchers were told, and how long the puts took that they were told of. */
 function metricsOf([puts, told]: readonly LoadReport[]): Readonly<Record<string, number>> {
-  if (puts === undefined || told === undefined) throw new Error("the watchers reported nothing");
+  if (puts === undefined || told === undefined) throw new Error("the watchers returned no result");
   const { p50Ms: putP50Ms, p99Ms: putP99Ms } = latenciesOf(puts);
   return { ...loadMetrics(told), putP50Ms, putP99Ms };
 }
 
 function rateOf([first]: readonly LoadReport[]): number {
-  if (first === undefined) throw new Error("a generator reported nothing");
+  if (first === undefined) throw new Error("a load generator returned no result");
   return loadMetrics(first).perSecond;
 }
