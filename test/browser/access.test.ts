@@ -24,7 +24,8 @@ describe.each(pages)("the page %s", (hash, panel) => {
   it("names its controls, has enough contrast in light and dark and fits a phone and a desktop", async () => {
     const page = await opened(hash, panel);
     expect(await nameless(page)).toEqual([]);
-    if (panel === "Network" || panel === "Lesson") await fill(page);
+    if (panel === "Network") await fill(page);
+    if (panel === "Lesson") for (let step = 0; step < 2; step++) await press(page, "Lesson", "Finish step");
     for (const viewport of [desktop, phone]) {
       await page.setViewportSize(viewport);
       await drawn(page);
@@ -94,7 +95,7 @@ it("remembers the chosen colours", async () => {
   const page = await visits.visit("#code", { colorScheme: "light" });
   const background = () => page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor);
   const light = await background();
-  await page.getByRole("combobox", { name: "Colours" }).selectOption("Dark");
+  await page.getByRole("combobox", { name: "Theme" }).selectOption("Dark");
   await soon(background).not.toBe(light);
   const dark = await background();
   await page.reload();
@@ -104,7 +105,7 @@ it("remembers the chosen colours", async () => {
 /** Lets messages, state and operations be there. */
 async function fill(page: Page): Promise<void> {
   for (const key of ["s", "n", "d", "d", "d", "d", "d", "d", "n", "2", "s", "n"]) await page.keyboard.press(key);
-  await expectText(page, "Ross", /waits for \d more/);
+  await expectText(page, "Ross", /waiting for \d more/);
 }
 
 async function opened(hash: string, panel: string | undefined): Promise<Page> {

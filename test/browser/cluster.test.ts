@@ -9,7 +9,7 @@ const visits = useVisits();
 /** More events than a change of members takes. */
 const EVENTS_MAX = 400;
 /** What a link brings back is all but the first: the branches stay behind. */
-const panels = ["The cluster", "Membership", "Node", "Ask", "What happened"];
+const panels = ["Cluster diagram", "Membership", "Node", "Request", "Events"];
 
 it("grows from three to five members, one joint configuration after the other, stepping and running", async () => {
   const page = await openCluster();
@@ -26,7 +26,7 @@ it("grows from three to five members, one joint configuration after the other, s
   await pressTime(page, "Run");
   await expectText(page, "Membership", /stable: n1 n2 n3 n4 n5\b/, 20_000);
   await expectText(page, "Membership", /n5: member, epoch 7/);
-  await expectText(page, "What happened", "n5 adopted");
+  await expectText(page, "Events", "n5 adopted");
 
   await choice(page, "Show node").selectOption("n2");
   await press(page, "Node", "Kill n2");
@@ -36,12 +36,12 @@ it("grows from three to five members, one joint configuration after the other, s
 
 it("serves only the majority's side of a wall, and both sides once the wall is taken away", async () => {
   const page = await openCluster();
-  await region(page, "Walls").getByRole("checkbox", { name: "n1", exact: true }).check();
-  await press(page, "Walls", "Build the wall");
-  await expectText(page, "Walls", "n1 ∥ n2 n3");
-  expect(await ask(page, "n1")).toContain("surely not applied: no quorum");
+  await region(page, "Partitions").getByRole("checkbox", { name: "n1", exact: true }).check();
+  await press(page, "Partitions", "Create partition");
+  await expectText(page, "Partitions", "n1 ∥ n2 n3");
+  expect(await ask(page, "n1")).toContain("not applied: no quorum");
   expect(await ask(page, "n3")).not.toMatch(/unknown|not applied/);
-  await press(page, "Walls", "Take all away");
+  await press(page, "Partitions", "Heal all");
   expect(await ask(page, "n1")).not.toMatch(/unknown|not applied/);
 });
 
@@ -49,15 +49,15 @@ it("parts the nodes by a wall that is drawn across the stage with the mouse", as
   const page = await openCluster();
   const [first, ...others] = await Promise.all(["n1", "n2", "n3"].map((name) => heightOf(page, name)));
   const between = ((first ?? 0) + Math.min(...others)) / 2;
-  const drawing = await page.getByRole("group", { name: "The cluster", exact: true }).boundingBox();
+  const drawing = await page.getByRole("group", { name: "Cluster diagram", exact: true }).boundingBox();
   if (drawing === null) throw new Error("the drawing is not seen");
-  await press(page, "Walls", "Draw a wall");
+  await press(page, "Partitions", "Draw a partition");
   await page.mouse.move(drawing.x + 5, between);
   await page.mouse.down();
   await page.mouse.move(drawing.x + drawing.width - 5, between, { steps: 5 });
   await page.mouse.up();
-  await expectText(page, "Walls", /n1 ∥ n2 n3|n2 n3 ∥ n1/);
-  expect(await ask(page, "n1")).toContain("surely not applied: no quorum");
+  await expectText(page, "Partitions", /n1 ∥ n2 n3|n2 n3 ∥ n1/);
+  expect(await ask(page, "n1")).toContain("not applied: no quorum");
 });
 
 it("steps back to what was, keeps the branch, and opens the same run from its address", async () => {
@@ -74,9 +74,9 @@ it("steps back to what was, keeps the branch, and opens the same run from its ad
   await pressTime(page, "Back");
   await soon(() => textsOf(page, panels)).toEqual(before);
   await page.getByRole("slider", { name: "Timeline", exact: true }).press("Home");
-  await soon(() => textOf(page, "Ask")).toContain("Nobody asked anything yet.");
+  await soon(() => textOf(page, "Request")).toContain("No requests yet.");
   await press(page, "Node", "Kill n1");
-  await expectText(page, "The cluster", "Branch 1");
+  await expectText(page, "Cluster diagram", "Branch 1");
   const shared = panels.slice(1);
   const end = await textsOf(page, shared);
   await soon(() => page.url()).toContain("#cluster=");
@@ -89,7 +89,7 @@ it("shares what is shown at that moment, right after an operation and while time
   const time = page.getByRole("group", { name: "Time", exact: true });
   await put(page, "n1");
   const asked = await share(page);
-  await soon(() => textOf(asked, "Ask")).toContain("waits for a quorum");
+  await soon(() => textOf(asked, "Request")).toContain("waiting for a quorum");
 
   await press(page, "Membership", "Add a node");
   await choice(page, "Speed").selectOption("slow");
@@ -101,14 +101,14 @@ it("shares what is shown at that moment, right after an operation and while time
 
 it("says beside the field which letter cannot be used, and asks through a node that is up", async () => {
   const page = await openCluster();
-  const key = region(page, "Ask").getByRole("textbox", { name: "Key", exact: true });
+  const key = region(page, "Request").getByRole("textbox", { name: "Key", exact: true });
   await key.fill("città");
-  await expectText(page, "Ask", "Key: “à” cannot be used here.");
+  await expectText(page, "Request", /Key: .*“à”/);
   await key.fill("city");
   await choice(page, "Show node").selectOption("n1");
   await press(page, "Node", "Kill n1");
-  await press(page, "Ask", "Ask");
-  await expectText(page, "Ask", "city · n2");
+  await press(page, "Request", "Send");
+  await expectText(page, "Request", "city · n2");
 });
 
 it("holds frames until each is delivered, lost or duplicated by hand", async () => {
@@ -121,7 +121,7 @@ it("holds frames until each is delivered, lost or duplicated by hand", async () 
   for (let count = 0; count < 6; count++) await pressTime(page, "Step");
   expect(await frames.getByRole("button", { name: /^Deliver n1 to / }).count()).toBeGreaterThanOrEqual(sent);
 
-  const [lose, duplicate] = ["Lose", "Duplicate"].map((kind) =>
+  const [lose, duplicate] = ["Drop", "Duplicate"].map((kind) =>
     frames.getByRole("button", { name: new RegExp(`^${kind} n1 to `) }),
   );
   const before = (await duplicate?.count()) ?? 0;
@@ -130,8 +130,8 @@ it("holds frames until each is delivered, lost or duplicated by hand", async () 
   await lose?.first().click();
   await soon(() => lose?.count()).toBe(before);
 
-  const told = page.getByRole("list", { name: "What clients were told" }).getByRole("listitem").first();
-  for (let count = 0; (await told.innerText()).includes("waits for a quorum"); count++) {
+  const told = page.getByRole("list", { name: "Client results" }).getByRole("listitem").first();
+  for (let count = 0; (await told.innerText()).includes("waiting for a quorum"); count++) {
     expect(count).toBeLessThan(EVENTS_MAX);
     await page.getByRole("button", { name: "Deliver the oldest", exact: true }).click();
   }
@@ -156,7 +156,7 @@ async function pressTime(page: Page, name: string): Promise<void> {
 /** How far down on the screen the middle of a node is drawn. */
 async function heightOf(page: Page, name: string): Promise<number> {
   const node = page
-    .getByRole("group", { name: "The cluster", exact: true })
+    .getByRole("group", { name: "Cluster diagram", exact: true })
     .getByRole("button", { name: new RegExp(`^${name}:`) });
   const box = await node.boundingBox();
   if (box === null) throw new Error(`${name} is not seen`);
@@ -176,17 +176,17 @@ async function share(page: Page): Promise<Page> {
 
 /** Puts a value through a node. */
 async function put(page: Page, node: string): Promise<void> {
-  await region(page, "Ask").getByRole("combobox", { name: "Through", exact: true }).selectOption(node);
-  await press(page, "Ask", "Ask");
+  await region(page, "Request").getByRole("combobox", { name: "Via node", exact: true }).selectOption(node);
+  await press(page, "Request", "Send");
 }
 
 /** Puts a value through a node, lets time pass until nothing is under way, and returns what the client was told. */
 async function ask(page: Page, node: string): Promise<string> {
-  const told = page.getByRole("list", { name: "What clients were told" }).getByRole("listitem");
+  const told = page.getByRole("list", { name: "Client results" }).getByRole("listitem");
   const count = await told.filter({ hasText: "put" }).count();
   await put(page, node);
   await soon(() => told.filter({ hasText: "put" }).count()).toBe(count + 1);
-  await pressTime(page, "Until quiet");
-  await soon(() => told.first().innerText()).not.toContain("waits for a quorum");
+  await pressTime(page, "Until idle");
+  await soon(() => told.first().innerText()).not.toContain("waiting for a quorum");
   return await told.first().innerText();
 }

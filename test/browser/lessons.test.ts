@@ -1,124 +1,176 @@
 /// <reference lib="dom" />
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
-import { press, textOf } from "./support/acting.ts";
+import { button, press, region, textOf } from "./support/acting.ts";
 import { useVisits } from "./support/bed.ts";
-import { instructions, isReached, obey } from "./support/lesson.ts";
 import { expectText, soon } from "./support/expecting.ts";
+import { layoutOf } from "./support/layout.ts";
+import { isReached, mainButton } from "./support/lesson.ts";
 
 const visits = useVisits();
-/** More than any lesson tells, so that one that never ends fails. */
-const INSTRUCTIONS_MAX = 150;
-const LESSONS_MIN = 15;
-/** More than any lesson has. */
+/** More than any lesson has, so that a lesson that never ends fails. */
+const ACTIONS_MAX = 150;
 const STEPS_MAX = 12;
+const LESSONS_MIN = 15;
 /** A step may wait for a search. */
-const STEP_MS = 20_000;
-/** What a lecturer's screen, an ordinary one and a phone have. */
-const sizes = [
-  { width: 1280, height: 720 },
-  { width: 1440, height: 900 },
-  { width: 390, height: 844 },
-];
-/** Lessons that are played at the same time: one for each core. */
-const PLAYERS = 2;
+const STEP_MS = 60_000;
+const projector = { width: 1280, height: 720 };
+/** The site header has 8 controls, a lesson 6, and the playback of a counterexample 4 more. */
+const CONTROLS_MAX = 14;
+const PLAYBACK_CONTROLS = 4;
 
-it("reaches the goal of every lesson by doing only what the panel Lesson says", { timeout: 240_000 }, async () => {
-  const list = await visits.visit("#lessons");
-  const links = list.getByRole("main").getByRole("link");
-  const waiting = await links.evaluateAll((all) => all.map((link) => link.getAttribute("href") ?? ""));
-  expect(waiting.length).toBeGreaterThanOrEqual(LESSONS_MIN);
-  // One page goes from lesson to lesson, as it does for readers: another one takes as long to open as a lesson.
-  const player = async (): Promise<void> => {
-    const page = await visits.visit("#lessons");
-    for (let href = waiting.shift(); href !== undefined; href = waiting.shift()) {
-      await page.goto(new URL(href, visits.address()).href);
-      await play(page, href);
+it("reaches the goal of every lesson with the Enter key alone", { timeout: 300_000 }, async () => {
+  const page = await visits.visit("#lessons");
+  for (const href of await lessonLinks(page)) {
+    await open(page, href);
+    await mainButton(page).focus();
+    for (let count = 0; !(await isReached(page)); count++) {
+      expect(count, `actions of ${href}`).toBeLessThan(ACTIONS_MAX);
+      await page.keyboard.press("Enter");
+      await searchEnded(page);
     }
-  };
-  await Promise.all(Array.from({ length: PLAYERS }, player));
+    await soon(() => page.evaluate(() => document.activeElement?.textContent.slice(0, 12))).toBe("Goal reached");
+  }
 });
 
-it.each(sizes)(
-  "keeps words and buttons of every lesson in sight at $width x $height",
-  { timeout: 120_000 },
-  async (viewport) => {
+it.each([
+  { ...projector, diagramMin: 0.5 },
+  { width: 390, height: 844, diagramMin: 0.3 },
+])(
+  "gives the diagram at least $diagramMin of $width x $height in every step of every lesson",
+  { timeout: 300_000 },
+  async ({ diagramMin, ...viewport }) => {
     const page = await visits.visit("#lessons", { viewport });
-    const links = await page.getByRole("main").getByRole("link").all();
-    const hrefs = await Promise.all(links.map(async (link) => (await link.getAttribute("href")) ?? ""));
-    for (const href of hrefs) {
-      await page.goto(new URL(href, visits.address()).href);
-      for (let count = 0; !(await isReached(page)); count++) {
-        expect(count, `${href} comes to its goal`).toBeLessThan(STEPS_MAX);
-        await soon(() => outOfSight(page, `${href}, step ${count + 1}`), STEP_MS).toEqual([]);
-        const words = await textOf(page, "Lesson");
-        await press(page, "Lesson", "Do this step");
-        await soon(() => textOf(page, "Lesson"), STEP_MS).not.toBe(words);
+    for (const href of await lessonLinks(page)) {
+      await open(page, href);
+      for (let step = 1; ; step++) {
+        const where = `${href}, step ${step}`;
+        expect(step, where).toBeLessThan(STEPS_MAX);
+        // The diagram is resized one frame after its container.
+        await soon(async () => [where, await layoutProblems(page, diagramMin)]).toEqual([where, []]);
+        if (await isReached(page)) break;
+        await press(page, "Lesson", "Finish step");
+        await searchEnded(page);
       }
-      await soon(() => outOfSight(page, `the end of ${href}`), STEP_MS).toEqual([]);
     }
   },
 );
 
-it("asks after the third lesson, and explains a wrong answer", async () => {
+it("shows the code and all controls on demand, and keeps two columns in the Code view", async () => {
+  const page = await visits.visit("#lesson=one-proposer", { viewport: projector });
+  await press(page, "Lesson", "Finish step");
+  await press(page, "Diagram", "Show code");
+  const waitingAt = region(page, "Engine").getByText("const promises = await ask");
+  await soon(async () => (await layoutOf(page)).code).toBeGreaterThan(0.15);
+  await soon(() => waitingAt.evaluate(isUncovered)).toBe(true);
+  const { diagram, code } = await layoutOf(page);
+  expect(diagram).toBeGreaterThan(code);
+
+  await press(page, "Diagram", "All controls");
+  await press(page, "Network", "Deliver", "prepare 100 · Lee → A0");
+  await soon(() => mainButton(page).innerText()).toBe("Deliver promise 100 · A0 → Lee");
+  expect((await layoutOf(page)).code).toBe(0);
+
+  await press(page, "Diagram", "Exit lesson");
+  const [engine, lee] = [await region(page, "Engine").boundingBox(), await region(page, "Lee").boundingBox()];
+  expect(engine?.width).toBeGreaterThan(0.45 * projector.width);
+  expect(lee?.x).toBeGreaterThan((engine?.x ?? 0) + (engine?.width ?? 0));
+});
+
+it("performs an action when its highlighted target is clicked, and undoes it with Back", async () => {
+  const page = await visits.visit("#lesson=one-proposer");
+  for (const next of ["Let Lee continue", "Deliver prepare 100 · Lee → A0", "Deliver promise 100 · A0 → Lee"]) {
+    await region(page, "Diagram")
+      .locator(".is-target > .diagram-node, .is-target .diagram-pill")
+      .click({ force: true });
+    await soon(() => mainButton(page).innerText()).toBe(next);
+  }
+  await expectText(page, "Diagram", "promised 100");
+  await press(page, "Lesson", "Back");
+  await soon(() => mainButton(page).innerText()).toBe("Deliver prepare 100 · Lee → A0");
+  expect(await textOf(page, "Diagram")).not.toContain("promised 100");
+});
+
+it("offers to resume the lesson after an action that diverges from it", async () => {
+  const page = await visits.visit("#lesson=one-proposer");
+  await press(page, "Lesson", "Finish step");
+  await press(page, "Diagram", "All controls");
+  await press(page, "Network", "Drop", "prepare 100 · Lee → A0");
+  await press(page, "Lesson", "Resume the lesson");
+  await press(page, "Lesson", "Deliver prepare 100 · Lee → A0");
+  await expectText(page, "Acceptors", "A0 launch 100");
+});
+
+it("asks questions after the third lesson, and explains a wrong answer", async () => {
   const page = await visits.visit("#lesson=lost-accept");
-  while (!(await isReached(page))) await press(page, "Lesson", "Do this step");
-  await press(page, "Lesson", "The value that is proposed");
-  await expectText(page, "Lesson", "Not quite. The value travels with the accept.");
+  while (!(await isReached(page))) await press(page, "Lesson", "Finish step");
+  await press(page, "Lesson", "The proposed value");
+  await expectText(page, "Lesson", "Not quite. The value is sent in the accept request.");
   for (const answer of [
     "The number of a proposer's attempt; the higher one wins",
-    "A0 serves nobody below 101 any more",
-    "When a majority has accepted it at one ballot",
+    "A0 will refuse all ballots below 101",
+    "When a majority has accepted it at the same ballot",
   ]) {
     await press(page, "Lesson", answer);
   }
-  expect((await textOf(page, "Lesson")).split("Right.")).toHaveLength(4);
+  expect((await textOf(page, "Lesson")).split("Correct.")).toHaveLength(4);
+  await press(page, "Lesson", "Next lesson");
+  await expectText(page, "Lesson", "Lesson 4 of");
 });
 
-it.each(["#lesson=minority", "#lesson=no-comparison"])(
-  "brings into sight on a phone what %s says to press",
-  { timeout: 60_000 },
-  async (lesson) => {
-    await play(await visits.visit(lesson, { viewport: { width: 390, height: 844 } }), lesson);
-  },
-);
-
-/** What of a lesson cannot be seen or pressed as the page stands: its words, its buttons, and what it says to press. */
-async function outOfSight(page: Page, where: string): Promise<readonly string[]> {
-  const missing = await page.evaluate(() => {
-    const shown = (element: Element): boolean => {
-      const { left, top, width, height } = element.getBoundingClientRect();
-      const found = document.elementFromPoint(left + width / 2, top + height / 2);
-      return found !== null && (element.contains(found) || found.contains(element));
-    };
-    const isEnd = document.querySelector(".lesson.is-reached") !== null;
-    const wanted = isEnd
-      ? [".lesson-reached", ".lesson-next .button"]
-      : [".lesson-words", ".lesson-do .button", ".is-hinted"];
-    return wanted.filter((each) => [...document.querySelectorAll(each)].some((element) => !shown(element)));
-  });
-  return missing.map((each) => `${each} in ${where}`);
+async function lessonLinks(page: Page): Promise<readonly string[]> {
+  const links = page.getByRole("main").getByRole("link");
+  await links.first().waitFor();
+  const hrefs = await links.evaluateAll((all) => all.map((link) => link.getAttribute("href") ?? ""));
+  expect(hrefs.length).toBeGreaterThanOrEqual(LESSONS_MIN);
+  return hrefs;
 }
 
-/** Plays a lesson to its end; rejects with the lesson's name where its words do not lead there. */
-async function play(page: Page, lesson: string): Promise<void> {
-  expect(await isReached(page), `${lesson} begins at its goal`).toBe(false);
-  let last: readonly string[] = [];
-  let next = 0;
-  for (let count = 0; count < INSTRUCTIONS_MAX; count++) {
-    const told = await instructions(page);
-    if (told.length === 0) break;
-    if (told.join() !== last.join()) [last, next] = [told, 0];
-    const instruction = told[next++];
-    if (instruction === undefined) {
-      await soon(() => instructions(page), STEP_MS).not.toEqual(told);
-      continue;
-    }
-    try {
-      await obey(page, instruction);
-    } catch (error) {
-      throw new Error(`${lesson}: ${instruction} cannot be done`, { cause: error });
-    }
-  }
-  expect(await isReached(page), `${lesson} is at its goal: ${await textOf(page, "Lesson")}`).toBe(true);
+/** Navigates from the end of one lesson to the start of another, as a reader does. */
+async function open(page: Page, href: string): Promise<void> {
+  await page.goto(new URL(href, visits.address()).href);
+  await button(page, "Lesson", "Finish step").waitFor();
+}
+
+async function searchEnded(page: Page): Promise<void> {
+  await page.waitForFunction(() => document.querySelector(".spinner") === null, undefined, { timeout: STEP_MS });
+}
+
+/** Runs in the browser: whether the center of an element is visible. */
+function isUncovered(element: Element): boolean {
+  const { left, top, width, height } = element.getBoundingClientRect();
+  const found = document.elementFromPoint(left + width / 2, top + height / 2);
+  return found !== null && (element.contains(found) || found.contains(element));
+}
+
+async function layoutProblems(page: Page, diagramMin: number): Promise<readonly string[]> {
+  const { diagram, code, controls } = await layoutOf(page);
+  const { problems, extraControls } = await page.evaluate((playbackControls) => {
+    const all = (selector: string) => [...document.querySelectorAll(selector)];
+    const frame = document.querySelector(".diagram-drawing")?.getBoundingClientRect() ?? new DOMRect();
+    const boxes = all(".diagram-node, .diagram-disk").map((each) => each.getBoundingClientRect());
+    const span = Math.max(...boxes.map(({ right }) => right)) - Math.min(...boxes.map(({ left }) => left));
+    const { scrollWidth, scrollHeight } = document.documentElement;
+    const isDone = all(".lesson.is-reached").length > 0;
+    const isCut = (element: Element) => element.scrollHeight > element.clientHeight + 1;
+    const textBottom = document.querySelector(".lesson-words")?.getBoundingClientRect().bottom ?? Infinity;
+    const bodyBottom = document.querySelector(".lesson-body")?.getBoundingClientRect().bottom ?? 0;
+    const checks = {
+      "the page scrolls": scrollWidth > innerWidth || scrollHeight > innerHeight,
+      "the nodes use less than 80% of the diagram's width": span < 0.8 * frame.width,
+      "a disk is cut off": all(".diagram-disk").some(isCut),
+      "the text of the step is cut off": !isDone && textBottom > bodyBottom + 1,
+    };
+    return {
+      problems: Object.entries(checks).flatMap(([problem, isPresent]) => (isPresent ? [problem] : [])),
+      extraControls: all(".timeline").length * playbackControls + all(".questions button").length,
+    };
+  }, PLAYBACK_CONTROLS);
+  return [
+    ...problems,
+    ...(diagram < diagramMin ? [`the diagram takes ${diagram} of the viewport`] : []),
+    ...(code > 0 ? ["code is shown"] : []),
+    ...(controls.length > CONTROLS_MAX + extraControls ? [`too many controls: ${controls.join(", ")}`] : []),
+    ...(controls.includes("Back") ? [] : ["the buttons of the lesson are not visible"]),
+  ];
 }

@@ -25,9 +25,9 @@ afterEach(({ task }) => {
 
 it("says which member may lack what the others hold, until it has caught up", async () => {
   const page = await visits.open(`${cluster.node("n1").info.httpUrl}/ui/#live`);
-  await soon(() => dataOf(page, "n3")).toBe("whole");
+  await soon(() => dataOf(page, "n3")).toBe("up to date");
   await cluster.node("n3").kill();
-  await soon(() => dataOf(page, "n3")).toBe("not known");
+  await soon(() => dataOf(page, "n3")).toBe("unknown");
 
   const others = cluster.running();
   for (const other of others) other.pause();
@@ -43,12 +43,12 @@ it("says which member may lack what the others hold, until it has caught up", as
   await soon(() => dataOf(own, "n3")).toBe("catching up");
   for (const other of others) other.resume();
   await returned;
-  for (const each of [own, page]) await soon(() => dataOf(each, "n3")).toBe("whole");
+  for (const each of [own, page]) await soon(() => dataOf(each, "n3")).toBe("up to date");
 });
 
 it("shows a live cluster: its members, the registers and rates of a load, and a change from three to five", async () => {
   const page = await visits.open(`${cluster.node("n1").info.httpUrl}/ui/#live`);
-  await expectText(page, "Members", /Epoch \d+, stable: 2 of 3 decide\./);
+  await expectText(page, "Members", /Epoch \d+, stable: quorum is 2 of 3\./);
   expect(await names(page)).toEqual(["n1", "n2", "n3"]);
   await expectText(page, "This node", "Node n1");
   expect(await page.getByRole("link", { name: "Live", exact: true }).count()).toBe(1);
@@ -57,27 +57,27 @@ it("shows a live cluster: its members, the registers and rates of a load, and a 
   try {
     await client.put("colour/sea", "blue");
     const registers = region(page, "Registers in this node's store");
-    await registers.getByRole("searchbox", { name: "Key begins with" }).fill("kv/colour/");
+    await registers.getByRole("searchbox", { name: "Key prefix" }).fill("kv/colour/");
     const row = registers.getByRole("row", { name: /kv\/colour\/sea/ });
     await soon(() => row.count()).toBe(1);
     const written = await row.innerText();
     const load = writeUntil(() => client.put("colour/sky", "grey"));
-    await soon(() => rateOf(page, "changes")).toBeGreaterThan(0);
+    await soon(() => rateOf(page, "writes")).toBeGreaterThan(0);
     await client.put("colour/sea", "green");
     await soon(() => row.innerText()).not.toBe(written);
     await soon(() => registers.getByRole("row", { name: /kv\/colour\/sky/ }).count()).toBe(1);
     await load.stop();
-    await soon(() => rateOf(page, "changes")).toBe(0);
+    await soon(() => rateOf(page, "writes")).toBe(0);
 
     const epoch = await epochOf(page);
     for (const name of ["n4", "n5"]) await cluster.start(name, ["--standby"]);
     const members = ["n1", "n2", "n3", "n4", "n5"].map((name) => ({ name, peerUrl: cluster.node(name).info.grpcUrl }));
     await client.reconfigure(members, { timeoutMs: 30_000 });
-    await expectText(page, "Members", /stable: 3 of 5 decide\./);
+    await expectText(page, "Members", /stable: quorum is 3 of 5\./);
     expect(await names(page)).toEqual(["n1", "n2", "n3", "n4", "n5"]);
     expect(await epochOf(page)).toBe(epoch + 2);
-    await expectText(page, "Change of members", `Epoch ${epoch + 2}`);
-    await expectText(page, "Change of members", `Epoch ${epoch} `);
+    await expectText(page, "Membership change", `Epoch ${epoch + 2}`);
+    await expectText(page, "Membership change", `Epoch ${epoch} `);
   } finally {
     client.close();
   }
@@ -89,7 +89,7 @@ it("says since when the node does not answer, and keeps what it said last", asyn
   visits.forgive(/ERR_CONNECTION_REFUSED|ERR_EMPTY_RESPONSE|ERR_CONNECTION_RESET/);
   await cluster.node("n3").kill();
   await soon(() => page.getByRole("status").allInnerTexts()).toContainEqual(
-    expect.stringContaining("No answer from this node since"),
+    expect.stringContaining("No response from this node since"),
   );
   await expectText(page, "This node", "Node n3");
 });

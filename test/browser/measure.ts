@@ -8,12 +8,7 @@ import { startSite } from "./support/site.ts";
 
 const SECONDS = 5;
 const SEARCH_MS = 60_000;
-const searched = [
-  "Broken: the comparison forgotten",
-  "Broken: a quorum of one",
-  "Broken: the ballot used again",
-  "The launch",
-];
+const searched = ["Broken: a missing comparison", "Broken: a quorum of one", "Broken: a reused ballot", "The launch"];
 
 const site = await startSite();
 const browser = await launchChromium();
@@ -36,11 +31,11 @@ try {
 /** How many moments of an automatic run the page shows in a second, over some seconds. */
 async function stepsPerSecond(page: Page): Promise<number> {
   // Faults keep the run going for longer than it is measured.
-  await page.getByRole("checkbox", { name: "with faults" }).check();
+  await page.getByRole("checkbox", { name: "Inject faults" }).check();
   await choice(page, "Generals").selectOption("3");
   await choice(page, "Acceptors").selectOption("5");
   await choice(page, "Speed").selectOption("60 / s");
-  await press(page, "Timeline", "Run for me");
+  await press(page, "Timeline", "Auto-run");
   const [startedAt, first] = [performance.now(), await momentOf(page)];
   await page.waitForTimeout(SECONDS * 1_000);
   const [endedAt, last] = [performance.now(), await momentOf(page)];
@@ -55,7 +50,7 @@ async function momentOf(page: Page): Promise<number> {
 
 /** Searches texts for a violation; returns how long that took, and what the page says. */
 async function search(page: Page, texts: string): Promise<string> {
-  await choice(page, "Texts").selectOption(texts);
+  await choice(page, "Example").selectOption(texts);
   await press(page, "Verdict", "Find a violation");
   const startedAt = performance.now();
   await region(page, "Verdict")

@@ -5,7 +5,7 @@ import { type Cluster, startCluster } from "@quorate/demo";
 import type { Page } from "playwright-core";
 import { deliver, exchange, press, region } from "./support/acting.ts";
 import { launchChromium } from "./support/chromium.ts";
-import { instructions, obey } from "./support/lesson.ts";
+import { isReached, mainButton } from "./support/lesson.ts";
 import { smallerPng } from "./support/png.ts";
 import { startSite } from "./support/site.ts";
 
@@ -25,7 +25,8 @@ try {
   try {
     await shoot("code", `${site.url}#code`, codeMode, "Network");
     await shoot("space-time", `${site.url}#lesson=conflict`, spaceTime, "Time");
-    await shoot("joint", `${site.url}#lesson=joint`, joint, "Network");
+    await shoot("lesson", `${site.url}#lesson=conflict`, (page) => advance(page, 19));
+    await shoot("joint", `${site.url}#lesson=joint`, (page) => advance(page, 20));
     await shoot("cluster", `${site.url}#cluster`, clusterMode);
   } finally {
     await site.close();
@@ -49,7 +50,7 @@ async function shoot(name: string, url: string, act: (page: Page) => Promise<voi
     await page.goto(url);
     await act(page);
     await save(page, `${name}-desktop`);
-    if (name === "code") {
+    if (name === "code" || name === "lesson") {
       await page.emulateMedia({ colorScheme: "dark" });
       await save(page, `${name}-desktop-dark`);
       await page.emulateMedia({ colorScheme: "light" });
@@ -83,31 +84,23 @@ async function codeMode(page: Page): Promise<void> {
 }
 
 async function spaceTime(page: Page): Promise<void> {
-  while ((await instructions(page)).length > 0) await obeyStep(page);
-  await page.getByRole("button", { name: "Leave", exact: true }).click();
+  while (!(await isReached(page))) await press(page, "Lesson", "Finish step");
+  await page.getByRole("button", { name: "Exit lesson", exact: true }).click();
   await region(page, "Space-time").evaluate((panel) => panel.scrollIntoView({ block: "end" }));
 }
 
-async function joint(page: Page): Promise<void> {
-  await obeyStep(page);
-  await obeyStep(page);
-  await page.evaluate("scrollTo(0, 0)");
-  await region(page, "Stage").evaluate((panel) => panel.scrollIntoView({ block: "end" }));
-  // The bar at the foot covers the last lines.
-  await page.evaluate("scrollBy(0, 70)");
-}
-
-/** Does all that the lesson's present step says. */
-async function obeyStep(page: Page): Promise<void> {
-  for (const instruction of await instructions(page)) await obey(page, instruction);
+/** Performs the first actions of a lesson. */
+async function advance(page: Page, actions: number): Promise<void> {
+  for (let count = 0; count < actions; count++) await mainButton(page).click();
+  await page.mouse.move(0, 0);
 }
 
 async function clusterMode(page: Page): Promise<void> {
   const time = page.getByRole("group", { name: "Time", exact: true });
   for (const key of ["colour", "shape", "taste"]) {
-    await region(page, "Ask").getByRole("textbox", { name: "Key", exact: true }).fill(key);
-    await press(page, "Ask", "Ask");
-    await time.getByRole("button", { name: "Until quiet", exact: true }).click();
+    await region(page, "Request").getByRole("textbox", { name: "Key", exact: true }).fill(key);
+    await press(page, "Request", "Send");
+    await time.getByRole("button", { name: "Until idle", exact: true }).click();
   }
   await press(page, "Membership", "Add a node");
   const membership = region(page, "Membership").getByText(/joint: n1 n2 n3 and n1 n2 n3 n4/);
@@ -140,7 +133,7 @@ async function live(page: Page, cluster: Cluster): Promise<void> {
     client.close();
   }
   await region(page, "Members")
-    .getByText(/stable: 3 of 5 decide/)
+    .getByText(/stable: quorum is 3 of 5/)
     .waitFor();
 }
 

@@ -22,11 +22,11 @@ it("steps Lee alone: to the wait for promises, past it once two of three answere
   expect(asking[0]?.text).toBe("Machine");
   expect(asking.some(({ line }) => line.includes("newBallot()"))).toBe(true);
   expect(asking.at(-1)?.line).toContain("await ask(acceptors, promise");
-  await expectText(page, "Lee", "waits for 2 more promises");
+  await expectText(page, "Lee", "waiting for 2 more promises");
   expect(await messages(page)).toEqual(["prepare 100 · Lee → A0", "prepare 100 · Lee → A1", "prepare 100 · Lee → A2"]);
 
   await exchange(page, "prepare 100", "Lee", "A2");
-  await expectText(page, "Lee", "waits for 1 more promise");
+  await expectText(page, "Lee", "waiting for 1 more promise");
   expect(await button(page, "Lee", "Step").isEnabled()).toBe(false);
   await exchange(page, "prepare 100", "Lee", "A0");
   expect(await button(page, "Lee", "Step").isEnabled()).toBe(true);
@@ -41,7 +41,7 @@ it("steps Lee alone: to the wait for promises, past it once two of three answere
   await exchange(page, "accept 100", "Lee", "A1", "A2");
 
   await stepToWait(page, "Lee");
-  await expectText(page, "Lee", 'ended: "signed off"');
+  await expectText(page, "Lee", 'finished: "signed off"');
   await expectText(page, "Operations", "Lee: sign");
   await expectText(page, "Verdict", "linearizable so far");
   const acceptors = await textOf(page, "Acceptors");
@@ -55,7 +55,7 @@ it("interleaves Lee and Ross step by step; one loses the conflict, tries again, 
   const [lee, ross] = await alternate(page);
   expect(lee).toBe(ross);
   for (const general of ["Lee", "Ross"]) {
-    await expectText(page, general, "waits for 2 more promises");
+    await expectText(page, general, "waiting for 2 more promises");
     expect((await highlightOf(page, general)).line).toContain("await ask(acceptors, promise");
   }
   expect(await messages(page)).toHaveLength(6);
@@ -67,14 +67,14 @@ it("interleaves Lee and Ross step by step; one loses the conflict, tries again, 
   await deliver(page, "accept 100 · Lee → A1", "refusal of accept 100 · A1 → Lee");
   await deliver(page, "accept 100 · Lee → A2", "refusal of accept 100 · A2 → Lee");
   await alternate(page);
-  await expectText(page, "Ross", 'ended: "signed off"');
+  await expectText(page, "Ross", 'finished: "signed off"');
 
-  await expectText(page, "Lee", "waits for 2 more promises");
+  await expectText(page, "Lee", "waiting for 2 more promises");
   await exchange(page, "prepare 300", "Lee", "A1", "A2");
   await alternate(page);
   await exchange(page, "accept 300", "Lee", "A1", "A2");
   await alternate(page);
-  await expectText(page, "Lee", 'ended: "launched"');
+  await expectText(page, "Lee", 'finished: "launched"');
   await expectText(page, "Verdict", "linearizable so far");
 });
 
@@ -82,7 +82,7 @@ it("steps over a call, runs to the next message, and lets one general run to its
   const page = await visits.visit("#code", tall);
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
-  await expectText(page, "Lee", "waits for 2 more promises");
+  await expectText(page, "Lee", "waiting for 2 more promises");
   await exchange(page, "prepare 100", "Lee", "A0", "A1");
   for (let count = 0; !(await highlightOf(page, "Lee")).line.startsWith("const value = action("); count++) {
     expect(count).toBeLessThan(STEPS_MAX);
@@ -95,7 +95,7 @@ it("steps over a call, runs to the next message, and lets one general run to its
 
   await choice(page, "Speed").selectOption("60 / s");
   await press(page, "Lee", "Run");
-  await expectText(page, "Lee", 'ended: "signed off"');
+  await expectText(page, "Lee", 'finished: "signed off"');
   await expectText(page, "Ross", "not started");
 });
 
@@ -120,7 +120,7 @@ async function stepToWait(page: Page, general: string): Promise<readonly Highlig
   const lines = [await highlightOf(page, general)];
   while (await stepped(page, general)) {
     expect(lines.length).toBeLessThan(STEPS_MAX);
-    if (!(await textOf(page, general)).includes("ended")) lines.push(await highlightOf(page, general));
+    if (!(await textOf(page, general)).includes("finished")) lines.push(await highlightOf(page, general));
   }
   const moves = lines.filter(
     ({ text, number }, index) => text !== lines[index - 1]?.text || number !== lines[index - 1]?.number,

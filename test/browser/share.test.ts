@@ -9,12 +9,12 @@ import { editor, textIn, typeAfter } from "./support/typing.ts";
 const visits = useVisits();
 /** Both texts are seen as a whole. */
 const tall = { viewport: { width: 1400, height: 1400 } };
-const allPanels = [...statePanels, "Proposers", "Timeline", "What happened"];
+const allPanels = [...statePanels, "Proposers", "Timeline", "Events"];
 
 it("reproduces a run with an edited text, crashes and two branches from its link, in another browser", async () => {
   const page = await visits.visit("#code", tall);
   await typeAfter(page, "Machine", "const nobody: State", "// Two are enough.");
-  await soon(() => choice(page, "Texts").getByRole("option", { selected: true }).innerText()).toBe("your own");
+  await soon(() => choice(page, "Example").getByRole("option", { selected: true }).innerText()).toBe("custom code");
   await choice(page, "Acceptors").selectOption("4");
   await makeRun(page);
   const url = await share(page);
@@ -62,7 +62,7 @@ it("says what is wrong with a link that is cut, mistyped, or no link at all, and
   for (const damaged of [link.slice(0, -12), mistyped, "nonsense"]) {
     const other = await visits.open(`${site}#r=${damaged}`);
     const told = () => other.getByRole("status").allInnerTexts();
-    await soon(told).toContainEqual(expect.stringContaining("This link cannot be opened"));
+    await soon(told).toContainEqual(expect.stringContaining("Cannot open this link"));
     await expectText(other, "Lee", "not started");
     await press(other, "Lee", "Start");
     await press(other, "Lee", "To next message");
@@ -75,7 +75,7 @@ async function makeRun(page: Page): Promise<void> {
   await press(page, "Lee", "Start");
   await press(page, "Lee", "To next message");
   await exchange(page, "prepare 100", "Lee", "A0", "A3");
-  await press(page, "Network", "Lose", "prepare 100 · Lee → A1");
+  await press(page, "Network", "Drop", "prepare 100 · Lee → A1");
   await press(page, "Acceptors", "Crash", "A1");
   await press(page, "Ross", "Start");
   await press(page, "Ross", "Step");

@@ -21,7 +21,7 @@ it("steps back to every earlier moment exactly as it was, and forward again", as
   await act("Network", "Deliver", "prepare 100 · Lee → A0");
   await act("Acceptors", "Crash", "A0");
   await act("Network", "Duplicate", "prepare 100 · Lee → A1");
-  await act("Network", "Lose", "prepare 100 · Lee → A2");
+  await act("Network", "Drop", "prepare 100 · Lee → A2");
   await act("Lee", "Crash");
 
   for (const wanted of moments.toReversed().slice(1)) {
@@ -35,7 +35,7 @@ it("steps back to every earlier moment exactly as it was, and forward again", as
   }
   expect(await button(page, "Timeline", "Forward").isEnabled()).toBe(false);
 
-  const scrubber = region(page, "Timeline").getByRole("slider", { name: "Moment" });
+  const scrubber = region(page, "Timeline").getByRole("slider", { name: "Event" });
   await scrubber.fill("3");
   expect(await textsOf(page, statePanels)).toEqual(moments[3]);
   await scrubber.press("End");
@@ -45,7 +45,7 @@ it("steps back to every earlier moment exactly as it was, and forward again", as
 it("keeps the old branch when something else is done after stepping back", async () => {
   const page = await visits.visit();
   await ask(page);
-  await press(page, "Network", "Lose", "prepare 100 · Lee → A0");
+  await press(page, "Network", "Drop", "prepare 100 · Lee → A0");
   const first = await textsOf(page, statePanels);
   expect(await choice(page, "Branch").count()).toBe(0);
   await press(page, "Timeline", "Back");
@@ -120,12 +120,12 @@ it("runs by itself from a seed: the same seed is the same run, another seed anot
     await field.fill(seed);
     await field.press("Enter");
     await choice(page, "Speed").selectOption("60 / s");
-    await press(page, "Timeline", "Run for me");
+    await press(page, "Timeline", "Auto-run");
     await expectText(page, "Timeline", /\b([3-9]\d) of \1\b/);
     await press(page, "Timeline", "Stop");
     await press(page, "Timeline", "Run to the end");
-    for (const name of ["Lee", "Ross"]) await expectText(page, name, "ended:");
-    runs.push(await textsOf(page, [...statePanels, "Timeline", "What happened"]));
+    for (const name of ["Lee", "Ross"]) await expectText(page, name, "finished:");
+    runs.push(await textsOf(page, [...statePanels, "Timeline", "Events"]));
     await expectText(page, "Verdict", "linearizable so far");
   }
   expect(runs[1]).toEqual(runs[0]);

@@ -25,13 +25,13 @@ it("opens the trace that npm run simulate writes, and steps through its events",
   const page = await visits.visit("#trace");
   await page.getByLabel("Open a trace file").setInputFiles(file);
   await expectText(page, "Trace", /Seed 7: \d+ events in \d+ ms/);
-  await expectText(page, "Trace", "Nothing was violated.");
-  const first = await textOf(page, "The event");
-  await press(page, "The event", "Step");
-  await soon(() => textOf(page, "The event")).not.toBe(first);
+  await expectText(page, "Trace", "No invariant was violated.");
+  const first = await textOf(page, "Event");
+  await press(page, "Event", "Step");
+  await soon(() => textOf(page, "Event")).not.toBe(first);
   const diagram = page.getByRole("slider");
   await diagram.press("End");
-  await expectText(page, "Nodes as of this event", /n1.*epoch [1-9]/);
+  await expectText(page, "Node state at this event", /n1.*epoch [1-9]/);
   await page.getByRole("combobox", { name: "Node", exact: true }).selectOption("n1");
   await soon(() => page.getByRole("form", { name: "Show" }).innerText()).toMatch(/(\d+) of (?!\1 )\d+ events/);
 });
@@ -42,5 +42,5 @@ it("says what is wrong with a file that is no trace, and stays usable", async ()
   const page = await visits.visit("#trace");
   await page.getByLabel("Open a trace file").setInputFiles(file);
   await soon(() => page.getByRole("status").allInnerTexts()).toContainEqual(expect.stringMatching(/trace/i));
-  expect(await region(page, "The event").count()).toBe(0);
+  expect(await region(page, "Event").count()).toBe(0);
 });

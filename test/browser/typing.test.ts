@@ -49,30 +49,30 @@ it("runs an edited machine, marks the changed line, and brings the earlier run b
     'if (name === "Lee") return { signed: ["forged"], launched: false };',
   );
   await expectText(page, "Machine", "1 line differs");
-  await soon(() => choice(page, "Texts").getByRole("option", { selected: true }).innerText()).toBe("your own");
+  await soon(() => choice(page, "Example").getByRole("option", { selected: true }).innerText()).toBe("custom code");
   await expectText(page, "Lee", "not started");
 
   await press(page, "Lee", "Start");
   await choice(page, "Speed").selectOption("60 / s");
   await press(page, "Lee", "Run");
-  await expectText(page, "Lee", "ended:");
+  await expectText(page, "Lee", "finished:");
   await expectText(page, "Acceptors", '["forged"]');
 
-  for (let count = 0; (await textOf(page, "Lee")).includes("ended"); count++) {
+  for (let count = 0; (await textOf(page, "Lee")).includes("finished"); count++) {
     expect(count).toBeLessThan(3);
-    await page.getByRole("button", { name: "Undo: back to the earlier run", exact: true }).click();
+    await page.getByRole("button", { name: "Undo: restore the previous run", exact: true }).click();
   }
   await soon(() => textsOf(page, statePanels)).toEqual(before);
   expect(await textIn(page, "Machine")).not.toContain("forged");
 });
 
-it("takes a text back with Reset text, also one that lacks a line", async () => {
+it("takes a text back with Reset code, also one that lacks a line", async () => {
   const page = await visits.visit("#code", tall);
-  await choice(page, "Texts").selectOption("Broken: the comparison forgotten");
+  await choice(page, "Example").selectOption("Broken: a missing comparison");
   await soon(() => textIn(page, "Engine")).not.toContain("if (ballot <= slot.promised)");
-  await press(page, "Engine", "Reset text");
+  await press(page, "Engine", "Reset code");
   await soon(() => textIn(page, "Engine")).toContain("if (ballot <= slot.promised)");
-  await soon(() => choice(page, "Texts").getByRole("option", { selected: true }).innerText()).toBe("The launch");
+  await soon(() => choice(page, "Example").getByRole("option", { selected: true }).innerText()).toBe("The launch");
 });
 
 it("drives a whole round by keys alone, and no key acts while somebody types", async () => {
@@ -90,11 +90,11 @@ it("drives a whole round by keys alone, and no key acts while somebody types", a
   await soon(() => messages(page)).toHaveLength(2);
   await keys("d", "d");
   await keys("n");
-  await expectText(page, "Lee", "waits for 2 more to accept");
+  await expectText(page, "Lee", "waiting for 2 more to accept");
   await keys("ArrowLeft");
   await expectText(page, "Lee", "promised: Lee may propose");
   await keys("f", "d", "d", "d", "d", "d", "d", "ArrowRight", "n");
-  await expectText(page, "Lee", "ended:");
+  await expectText(page, "Lee", "finished:");
   await keys("2", "s", "ArrowRight", "Shift+ArrowRight", "n", "c");
   await expectText(page, "Ross", "crashed");
   await keys("Shift+R");
@@ -106,7 +106,7 @@ it("drives a whole round by keys alone, and no key acts while somebody types", a
   await keys("s", "n", "Backspace", "Backspace");
   expect(await textOf(page, "Timeline")).toBe(timeline);
   await keys("Escape", "s");
-  await expectText(page, "Ross", "runs its program");
+  await expectText(page, "Ross", "running");
 });
 
 it("opens and closes the sheet of keys with keys, and every key of the sheet is told", async () => {
@@ -121,8 +121,8 @@ it("opens and closes the sheet of keys with keys, and every key of the sheet is 
   expect(told).toMatchObject({
     S: "Start the selected general",
     D: "Deliver the selected message",
-    Space: "Run for me, or stop",
-    "?": "Show this sheet",
+    Space: "Start or stop auto-run",
+    "?": "Show this help",
   });
   expect(keys.length).toBeGreaterThan(20);
   expect(meanings).toHaveLength(keys.length);

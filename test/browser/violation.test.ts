@@ -13,7 +13,7 @@ const NONE_WITHIN_MS = 40_000;
 
 it("finds the lost sign-off of the engine of 2016 within 10 s, replays it, and finds none with the line put back", async () => {
   const page = await visits.visit();
-  await choice(page, "Texts").selectOption("Broken: the comparison forgotten");
+  await choice(page, "Example").selectOption("Broken: a missing comparison");
   await expectText(page, "Engine", "1 line differs");
   await page.getByRole("button", { name: "Find a violation", exact: true }).click();
   await expectText(page, "Verdict", /A violation was found after [\d,]+ states/, FOUND_WITHIN_MS);
@@ -49,7 +49,7 @@ it("plays a counter-example moment by moment, and lets a search be cancelled", a
   await press(page, "Verdict", "Cancel");
   await expectText(page, "Verdict", "The search was cancelled.");
 
-  await choice(page, "Texts").selectOption("Broken: a quorum of one");
+  await choice(page, "Example").selectOption("Broken: a quorum of one");
   await press(page, "Verdict", "Find a violation");
   await expectText(page, "Verdict", "A violation was found", FOUND_WITHIN_MS);
   await choice(page, "Speed").selectOption("60 / s");
@@ -57,11 +57,11 @@ it("plays a counter-example moment by moment, and lets a search be cancelled", a
   await expectText(page, "Verdict", "VIOLATION");
   expect(await contradictions(page)).toHaveLength(2);
   await press(page, "Timeline", "To the start");
-  await expectText(page, "Verdict", "no operation returned yet");
+  await expectText(page, "Verdict", "no completed operations yet");
 });
 
 /** The operations that are marked as contradicting each other. */
 async function contradictions(page: Page): Promise<readonly string[]> {
-  const rows = region(page, "Operations").getByRole("listitem").filter({ hasText: "contradicts the other" });
+  const rows = region(page, "Operations").getByRole("listitem").filter({ hasText: "conflicting result" });
   return await rows.allInnerTexts();
 }

@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Sharing } from "./cluster/index.tsx";
 import { CodePage } from "./code/CodePage.tsx";
-import { LessonList } from "./code/panels/LessonPanel.tsx";
+import { LessonList } from "./code/lesson/LessonList.tsx";
 import { Opening } from "./code/panels/Opening.tsx";
 import { Page } from "./code/page.ts";
 import { Lazy } from "./ui/Lazy.tsx";

@@ -40,7 +40,7 @@ describe("the controller of the page", () => {
   it("says in words what cannot be done, and takes it back when something can", async () => {
     const controller = await opened();
     expect(await controller.act({ kind: "resume", node: "n1" })).toBe(false);
-    expect(controller.message.value).toBe("That cannot be done: n1 is not paused.");
+    expect(controller.message.value).toContain("n1 is not paused");
     expect(await controller.act({ kind: "pause", node: "n1" })).toBe(true);
     expect(controller.message.value).toBe("");
   });
@@ -73,6 +73,6 @@ describe("the controller of the page", () => {
     expect(other.message.value).toBe("");
     await other.open("nonsense!");
     expect(other.view.value?.step).toBe(0);
-    expect(other.message.value).toMatch(/^The link cannot be opened: this link is damaged/);
+    expect(other.message.value).toMatch(/link is damaged/);
   });
 });

@@ -14,13 +14,13 @@ describe("a link to a run", () => {
   it("is refused in words where it is cut, or holds no run", async () => {
     const { run } = await played([]);
     const text = await packed({ run, at: 0 });
-    await expect(unpacked(text.slice(0, -9))).rejects.toThrow(/this link is damaged/);
-    await expect(unpacked("!!!")).rejects.toThrow(/this link is damaged/);
+    await expect(unpacked(text.slice(0, -9))).rejects.toThrow(/link is damaged/);
+    await expect(unpacked("!!!")).rejects.toThrow(/link is damaged/);
     const wrong = await packed({ run: { ...run, options: { ...run.options, nodes: 99 } }, at: 0 });
     await expect(unpacked(wrong)).rejects.toThrow(/options\.nodes cannot be 99/);
-    await expect(unpacked(await packed({ run, at: -1 }))).rejects.toThrow(/at is -1/);
+    await expect(unpacked(await packed({ run, at: -1 }))).rejects.toThrow(/"at" .* -1/);
     const huge = { ...run, more: "x".repeat(2_000_000) };
-    await expect(unpacked(await packed({ run: huge, at: 0 }))).rejects.toThrow(/unpacks to more/);
+    await expect(unpacked(await packed({ run: huge, at: 0 }))).rejects.toThrow(/exceeds the size limit/);
     // Deflated: null, and a list.
     for (const text of ["yyvNyQEA", "i44FAA"]) await expect(unpacked(text)).rejects.toThrow(/options is undefined/);
   });

@@ -16,7 +16,8 @@ export function packed({ run, at }: Shared): Promise<string> {
 export async function unpacked(text: string): Promise<Shared> {
   const { at, ...rest } = objectIn(await unpackedText(text));
   const run = readRun(rest);
-  if (!Number.isSafeInteger(at) || (at as number) < 0) throw new TypeError(`at is ${String(at)}, not a step`);
+  if (!Number.isSafeInteger(at) || (at as number) < 0)
+    throw new TypeError(`"at" must be a step number, got ${String(at)}`);
   return { run, at: at as number };
 }
 
@@ -24,6 +25,6 @@ function objectIn(json: string): Record<string, unknown> {
   try {
     return Object(JSON.parse(json)) as Record<string, unknown>;
   } catch (cause) {
-    throw new TypeError("the link holds no run", { cause });
+    throw new TypeError("the link contains no run", { cause });
   }
 }

@@ -52,9 +52,12 @@ describe("what may be wished for", () => {
   it("waits for the change under way, which may be aborted", async () => {
     const playback = await played([]);
     expect(isChanging(playback.view)).toBe(false);
-    expect(aborting(playback.view, "n1")).toEqual({ kind: "refused", why: "No change is under way." });
+    expect(aborting(playback.view, "n1")).toEqual({ kind: "refused", why: "No membership change is in progress." });
     await playback.do({ kind: "change", node: "n1", target: ["n1", "n2", "n3", "n4"], replace: [] });
-    expect(adding(playback.view, "n1")).toEqual({ kind: "refused", why: "A change is under way." });
+    expect(adding(playback.view, "n1")).toEqual({
+      kind: "refused",
+      why: "A membership change is already in progress.",
+    });
     expect(aborting(playback.view, "n1")).toEqual({ kind: "command", command: { kind: "abort", node: "n1" } });
   });
 

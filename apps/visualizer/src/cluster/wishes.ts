@@ -26,7 +26,7 @@ export function throughNode({ nodes }: StageView, preferred: string): string {
 export function adding(view: StageView, by: string | undefined): Wish {
   const members = membersOf(view);
   const free = view.nodes.find((node) => isFree(node) && !members.includes(node.name))?.name ?? nextName(view);
-  if (free === undefined) return refused(`There are at most ${stageLimits.nodes} nodes here.`);
+  if (free === undefined) return refused(`The simulation supports at most ${stageLimits.nodes} nodes.`);
   return change(view, by, [...members, free], []);
 }
 
@@ -50,7 +50,7 @@ export function replacing(view: StageView, by: string | undefined, name: string)
   const node = view.nodes.find((each) => each.name === name);
   if (node?.isStranger === true && node.stage === "blank") return change(view, by, members, [name]);
   const other = view.nodes.find((each) => isFree(each) && !members.includes(each.name))?.name ?? nextName(view);
-  if (other === undefined) return refused(`There are at most ${stageLimits.nodes} nodes here.`);
+  if (other === undefined) return refused(`The simulation supports at most ${stageLimits.nodes} nodes.`);
   return change(
     view,
     by,
@@ -62,7 +62,7 @@ export function replacing(view: StageView, by: string | undefined, name: string)
 /** The end of a change that is under way. */
 export function aborting(view: StageView, by: string | undefined): Wish {
   if (by === undefined) return refused("No member is up.");
-  if (!isChanging(view)) return refused("No change is under way.");
+  if (!isChanging(view)) return refused("No membership change is in progress.");
   return { kind: "command", command: { kind: "abort", node: by } };
 }
 
@@ -73,8 +73,9 @@ export function isChanging({ chain, progress, changes }: StageView): boolean {
 
 function change(view: StageView, by: string | undefined, target: readonly string[], replace: readonly string[]): Wish {
   if (by === undefined) return refused("No member is up.");
-  if (isChanging(view)) return refused("A change is under way.");
-  if (target.length > stageLimits.members) return refused(`A cluster has at most ${stageLimits.members} members here.`);
+  if (isChanging(view)) return refused("A membership change is already in progress.");
+  if (target.length > stageLimits.members)
+    return refused(`The simulation supports at most ${stageLimits.members} members.`);
   return { kind: "command", command: { kind: "change", node: by, target, replace } };
 }
 

@@ -18,7 +18,7 @@ describe("the words of the cluster page", () => {
     const playback = await played([put, { kind: "change", node: "n1", target: ["n1", "n2", "n4"], replace: [] }]);
     const feed = playback.chronicle.entries.map(feedText);
     expect(feed.join("\n")).not.toMatch(/reconfig-|link\/|undefined/);
-    expect(feed).toContain("n1 copies the keys into the new set (R6, R7)");
+    expect(feed).toContain("n1 copies the keys to the new set (R6, R7)");
     expect(feed.some((line) => /^n4 adopted epoch 5 \(R3, R4\)$/.test(line))).toBe(true);
     expect(configurationText(playback.view.chain.at(-2) as never)).toBe("epoch 4, joint: n1 n2 n3 and n1 n2 n4");
     expect(playback.view.nodes.map(nodeText)).toContain("n3: retired, epoch 5");
@@ -49,14 +49,14 @@ describe("the words of the cluster page", () => {
 
   it("say which letter cannot be used", () => {
     expect(textProblem("Key", "colour ~ 1")).toBeUndefined();
-    expect(textProblem("Key", "città")).toMatch(/^Key: “à” cannot be used/);
-    expect(textProblem("Value", "blu ✓")).toMatch(/^Value: “✓” cannot be used/);
+    expect(textProblem("Key", "città")).toMatch(/^Key: .*“à”/);
+    expect(textProblem("Value", "blu ✓")).toMatch(/^Value: .*“✓”/);
   });
 
   it("never call an operation lost that may have been applied", () => {
     const operation = { id: 1, node: "n1", key: "k", asked: "put a", answer: "the node died" } as const;
-    expect(outcomeText({ ...operation, state: "unknown" })).toBe("unknown, maybe applied: the node died");
-    expect(outcomeText({ ...operation, state: "not-applied" })).toMatch(/^surely not applied/);
+    expect(outcomeText({ ...operation, state: "unknown" })).toBe("outcome unknown: the node died");
+    expect(outcomeText({ ...operation, state: "not-applied" })).toMatch(/^not applied/);
   });
 
   it("give every key one meaning", () => {

@@ -11,17 +11,19 @@ import type {
 /** The fixed words of the cluster page. */
 export const words = {
   title: "Cluster",
-  intro: "The replica that ships, on a simulated network and disks. Ask it, cut it, kill it, resize it.",
-  stage: "The cluster",
-  stageHelp: "Nodes on a circle with frames between them. Tab to a node or a frame, Enter selects it.",
-  loading: "The cluster is being born…",
+  intro:
+    "The production replica on a simulated network and disks. Send requests, partition the network, kill nodes and resize the cluster.",
+  stage: "Cluster diagram",
+  stageHelp:
+    "Nodes and the frames in flight between them. Press Tab to move to a node or frame, and Enter to select it.",
+  loading: "Starting the cluster…",
   time: "Time",
   run: "Run",
   pause: "Pause",
   step: "Step",
   stepBack: "Back",
   nextArrival: "Next arrival",
-  untilQuiet: "Until quiet",
+  untilQuiet: "Until idle",
   toStart: "To the start",
   toEnd: "To the end",
   timeline: "Timeline",
@@ -29,27 +31,27 @@ export const words = {
   speeds: { slow: "slow", normal: "normal", fast: "fast" },
   place: (step: number, last: number, ms: number): string => `step ${step} of ${last} · ${ms} ms`,
   hold: "Hold frames",
-  holdHint: "Frames then wait until you deliver them",
+  holdHint: "Frames wait until you deliver them",
   held: "held",
   flowing: "flowing",
   node: "Node",
-  noNode: "Select a node in the drawing, or here.",
+  noNode: "Select a node in the diagram or from this list.",
   selectNode: "Show node",
   kill: "Kill",
   start: "Start",
-  startWiped: "Start, disk wiped",
+  startWiped: "Start with an empty disk",
   pauseNode: "Pause",
   resumeNode: "Resume",
   removeNode: "Remove",
   replaceNode: "Replace",
   store: "Store",
   adopted: "Adopted",
-  nothing: "nothing",
-  pending: "Under way",
+  nothing: "none",
+  pending: "Pending",
   pendingText: (batches: number, operations: number): string =>
-    `${count(batches, "batch", "batches")} on the way to the disk, ${count(operations, "operation", "operations")}`,
-  registers: "Registers on its disk",
-  noRegisters: "Its disk holds no register.",
+    `${count(batches, "batch", "batches")} waiting for disk sync, ${count(operations, "operation", "operations")}`,
+  registers: "Registers on disk",
+  noRegisters: "No registers on disk.",
   key: "Key",
   value: "Value",
   promised: "Promised",
@@ -57,56 +59,56 @@ export const words = {
   deleted: "deleted",
   chosen: "chosen",
   configurationKey: "configuration",
-  ask: "Ask",
-  through: "Through",
+  ask: "Request",
+  through: "Via node",
   operation: "Operation",
   operations: { put: "put", get: "get", increment: "increment", delete: "delete" },
-  askNow: "Ask",
-  asked: "What clients were told",
-  nothingAsked: "Nobody asked anything yet.",
+  askNow: "Send",
+  asked: "Client results",
+  nothingAsked: "No requests yet.",
   messages: "Frames in flight",
   noMessages: "No frame is in flight.",
   moreMessages: (more: number): string => `and ${more} more`,
   deliver: "Deliver",
-  lose: "Lose",
+  lose: "Drop",
   duplicate: "Duplicate",
   deliverNext: "Deliver the oldest",
   members: "Membership",
   add: "Add a node",
   abort: "Abort the change",
-  askedNode: (name: string): string => `Asks ${name}`,
+  askedNode: (name: string): string => `Sends the request to ${name}`,
   keysCopied: (done: number, total: number): string => `${done} of ${total} keys copied`,
   copying: "Keys copied",
-  walls: "Walls",
-  drawWall: "Draw a wall",
-  drawingWall: "Drag a line across the drawing: it parts the nodes on its two sides. Escape ends it.",
-  wallBy: "Who is on the one side?",
-  oneWay: "Lets frames back from the other side",
-  buildWall: "Build the wall",
-  noWalls: "There is no wall.",
-  heal: "Take away",
-  healAll: "Take all away",
-  partsNobody: "That line has all nodes on one side.",
-  events: "What happened",
-  noEvents: "Nothing happened yet.",
-  rules: "R1, R2, …: the rules of the design",
+  walls: "Partitions",
+  drawWall: "Draw a partition",
+  drawingWall: "Drag a line across the diagram to separate the nodes on either side. Press Escape to cancel.",
+  wallBy: "Nodes to isolate",
+  oneWay: "One-way: these nodes still receive frames",
+  buildWall: "Create partition",
+  noWalls: "No partitions.",
+  heal: "Heal",
+  healAll: "Heal all",
+  partsNobody: "The line must have nodes on both sides.",
+  events: "Events",
+  noEvents: "No events yet.",
+  rules: "R1, R2, …: protocol rules",
   diagram: "Space-time",
   branches: "Earlier branches",
   branch: (index: number, last: number): string => `Branch ${index}, ${last} steps`,
   fresh: "New cluster",
   nodes: "Nodes",
   seed: "Seed",
-  birth: "Born",
-  births: { form: "as one that grows", "form-with": "from an initial list" },
-  begin: "Begin",
-  violation: (invariant: string, rule: string): string => `Broken: ${invariant} (${rule})`,
-  cannot: (why: string): string => `That cannot be done: ${why}.`,
-  badLink: (why: string): string => `The link cannot be opened: ${why}. A new cluster is shown.`,
-  full: "This run is as long as a run may be. Begin a new cluster, or go back.",
-  quorum: (members: number): string => `${Math.floor(members / 2) + 1} of ${members} decide`,
+  birth: "Bootstrap",
+  births: { form: "one node, then joins", "form-with": "static member list" },
+  begin: "Create",
+  violation: (invariant: string, rule: string): string => `Invariant violated: ${invariant} (${rule})`,
+  cannot: (why: string): string => `Cannot do that: ${why}.`,
+  badLink: (why: string): string => `Cannot open the link: ${why}. Showing a new cluster instead.`,
+  full: "This run has reached its maximum length. Create a new cluster, or step back.",
+  quorum: (members: number): string => `quorum ${Math.floor(members / 2) + 1} of ${members}`,
   keys: "Keys",
   close: "Close",
-  keySheet: "Keyboard",
+  keySheet: "Keyboard shortcuts",
 } as const;
 
 function count(amount: number, one: string, many: string): string {
@@ -117,7 +119,7 @@ function count(amount: number, one: string, many: string): string {
 export function textProblem(field: string, text: string): string | undefined {
   const strange = /[^ -~]/u.exec(text)?.[0];
   if (strange === undefined) return undefined;
-  return `${field}: “${strange}” cannot be used here. Write it with the letters a–z, digits and signs of a plain keyboard.`;
+  return `${field}: only printable ASCII characters are allowed, got “${strange}”.`;
 }
 
 /** What a change is doing in a phase, for its head. */
@@ -126,11 +128,11 @@ export function phaseText(phase: string): string {
 }
 
 const phases: Readonly<Record<string, string>> = {
-  PROBING: "Probing: is every newcomer there, and fit?",
-  JOINT: "Joint: both sets are to decide from now on",
-  CATCH_UP: "Catch-up: every key is copied to the new set",
-  COMMITTING: "Committing: the new set takes over",
-  ADOPTING: "Adopting: every member learns of it",
+  PROBING: "Probing: checking that new members are reachable and eligible",
+  JOINT: "Joint: writes need a majority of both sets",
+  CATCH_UP: "Catch-up: copying all keys to the new set",
+  COMMITTING: "Committing: switching to the new set",
+  ADOPTING: "Adopting: notifying all members",
 };
 
 /** A ballot in short: `epoch.counter node`. */
@@ -153,7 +155,7 @@ export function configurationText({ epoch, kind, members, old }: ConfigurationVi
 export function nodeText({ name, stage, isPaused, isStranger, adopted }: NodeView): string {
   const state = isPaused ? "paused" : stageWords[stage];
   const epoch = adopted === undefined ? "" : `, epoch ${adopted.epoch}`;
-  return `${name}: ${state}${epoch}${isStranger ? ", lost its store: replace it" : ""}`;
+  return `${name}: ${state}${epoch}${isStranger ? ", lost its data and must be replaced" : ""}`;
 }
 
 /** The stages of a node in words. */
@@ -207,7 +209,7 @@ export const lookWords: Readonly<Record<FrameLook, string>> = {
   prepare: "prepare",
   accept: "accept",
   read: "read",
-  answer: "answer",
+  answer: "response",
   refusal: "refusal",
   change: "membership",
 };
@@ -216,72 +218,72 @@ export const lookWords: Readonly<Record<FrameLook, string>> = {
 export function outcomeText({ state, answer }: OperationView): string {
   switch (state) {
     case "waiting":
-      return "waits for a quorum";
+      return "waiting for a quorum";
     case "applied":
       return answer;
     case "refused":
-      return `refused: it holds ${answer}`;
+      return `refused: the current value is ${answer}`;
     case "not-applied":
-      return `surely not applied: ${answer}`;
+      return `not applied: ${answer}`;
     case "unknown":
-      return `unknown, maybe applied: ${answer}`;
+      return `outcome unknown: ${answer}`;
   }
 }
 
 /** The steps of a change in words, with the rules that order them. */
 const changeSteps: Readonly<Record<string, string>> = {
-  "reconfig-probe": "asks the newcomers who they are (R10, R12)",
-  "reconfig-decide-joint": "has the joint configuration chosen by the old set (R9)",
-  "reconfig-consult": "asks what was decided",
-  "reconfig-adopt-joint": "has the joint configuration adopted (R3, R4)",
+  "reconfig-probe": "probes the new members (R10, R12)",
+  "reconfig-decide-joint": "proposes the joint configuration to the old set (R9)",
+  "reconfig-consult": "reads the chosen configuration",
+  "reconfig-adopt-joint": "asks members to adopt the joint configuration (R3, R4)",
   "reconfig-list": "lists the keys on a majority of the old set (R5)",
-  "reconfig-copy": "copies the keys into the new set (R6, R7)",
-  "reconfig-decide-stable": "has the new set chosen by the old one (R9, R10)",
-  "reconfig-install": "writes the decision on a majority of the new set (R10)",
-  "reconfig-adopt-stable": "puts the new set in force (R3, R11)",
-  "reconfig-retire": "tells those who left to stop (R11)",
+  "reconfig-copy": "copies the keys to the new set (R6, R7)",
+  "reconfig-decide-stable": "proposes the new configuration to the old set (R9, R10)",
+  "reconfig-install": "writes the decision to a majority of the new set (R10)",
+  "reconfig-adopt-stable": "activates the new configuration (R3, R11)",
+  "reconfig-retire": "tells removed members to stop (R11)",
   "reconfig-done": "finished the change",
-  "reconfig-decide-abort": "has the old set chosen again (R10)",
-  "reconfig-adopt-abort": "puts the old set back in force (R3)",
+  "reconfig-decide-abort": "proposes a rollback to the old set (R10)",
+  "reconfig-adopt-abort": "reactivates the old set (R3)",
 };
 
 /** Something that happened, as a sentence. */
 export function feedText({ kind, where, detail }: FeedEntry): string {
   switch (kind) {
     case "durable":
-      return `${where} has on disk: ${detail.replaceAll(" ", ", ").replaceAll(/link\/0+/g, "configuration of epoch ")} (R18)`;
+      return `${where} synced to disk: ${detail.replaceAll(" ", ", ").replaceAll(/link\/0+/g, "configuration of epoch ")} (R18)`;
     case "adopted":
       return `${where} adopted ${detail} (R3, R4)`;
     case "retired":
-      return `${where} is no member any more: ${detail} (R12)`;
+      return `${where} is no longer a member: ${detail} (R12)`;
     case "change":
       return `${where} ${changeSteps[detail] ?? detail}`;
     case "settled":
       return `${where}: ${detail}`;
     case "conflict":
-      return `${where}: its ${detail} met a higher promise`;
+      return `${where}: ${detail} refused because of a higher promise`;
     case "call":
-      return `${where} asks: ${detail}`;
+      return `${where} requests: ${detail}`;
     case "return":
-      return `${where} was told: ${detail}`;
+      return `${where} received: ${detail}`;
     case "start":
       return `${where} starts`;
     case "crash":
-      return `${where} died: ${detail}`;
+      return `${where} crashed: ${detail}`;
     case "pause":
       return `${where} is paused`;
     case "resume":
-      return `${where} goes on ${detail}`;
+      return `${where} resumes ${detail}`;
     case "ask-change":
-      return `${where} is asked for a change ${detail}`;
+      return `${where} receives a membership change request ${detail}`;
     case "change-ended":
-      return `${where} was asked for a change: ${detail}`;
+      return `${where} membership change result: ${detail}`;
     case "ask-abort":
-      return `${where} is asked to abort`;
+      return `${where} receives an abort request`;
     case "abort-failed":
       return `${where} cannot abort: ${detail}`;
     case "violation":
-      return `Broken: ${where}. ${detail}`;
+      return `Invariant violated: ${where}. ${detail}`;
     default:
       return `${where} ${kind} ${detail}`.trim();
   }

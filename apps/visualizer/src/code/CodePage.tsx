@@ -1,12 +1,13 @@
 import { useSignalEffect } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect } from "preact/hooks";
+import { lessonOf } from "../lessons/index.ts";
 import type { Route } from "../ui/routes.ts";
 import { Cards } from "./panels/Cards.tsx";
 import { Feed, SpaceTimePanel } from "./panels/Happened.tsx";
 import { Judgement, Operations } from "./panels/Judgement.tsx";
 import { onKey } from "./key-commands.ts";
-import { LessonPanel } from "./panels/LessonPanel.tsx";
+import { LessonView } from "./lesson/LessonView.tsx";
 import { Network } from "./panels/Network.tsx";
 import { type Page, tabs } from "./page.ts";
 import { StageView } from "./panels/StageView.tsx";
@@ -18,7 +19,7 @@ import "./code.css";
 import "./panels.css";
 import "./stage.css";
 
-/** Code mode: texts, generals, network, state and time of one run. */
+/** One run, shown either as a lesson or in the two-column Code view. */
 export function CodePage({ page, route }: { readonly page: Page; readonly route: Route }): JSX.Element {
   useEffect(() => {
     if (route.kind === "run") void page.openLink(route.text);
@@ -36,13 +37,16 @@ export function CodePage({ page, route }: { readonly page: Page; readonly route:
   }, [page]);
   useSignalEffect(() => page.rememberSoon(page.session.run.value));
   useSignalEffect(() => page.keepDraft());
+  const lesson = page.course.lesson.value;
+  if (lesson !== undefined) return <LessonView page={page} lesson={lesson} />;
+  // The effect above is about to start the lesson: avoid a flash of the Code view.
+  if (route.kind === "lesson" && lessonOf(route.id) !== undefined) return <main />;
   return (
     <main class="code-page" data-shown={page.tab.value}>
       <h1 class="visually-hidden">{words.title}</h1>
       <Texts page={page} />
       <div class="world-column">
-        <LessonPanel page={page} />
-        {page.course.lesson.value === undefined && <Setup page={page} />}
+        <Setup page={page} />
         <Cards page={page} />
         <Judgement page={page} />
         <Tabs page={page} />

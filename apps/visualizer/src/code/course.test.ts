@@ -35,6 +35,24 @@ describe("a lesson", () => {
     }
   });
 
+  it("rewinds by exactly one action from the end of every step", () => {
+    const page = takeFirst();
+    const { course, session } = page;
+    // The search of no-comparison needs a worker.
+    for (const { id, steps } of lessons.filter((lesson) => lesson.id !== "no-comparison")) {
+      page.beginLesson(id);
+      for (const { instructions } of steps) {
+        page.doStep();
+        const [position, world] = [course.position.value, session.world.value];
+        page.rewindLesson(position - 1);
+        expect(course.hint.value, id).toEqual(instructions.at(-1));
+        page.doAction();
+        expect([course.position.value, session.world.value.moment], id).toEqual([position, world.moment]);
+      }
+      expect(course.isReached.value, id).toBe(true);
+    }
+  });
+
   it("keeps a step done after stepping back", () => {
     const page = takeFirst();
     const { course } = page;

@@ -11,7 +11,7 @@ import { words } from "./words.ts";
 /** What the run of a lesson starts from. */
 export function startOfLesson({ preset: id, generals }: Lesson): Scenario {
   const preset = presetOf(id);
-  if (preset === undefined) throw new RangeError(`there are no texts ${id}`);
+  if (preset === undefined) throw new RangeError(`unknown example ${id}`);
   const { engine, machine, acceptors } = preset;
   return { texts: { engine, machine }, generals: generals ?? preset.generals, acceptors };
 }
@@ -28,6 +28,11 @@ export class Course {
   readonly hint: ReadonlySignal<Instruction | undefined> = computed(() =>
     this.isReached.value ? undefined : this.lesson.value?.steps[this.done.value]?.instructions[this.followed.value],
   );
+  /** How many actions of the whole lesson are done. */
+  readonly position: ReadonlySignal<number> = computed(() => {
+    const steps = this.lesson.value?.steps.slice(0, this.done.value) ?? [];
+    return steps.reduce((sum, { instructions }) => sum + instructions.length, this.followed.value);
+  });
   readonly next: ReadonlySignal<Lesson | undefined> = computed(() => {
     const { value } = this.lesson;
     return value && lessons[lessons.indexOf(value) + 1];

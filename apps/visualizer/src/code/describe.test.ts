@@ -25,7 +25,7 @@ describe("a message", () => {
 
   it("tells what is promised ahead, where the engine does that", () => {
     const play = new Play(stageWith()).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0);
-    expect(said(play).at(-1)).toBe('{ signed: ["Lee"], launched: false }, and asks for a promise of 200');
+    expect(said(play).at(-1)).toBe('{ signed: ["Lee"], launched: false }, and requests a promise for 200');
     play.deliver("accept 100 · Lee → A0");
     expect(said(play).at(-1)).toBe("A0 has accepted 100, and promises 200");
   });
@@ -41,9 +41,9 @@ describe("a general", () => {
   it("says what an answer means", () => {
     const play = new Play(stageWith({}, 2, "plain")).start(0).exchange("prepare 100", "Lee", "A0", "A1");
     expect(phaseOf(play, 0)).toBe("A0 and A1 promised: Lee may propose");
-    expect(phaseOf(play.run(0), 0)).toBe("waits for 2 more to accept");
+    expect(phaseOf(play.run(0), 0)).toBe("waiting for 2 more to accept");
     expect(phaseOf(play.exchange("accept 100", "Lee", "A0", "A1"), 0)).toBe(
-      "A0 and A1 accepted: Lee takes it for chosen",
+      "A0 and A1 accepted: Lee considers the value chosen",
     );
   });
 
@@ -52,7 +52,7 @@ describe("a general", () => {
     play.act({ kind: "lose", message: play.message("prepare 100 · Lee → A1") });
     play.exchange("prepare 100", "Lee", "A0");
     expect(phaseOf(play, 0)).toBe(
-      "waits for 1 more promise. Nothing that is on its way can bring that: bring a crashed acceptor back, or press Give up waiting",
+      "waiting for 1 more promise. No message in flight can complete the quorum: restart a crashed acceptor, or press Time out",
     );
   });
 });

@@ -56,7 +56,7 @@ function answersMissing(stage: Stage, general: General, question: Question): num
   return undefined;
 }
 
-/** Where a general is, in words; `last` is what it heard or did last that has a meaning of its own. */
+/** A general's status. `last` is its latest call or quorum decision. */
 export function phaseWords(stage: Stage, world: World, general: General, last: Happening | undefined): string {
   switch (general.phase) {
     case "idle":
@@ -77,6 +77,14 @@ export function phaseWords(stage: Stage, world: World, general: General, last: H
     case "crashed":
       return words.phases.crashed;
   }
+}
+
+/** As `phaseWords`, but short enough for a caption in the lesson diagram. */
+export function briefPhaseWords(stage: Stage, world: World, general: General, last: Happening | undefined): string {
+  if (general.phase === "crashed") return words.isDown;
+  if (general.phase === "ready" && last?.kind === "decided") return words.brief[last.as];
+  const missing = general.question && answersMissing(stage, general, general.question);
+  return missing === undefined ? phaseWords(stage, world, general, last) : words.brief.waiting(missing);
 }
 
 function waitingFor(count: number, handler: string): string {

@@ -103,6 +103,8 @@ describe("the search on the page", () => {
     const { hunt, worker } = begun();
     worker.report({ kind: "result", result: { ...none, undecided: "No verdict: sign failed." } });
     await vi.waitFor(() => expect(hunt.state.value.kind).toBe("ended"));
-    expect(hunt.state.value).toMatchObject({ words: expect.stringContaining("could be judged. No verdict: sign") });
+    expect(hunt.state.value).toMatchObject({
+      words: expect.stringContaining("could not be checked. No verdict: sign"),
+    });
   });
 });

@@ -47,7 +47,7 @@ export class Page {
 
   constructor(showHelp: () => void) {
     const [preset] = presets;
-    if (preset === undefined) throw new RangeError("there are no texts to begin with");
+    if (preset === undefined) throw new RangeError("no examples are defined");
     this.#chosen = signal(preset);
     this.session = new Session(scenarioOf(preset));
     this.#first = this.session.run.peek();
@@ -65,12 +65,9 @@ export class Page {
       return verdictOf(session.stage.peek(), { operations: judged, generals: session.world.peek().generals });
     });
     this.course = new Course(session, this.hunt, this.verdict);
-    // What a lesson says to press shall be in sight where there is room for one tab and one general's buttons only.
+    // Keyboard shortcuts act on the selected general, so the selection follows the lesson.
     effect(() => {
       const hint = this.course.hint.value;
-      if (hint?.kind === "message") this.tab.value = "network";
-      if (hint?.kind === "acceptor") this.tab.value = "state";
-      if (hint?.kind === "page" && hint.press === words.toEnd) this.tab.value = "time";
       if (hint?.kind === "general") this.select(session.world.peek().generals.findIndex(isCalled(hint.general)));
     });
   }
@@ -112,7 +109,24 @@ export class Page {
     showHash(hashOf({ kind: "lesson", id }));
   }
 
-  /** Does what is left of the step that a lesson is at, as if all of it were pressed. */
+  /** Performs the next action of the lesson. */
+  doAction(): void {
+    const hint = this.course.hint.peek();
+    if (hint !== undefined && !follow(this, hint)) tell(words.stepLeft);
+  }
+
+  /** Restarts the lesson and replays its first `position` actions, which also discards any deviation from them. */
+  rewindLesson(position: number): void {
+    const { lesson, hint } = this.course;
+    const id = lesson.peek()?.id;
+    if (id === undefined) return;
+    this.beginLesson(id);
+    for (let next = hint.peek(); next !== undefined && this.course.position.peek() < position; next = hint.peek()) {
+      if (!follow(this, next)) return;
+    }
+  }
+
+  /** Performs the remaining actions of the lesson's current step. */
   doStep(): void {
     const { lesson, done, followed } = this.course;
     const before = done.peek();

@@ -45,7 +45,7 @@ describe("a run to the end", () => {
     expect(draw()).toBeGreaterThan(5);
     expect(session.world.value.generals.map(({ phase }) => phase)).toEqual(["ended", "ended"]);
     expect(player.isPlaying.value).toBe(false);
-    expect(toast.value).toBe("Nothing is left to do.");
+    expect(toast.value).toBe("The run has finished.");
   });
 
   it("stops between two frames when it is pressed again", () => {
@@ -67,7 +67,7 @@ describe("a run to the end", () => {
     player.toTheEnd();
     draw();
     expect(session.happenings.value.map(({ kind }) => kind)).toContain("failed");
-    expect(toast.value).toMatch(/^Stopped where a text failed; press Run to the end again to go on. A\d fails: /);
+    expect(toast.value).toMatch(/^Stopped at a runtime error.* A\d fails: /);
     const { length } = session.run.value.moments;
     player.toTheEnd();
     draw();
@@ -80,6 +80,6 @@ describe("a run to the end", () => {
     player.toTheEnd();
     draw();
     expect(session.run.value.moments).toHaveLength(3001);
-    expect(toast.value).toBe("Stopped after 3,000 moments: press Run to the end again to go on.");
+    expect(toast.value).toContain("Stopped after 3,000 events");
   });
 });

@@ -5,7 +5,7 @@ export class Thrown extends Error {
   readonly value: Value;
 
   constructor(value: Value) {
-    super("thrown by a text");
+    super("thrown by the interpreted program");
     this.value = value;
   }
 }

@@ -27,21 +27,21 @@ describe("problems of texts", () => {
         "const limit = 3; function isQuorum() {}",
       ),
     ).toStrictEqual([
-      "text0.ts:2:17 There is nothing called `isQuorm`; did you mean `isQuorum`?",
-      "text0.ts:3:3 `total` cannot be assigned: it is a constant. Declare it with `let`.",
-      "text0.ts:4:3 `limit` cannot be assigned: what is declared outside of functions never changes.",
-      "text0.ts:5:3 `run` cannot be assigned: it is a function.",
-      "text0.ts:6:3 `self` cannot be assigned: it is given from outside. Change what is in it instead.",
-      "text0.ts:7:10 There is nothing called `answer`; did you mean `answers`?",
-      "text0.ts:7:26 `Math.maxx` is not available in this small language.",
-      "text0.ts:7:41 There is nothing called `completelyElse`.",
+      "text0.ts:2:17 `isQuorm` is not defined; did you mean `isQuorum`?",
+      "text0.ts:3:3 Cannot assign to `total`: it is a constant. Declare it with `let`.",
+      "text0.ts:4:3 Cannot assign to `limit`: top-level declarations are immutable.",
+      "text0.ts:5:3 Cannot assign to `run`: it is a function.",
+      "text0.ts:6:3 Cannot assign to `self`: it is provided by the runtime. Modify its fields instead.",
+      "text0.ts:7:10 `answer` is not defined; did you mean `answers`?",
+      "text0.ts:7:26 `Math.maxx` is not supported.",
+      "text0.ts:7:41 `completelyElse` is not defined.",
     ]);
   });
 
   it("are names declared twice, in one text or across texts, and names of the host", () => {
     expect(problemsOf("function a() {}\nconst b = 1;", "\nconst b = 2;\nfunction ask() {}")).toStrictEqual([
-      "text1.ts:2:7 `b` has a second declaration here; the first is in text0.ts, line 2. Rename one of them.",
-      "text1.ts:3:10 `ask` has a second declaration here; the first is in the page itself. Rename one of them.",
+      "text1.ts:2:7 `b` is already declared in text0.ts, line 2. Rename one of the declarations.",
+      "text1.ts:3:10 `ask` is already declared in the runtime. Rename one of the declarations.",
     ]);
     expect(problemsOf("const a = 1; const a = 2;")).toStrictEqual([
       "text0.ts:1:20 Identifier 'a' has already been declared.",
@@ -52,89 +52,77 @@ describe("problems of texts", () => {
     expect(
       inFunction("given();\n{ given(); let given = 1; }\nconst x = x;\nconst again = () => again();"),
     ).toStrictEqual([
-      "text0.ts:3:3 `given` is used before the line that declares it. Move the declaration up.",
-      "text0.ts:4:11 `x` is used before the line that declares it. Move the declaration up.",
+      "text0.ts:3:3 `given` is used before its declaration. Move the declaration up.",
+      "text0.ts:4:11 `x` is used before its declaration. Move the declaration up.",
     ]);
   });
 
   it("are host calls and async functions without await", () => {
     expect(inFunction("ask(1);\nconst f = ask;\nawait ask(2);\nreturn ask(3);")).toStrictEqual([
-      "text0.ts:2:1 `ask` takes time: write `await ask(…)`.",
-      "text0.ts:3:11 `ask` takes time: write `await ask(…)`.",
-      "text0.ts:5:8 `ask` takes time: write `await ask(…)`.",
+      "text0.ts:2:1 `ask` is asynchronous: write `await ask(…)`.",
+      "text0.ts:3:11 `ask` is asynchronous: write `await ask(…)`.",
+      "text0.ts:5:8 `ask` is asynchronous: write `await ask(…)`.",
     ]);
     expect(inFunction("run(1);\nawait run(2);\nreturn run(3);")).toStrictEqual([
-      "text0.ts:2:1 `run` takes time: write `await run(…)`.",
+      "text0.ts:2:1 `run` is asynchronous: write `await run(…)`.",
     ]);
     expect(problemsOf("const x = await ask(1);")).toStrictEqual([
-      "text0.ts:1:11 `await` works only inside an `async` function.",
+      "text0.ts:1:11 `await` is allowed only inside an `async` function.",
     ]);
   });
 
   it.each([
-    ["class A {}", "Classes are not part of this small language; use functions and plain objects."],
-    ["var a = 1;", "`var` is not part of this small language; use `const` or `let`."],
-    ["return this;", "`this` is not part of this small language; pass what is needed as an argument."],
-    ["return /a/;", "Regular expressions are not part of this small language; use the functions of strings."],
-    ["return 1n;", "Big integers are not part of this small language; use numbers."],
-    [
-      "return new Map();",
-      "`new` is not part of this small language; use plain objects and arrays; only `new Error(…)` works.",
-    ],
-    ["const g = function* () {};", "Generators are not part of this small language; return an array."],
-    [
-      "for (const k in given) given();",
-      "`for … in` is not part of this small language; write `for (const key of Object.keys(object))`.",
-    ],
-    ["a: for (;;) break a;", "Labels are not part of this small language; use a function with `return`."],
-    ["return (1, 2);", "The comma between expressions is not part of this small language; write two statements."],
-    ["return given == 1;", "Compare with `===` and `!==`; `==` and `!=` work only with `null`."],
-    ["return given.__proto__;", "The field name `__proto__` cannot be used here."],
-    ["return { constructor: 1 };", "The field name `constructor` cannot be used here."],
-    ["enum E { A }", "Enums are not part of this small language; use strings."],
-    [
-      "return import('x');",
-      "Imports are not part of this small language; the texts of the page see each other's functions.",
-    ],
-    ["return window;", "There is nothing called `window`."],
-    ["return globalThis.fetch;", "There is nothing called `globalThis`."],
-    ["return Date.now() + Math.random();", "There is nothing called `Date`."],
+    ["class A {}", "Classes are not supported; use functions and plain objects."],
+    ["var a = 1;", "`var` is not supported; use `const` or `let`."],
+    ["return this;", "`this` is not supported; pass the object as an argument."],
+    ["return /a/;", "Regular expressions are not supported; use string methods."],
+    ["return 1n;", "BigInt values are not supported; use numbers."],
+    ["return new Map();", "`new` is not supported; use plain objects and arrays; only `new Error(…)` works."],
+    ["const g = function* () {};", "Generators are not supported; return an array."],
+    ["for (const k in given) given();", "`for … in` is not supported; write `for (const key of Object.keys(object))`."],
+    ["a: for (;;) break a;", "Labels are not supported; use a function with `return`."],
+    ["return (1, 2);", "The comma operator is not supported; write two statements."],
+    ["return given == 1;", "Compare with `===` and `!==`; `==` and `!=` are allowed only with `null`."],
+    ["return given.__proto__;", "The field name `__proto__` is not allowed."],
+    ["return { constructor: 1 };", "The field name `constructor` is not allowed."],
+    ["enum E { A }", "Enums are not supported; use strings."],
+    ["return import('x');", "Imports are not supported; the engine and the machine share one scope."],
+    ["return window;", "`window` is not defined."],
+    ["return globalThis.fetch;", "`globalThis` is not defined."],
+    ["return Date.now() + Math.random();", "`Date` is not defined."],
     [
       "const { [given]: a, ...rest } = given;",
-      "A rest beside a computed name is not part of this small language; copy the object and `delete` the field.",
+      "A rest element next to a computed key is not supported; copy the object and `delete` the field.",
     ],
-    ["return [1, , 2];", "Arrays with holes are not part of this small language; write `undefined`."],
-    ["return { get a() { return 1; } };", "`get` and `set` are not part of this small language; use a function."],
-    [
-      "return given instanceof given;",
-      "`instanceof` is not part of this small language; look at a field such as `kind`.",
-    ],
+    ["return [1, , 2];", "Arrays with holes are not supported; write `undefined`."],
+    ["return { get a() { return 1; } };", "`get` and `set` are not supported; use a function."],
+    ["return given instanceof given;", "`instanceof` is not supported; check a field such as `kind`."],
   ])("are parts that the language does not have: %s", (body, message) => {
     expect(inFunction(body)[0]).toContain(message);
   });
 
   it("are statements and changing variables outside of functions, and imports", () => {
     expect(problemsOf('import { a } from "./a.ts";\nlet n = 1;\nfor (;;) {}\nexport default 4;')).toStrictEqual([
-      "text0.ts:1:1 Imports are not part of this small language; the texts of the page see each other's functions.",
-      "text0.ts:2:1 Outside of functions use `const`: what is declared there never changes.",
-      "text0.ts:3:1 Outside of functions there can be only functions, constants and types.",
-      "text0.ts:4:1 Default exports are not part of this small language; declare the function by its name.",
+      "text0.ts:1:1 Imports are not supported; the engine and the machine share one scope.",
+      "text0.ts:2:1 Top-level variables must be declared with `const`.",
+      "text0.ts:3:1 Only functions, constants and types are allowed at the top level.",
+      "text0.ts:4:1 Default exports are not supported; declare a named function.",
     ]);
   });
 
   it("are constants that cannot be computed", () => {
     expect(
       problemsOf("const a = 1;\nconst b = first();\nfunction first() {\n  return c.x;\n}\nconst c = {};"),
-    ).toStrictEqual(["text0.ts:4:10 While the constants were computed: `c` is used before it has its value."]);
-    expect(problemsOf("const a = [1].map(3);")[0]).toContain("`map` needs a function; it got 3.");
-    expect(problemsOf("const a = self.x;")[0]).toContain("`self` has no value here.");
-    expect(problemsOf("const f = () => f();\nconst x = f();")[0]).toContain("More than 200 calls inside each other");
+    ).toStrictEqual(["text0.ts:4:10 Error in a top-level constant: `c` is used before it is initialized."]);
+    expect(problemsOf("const a = [1].map(3);")[0]).toContain("`map` requires a function, got 3.");
+    expect(problemsOf("const a = self.x;")[0]).toContain("`self` is not available");
+    expect(problemsOf("const f = () => f();\nconst x = f();")[0]).toContain("exceeds 200 frames");
   });
 
   it("are texts that are too large, or nested too deep", () => {
     const finals = `${"try {} finally { ".repeat(40)}${"}".repeat(40)}`;
     for (const body of [`return given${".b".repeat(50_000)};`, finals, "given();".repeat(60_000)]) {
-      expect(inFunction(body)).toStrictEqual(["text0.ts:1:1 The texts are too large, or nested too deep."]);
+      expect(inFunction(body)).toStrictEqual(["text0.ts:1:1 The code is too large or too deeply nested."]);
     }
   });
 

@@ -107,7 +107,7 @@ describe("the language gives what JavaScript gives", () => {
       const real = realOutcomeOf(body);
       const ours = outcomeOf(`function run() { ${body} }`);
       if (typeof real === "object" && real !== null && "threw" in real) {
-        expect(ours).toContain(`failed: Thrown and not caught: ${JSON.stringify(real.threw)}`);
+        expect(ours).toContain(`failed: Uncaught exception: ${JSON.stringify(real.threw)}`);
       } else {
         expect(ours).toStrictEqual(real);
       }

@@ -134,9 +134,9 @@ describe("stepping", () => {
 
   it("refuses answers for a thread that does not wait", () => {
     const thread = start(asking, "general", [1], {});
-    expect(() => resume(asking, thread, 1)).toThrow("the thread does not wait, it is paused");
-    expect(() => reject(asking, thread, "x")).toThrow("the thread does not wait, it is paused");
-    expect(() => start(asking, "colonel", [], {})).toThrow("There is no function called `colonel`");
+    expect(() => resume(asking, thread, 1)).toThrow("must be waiting, but is paused");
+    expect(() => reject(asking, thread, "x")).toThrow("must be waiting, but is paused");
+    expect(() => start(asking, "colonel", [], {})).toThrow("`colonel` is not defined");
   });
 });
 
@@ -204,7 +204,7 @@ describe("watching", () => {
     const thread = start(program, "run", [], {});
     expect(advance(program, thread, 100)).toStrictEqual({
       kind: "failed",
-      message: "`ballot` cannot be read: the value before it is undefined.",
+      message: "Cannot read `ballot` of undefined.",
       position: { source: "text0.ts", line: 6, column: 33 },
     });
     expect(framesOf(program, thread).map((frame) => [frame.functionName, frame.position.line])).toStrictEqual([
@@ -349,7 +349,7 @@ describe("calls in one go", () => {
   it("fail where they would have to wait", () => {
     expect(callFunction(program, "waits", [])).toMatchObject({
       kind: "failed",
-      message: "`ask` takes time, and this code has to run in one go.",
+      message: "`ask` is asynchronous and cannot be called from synchronous code.",
       position: { line: 7 },
     });
   });

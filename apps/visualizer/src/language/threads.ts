@@ -57,14 +57,16 @@ export function advance(program: Program, thread: Thread, steps: number, watch?:
 
 /** Gives a waiting thread its answer; the next step runs the rest of the statement that waited. */
 export function resume(_program: Program, thread: Thread, value: Value): void {
-  if (thread.state.kind !== "waiting") throw new Error(`resume: the thread does not wait, it is ${thread.state.kind}`);
+  if (thread.state.kind !== "waiting")
+    throw new Error(`resume: the thread must be waiting, but is ${thread.state.kind}`);
   thread.stack.push(value);
   thread.state = paused;
 }
 
 /** Makes the host call of a waiting thread throw `Error(message)` in the text, where a `catch` may take it. */
 export function reject(program: Program, thread: Thread, message: string, watch?: Watch): StepResult {
-  if (thread.state.kind !== "waiting") throw new Error(`reject: the thread does not wait, it is ${thread.state.kind}`);
+  if (thread.state.kind !== "waiting")
+    throw new Error(`reject: the thread must be waiting, but is ${thread.state.kind}`);
   const machine = newMachine(program, thread, 0, undefined);
   machine.watched = watch && watchedBy(program, watch);
   enterTopFrame(machine);
@@ -94,7 +96,7 @@ export function callFunction(
   machine.nesting = 1;
   const result = begin(machine, found, args);
   if (result.kind === "returned" || result.kind === "failed") return { ...result, lines };
-  throw new Error("a call in one go ended before its function did");
+  throw new Error("a synchronous call ended before its function returned");
 }
 
 function newThread({ hostNames }: Program, globals: Globals): Thread {

@@ -18,11 +18,11 @@ describe("values", () => {
 
   it("cannot be copied with functions, in themselves, or too large", () => {
     const f = outcomeOf("function run() { return run; }");
-    expect(() => copyValue({ f })).toThrow("The function run cannot be sent or copied");
+    expect(() => copyValue({ f })).toThrow("Cannot send or copy the function run");
     expect(() => copyValue(loop)).toThrow(ValueError);
-    expect(() => copyValue(Array.from({ length: 60_000 }, () => []))).toThrow("more than 50000 parts");
+    expect(() => copyValue(Array.from({ length: 60_000 }, () => []))).toThrow("more than 50000 values");
     const shared = Array.from({ length: 10_000 }, () => 1);
-    expect(() => copyValue(shared.map(() => shared))).toThrow("more than 50000 parts");
+    expect(() => copyValue(shared.map(() => shared))).toThrow("more than 50000 values");
   });
 
   it("have equal keys only when they are equal", () => {
@@ -62,7 +62,7 @@ describe("values", () => {
     expect(() => valueKey(loop)).toThrow(ValueError);
     let shared: Value = [];
     for (let depth = 0; depth < 60; depth += 1) shared = [shared, shared];
-    expect(() => valueKey(shared)).toThrow("more than 50000 parts");
+    expect(() => valueKey(shared)).toThrow("more than 50000 values");
   });
 
   it("look the same or not, also those that contain themselves", () => {

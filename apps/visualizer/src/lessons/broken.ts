@@ -13,7 +13,7 @@ const quorumOfOne: Lesson = {
   steps: [
     {
       words:
-        "So far a quorum was a majority. In this engine it is any one acceptor. Only A0 hears of Lee, who is quickly done.",
+        "So far, a quorum has been a majority. This faulty engine treats any single acceptor as a quorum. Lee completes both phases with A0 alone.",
       instructions: [
         ...press("Lee", "Start", next),
         ...exchange("prepare 100", "Lee", "A0"),
@@ -25,7 +25,7 @@ const quorumOfOne: Lesson = {
     },
     {
       words:
-        "Ross gets his one answer from A1, which never heard of Lee. “Verdict” says whether what both were told fits together, that is, whether it is “linearizable”.",
+        "Ross uses only A1, which has never seen Lee's value. The page checks that the results are linearizable: that they could have come from running the operations one at a time, in an order consistent with real time.",
       instructions: [
         ...press("Ross", "Start", next),
         ...exchange("prepare 101", "Ross", "A1"),
@@ -36,40 +36,41 @@ const quorumOfOne: Lesson = {
       isDone: (view) => hasEnded(view, "Ross"),
     },
   ],
-  goal: { words: "The verdict is a violation: an acknowledged sign-off is lost.", isReached: isViolated },
-  moral: "Any two quorums must have an acceptor in common. Otherwise one does not know what the other has chosen.",
+  goal: { words: "Linearizability is violated: an acknowledged sign-off is lost.", isReached: isViolated },
+  moral:
+    "Any two quorums must share at least one acceptor. Otherwise a proposer can miss a value that another proposer has written.",
 };
 
 const noComparison: Lesson = {
   id: "no-comparison",
-  title: "The comparison forgotten (broken)",
+  title: "A missing comparison (broken)",
   preset: "no-comparison",
   steps: [
     {
       words:
-        "The text of an engine that was printed in 2016 lacks one comparison, which its code had: by the text, acceptors promise any ballot, also one that is lower than their last promise. It looks harmless. Let the page search for a run in which it is not.",
+        "An engine published in 2016 had one comparison in its code that the printed listing omitted. Without it, acceptors promise any ballot, even one lower than their last promise. The omission looks harmless. Search for a run in which it loses data.",
       instructions: page("Find a violation"),
       isDone: ({ isFound }) => isFound,
     },
     {
       words:
-        "Found, and loaded from its start. “Play” shows it; F and ← go one moment forward and back. Then go to its end.",
+        "The search found a counterexample. Replay it with the controls below the diagram, and watch for a promised ballot that decreases. Then go to the end of the run.",
       instructions: page("To the end"),
       isDone: isViolated,
     },
   ],
-  goal: { words: "The verdict is a violation: an acknowledged sign-off is lost.", isReached: isViolated },
+  goal: { words: "Linearizability is violated: an acknowledged sign-off is lost.", isReached: isViolated },
   moral:
-    "A late promise for a low ballot opened the door again that a higher one had shut. Put the line back into “promise”, like the one in “accept” but with <=, and search once more: nothing is found.",
+    "A late prepare lowered an acceptor's promise, so it accepted a ballot that it had promised to refuse. To fix the engine, press Show code and copy the comparison from accept into promise, with <= instead of <. A new search, under All controls, then finds no violation.",
 };
 
 const ballotReused: Lesson = {
   id: "ballot-reused",
-  title: "The ballot used again (broken)",
+  title: "A reused ballot (broken)",
   preset: "ballot-reused",
   steps: [
     {
-      words: "Lee's first order is chosen as it should be, and 200 is promised for the second one.",
+      words: "Lee's first order is chosen normally, and the acceptors promise ballot 200 for his second order.",
       instructions: [
         ...press("Lee", "Start", next),
         ...exchange("prepare 100", "Lee", "A0", "A1"),
@@ -81,23 +82,23 @@ const ballotReused: Lesson = {
     },
     {
       words:
-        "The second order, “march”, reaches A0 alone; then Lee's patience ends. Right would be to forget ballot 200 now. This engine keeps it, as a published implementation did.",
+        "The second order, “march”, reaches only A0, and Lee times out. A correct engine would now discard ballot 200. This engine keeps it, as a published implementation did.",
       instructions: [
         ...deliver("accept 200 · Lee → A0"),
         ...lose("accept 200 · Lee → A1", "accept 200 · Lee → A2"),
-        ...press("Lee", "Give up waiting", next),
+        ...press("Lee", "Time out", next),
       ],
       isDone: (view) => reached(view, "accept", "Lee", "A0") > 1 && asks(view, "Lee", "accept", 3),
     },
     {
       words:
-        "So the third order, “attack”, goes out with ballot 200 again. A1 and A2 accept it, and Lee is told that it counts.",
+        "The third order, “attack”, is sent with ballot 200 again. A1 and A2 accept it, so the write is acknowledged to Lee.",
       instructions: [...exchange("accept 200", "Lee", "A1", "A2"), ...press("Lee", next)],
       isDone: (view) => hasEnded(view, "Lee"),
     },
     {
       words:
-        "Two different lists have the same ballot now. Ross asks A0 and A1: first they refuse, then he gets above them.",
+        "Two different lists now have the same ballot. A0 and A1 refuse Ross's first prepare, so he retries with a higher ballot.",
       instructions: [
         ...press("Ross", "Start", next),
         ...refusals("prepare 101", "Ross", "A0", "A1"),
@@ -106,7 +107,8 @@ const ballotReused: Lesson = {
       isDone: (view) => decided(view, "Ross", "promise", "refused") > 0 && asks(view, "Ross", "promise", 2),
     },
     {
-      words: "Both say “accepted at 200”, with different lists. He takes the first, and the attack is gone.",
+      words:
+        "Both acceptors report a value accepted at ballot 200, but the lists differ. Ross takes the first one, and the order “attack” is lost.",
       instructions: [
         ...exchange("prepare 501", "Ross", "A0", "A1"),
         ...press("Ross", next),
@@ -116,8 +118,9 @@ const ballotReused: Lesson = {
       isDone: (view) => hasEnded(view, "Ross"),
     },
   ],
-  goal: { words: "The verdict is a violation: an acknowledged order is lost.", isReached: isViolated },
-  moral: "A ballot carries one value, ever. An attempt that got no majority has used up its ballot.",
+  goal: { words: "Linearizability is violated: an acknowledged order is lost.", isReached: isViolated },
+  moral:
+    "A ballot must never be used for two different values. After a failed attempt, the proposer must take a new ballot.",
 };
 
 /** The lessons in which something is broken. */

@@ -7,20 +7,26 @@ export type Instruction =
   | { readonly kind: "acceptor"; readonly acceptor: string; readonly press: string }
   | { readonly kind: "page"; readonly press: string };
 
-/** An instruction as a sentence: names of panels, buttons and rows stand in quotation marks, as they are on the page. */
+/** An instruction as the label of the lesson's main button. Different instructions have different labels. */
 export function sentenceOf(instruction: Instruction): string {
-  const press = `press “${instruction.press}”`;
+  const { press } = instruction;
   switch (instruction.kind) {
     case "general":
-      return `In “${instruction.general}”, ${press}.`;
+      return generalActions[press]?.(instruction.general) ?? `${press} ${instruction.general}`;
     case "message":
-      return `In “Network”, ${press} at “${instruction.title}”.`;
+      return `${press} ${instruction.title}`;
     case "acceptor":
-      return `In “Acceptors”, ${press} at “${instruction.acceptor}”.`;
+      return press.replace(/^\w+/, `$& ${instruction.acceptor}`);
     case "page":
-      return `P${press.slice(1)}.`;
+      return press === "To the end" ? "Go to the end of the run" : press;
   }
 }
+
+const generalActions: Readonly<Record<string, (name: string) => string>> = {
+  "To next message": (name) => `Let ${name} continue`,
+  "Finish call": (name) => `Run ${name}'s next operation`,
+  "Time out": (name) => `Time out ${name}'s request`,
+};
 
 /** Presses buttons of a general's card, one after the other. */
 export function press(general: string, ...buttons: readonly string[]): readonly Instruction[] {
@@ -48,9 +54,9 @@ export function deliver(...titles: readonly string[]): readonly Instruction[] {
   return titles.map((title) => ({ kind: "message", title, press: "Deliver" }));
 }
 
-/** Loses messages. */
+/** Drops messages. */
 export function lose(...titles: readonly string[]): readonly Instruction[] {
-  return titles.map((title) => ({ kind: "message", title, press: "Lose" }));
+  return titles.map((title) => ({ kind: "message", title, press: "Drop" }));
 }
 
 /** Presses a button of an acceptor. */

@@ -6,11 +6,11 @@ const next = "To next message";
 
 const flatBallots: Lesson = {
   id: "flat-ballots",
-  title: "One acceptor replaced, flat ballots (broken)",
+  title: "Ballots without epochs (broken)",
   preset: "flat-ballots",
   steps: [
     {
-      words: "Lee signs off; A0, A1 and A2 all have it.",
+      words: "Lee signs off. A0, A1 and A2 all accept his value.",
       instructions: [
         ...press("Lee", "Start", next),
         ...exchange("prepare 100", "Lee", "A0", "A1"),
@@ -23,7 +23,7 @@ const flatBallots: Lesson = {
     },
     {
       words:
-        "Grant signs off with the higher ballot 102, but his accept reaches only A2, and then he dies. Nobody was told that it counts.",
+        "Grant signs off with the higher ballot 102. His accept request reaches only A2, and then he crashes. His write is never acknowledged.",
       instructions: [
         ...press("Grant", "Start", next),
         ...exchange("prepare 102", "Grant", "A0", "A2"),
@@ -35,13 +35,13 @@ const flatBallots: Lesson = {
     },
     {
       words:
-        "Ross replaces A0 by A3. This begins epoch 2, in which both sets have to agree. A majority of each adopts it: A0 and A1 of the old set, A1 and A3 of the new one.",
+        "Ross replaces A0 with A3. This starts epoch 2, which requires a majority of both sets. A0 and A1 adopt it for the old set, and A1 and A3 for the new set.",
       instructions: [...press("Ross", "Start", next), ...exchange("adopt epoch 2", "Ross", "A0", "A1", "A3")],
       isDone: (view) => decided(view, "Ross", "adopt", "quorum") > 0,
     },
     {
       words:
-        "He copies the newest value that he was shown to a majority of the new set. From epoch 3 on that set decides alone. A2 hears of that, too.",
+        "Ross copies the latest value that he has seen to a majority of the new set. From epoch 3, the new set decides alone. A2 also adopts epoch 3.",
       instructions: [
         ...press("Ross", next),
         ...exchange("install", "Ross", "A1", "A3"),
@@ -53,7 +53,7 @@ const flatBallots: Lesson = {
       isDone: (view) => asks(view, "Ross", "promise") && reached(view, "adopt", "Ross", "A2") > 0,
     },
     {
-      words: "Now Ross signs off himself. A1 and A3 never promised anything to Grant, so 101 is high enough for them.",
+      words: "Now Ross signs off. A1 and A3 never promised Grant's ballot, so they accept ballot 101.",
       instructions: [
         ...exchange("prepare 101", "Ross", "A1", "A3"),
         ...press("Ross", next),
@@ -64,7 +64,7 @@ const flatBallots: Lesson = {
     },
     {
       words:
-        "Ross was told that the launch is decided, with his sign-off. Lee signs off once more: the old members send him to the new ones, and there A2 still has what Grant left, at 102.",
+        "Ross's sign-off has been acknowledged. Lee now repeats his own. The old members refer him to the new set, where A2 still holds Grant's value at ballot 102.",
       instructions: [
         ...press("Lee", "Start", next),
         ...refusals("prepare 200", "Lee", "A0", "A1"),
@@ -78,11 +78,11 @@ const flatBallots: Lesson = {
     },
   ],
   goal: {
-    words: "The verdict is a violation: an acknowledged sign-off is lost.",
+    words: "Linearizability is violated: an acknowledged sign-off is lost.",
     isReached: ({ verdict }) => verdict.kind === "violation",
   },
   moral:
-    "A value that was never chosen outranked a chosen one, since flat ballots do not tell the epoch. Ballots have to begin with it: then anything written in a newer epoch is above everything older.",
+    "A value that was never chosen outranked a chosen one, because these ballots do not include the epoch. Ballots must be ordered by epoch first, so that every write in a newer epoch outranks all older writes.",
 };
 
 const joint: Lesson = {
@@ -92,7 +92,7 @@ const joint: Lesson = {
   steps: [
     {
       words:
-        "Lee signs off with the first three acceptors; A0 and A1 have it. His ballot, 10100, begins with the epoch: 1.",
+        "Lee signs off while the cluster has three acceptors. A0 and A1 accept his value. The first digit of his ballot, 10100, is the epoch: the version of the membership.",
       instructions: [
         ...press("Lee", "Start", next),
         ...exchange("prepare 10100", "Lee", "A0", "A1"),
@@ -104,18 +104,18 @@ const joint: Lesson = {
     },
     {
       words:
-        "Ross adds A3 and A4. From here on there are two rings, the old set and the new one, and a sign-off needs a majority of each. Whoever adopts the new epoch serves no request of the old one any more.",
+        "Ross adds A3 and A4. Epoch 2 is a joint configuration: a write needs a majority of the old set and a majority of the new set. An acceptor that adopts the new epoch refuses requests from the old one.",
       instructions: [...press("Ross", "Start", next), ...exchange("adopt epoch 2", "Ross", "A0", "A1", "A3")],
       isDone: (view) => decided(view, "Ross", "adopt", "quorum") > 0,
     },
     {
       words:
-        "The answers brought what the old set has accepted. The newest value is copied to a majority of the new set: three of five.",
+        "The responses contain the values that the old set has accepted. Ross copies the latest one to a majority of the new set: three of five.",
       instructions: [...press("Ross", next), ...exchange("install", "Ross", "A2", "A3", "A4")],
       isDone: (view) => decided(view, "Ross", "install", "quorum") > 0,
     },
     {
-      words: "Only now may the new set decide alone. A majority of it adopts that, as epoch 3.",
+      words: "Now the new set can safely decide alone. A majority of it adopts this configuration as epoch 3.",
       instructions: [
         ...press("Ross", next),
         ...exchange("adopt epoch 3", "Ross", "A2", "A3", "A4"),
@@ -124,7 +124,7 @@ const joint: Lesson = {
       isDone: (view) => decided(view, "Ross", "adopt", "quorum") > 1 && asks(view, "Ross", "promise"),
     },
     {
-      words: "Ross signs off with three acceptors that took no part in Lee's sign-off, and finds it there.",
+      words: "Ross signs off using three acceptors that took no part in Lee's write. They still return Lee's sign-off.",
       instructions: [
         ...exchange("prepare 30101", "Ross", "A2", "A3", "A4"),
         ...press("Ross", next),
@@ -135,14 +135,14 @@ const joint: Lesson = {
     },
   ],
   goal: {
-    words: "Five acceptors are the members, the value was copied, and nothing was lost.",
+    words: "The cluster has five acceptors, and no data was lost.",
     isReached: (view) =>
       generalOf(view, "Ross").result === "launched" &&
       decided(view, "Ross", "install", "quorum") > 0 &&
       view.world.acceptors.filter(({ name }) => onDisk(view, name, "launch") !== undefined).length >= 3,
   },
   moral:
-    "While both sets have to agree, neither can decide behind the back of the other. A quorate cluster does the same for all of its data. How the change ends is decided by the old set alone, so that newcomers that died cannot block it.",
+    "This is joint consensus: during the change, neither set can choose a value without the other. A quorate cluster does the same for all of its keys. The old set alone decides whether the change commits or aborts, so failed new members cannot block that decision.",
 };
 
 /** The lessons about changing the set of acceptors. */

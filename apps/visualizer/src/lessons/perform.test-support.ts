@@ -66,13 +66,13 @@ export class Learner {
     const { press } = instruction;
     if (instruction.kind === "general") {
       const kind = (
-        { Start: "start", "Give up waiting": "give-up", Crash: "crash-general", Restart: "restart-general" } as const
+        { Start: "start", "Time out": "give-up", Crash: "crash-general", Restart: "restart-general" } as const
       )[press];
       if (kind !== undefined) return { kind, general: this.#generalIndex(instruction.general) };
     }
     if (instruction.kind === "message") {
       const message = this.#world.network.find((each) => titleOf(each) === instruction.title);
-      const kind = ({ Deliver: "deliver", Lose: "lose" } as const)[press];
+      const kind = ({ Deliver: "deliver", Drop: "lose" } as const)[press];
       if (message !== undefined && kind !== undefined) return { kind, message: message.id };
     }
     if (instruction.kind === "acceptor") {

@@ -13,32 +13,32 @@ const oneProposer: Lesson = {
   steps: [
     {
       words:
-        "General Lee, a proposer, wants to sign off. Who did so is written only on the disks of three others, the acceptors. First he sends them “prepare” with a ballot, the number of this attempt: will they promise to serve no lower one?",
+        "General Lee wants to sign off on a launch. He is a proposer, and the sign-offs are stored on three acceptors. First he sends each acceptor a prepare request with a ballot, the number of this attempt. It asks them to promise to refuse all lower ballots.",
       instructions: press("Lee", "Start", next),
       isDone: (view) => asks(view, "Lee", "promise"),
     },
     {
       words:
-        "Lee waits: he cannot go on without promises. Two of three acceptors are a majority, and that is enough: a quorum. The third one may be slow, or dead; nobody needs it.",
+        "Lee cannot continue without promises. He needs a quorum: a majority, here two of the three acceptors. The third acceptor may be slow or down.",
       instructions: exchange("prepare 100", "Lee", "A0", "A1"),
       isDone: (view) => decided(view, "Lee", "promise", "quorum") > 0,
     },
     {
       words:
-        "A majority promised, and none of them has accepted a value yet. So Lee is free: he applies his sign-off to nothing, and asks the acceptors to accept what comes of it.",
+        "A majority has promised, and none of them has accepted a value yet. Lee therefore starts from the empty state, adds his sign-off, and asks the acceptors to accept the result.",
       instructions: press("Lee", next),
       isDone: (view) => asks(view, "Lee", "accept"),
     },
     {
       words:
-        "Each acceptor writes the value to its disk before it answers “accepted”. As soon as a majority did, the value is chosen, whether Lee hears of it or not.",
+        "Each acceptor writes the value to disk before it responds. As soon as a majority has done so, the value is chosen, even if Lee never receives the responses.",
       instructions: [...exchange("accept 100", "Lee", "A0", "A1"), ...press("Lee", next)],
       isDone: (view) => hasEnded(view, "Lee"),
     },
   ],
   goal: { words: "Lee has signed off.", isReached: (view) => answered(view, "Lee").length > 0 },
   moral:
-    "Whoever asks a majority from now on meets at least one acceptor that has Lee's value: two majorities overlap.",
+    "Any two majorities overlap. From now on, every proposer that reaches a majority finds Lee's value on at least one acceptor.",
 };
 
 const conflict: Lesson = {
@@ -48,7 +48,7 @@ const conflict: Lesson = {
   steps: [
     {
       words:
-        "Lee gets his promises for ballot 100, as before: attempt 1 of proposer 0. No two proposers ever have the same ballot.",
+        "Lee collects promises for ballot 100, which means attempt 1 of proposer 0. Two proposers never use the same ballot.",
       instructions: [
         ...press("Lee", "Start", next),
         ...exchange("prepare 100", "Lee", "A0", "A1"),
@@ -58,7 +58,7 @@ const conflict: Lesson = {
     },
     {
       words:
-        "Before Lee's accepts arrive, Ross comes with the higher ballot 101, and the same acceptors promise it to him.",
+        "Before Lee's accept requests arrive, Ross sends prepare with the higher ballot 101. The same two acceptors promise it.",
       instructions: [
         ...press("Ross", "Start", next),
         ...exchange("prepare 101", "Ross", "A0", "A1"),
@@ -68,18 +68,18 @@ const conflict: Lesson = {
     },
     {
       words:
-        "Now Lee's accepts come too late: A0 and A1 promised to serve nobody below 101, and refuse. But A2 may still accept, and others may go on from that. Lee cannot know whether he will count, so he tries again.",
+        "Lee's accept requests arrive too late: A0 and A1 refuse every ballot below 101. A2 could still accept Lee's value, and another proposer could build on it. The outcome is unknown to Lee, so he retries.",
       instructions: [...refusals("accept 100", "Lee", "A0", "A1"), ...press("Lee", next)],
       isDone: (view) => decided(view, "Lee", "accept", "refused") > 0 && asks(view, "Lee", "promise", 2),
     },
     {
-      words: "Ross's accepts are in time.",
+      words: "Ross still has the highest ballot at A0 and A1, so they accept his value.",
       instructions: [...exchange("accept 101", "Ross", "A0", "A1"), ...press("Ross", next)],
       isDone: (view) => hasEnded(view, "Ross"),
     },
     {
       words:
-        "Lee's second attempt has the ballot 200. The promises bring him what was accepted: the list with Ross on it. He adds his own name. What holds the list is called a register: it is written anew, again and again, each value made from the one before.",
+        "Lee retries with ballot 200. The promises return the accepted value, a list with Ross's name, and Lee adds his own. The replicated variable that holds the list is called a register. Each write computes its new value from the previous one.",
       instructions: [
         ...exchange("prepare 200", "Lee", "A0", "A1"),
         ...press("Lee", next),
@@ -90,11 +90,11 @@ const conflict: Lesson = {
     },
   ],
   goal: {
-    words: "Both generals signed off, and Lee knows of Ross.",
+    words: "Both generals have signed off, and Lee has seen Ross's sign-off.",
     isReached: (view) => generalOf(view, "Lee").result === "launched" && answered(view, "Ross").length > 0,
   },
   moral:
-    "Whoever has the lower ballot has to try again, but no chosen value is lost. (In “Paxos Made Simple” one value is chosen, once and for all. Here a later ballot may choose a new one, made from the one before. This is called CASPaxos.)",
+    "The proposer with the lower ballot must retry, but no chosen value is lost. In “Paxos Made Simple”, one value is chosen forever. Here a later ballot can choose a new value computed from the previous one. This variant is called CASPaxos.",
 };
 
 const lostAccept: Lesson = {
@@ -103,7 +103,7 @@ const lostAccept: Lesson = {
   preset: "plain",
   steps: [
     {
-      words: "Lee gets his promises and sends his accepts.",
+      words: "Lee collects promises and sends his accept requests.",
       instructions: [
         ...press("Lee", "Start", next),
         ...exchange("prepare 100", "Lee", "A0", "A1"),
@@ -112,7 +112,8 @@ const lostAccept: Lesson = {
       isDone: (view) => asks(view, "Lee", "accept"),
     },
     {
-      words: "Only A0 gets one; the network loses the other two, and then Lee dies. Did his sign-off count?",
+      words:
+        "Only A0 receives the request. The network drops the other two, and then Lee crashes. Did his sign-off take effect?",
       instructions: [
         ...deliver("accept 100 · Lee → A0"),
         ...lose("accept 100 · Lee → A1", "accept 100 · Lee → A2"),
@@ -125,7 +126,7 @@ const lostAccept: Lesson = {
     },
     {
       words:
-        "Ross asks, and A0 and A1 answer. Both promise 101, and A0 adds what it has accepted: Lee's value, at ballot 100. It may have been chosen; Ross cannot know. So he has to go on from it.",
+        "Ross sends prepare to all acceptors. A0 and A1 promise 101, and A0 also reports Lee's value, accepted at ballot 100. Ross cannot tell whether that value was chosen, so he must build on it.",
       instructions: [
         ...press("Ross", "Start", next),
         ...exchange("prepare 101", "Ross", "A0", "A1"),
@@ -134,27 +135,28 @@ const lostAccept: Lesson = {
       isDone: (view) => asks(view, "Ross", "accept"),
     },
     {
-      words: "With his own value he makes Lee's sign-off chosen, too.",
+      words: "Ross's new value includes Lee's sign-off, so both sign-offs are chosen together.",
       instructions: [...exchange("accept 101", "Ross", "A0", "A1"), ...press("Ross", next)],
       isDone: (view) => hasEnded(view, "Ross"),
     },
   ],
   goal: {
-    words: "The launch is decided, with the sign-off of a general who is dead.",
+    words: "The launch is chosen, including the sign-off of a general who has crashed.",
     isReached: (view) => generalOf(view, "Ross").result === "launched" && generalOf(view, "Lee").phase === "crashed",
   },
   moral:
-    "An attempt that reached too few is neither done nor undone: whoever gets through next settles it. Had A1 and A2 answered Ross, Lee's sign-off would not have counted.",
+    "A write that reaches only a minority has an unknown outcome until the next successful proposer settles it. If A1 and A2 had responded to Ross, Lee's sign-off would have been discarded.",
   questions: firstQuestions,
 };
 
 const duel: Lesson = {
   id: "duel",
-  title: "Duelling proposers",
+  title: "Dueling proposers",
   preset: "plain",
   steps: [
     {
-      words: "Both generals get promises, Lee first. Ross's ballot is higher, so that Lee's accepts will be refused.",
+      words:
+        "Both generals collect promises, Lee first. Ross has the higher ballot, so the acceptors will refuse Lee's accept requests.",
       instructions: [
         ...press("Lee", "Start", next),
         ...exchange("prepare 100", "Lee", "A0", "A1"),
@@ -166,7 +168,7 @@ const duel: Lesson = {
       isDone: (view) => asks(view, "Lee", "accept") && asks(view, "Ross", "accept"),
     },
     {
-      words: "Lee is refused, tries again with 200, and gets his promises. That is above Ross's ballot.",
+      words: "Lee is refused and retries with ballot 200, which is higher than Ross's. The acceptors promise it.",
       instructions: [
         ...refusals("accept 100", "Lee", "A0", "A1"),
         ...press("Lee", next),
@@ -177,7 +179,7 @@ const duel: Lesson = {
     },
     {
       words:
-        "So Ross is refused, and leaps above Lee in turn. This could go on for ever: nothing gets lost, and nothing gets done.",
+        "Now Ross is refused, and retries with an even higher ballot. This can repeat forever: no data is lost, but neither proposer makes progress. It is called livelock.",
       instructions: [
         ...refusals("accept 101", "Ross", "A0", "A1"),
         ...press("Ross", next),
@@ -187,20 +189,21 @@ const duel: Lesson = {
       isDone: (view) => asks(view, "Ross", "accept", 2),
     },
     {
-      words: "A duel ends when one of them is left alone for a moment. Let Ross finish before Lee tries again.",
+      words:
+        "The duel ends when one proposer completes both phases without interruption. Let Ross finish before Lee retries.",
       instructions: [...exchange("accept 301", "Ross", "A0", "A1"), ...press("Ross", next)],
       isDone: (view) => hasEnded(view, "Ross"),
     },
   ],
   goal: {
-    words: "After both were refused once, one of them got through.",
+    words: "Each proposer was refused once, and then Ross succeeded.",
     isReached: (view) =>
       decided(view, "Lee", "accept", "refused") > 0 &&
       decided(view, "Ross", "accept", "refused") > 0 &&
       answered(view, "Ross").length > 0,
   },
   moral:
-    "Paxos never loses what was chosen, but it needs a little luck to choose. Real proposers wait a random while after a refusal.",
+    "Paxos never loses a chosen value, but it does not guarantee progress under contention. Real proposers back off for a random time after a refusal.",
 };
 
 const oneRoundTrip: Lesson = {
@@ -211,7 +214,7 @@ const oneRoundTrip: Lesson = {
   steps: [
     {
       words:
-        "Lee gives three orders. The first one takes two round trips, as always: prepare and promise, accept and accepted.",
+        "Lee issues three orders. The first takes the usual two round trips: prepare and promise, then accept and accepted.",
       instructions: [
         ...press("Lee", "Start", next),
         ...exchange("prepare 100", "Lee", "A0", "A1"),
@@ -222,22 +225,22 @@ const oneRoundTrip: Lesson = {
     },
     {
       words:
-        "This engine does one thing more: when A0 and A1 accepted ballot 100, they promised 200 with it, as their disks show. Lee knows the newest value, too: his own. So the second order starts with its accept at once.",
+        "This engine has an optimization: when A0 and A1 accepted ballot 100, they also promised ballot 200, as their disks show. Lee already knows the latest value, because he wrote it. His second order can skip the prepare phase.",
       instructions: press("Lee", next),
       isDone: (view) => asks(view, "Lee", "accept", 2),
     },
     {
-      words: "One round trip, and the order is chosen.",
+      words: "The second order is chosen after a single round trip.",
       instructions: [...exchange("accept 200", "Lee", "A0", "A1"), ...press("Lee", next)],
       isDone: (view) => answered(view, "Lee").length >= 2,
     },
   ],
   goal: {
-    words: "Two orders are chosen, and only the first one needed promises.",
+    words: "Two orders are chosen, and only the first needed a prepare phase.",
     isReached: (view) => answered(view, "Lee").length >= 2 && !asks(view, "Lee", "promise", 2),
   },
   moral:
-    "A proposer that is not disturbed needs one round trip for each change. In other systems a leader does that; here nobody had to elect one.",
+    "Without contention, a proposer needs one round trip per write. Raft and Multi-Paxos achieve this with a leader. Here no leader election is needed.",
 };
 
 const minority: Lesson = {
@@ -246,12 +249,12 @@ const minority: Lesson = {
   preset: "launch",
   steps: [
     {
-      words: "A2 dies. Two of three are left: a majority.",
+      words: "A2 crashes. The two remaining acceptors are still a majority.",
       instructions: [...acceptor("A2", "Crash"), ...press("Lee", "Start", next)],
       isDone: (view) => view.world.acceptors[2]?.isUp === false && asks(view, "Lee", "promise"),
     },
     {
-      words: "Lee does not notice.",
+      words: "Lee completes both phases with A0 and A1. The failure does not affect him.",
       instructions: [
         ...exchange("prepare 100", "Lee", "A0", "A1"),
         ...press("Lee", next),
@@ -262,7 +265,7 @@ const minority: Lesson = {
     },
     {
       words:
-        "Now A1 dies, too. Ross asks, and A0 refuses, since it promised 200 to Lee with his accept. But one refusal decides nothing, as two others might still agree. Nobody can tell a dead acceptor from a slow one, so Ross waits.",
+        "Now A1 crashes too. A0 refuses Ross's prepare, because it promised ballot 200 when it accepted Lee's value. One refusal is not decisive, since the other two acceptors could still promise. Ross cannot tell a crashed acceptor from a slow one, so he waits.",
       instructions: [
         ...acceptor("A1", "Crash"),
         ...press("Ross", "Start", next),
@@ -273,12 +276,12 @@ const minority: Lesson = {
     },
     {
       words:
-        "Ross could give up waiting, but A1 comes back. Its disk still holds what it promised and accepted, so it refuses, too. Now Ross knows that he needs a higher ballot.",
+        "Before Ross times out, A1 restarts. Its promise and its accepted value are still on disk, so it also refuses. Ross now knows that he needs a higher ballot.",
       instructions: [...acceptor("A1", "Restart with its disk"), ...refusals("prepare 101", "Ross", "A1")],
       isDone: (view) => decided(view, "Ross", "promise", "refused") > 0,
     },
     {
-      words: "Above 200 he is served.",
+      words: "Ross retries with ballot 301, which is higher than 200, and succeeds.",
       instructions: [
         ...press("Ross", next),
         ...exchange("prepare 301", "Ross", "A0", "A1"),
@@ -290,14 +293,14 @@ const minority: Lesson = {
     },
   ],
   goal: {
-    words: "The launch is decided, and A2 was down all the time.",
+    words: "The launch is chosen, although A2 was down the whole time.",
     isReached: (view) =>
       generalOf(view, "Ross").result === "launched" &&
       view.world.acceptors[2]?.isUp === false &&
       !view.happenings.some((each) => each.kind === "restarted" && each.process === "A2"),
   },
   moral:
-    "While a majority is up, nothing stops. Without one everything waits, and nothing goes wrong. An acceptor may come back at any time, as long as it comes back with its disk.",
+    "The cluster is available while a majority is up. Without a majority, requests wait but the data stays consistent. An acceptor can safely rejoin at any time, provided that its disk is intact.",
 };
 
 /** The lessons about the protocol as it is. */

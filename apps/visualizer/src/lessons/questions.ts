@@ -6,19 +6,19 @@ export const firstQuestions: readonly Question[] = [
     asked: "What is a ballot?",
     answers: [
       {
-        text: "A vote of an acceptor",
+        text: "An acceptor's vote",
         isRight: false,
-        why: "Acceptors do vote, by promising and accepting. The ballot is the number of the attempt that they vote on.",
+        why: "Acceptors vote by promising and accepting. The ballot is the number of the attempt that they vote on.",
       },
       {
         text: "The number of a proposer's attempt; the higher one wins",
         isRight: true,
-        why: "Each attempt has one of its own. That the higher one wins means only that acceptors then refuse lower ones: what was chosen before is not lost.",
+        why: "Each attempt has a unique ballot. Winning means only that acceptors refuse lower ballots from then on. Values chosen earlier are kept.",
       },
       {
-        text: "The value that is proposed",
+        text: "The proposed value",
         isRight: false,
-        why: "The value travels with the accept. The ballot only says whose attempt that is: Ross's 101 beat Lee's 100, whatever either wanted to write.",
+        why: "The value is sent in the accept request. The ballot only identifies the attempt: Ross's 101 beats Lee's 100 regardless of their values.",
       },
     ],
   },
@@ -28,17 +28,17 @@ export const firstQuestions: readonly Question[] = [
       {
         text: "A0 will accept Ross's value",
         isRight: false,
-        why: "Not surely: if somebody asks with 200 before Ross's accept arrives, A0 refuses Ross.",
+        why: "Not necessarily. If a prepare with ballot 200 arrives before Ross's accept request, A0 refuses Ross.",
       },
       {
         text: "A0 has accepted Ross's value",
         isRight: false,
-        why: "It does not know that value yet. A promise comes first; accepting is the second phase.",
+        why: "A0 has not seen the value yet. Promising is the first phase, and accepting is the second.",
       },
       {
-        text: "A0 serves nobody below 101 any more",
+        text: "A0 will refuse all ballots below 101",
         isRight: true,
-        why: "That is all. It is why Lee's accept with 100 came too late.",
+        why: "A promise guarantees nothing more. It is why Lee's accept request with ballot 100 was refused.",
       },
     ],
   },
@@ -46,19 +46,19 @@ export const firstQuestions: readonly Question[] = [
     asked: "When is a value chosen?",
     answers: [
       {
-        text: "When a majority has accepted it at one ballot",
+        text: "When a majority has accepted it at the same ballot",
         isRight: true,
-        why: "From that moment every later majority has an acceptor that knows of it, so nobody can pass it over.",
+        why: "From then on, every majority includes an acceptor that has the value, so no proposer can miss it.",
       },
       {
-        text: "When its proposer is told so",
+        text: "When its proposer receives the responses",
         isRight: false,
-        why: "That comes later, or never: a proposer may die before it hears of it, and the value is chosen all the same.",
+        why: "That happens later, or never. The value is chosen even if the proposer crashes before the responses arrive.",
       },
       {
         text: "When one acceptor has written it to its disk",
         isRight: false,
-        why: "One is too few. A0 alone had Lee's value; had A1 and A2 answered Ross, he would not have heard of it.",
+        why: "One acceptor is not enough. Only A0 had Lee's value, so Ross would have missed it if A1 and A2 had responded.",
       },
     ],
   },

@@ -7,11 +7,11 @@ const call = "Finish call";
 
 const learner: Lesson = {
   id: "learner",
-  title: "A learner, or how to watch",
+  title: "Learners and watches",
   preset: "learner",
   steps: [
     {
-      words: "Lee signs off, but for now only A0 hears of his accept.",
+      words: "Lee signs off, but so far only A0 has received his accept request.",
       instructions: [
         ...press("Lee", "Start", next),
         ...exchange("prepare 100", "Lee", "A0", "A1"),
@@ -22,65 +22,65 @@ const learner: Lesson = {
     },
     {
       words:
-        "Ross is a learner, the third role beside proposers and acceptors: he only asks what was accepted. A0 tells of Lee's value, A1 of none. One is too few to be sure, so he asks again.",
+        "Ross is a learner, the third Paxos role. He only asks the acceptors what they have accepted. A0 reports Lee's value and A1 reports none. One acceptor is not a majority, so Ross asks again.",
       instructions: [...press("Ross", "Start", next), ...exchange("tell", "Ross", "A0", "A1"), ...press("Ross", next)],
       isDone: (view) => asks(view, "Ross", "tell", 2),
     },
     {
-      words: "A1 accepts, too. In this moment the value is chosen, and nobody knows it yet, not even Lee.",
+      words: "A1 also accepts. The value is now chosen, although no process knows that yet, not even Lee.",
       instructions: deliver("accept 100 · Lee → A1"),
       isDone: (view) => reached(view, "accept", "Lee", "A1") > 0,
     },
     {
-      words: "Now two of three tell of the same ballot, and Ross has learned what is chosen, before Lee is told.",
+      words: "Two of the three acceptors now report the same ballot, so Ross learns the chosen value before Lee does.",
       instructions: [...exchange("tell", "Ross", "A0", "A1"), ...press("Ross", next)],
       isDone: (view) => hasEnded(view, "Ross"),
     },
   ],
   goal: {
-    words: "Ross saw Lee's sign-off, and disturbed nobody.",
+    words: "Ross observed Lee's sign-off without interfering with it.",
     isReached: (view) => generalOf(view, "Ross").result === "saw Lee",
   },
   moral:
-    "Whoever only watches needs no promise. “quorate watch” does this: the acceptors tell what they accept, and what a majority tells at one ballot is delivered.",
+    "A learner needs no promises, so it never conflicts with proposers. “quorate watch” works this way: acceptors report what they accept, and a value is delivered once a majority reports it at the same ballot.",
 };
 
 const swaps: Lesson = {
   id: "swaps",
-  title: "Two swaps that share a place",
+  title: "Two conflicting transactions",
   preset: "swaps",
   steps: [
     {
       words:
-        "Three registers: a has an apple, b bread, c cheese. Ross wants to swap b and c, Lee a and b. Nobody may ever see a thing twice, or not at all. Ross begins: he holds b. (“Finish call” does both phases of Paxos at once; you know them.)",
+        "Registers a, b and c hold an apple, bread and cheese. Ross wants to swap b and c, and Lee wants to swap a and b. Each swap must be atomic. Ross starts by locking b. From here on, one action runs both phases of Paxos.",
       instructions: press("Ross", call),
       isDone: (view) => answered(view, "Ross").length > 0,
     },
     {
       words:
-        "Lee holds a, and finds b held by Ross. If each held one place and waited for the other's, both would wait for ever. So he gives a back.",
+        "Lee locks a, then finds that Ross has locked b. Waiting while holding a lock could cause a deadlock, so Lee releases a.",
       instructions: press("Lee", call, call, call),
       isDone: (view) => answered(view, "Lee").length > 2,
     },
     {
       words:
-        "Ross holds c, too. Now one change of one register decides: b has the cheese, and with it a note that c is owed the bread. From here on the swap has happened: if Ross died, others could finish it by that note. (These generals do not.)",
+        "Ross locks c. A single write to b then commits the swap: it stores the cheese and a commit record saying that c is owed the bread. If Ross crashed now, another client could finish the swap from that record. (This example omits that recovery.)",
       instructions: press("Ross", call, call),
       isDone: (view) => answered(view, "Ross").length > 2,
     },
     {
-      words: "c gets the bread.",
+      words: "Ross completes the swap by writing the bread to c.",
       instructions: press("Ross", call, next),
       isDone: (view) => hasEnded(view, "Ross"),
     },
     {
-      words: "Lee tries again. Nobody holds b any more: he gets both places, decides on a, and finishes b.",
+      words: "Lee retries. Register b is now unlocked, so he locks both registers, commits on a, and then updates b.",
       instructions: press("Lee", call, call, call, call, next),
       isDone: (view) => hasEnded(view, "Lee"),
     },
   ],
   goal: {
-    words: "The cheese lies on a, the apple on b, the bread on c: as if one swap had followed the other.",
+    words: "Register a holds the cheese, b the apple and c the bread, as if the swaps had run one after the other.",
     isReached: (view) =>
       ["cheese", "apple", "bread"].every((thing, place) => {
         const slot = onDisk(view, "A0", "abc"[place] ?? "") as
@@ -90,73 +90,73 @@ const swaps: Lesson = {
       }),
   },
   moral:
-    "This is a transaction: it holds its registers, decides with one change of one of them, and finishes the others. Paxos itself knows nothing of it.",
+    "A transaction locks its registers, commits with a single write to one of them, and then updates the others. It is built on top of Paxos and needs no change to the protocol.",
 };
 
 const fence: Lesson = {
   id: "fence",
-  title: "A lock, and its number",
+  title: "Locks and fencing tokens",
   preset: "fence",
   steps: [
     {
       words:
-        "Whoever has the lock may paint the wall. Lee takes it, and gets the number 1. Then his computer falls asleep.",
+        "Only the lock holder may paint the wall. Lee acquires the lock and receives the number 1 as his fencing token. Then his process pauses.",
       instructions: press("Lee", call),
       isDone: (view) => answered(view, "Lee").length > 0,
     },
     {
       words:
-        "A lock is lent for a while. Lee's time is over, and nobody can tell whether he is dead. So Ross takes the lock, gets the number 2, and paints.",
+        "Lee's lease on the lock expires. Other clients cannot tell whether he has crashed or is only paused. Ross acquires the lock, receives token 2, and paints the wall.",
       instructions: press("Ross", call, call, next),
       isDone: (view) => hasEnded(view, "Ross"),
     },
     {
       words:
-        "Lee wakes up. By his clock no time has passed, and he believes that he has the lock. He tries to paint, with the number 1.",
+        "Lee resumes. He is unaware of the pause and believes that he still holds the lock. He tries to paint the wall with token 1.",
       instructions: press("Lee", call, next),
       isDone: (view) => hasEnded(view, "Lee"),
     },
   ],
   goal: {
-    words: "The wall has seen 2 already, so Ross's paint stays, and Lee learns that he came too late.",
+    words: "The wall has already seen token 2, so it rejects Lee's write and keeps Ross's.",
     isReached: (view) =>
       generalOf(view, "Lee").result === "came too late" && generalOf(view, "Ross").result === "painted",
   },
   moral:
-    "No clock can keep two from believing that they have the lock. Its number keeps the late one from doing harm: what the lock protects refuses a lower number than it has seen. “quorate lock” gives it to the command that it runs, as QUORATE_FENCE.",
+    "Timeouts cannot prevent two clients from both believing that they hold a lock. A fencing token makes that harmless: the protected resource rejects any token lower than the highest it has seen. “quorate lock” passes the token to its command in QUORATE_FENCE.",
 };
 
 const log: Lesson = {
   id: "log",
-  title: "The log beside the register",
+  title: "Logs compared with registers",
   preset: "log",
   steps: [
     {
       words:
-        "Most systems agree on a log: a row of places, each of which is written once. Here each place is a register. Lee gets his order into the first.",
+        "Most consensus systems replicate a log: a sequence of entries that are each written once. Here each entry is a register. Lee writes his order to the first entry.",
       instructions: press("Lee", call, next),
       isDone: (view) => hasEnded(view, "Lee"),
     },
     {
-      words: "Ross tries the first place, and learns Lee's order there.",
+      words: "Ross tries the first entry and finds Lee's order already there.",
       instructions: press("Ross", call),
       isDone: (view) => answered(view, "Ross").length > 0,
     },
     {
-      words: "So he takes the second.",
+      words: "Ross moves on and writes his order to the second entry.",
       instructions: press("Ross", call, next),
       isDone: (view) => hasEnded(view, "Ross"),
     },
   ],
   goal: {
-    words: "Two orders take two places on each disk.",
+    words: "The two orders occupy two entries on each disk.",
     isReached: (view) =>
       hasEnded(view, "Lee") &&
       onDisk(view, "A0", "order 1") !== undefined &&
       onDisk(view, "A0", "order 2") !== undefined,
   },
   moral:
-    "A log keeps every order until somebody cuts it off, and whoever was away has to read what he missed. The register of the lessons before keeps only the newest state: there is nothing to cut off, and nothing to read up on.",
+    "A log grows until it is compacted, and a lagging replica must replay the entries that it missed. The register in the earlier lessons stores only the latest state, so it needs neither log compaction nor replay.",
 };
 
 /** The lessons about what is built on the register. */

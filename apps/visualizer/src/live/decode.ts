@@ -20,22 +20,22 @@ export interface Fields {
 }
 
 /** Looks into a value that was read from JSON. */
-export function fieldsOf(value: unknown, path = "the answer"): Fields {
+export function fieldsOf(value: unknown, path = "the response"): Fields {
   if (typeof value !== "object" || value === null || Array.isArray(value))
-    throw new StrangeAnswer(`${path} is no object`);
+    throw new StrangeAnswer(`${path} must be an object`);
   const record = value as Readonly<Record<string, unknown>>;
   function typed<Type>(name: string, is: (field: unknown) => field is Type, kind: string): Type {
     const field = record[name];
     if (is(field)) return field;
-    throw new StrangeAnswer(`${path}: "${name}" is no ${kind}`);
+    throw new StrangeAnswer(`${path}: "${name}" must be a ${kind}`);
   }
   return {
-    text: (name) => typed(name, isText, "text"),
-    textOrNull: (name) => typed(name, orNull(isText), "text"),
+    text: (name) => typed(name, isText, "string"),
+    textOrNull: (name) => typed(name, orNull(isText), "string"),
     number: (name) => typed(name, isNumber, "number"),
     numberOrNull: (name) => typed(name, orNull(isNumber), "number"),
-    flag: (name) => typed(name, (field) => typeof field === "boolean", "yes or no"),
-    texts: (name) => typed(name, (field) => Array.isArray(field) && field.every(isText), "list of texts"),
+    flag: (name) => typed(name, (field) => typeof field === "boolean", "boolean"),
+    texts: (name) => typed(name, (field) => Array.isArray(field) && field.every(isText), "list of strings"),
     fields: (name) => fieldsOf(record[name], name),
     fieldsOrNull: (name) => (record[name] === null ? null : fieldsOf(record[name], name)),
     list: (name) => typed(name, Array.isArray, "list").map((each: unknown) => fieldsOf(each, name)),

@@ -127,7 +127,7 @@ async function ask<Value>(
   const response = await fetch(url, { signal, cache: "no-store", redirect: "error" });
   if (response.ok) return { kind: "ok", value: await read(response) };
   if (response.headers.get("content-type") !== "application/problem+json") {
-    throw new StrangeAnswer(`${url} answers ${response.status}, and not as a node does`);
+    throw new StrangeAnswer(`${url} returned status ${response.status} with a body that is not a quorate response`);
   }
   const problem = fieldsOf(await jsonOf(response));
   return { kind: "refused", reason: problem.text("reason"), detail: problem.text("detail") };
@@ -138,7 +138,7 @@ async function jsonOf(response: Response): Promise<unknown> {
     return await response.json();
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
-    throw new StrangeAnswer(`${response.url} answers with something that is no JSON`);
+    throw new StrangeAnswer(`${response.url} returned invalid JSON`);
   }
 }
 

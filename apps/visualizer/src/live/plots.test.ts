@@ -26,11 +26,11 @@ describe("the plots", () => {
     const [operations, latency] = plots;
     if (operations === undefined || latency === undefined) expect.unreachable("there are no plots");
     expect(summaryOf(operations, moments)).toMatch(
-      /^Operations per second\. changes 1,235, lowest 12, highest 1,235; reads 1, /,
+      /^Operations per second\. writes 1,235, min 12, max 1,235; reads 1, /,
     );
-    expect(summaryOf(latency, moments)).toContain("change p50 2.1 ms, lowest 2.1 ms");
-    expect(summaryOf(latency, moments)).toContain("read p99 nothing yet");
-    expect(summaryOf(operations, [])).toContain("changes nothing yet");
+    expect(summaryOf(latency, moments)).toContain("write p50 2.1 ms, min 2.1 ms");
+    expect(summaryOf(latency, moments)).toContain("read p99 no data yet");
+    expect(summaryOf(operations, [])).toContain("writes no data yet");
   });
 
   it("tell lines of one colour apart without it", () => {

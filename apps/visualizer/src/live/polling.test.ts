@@ -84,7 +84,7 @@ describe("polling", () => {
     await advance(2_999);
     expect(questions).toHaveLength(1);
     await advance(1);
-    expect(told).toEqual(["3000: failed: no answer within 3000 ms"]);
+    expect(told).toEqual(["3000: failed: no response within 3000 ms"]);
     await advance(0);
     expect(questions).toHaveLength(2);
     last().answer("again");

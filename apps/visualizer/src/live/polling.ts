@@ -41,7 +41,9 @@ export function startPolling<Result>(options: PollingOptions<Result>): Polling {
     const question = new AbortController();
     current = question;
     const startedAtMs = host.now();
-    const cancelDeadline = host.after(deadlineMs, () => question.abort(new Error(`no answer within ${deadlineMs} ms`)));
+    const cancelDeadline = host.after(deadlineMs, () =>
+      question.abort(new Error(`no response within ${deadlineMs} ms`)),
+    );
     const end = (tell: () => void) => {
       cancelDeadline();
       if (current !== question) return;

@@ -77,13 +77,13 @@ describe("what the page warns of", () => {
     expect(lostMajorities(looked(initialState, 1, { ...three, metrics: peers(1, 0) }))).toEqual([]);
     expect(lostMajorities(looked(initialState, 1, { ...three, metrics: peers(0) }))).toEqual([]);
     expect(lostMajorities(looked(initialState, 1, { ...three, metrics: peers(0, 0) }))).toEqual([
-      "No majority: 1 of 3 reached, 2 needed; reads and writes stop.",
+      "No majority: 1 of 3 reachable, 2 needed. Reads and writes are unavailable.",
     ]);
   });
 
   it("is who lacks something", () => {
     expect(behindSentence(looked(initialState, 1))).toBe(
-      "Behind the others: n2. One more failure may stop reads and writes.",
+      "Lagging members: n2. One more failure may make reads and writes unavailable.",
     );
   });
 });
@@ -139,10 +139,10 @@ describe("the members", () => {
 
   it("are shown with how far each is behind", () => {
     expect(memberRows(looked(initialState, 1_000)).map(({ name, data }) => [name, data])).toEqual([
-      ["n1", "whole"],
+      ["n1", "up to date"],
       ["n2", "catching up, 12 registers missing"],
-      ["n3", "not known"],
-      ["n4", "not known"],
+      ["n3", "unknown"],
+      ["n4", "unknown"],
     ]);
   });
 
@@ -163,7 +163,7 @@ describe("the members", () => {
     expect(old).toMatchObject({ label: "old: 2 of 3" });
     expect(next).toMatchObject({ label: "new: 3 of 5" });
     expect([...(old?.stores ?? [])]).toEqual(["store-n1", "store-n2", "store-n3"]);
-    expect(configurationSentence(stable(7, "n1", "n2", "n3"))).toBe("Epoch 7, stable: 2 of 3 decide.");
+    expect(configurationSentence(stable(7, "n1", "n2", "n3"))).toBe("Epoch 7, stable: quorum is 2 of 3.");
     expect(configurationSentence(joint)).toContain("Epoch 2, joint");
   });
 });
@@ -216,20 +216,20 @@ describe("a register", () => {
 
   it("that is deleted says what it waits for; one that is only promised has no size", () => {
     const deleted = { ...register, kind: "deleted", version: null, revision: null, collection: "waiting" };
-    expect(registerRow(deleted, status)).toMatchObject({ kind: "deleted", note: "waits for n3", version: "–" });
-    expect(registerRow(deleted, undefined).note).toBe("waits to be collected");
-    expect(registerRow({ ...deleted, collection: "trying" }, status).note).toBe("is being collected");
+    expect(registerRow(deleted, status)).toMatchObject({ kind: "deleted", note: "waiting for n3", version: "–" });
+    expect(registerRow(deleted, undefined).note).toBe("queued for collection");
+    expect(registerRow({ ...deleted, collection: "trying" }, status).note).toBe("being collected");
     const promise = { ...register, kind: "promise", accepted: null, version: null, revision: null };
-    expect(registerRow(promise, status)).toMatchObject({ kind: "only a promise", accepted: { text: "–" }, size: "–" });
+    expect(registerRow(promise, status)).toMatchObject({ kind: "promise only", accepted: { text: "–" }, size: "–" });
   });
 });
 
 describe("an answer", () => {
   it("that is not what a node answers is said so, with the field", () => {
-    expect(() => fieldsOf("text")).toThrow(new StrangeAnswer("the answer is no object"));
-    expect(() => statusIn(fieldsOf({ ...statusText, epoch: "1" }))).toThrow('the answer: "epoch" is no number');
-    expect(() => statusIn(fieldsOf({ ...statusText, machines: [1] }))).toThrow('"machines" is no list of texts');
-    expect(() => statusIn(fieldsOf({ ...statusText, collection: undefined }))).toThrow("collection is no object");
+    expect(() => fieldsOf("text")).toThrow(new StrangeAnswer("the response must be an object"));
+    expect(() => statusIn(fieldsOf({ ...statusText, epoch: "1" }))).toThrow('"epoch" must be a number');
+    expect(() => statusIn(fieldsOf({ ...statusText, machines: [1] }))).toThrow('"machines" must be a list of strings');
+    expect(() => statusIn(fieldsOf({ ...statusText, collection: undefined }))).toThrow("collection must be an object");
     expect(statusIn(fieldsOf({ ...statusText, more: "of a later version" }))).toEqual(status);
   });
 });

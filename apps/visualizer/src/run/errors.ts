@@ -16,7 +16,7 @@ export class ImpossibleMomentError extends Error {
   readonly why: string;
 
   constructor(moment: number, why: string) {
-    super(`moment ${moment} of this run cannot happen: ${why}`);
+    super(`event ${moment} of this run cannot be replayed: ${why}`);
     this.moment = moment;
     this.why = why;
   }

@@ -75,7 +75,7 @@ describe("a film", () => {
     ]);
     const shown = (): World => film.worldAt(run, 3);
     expect(shown).toThrow(ImpossibleMomentError);
-    expect(shown).toThrow("moment 2 of this run cannot happen: message 99 is not in flight");
+    expect(shown).toThrow("event 2 of this run cannot be replayed: message 99 is not in flight");
     expect(film.worldAt(run, 1).generals[0]?.phase).toBe("ready");
   });
 

@@ -82,6 +82,6 @@ export class Film {
 
 function momentOf({ moments }: Pick<Run, "moments">, id: number): Moment {
   const moment = moments[id];
-  if (moment === undefined) throw new RangeError(`there is no moment ${id}; the last one is ${moments.length - 1}`);
+  if (moment === undefined) throw new RangeError(`event ${id} does not exist; the last event is ${moments.length - 1}`);
   return moment;
 }

@@ -81,43 +81,43 @@ describe("a link", () => {
   });
 
   it.each([
-    ["nothing", "", "this link holds no run"],
-    ["characters of no link", "a b", "this link is damaged"],
-    ["what was not packed", "abcdefgh", "this link is damaged"],
-    ["too many characters", "a".repeat(packedMax + 1), "this link is too long: 200001 characters"],
+    ["nothing", "", "contains no run"],
+    ["characters of no link", "a b", "link is damaged"],
+    ["what was not packed", "abcdefgh", "link is damaged"],
+    ["too many characters", "a".repeat(packedMax + 1), "link is too long: 200001 characters"],
   ])("is refused if it is %s", async (_, link, message) => {
     await expect(decodeRun(link, presets)).rejects.toThrow(RunLinkError);
     await expect(decodeRun(link, presets)).rejects.toThrow(message);
   });
 
   it.each([
-    ["no JSON", "[1", "this link is damaged"],
-    ["no list", { version: 1 }, "this link is damaged"],
-    ["another version", [2], "this link is of version 2; this page reads version 1"],
-    ["no version", [], "this link is of version none"],
-    ["missing parts", right.slice(0, 7), "the number of its parts is 7"],
+    ["no JSON", "[1", "link is damaged"],
+    ["no list", { version: 1 }, "link is damaged"],
+    ["another version", [2], "version 1, got 2"],
+    ["no version", [], "version 1, got none"],
+    ["missing parts", right.slice(0, 7), "the number of fields is 7"],
+    ["an unknown text", right.with(1, { preset: "third", sum: 1 }), 'unknown example, "third"'],
     [
-      "an unknown text",
-      right.with(1, { preset: "third", sum: 1 }),
-      'needs the text "third", which this page does not have',
+      "another version of a text",
+      right.with(2, { preset: "first", sum: 1 }),
+      'different version of the example "first"',
     ],
-    ["another version of a text", right.with(2, { preset: "first", sum: 1 }), 'another version of the text "first"'],
-    ["a number as a text", right.with(1, 5), "the text of the engine is 5"],
-    ["too many generals", right.with(3, 4), "the number of generals is 4; it is from 1 to 3"],
-    ["half an acceptor", right.with(4, 3.5), "the number of acceptors is 3.5; it is from 3 to 5"],
-    ["a list of steps", right.with(5, []), "its list of steps is []"],
+    ["a number as a text", right.with(1, 5), "the engine code is 5"],
+    ["too many generals", right.with(3, 4), "the number of generals is 4; expected 1 to 3"],
+    ["half an acceptor", right.with(4, 3.5), "the number of acceptors is 3.5; expected 3 to 5"],
+    ["a list of steps", right.with(5, []), "the list of steps is []"],
     ["an unknown step", right.with(5, "s0 x1"), 'a step is "x1"'],
     ["no times a step", right.with(5, "n0*0"), 'a step is "n0*0"'],
     ["a name of a built-in property as a step", right.with(5, "constructor"), 'a step is "constructor"'],
     ["a fork from the future", right.with(5, "s0 @9 n0"), 'a fork is "@9"'],
-    ["a general that there is not", right.with(5, "s2"), "the general of a step is 2; it is from 0 to 1"],
-    ["an acceptor that there is not", right.with(5, "C3"), "the acceptor of a step is 3; it is from 0 to 2"],
-    ["too many steps", right.with(5, `n0*${momentsMax}`), "this link unpacks to more than a run may have"],
-    ["very many steps", right.with(5, "n0*999999999"), "this link unpacks to more than a run may have"],
-    ["a cursor outside", right.with(6, 6), "the moment that is shown is 6; it is from 0 to 5"],
+    ["a general that there is not", right.with(5, "s2"), "the general of a step is 2; expected 0 to 1"],
+    ["an acceptor that there is not", right.with(5, "C3"), "the acceptor of a step is 3; expected 0 to 2"],
+    ["too many steps", right.with(5, `n0*${momentsMax}`), "exceeds the size limit"],
+    ["very many steps", right.with(5, "n0*999999999"), "exceeds the size limit"],
+    ["a cursor outside", right.with(6, 6), "the current event is 6; expected 0 to 5"],
     ["a branch to no child", right.with(7, [[1, 4]]), "a branch is [1,4]"],
     ["a branch of nothing", right.with(7, [7]), "a branch is 7"],
-    ["no list of branches", right.with(7, {}), "its list of branches is {}"],
+    ["no list of branches", right.with(7, {}), "the list of branches is {}"],
   ])("is refused if it holds %s", async (_, fields, message) => {
     const link = await linkOf(fields);
     await expect(decodeRun(link, presets)).rejects.toThrow(RunLinkError);
@@ -127,7 +127,7 @@ describe("a link", () => {
   it("is not unpacked further than a run may be large", async () => {
     const bomb = await packed("a".repeat(unpackedMax * 50));
     expect(bomb.length).toBeLessThan(packedMax);
-    await expect(decodeRun(bomb, presets)).rejects.toThrow("this link unpacks to more than a run may have");
+    await expect(decodeRun(bomb, presets)).rejects.toThrow("exceeds the size limit");
   });
 
   it("is a run or an error in words, whatever became of it", async () => {

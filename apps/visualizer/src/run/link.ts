@@ -2,6 +2,7 @@ import { type Preset, presets as allPresets } from "../texts/presets.ts";
 import { PackingError, packed, unpacked } from "../ui/packing.ts";
 import { type Action, type Scenario, bounds } from "../world/index.ts";
 import { RunLinkError } from "./errors.ts";
+import { releasedSums } from "./released-sums.ts";
 import { momentsOfText, textOfMoments } from "./steps-text.ts";
 import type { Moment, Run } from "./types.ts";
 import { words } from "./words.ts";
@@ -47,20 +48,20 @@ export async function encodeRun(run: Run, presets: readonly Texts[] = allPresets
 export async function decodeRun(text: string, presets: readonly Texts[] = allPresets): Promise<Run> {
   const fields = fieldsOf(await unpackedLink(text));
   if (fields[0] !== 1) throw new RunLinkError(words.link.version(JSON.stringify(fields[0]) ?? "none"));
-  if (fields.length !== 8) throw new RunLinkError(words.link.wrong("the number of its parts", fields.length));
+  if (fields.length !== 8) throw new RunLinkError(words.link.wrong("the number of fields", fields.length));
   const [, engine, machine, generals, acceptors, steps, cursor, heads] = fields;
   const scenario: Scenario = {
     texts: { engine: textOf(presets, "engine", engine), machine: textOf(presets, "machine", machine) },
     generals: within("the number of generals", generals, bounds.generals),
     acceptors: within("the number of acceptors", acceptors, bounds.acceptors),
   };
-  if (typeof steps !== "string") throw new RunLinkError(words.link.wrong("its list of steps", steps));
+  if (typeof steps !== "string") throw new RunLinkError(words.link.wrong("the list of steps", steps));
   const moments = momentsOfText(steps);
   for (const { action } of moments) if (action !== undefined) checkAction(action, scenario);
   return {
     scenario,
     moments,
-    cursor: within("the moment that is shown", cursor, { least: 0, most: moments.length - 1 }),
+    cursor: within("the current event", cursor, { least: 0, most: moments.length - 1 }),
     heads: headsWith(moments, heads),
   };
 }
@@ -92,10 +93,10 @@ function textIn(presets: readonly Texts[], part: "engine" | "machine", text: str
 function textOf(presets: readonly Texts[], part: "engine" | "machine", field: unknown): string {
   if (typeof field === "string") return field;
   const { preset: id, sum } = Object(field) as { readonly preset?: unknown; readonly sum?: unknown };
-  if (typeof id !== "string") throw new RunLinkError(words.link.wrong(`the text of the ${part}`, field));
+  if (typeof id !== "string") throw new RunLinkError(words.link.wrong(`the ${part} code`, field));
   const preset = presets.find((each) => each.id === id);
   if (preset === undefined) throw new RunLinkError(words.link.preset(id));
-  if (sumOf(preset[part]) !== sum) throw new RunLinkError(words.link.otherPreset(id));
+  if (sumOf(preset[part]) !== (releasedSums.get(sum) ?? sum)) throw new RunLinkError(words.link.otherPreset(id));
   return preset[part];
 }
 
@@ -113,7 +114,7 @@ interface Range {
 
 function within(what: string, found: unknown, { least, most }: Range): number {
   if (typeof found === "number" && Number.isInteger(found) && found >= least && found <= most) return found;
-  throw new RunLinkError(`${words.link.wrong(what, found)}; it is from ${least} to ${most}`);
+  throw new RunLinkError(`${words.link.wrong(what, found)}; expected ${least} to ${most}`);
 }
 
 function checkAction(action: Action, { generals, acceptors }: Scenario): void {
@@ -130,7 +131,7 @@ function headsOf(moments: readonly Moment[]): number[] {
 
 function headsWith(moments: readonly Moment[], field: unknown): readonly number[] {
   const heads = headsOf(moments);
-  if (!Array.isArray(field)) throw new RunLinkError(words.link.wrong("its list of branches", field));
+  if (!Array.isArray(field)) throw new RunLinkError(words.link.wrong("the list of branches", field));
   for (const pair of field as readonly unknown[]) {
     const [parent, child] = Array.isArray(pair) ? (pair as readonly unknown[]) : [];
     const isChild = typeof child === "number" && moments[child] !== undefined && moments[child].parent === parent;

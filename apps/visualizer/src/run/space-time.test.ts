@@ -37,8 +37,8 @@ describe("the space-time diagram of a run", () => {
       'A0 wrote: writes launch: { signed: ["Lee"], launched: false } accepted at 100, promised 200',
       'A2 wrote: writes launch: { signed: ["Lee"], launched: false } accepted at 100, promised 200',
       "Lee decided-quorum: a quorum accepted: A0, A2",
-      'Lee returned: is told { signed: ["Lee"], launched: false }',
-      "Lee ended: ends",
+      'Lee returned: receives { signed: ["Lee"], launched: false }',
+      "Lee ended: finishes",
     ]);
     const quorums = diagramOf(player.run).diagram.marks.filter(({ isQuorum }) => isQuorum);
     expect(quorums).toHaveLength(2);
@@ -114,7 +114,7 @@ describe("the space-time diagram of a run", () => {
     const broken = extended(extended(run, { kind: "deliver", message: 99 }), { kind: "step", general: 0 });
     const found = diagramOf(broken);
     expect(found.impossible?.message).toBe(
-      `moment ${run.moments.length} of this run cannot happen: message 99 is not in flight`,
+      `event ${run.moments.length} of this run cannot be replayed: message 99 is not in flight`,
     );
     expect(found.rows).toHaveLength(run.moments.length);
     expect(found.diagram).toEqual(diagramOf(run).diagram);

@@ -68,12 +68,12 @@ describe("a run", () => {
     const full: Run = { scenario, moments, cursor: momentsMax - 1, heads: moments.map(({ id }) => id + 1) };
     const ended: Run = { ...full, heads: full.heads.with(momentsMax - 1, -1) };
     expect(() => extended(ended, step(1))).toThrow(RunTooLongError);
-    expect(() => extended(ended, step(1))).toThrow("this run has 20000 moments, which is the most; start a new one");
+    expect(() => extended(ended, step(1))).toThrow("limit of 20000 events");
     expect(extended(moved(ended, 5), step(0)).cursor).toBe(6);
   });
 
   it("has no moments but its own", () => {
-    expect(() => moved(start, 1)).toThrow("there is no moment 1; the last one is 0");
+    expect(() => moved(start, 1)).toThrow("event 1 does not exist; the last event is 0");
     expect(() => pathTo(start, -1)).toThrow(RangeError);
   });
 

@@ -20,7 +20,7 @@ export function extended(run: Run, action: Action): Run {
   if (known !== undefined) return moved(run, known.id);
   const id = run.moments.length;
   if (id >= momentsMax) {
-    throw new RunTooLongError(`this run has ${momentsMax} moments, which is the most; start a new one`);
+    throw new RunTooLongError(`this run has reached the limit of ${momentsMax} events; start a new run`);
   }
   const heads = run.heads.with(run.cursor, id);
   heads.push(-1);
@@ -58,7 +58,7 @@ export function moved(run: Run, id: number): Run {
 export function pathTo({ moments }: Pick<Run, "moments">, id: number): readonly number[] {
   const path: number[] = [];
   let moment = moments[id];
-  if (moment === undefined) throw new RangeError(`there is no moment ${id}; the last one is ${moments.length - 1}`);
+  if (moment === undefined) throw new RangeError(`event ${id} does not exist; the last event is ${moments.length - 1}`);
   while (moment !== undefined) {
     path.push(moment.id);
     moment = moment.parent === undefined ? undefined : moments[moment.parent];

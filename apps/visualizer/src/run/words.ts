@@ -10,27 +10,27 @@ export const words = {
   message: gistOf as (message: Message) => string,
   called: ({ key, action, message }: Operation): string =>
     `calls ${action}(${describeValue(message, limit)}) on ${key}`,
-  returned: ({ result }: Operation): string => `is told ${describeValue(result, limit)}`,
+  returned: ({ result }: Operation): string => `receives ${describeValue(result, limit)}`,
   decided: {
     quorum: (handler: string, names: readonly string[]): string => `a quorum ${agreed(handler)}: ${names.join(", ")}`,
     refused: (handler: string, names: readonly string[]): string =>
       `no quorum for ${questionOf(handler)}: refused by ${names.join(", ")}`,
     "gave-up": (handler: string, names: readonly string[]): string =>
-      `gives up waiting for answers to ${questionOf(handler)}, answered by ${names.length === 0 ? "nobody" : names.join(", ")}`,
+      `${questionOf(handler)} times out, ${names.length === 0 ? "no responses" : `responses from ${names.join(", ")}`}`,
   },
   wrote: (key: string, slot: Value): string => `writes ${key}: ${slotInWords(slot, limit)}`,
   crashed: "crashes",
   restarted: { kept: "restarts with its disk", wiped: "restarts with an empty disk", process: "restarts" },
   started: "starts",
-  ended: "ends",
+  ended: "finishes",
   failed: (message: string): string => `fails: ${message}`,
   link: {
-    damaged: "this link is damaged: it was cut off or changed",
-    tooManySteps: "this link unpacks to more than a run may have",
-    version: (version: string): string => `this link is of version ${version}; this page reads version 1`,
-    preset: (id: string): string => `this link needs the text "${id}", which this page does not have`,
-    otherPreset: (id: string): string => `this link was made with another version of the text "${id}"`,
-    wrong: (what: string, found: unknown): string => `this link is wrong: ${what} is ${shown(found)}`,
+    damaged: "the link is damaged: it was truncated or modified",
+    tooManySteps: "the run in the link exceeds the size limit",
+    version: (version: string): string => `the link must have format version 1, got ${version}`,
+    preset: (id: string): string => `the link refers to an unknown example, "${id}"`,
+    otherPreset: (id: string): string => `the link was made with a different version of the example "${id}"`,
+    wrong: (what: string, found: unknown): string => `the link is invalid: ${what} is ${shown(found)}`,
   },
 } as const;
 

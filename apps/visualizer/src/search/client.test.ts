@@ -65,14 +65,14 @@ describe("a search in a worker", () => {
   it("says in words that the worker died, or that nobody can read what it says", async () => {
     const died = begun();
     died.worker.dispatchEvent(Object.assign(new Event("error"), { message: "out of memory" }));
-    await expect(died.search.result).rejects.toThrow("the search ended before its time: out of memory");
+    await expect(died.search.result).rejects.toThrow("the search stopped unexpectedly: out of memory");
     expect(died.worker.isTerminated).toBe(true);
     const missing = begun();
     missing.worker.dispatchEvent(new Event("error"));
-    await expect(missing.search.result).rejects.toThrow("its program could not be loaded");
+    await expect(missing.search.result).rejects.toThrow("could not be loaded");
     const garbled = begun();
     garbled.worker.dispatchEvent(new Event("messageerror"));
-    await expect(garbled.search.result).rejects.toThrow("its report could not be read");
+    await expect(garbled.search.result).rejects.toThrow("unreadable message");
   });
 
   it("says in words that the page may start no worker", async () => {
@@ -81,7 +81,7 @@ describe("a search in a worker", () => {
     };
     const search = find(scenario, {}, () => undefined, refuse);
     await expect(search.result).rejects.toThrow(SearchError);
-    await expect(search.result).rejects.toThrow("the search ended before its time: workers are not allowed here");
+    await expect(search.result).rejects.toThrow("the search stopped unexpectedly: workers are not allowed here");
     search.cancel();
   });
 
@@ -92,8 +92,8 @@ describe("a search in a worker", () => {
     serve({ scenario: { ...scenario, texts }, options: {} }, () => 0, report);
     serve({ scenario, options: { runs: 0 } }, () => 0, report);
     expect(reports).toEqual([
-      { kind: "problem", message: expect.stringMatching(/^the texts have to be mended .*: engine, line 1: /) },
-      { kind: "problem", message: expect.stringContaining("runs is 0; give an integer of at least 1") },
+      { kind: "problem", message: expect.stringMatching(/^fix the errors .*: engine, line 1: /) },
+      { kind: "problem", message: expect.stringContaining("runs must be an integer of at least 1, got 0") },
     ]);
   });
 });

@@ -34,7 +34,7 @@ describe("the search for a violation", () => {
     const stage = stageFor("no-comparison");
     const found = search(stage);
     if (found.kind !== "violation") throw new Error(JSON.stringify(found));
-    expect(found.words).toMatch(/ was told .* after .* had been told .*: (Lee|Ross)'s acknowledged sign is lost\.$/);
+    expect(found.words).toMatch(/ received .* after .* had received .*: (Lee|Ross)'s acknowledged sign is lost\.$/);
     expect(verdictOf(stage, replayed(stage, found.actions)).kind).toBe("violation");
     // Two rounds of two phases with two acceptors each, and one more request that comes late.
     expect(countOf(found.actions, "deliver")).toBe(17);
@@ -76,10 +76,8 @@ describe("the search for a violation", () => {
     if (found.kind !== "none") return;
     expect(found.progress.states).toBeGreaterThan(1_000);
     expect(found.progress.queue).toBe(0);
-    expect(found.scope).toMatch(
-      /^2 generals and 3 acceptors; each general starts once and gives up waiting at most 0 times;/,
-    );
-    expect(found.scope).toMatch(/counters up to 2, beyond which \d+ ways on were cut off\.$/);
+    expect(found.scope).toMatch(/^2 generals and 3 acceptors; each general starts once and times out at most 0 times;/);
+    expect(found.scope).toMatch(/counters up to 2 \(\d+ paths cut off/);
   });
 
   it("does not pass over what it could not judge", () => {
@@ -130,7 +128,7 @@ describe("the search for a violation", () => {
     );
     expect(search(stage)).toMatchObject({
       kind: "failed",
-      message: expect.stringMatching(/ran 5000 statements without waiting for anybody$/),
+      message: expect.stringMatching(/ran 5000 statements without waiting for a message$/),
     });
   });
 
@@ -138,8 +136,8 @@ describe("the search for a violation", () => {
     const stage = stageFor("launch");
     expect(search(stage, { statesMax: 500 })).toMatchObject({ kind: "none", ended: "states" });
     expect(search(stage, { depthMax: 3 })).toMatchObject({ kind: "none", ended: "depth", progress: { depth: 3 } });
-    expect(() => search(stage, { statesMax: 0 })).toThrow("statesMax is 0; give an integer of at least 1");
-    expect(() => search(stage, { giveUps: -1 })).toThrow("giveUps is -1; give an integer of at least 0");
+    expect(() => search(stage, { statesMax: 0 })).toThrow("statesMax must be an integer of at least 1, got 0");
+    expect(() => search(stage, { giveUps: -1 })).toThrow("giveUps must be an integer of at least 0, got -1");
   });
 
   it("ends at its deadline, and tells how far it is until then", () => {

@@ -70,7 +70,7 @@ describe("the verdict", () => {
       pair: [1, 0],
       part: [0, 1],
       words:
-        'Ross was told { signed: ["Ross"], launched: false } after Lee had been told ' +
+        'Ross received { signed: ["Ross"], launched: false } after Lee had received ' +
         '{ signed: ["Lee"], launched: false }: Lee\'s acknowledged sign is lost.',
     });
   });
@@ -84,7 +84,7 @@ describe("the verdict", () => {
         { by: last, at: [2, 4], told: signed(names[0], names[1]) },
       ]);
       expect(verdict).toMatchObject({ kind: "violation", pair: [1, 0] });
-      expect("words" in verdict && verdict.words).toMatch(new RegExp(`^${names[1]} was told .* after ${names[0]} had`));
+      expect("words" in verdict && verdict.words).toMatch(new RegExp(`^${names[1]} received .* after ${names[0]} had`));
     }
   });
 
@@ -123,7 +123,7 @@ describe("the verdict", () => {
       kind: "violation",
       pair: [0, 0],
       part: [0],
-      words: 'Lee was told { signed: ["Ross"], launched: false }, which no order of the operations explains.',
+      words: 'Lee received { signed: ["Ross"], launched: false }, which no order of the operations explains.',
     });
   });
 
@@ -136,7 +136,7 @@ describe("the verdict", () => {
     const lee: Call = { by: 0, at: [1, 2], told: signed("Lee") };
     expect(judged([{ ...lee, action: "bad" }], on)).toMatchObject({
       kind: "undecided",
-      words: expect.stringContaining("No verdict: bad failed when it was applied once more: "),
+      words: expect.stringContaining("No verdict: bad failed when the checker replayed it: "),
     });
     expect(judged([{ ...lee, action: "endless" }], on)).toMatchObject({ kind: "undecided" });
     expect(judged([lee, { by: 1, at: [3], action: "bad" }], on)).toEqual({ kind: "linearizable", order: [0] });

@@ -12,8 +12,8 @@ export function startGeneral(stage: Stage, world: World, index: number): Applied
   if (draft === undefined) return impossible(`there is no general ${index}`);
   const { general } = draft;
   const { name, phase, memory } = general;
-  if (phase === "crashed") return impossible(`${name} crashed; restart it first`);
-  if (phase === "ready" || phase === "waiting") return impossible(`${name} is running already`);
+  if (phase === "crashed") return impossible(`${name} has crashed and must be restarted first`);
+  if (phase === "ready" || phase === "waiting") return impossible(`${name} is already running`);
   const globals = { self: copyValue(memory), acceptors: stage.acceptors };
   const thread = start(stage.program, "general", [name], globals);
   draft.general = { ...general, phase: "ready", thread, result: undefined, failure: undefined, open: undefined };
@@ -26,8 +26,8 @@ export function stepGeneral(stage: Stage, world: World, index: number): Applied 
   const draft = draftOf(stage, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);
   const { name, phase, thread: before } = draft.general;
-  if (phase === "waiting") return impossible(`${name} waits for messages`);
-  if (phase !== "ready" || before === undefined) return impossible(`${name} runs no program; start it`);
+  if (phase === "waiting") return impossible(`${name} is waiting for messages`);
+  if (phase !== "ready" || before === undefined) return impossible(`${name} is not running; press Start`);
   const thread = cloneThread(before);
   draft.general = { ...draft.general, thread, memory: globalOf(stage.program, thread, "self") };
   const result = step(stage.program, thread, watchOf(draft));
@@ -61,7 +61,7 @@ export function crashGeneral(stage: Stage, world: World, index: number): Applied
   const draft = draftOf(stage, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);
   const { general } = draft;
-  if (general.phase === "crashed") return impossible(`${general.name} crashed already`);
+  if (general.phase === "crashed") return impossible(`${general.name} has already crashed`);
   draft.general = { ...general, phase: "crashed", thread: undefined, question: undefined, memory: {}, open: undefined };
   draft.happenings.push({ kind: "crashed", process: general.name });
   return finished(draft);
@@ -72,7 +72,7 @@ export function restartGeneral(stage: Stage, world: World, index: number): Appli
   const draft = draftOf(stage, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);
   const { name, phase, attempts } = draft.general;
-  if (phase !== "crashed") return impossible(`${name} did not crash`);
+  if (phase !== "crashed") return impossible(`${name} has not crashed`);
   // Questions go on being counted, so that an answer to the process before is never taken for one to this one.
   draft.general = { ...idle(stage.program, name, world.nextProposer), attempts };
   draft.world = { ...world, nextProposer: world.nextProposer + 1 };

@@ -57,7 +57,8 @@ function serve(stage: Stage, world: World, index: number, message: Message): App
 /** Why a handler came to nothing: it went wrong, or what it stored or answered is no data. */
 function failureOf(handler: string, ended: CallResult, written: Data, body: Data): Failure {
   if (ended.kind === "failed") return { message: ended.message, position: ended.position };
-  const [what, why] = written.kind === "problem" ? ["put on the disk", written] : ["answered", body];
+  const [what, why] =
+    written.kind === "problem" ? ["wrote an invalid value to disk", written] : ["returned an invalid response", body];
   return { message: `\`${handler}\` ${what}: ${why.kind === "problem" ? why.message : ""}`, position: undefined };
 }
 
@@ -118,7 +119,7 @@ export function move(world: World, id: number, before: number | undefined): Appl
   if (message === undefined) return impossible(`message ${id} is not in flight`);
   const rest = world.network.filter((each) => each !== message);
   const index = before === undefined ? rest.length : rest.findIndex((each) => each.id === before);
-  if (index < 0) return impossible(`message ${String(before)} is not another one in flight`);
+  if (index < 0) return impossible(`message ${String(before)} must be a different message in flight`);
   const network = rest.toSpliced(index, 0, message);
   return { kind: "applied", world: { ...world, network, moment: world.moment + 1 }, happenings: [] };
 }
@@ -127,7 +128,7 @@ export function move(world: World, id: number, before: number | undefined): Appl
 export function crashAcceptor(world: World, index: number): Applied {
   const acceptor = world.acceptors[index];
   if (acceptor === undefined) return impossible(`there is no acceptor ${index}`);
-  if (!acceptor.isUp) return impossible(`${acceptor.name} crashed already`);
+  if (!acceptor.isUp) return impossible(`${acceptor.name} has already crashed`);
   const crashed = { ...acceptor, isUp: false, ran: [], failure: undefined };
   return applied(world, index, crashed, [], [{ kind: "crashed", process: acceptor.name }]);
 }

@@ -25,7 +25,7 @@ export function ask(draft: Draft, thread: Thread, args: readonly Value[]): void 
   const problem = askProblem(stage, args);
   if (problem !== undefined) return refuse(draft, thread, problem);
   const body = dataOf(request);
-  if (body.kind === "problem") return refuse(draft, thread, `what \`ask\` was given to send: ${body.message}`);
+  if (body.kind === "problem") return refuse(draft, thread, `invalid request passed to \`ask\`: ${body.message}`);
   const attempt = general.attempts + 1;
   const asked = names as readonly string[];
   const handlerName = nameOf(stage.program, handler as FunctionValue);
@@ -75,19 +75,21 @@ function aboutOf(handler: string, request: Value): string {
 }
 
 function askProblem({ acceptors, program }: Stage, [names, handler, , isQuorum]: readonly Value[]): string | undefined {
-  if (!Array.isArray(names)) return "`ask` takes a list of names of acceptors first";
+  if (!Array.isArray(names)) return "the first argument of `ask` must be an array of acceptor names";
   const unknown = names.findIndex((name) => typeof name !== "string" || !acceptors.includes(name));
   if (unknown >= 0) {
     const name: Value = names[unknown] as Value;
     const text = typeof name === "string" ? name : describeValue(name, 60);
-    return `there is no acceptor ${text}; there are ${acceptors.join(", ")}`;
+    return `unknown acceptor ${text}; the acceptors are ${acceptors.join(", ")}`;
   }
-  if (new Set(names).size < names.length) return "`ask` was given an acceptor twice";
-  if (!isFunctionValue(handler)) return "`ask` takes the function that acceptors shall run second, such as `promise`";
+  if (new Set(names).size < names.length) return "the acceptor names passed to `ask` must be unique";
+  if (!isFunctionValue(handler))
+    return "the second argument of `ask` must be the function that acceptors run, such as `promise`";
   // Acceptors have the texts, but nothing of what the general that asks has in its variables.
   if (functionValue(program, nameOf(program, handler))?.code !== handler.code)
-    return "`ask` takes a function that is declared outside of all others second, such as `promise`";
-  if (!isFunctionValue(isQuorum)) return "`ask` takes a function that tells whether names are a quorum last";
+    return "the second argument of `ask` must be a top-level function, such as `promise`";
+  if (!isFunctionValue(isQuorum))
+    return "the last argument of `ask` must be a function that tests whether a list of names is a quorum";
   return undefined;
 }
 
@@ -144,7 +146,7 @@ export function giveUp(stage: Stage, world: World, index: number): Applied {
   const draft = draftOf(stage, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);
   const { name, question } = draft.general;
-  if (question === undefined) return impossible(`${name} waits for nothing`);
+  if (question === undefined) return impossible(`${name} has no pending request`);
   goOn(
     draft,
     question.answers.map(({ from }) => from),

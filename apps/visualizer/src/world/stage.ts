@@ -26,8 +26,8 @@ export const machineSource = "machine";
 export const bounds = { generals: { least: 1, most: 3 }, acceptors: { least: 3, most: 5 } } as const;
 
 const required: readonly { readonly name: string; readonly source: string; readonly use: string }[] = [
-  { name: "execute", source: engineSource, use: "what it is called with is an operation" },
-  { name: "general", source: machineSource, use: "each general runs it" },
+  { name: "execute", source: engineSource, use: "each call of it is recorded as an operation" },
+  { name: "general", source: machineSource, use: "it is the program that each general runs" },
 ];
 
 /** Compiles the texts of a scenario. Throws a RangeError for too many generals or acceptors, or too few. */
@@ -36,7 +36,7 @@ export function stageOf(scenario: Scenario): Staged {
     const { least, most } = bounds[kind];
     const count = scenario[kind];
     if (Number.isInteger(count) && count >= least && count <= most) continue;
-    throw new RangeError(`there are ${String(count)} ${kind}; give a number from ${least} to ${most}`);
+    throw new RangeError(`the number of ${kind} must be from ${least} to ${most}, got ${String(count)}`);
   }
   const { engine, machine } = scenario.texts;
   const sources = [
@@ -48,10 +48,9 @@ export function stageOf(scenario: Scenario): Staged {
   const { program } = compiled;
   const missing = required
     .filter(({ name }) => !hasFunction(program, name))
-    .map(({ name, source, use }) => problemAt(source, `there is no function \`${name}\`: ${use}`));
+    .map(({ name, source, use }) => problemAt(source, `the function \`${name}\` must be defined: ${use}`));
   const memory = dataOf(constant(program, "proposer"));
-  if (memory.kind === "problem")
-    missing.push(problemAt(engineSource, `\`proposer\` cannot be used: ${memory.message}`));
+  if (memory.kind === "problem") missing.push(problemAt(engineSource, `invalid \`proposer\`: ${memory.message}`));
   if (missing.length > 0) return { kind: "problems", problems: missing };
   return { kind: "stage", stage: { scenario, program, acceptors: namesOf(scenario) } };
 }

@@ -9,7 +9,7 @@ describe("a general", () => {
   it("asks every acceptor, waits until a majority answered, and ends with what its machine returns", () => {
     const play = new Play(stageWith()).start(0);
     expect(play.titles).toStrictEqual(["prepare 100 · Lee → A0", "prepare 100 · Lee → A1", "prepare 100 · Lee → A2"]);
-    expect(play.refusal({ kind: "step", general: 0 })).toBe("Lee waits for messages");
+    expect(play.refusal({ kind: "step", general: 0 })).toBe("Lee is waiting for messages");
     play.exchange("prepare 100", "Lee", "A2");
     expect(play.world.generals[0]?.phase).toBe("waiting");
     play.exchange("prepare 100", "Lee", "A0");
@@ -62,7 +62,7 @@ describe("a general", () => {
   it("loses its memory when it crashes, and starts again under an id that no proposer ever had (R1)", () => {
     const play = new Play(stageWith()).start(0).exchange("prepare 100", "Lee", "A0", "A1").run(0);
     play.act({ kind: "crash-general", general: 0 });
-    expect(play.refusal({ kind: "start", general: 0 })).toBe("Lee crashed; restart it first");
+    expect(play.refusal({ kind: "start", general: 0 })).toBe("Lee has crashed and must be restarted first");
     expect(play.world.operations).toMatchObject([{ returned: undefined }]);
     play.act({ kind: "restart-general", general: 0 });
     expect(play.world.generals[0]).toMatchObject({ phase: "idle", memory: { id: 2, counter: 0, ready: {} } });
@@ -82,10 +82,16 @@ describe("a general", () => {
   });
 
   it.each([
-    ['ask(["A7"], promise, {}, isQuorum)', "there is no acceptor A7; there are A0, A1, A2"],
-    ['ask(["A0", "A0"], promise, {}, isQuorum)', "`ask` was given an acceptor twice"],
-    ["ask(acceptors, 7, {}, isQuorum)", "`ask` takes the function that acceptors shall run second, such as `promise`"],
-    ["ask(acceptors, promise, {}, 7)", "`ask` takes a function that tells whether names are a quorum last"],
+    ['ask(["A7"], promise, {}, isQuorum)', "unknown acceptor A7; the acceptors are A0, A1, A2"],
+    ['ask(["A0", "A0"], promise, {}, isQuorum)', "the acceptor names passed to `ask` must be unique"],
+    [
+      "ask(acceptors, 7, {}, isQuorum)",
+      "the second argument of `ask` must be the function that acceptors run, such as `promise`",
+    ],
+    [
+      "ask(acceptors, promise, {}, 7)",
+      "the last argument of `ask` must be a function that tests whether a list of names is a quorum",
+    ],
   ])("is told what is wrong with %s", (call, message) => {
     const machine = `async function general(name: string) {\n  await ${call};\n}\n`;
     const play = new Play(stageWith({ machine })).start(0);
@@ -136,7 +142,9 @@ describe("the network", () => {
     play.act({ kind: "move", message: 3, before: undefined });
     expect(play.world.network.map(({ id }) => id)).toStrictEqual([2, 4, 3]);
     expect(play.refusal({ kind: "deliver", message: 1 })).toBe("message 1 is not in flight");
-    expect(play.refusal({ kind: "move", message: 2, before: 2 })).toBe("message 2 is not another one in flight");
+    expect(play.refusal({ kind: "move", message: 2, before: 2 })).toBe(
+      "message 2 must be a different message in flight",
+    );
   });
 });
 
@@ -168,9 +176,9 @@ describe("a world", () => {
   });
 
   it.each([
-    [{ generals: 4 }, "there are 4 generals; give a number from 1 to 3"],
-    [{ acceptors: 2 }, "there are 2 acceptors; give a number from 3 to 5"],
-    [{ generals: 1.5 }, "there are 1.5 generals; give a number from 1 to 3"],
+    [{ generals: 4 }, "the number of generals must be from 1 to 3, got 4"],
+    [{ acceptors: 2 }, "the number of acceptors must be from 3 to 5, got 2"],
+    [{ generals: 1.5 }, "the number of generals must be from 1 to 3, got 1.5"],
   ])("is not made for %o", (counts, message) => {
     const { texts } = stageWith().scenario;
     expect(() => stageOf({ texts, generals: 2, acceptors: 3, ...counts })).toThrow(message);
@@ -181,7 +189,12 @@ describe("a world", () => {
     const staged = stageOf({ texts: { ...texts, machine: "const nobody = 1;\n" }, generals: 2, acceptors: 3 });
     expect(staged).toMatchObject({
       kind: "problems",
-      problems: [{ position: { source: "machine" }, message: "there is no function `general`: each general runs it" }],
+      problems: [
+        {
+          position: { source: "machine" },
+          message: "the function `general` must be defined: it is the program that each general runs",
+        },
+      ],
     });
   });
 });

@@ -21,17 +21,17 @@ const engineOf = (execute: string): string => `const proposer = { counter: 0 };\
 
 describe("a text that goes wrong fails with words, and no action throws:", () => {
   it.each([
-    ["await ask([acceptors[7]], echo, {}, () => true);", "there is no acceptor undefined"],
-    ["await ask([{ toString: 1 }], echo, {}, () => true);", "there is no acceptor { toString: 1 }"],
-    ["await ask(acceptors, echo, { f: () => 1 }, () => true);", "what `ask` was given to send: The function f cannot"],
-    ["const r = {}; r.r = r; await ask(acceptors, echo, r, () => true);", "nested too deep. Does it contain itself?"],
-    ["await ask(acceptors, (disk, r) => r, {}, () => true);", "a function that is declared outside of all others"],
-    ["const o = { echo: () => 1 }; await ask(acceptors, o.echo, {}, () => true);", "declared outside of all others"],
-    ["await ask(acceptors, Math.max, {}, () => true);", "declared outside of all others"],
-    ["await ask(acceptors, echo, {}, () => { acceptors.pop(); });", "This belongs to a constant of the text"],
-    ["await execute('k', sign, () => 1);", "cannot be sent or copied; only data can"],
-    ["self.f = () => 1;", "`self`: The function"],
-    ["self.itself = self;", "`self`: This value is nested too deep"],
+    ["await ask([acceptors[7]], echo, {}, () => true);", "unknown acceptor undefined"],
+    ["await ask([{ toString: 1 }], echo, {}, () => true);", "unknown acceptor { toString: 1 }"],
+    ["await ask(acceptors, echo, { f: () => 1 }, () => true);", "passed to `ask`: Cannot send or copy the function f"],
+    ["const r = {}; r.r = r; await ask(acceptors, echo, r, () => true);", "is too deeply nested"],
+    ["await ask(acceptors, (disk, r) => r, {}, () => true);", "must be a top-level function"],
+    ["const o = { echo: () => 1 }; await ask(acceptors, o.echo, {}, () => true);", "must be a top-level function"],
+    ["await ask(acceptors, Math.max, {}, () => true);", "must be a top-level function"],
+    ["await ask(acceptors, echo, {}, () => { acceptors.pop(); });", "Cannot modify a top-level constant"],
+    ["await execute('k', sign, () => 1);", "Cannot send or copy"],
+    ["self.f = () => 1;", "`self`: Cannot send or copy"],
+    ["self.itself = self;", "`self`: This value is too deeply nested"],
     ["for (let i = 0; i < 60; i++) self.x = [self.x, self.x];", "`self`: This value is too large"],
   ])("%s", (body, message) => {
     const play = playOf(body);
@@ -42,10 +42,10 @@ describe("a text that goes wrong fails with words, and no action throws:", () =>
   });
 
   it.each([
-    ["keepFunction", "`keepFunction` put on the disk: The function"],
-    ["keepItself", "`keepItself` put on the disk: This value is nested too deep"],
-    ["answerFunction", "`answerFunction` answered: The function"],
-    ["change", "This belongs to a constant of the text"],
+    ["keepFunction", "`keepFunction` wrote an invalid value to disk: Cannot send or copy"],
+    ["keepItself", "`keepItself` wrote an invalid value to disk: This value is too deeply nested"],
+    ["answerFunction", "`answerFunction` returned an invalid response: Cannot send or copy"],
+    ["change", "Cannot modify a top-level constant"],
   ])("an acceptor's %s", (handler, message) => {
     const play = playOf(`await ask(acceptors, ${handler}, {}, (names) => names.length > 1);`);
     play.act({ kind: "duplicate", message: 1 }, { kind: "deliver", message: 1 }, { kind: "deliver", message: 4 });

@@ -162,7 +162,7 @@ export function stateAt(events: readonly TraceRecord[], last: number): readonly 
     if (kind === "start") nodeOf(where).isUp = true;
     else if (kind === "crash") {
       nodeOf(where).isUp = false;
-      if (detail === "its disk is wiped" || detail === "its disk is exchanged")
+      if (detail === "disk wiped" || detail === "disk replaced")
         nodes.set(where, { ...nodeOf(where), epoch: 0, registers: new Map() });
     } else if (kind === "adopted") nodeOf(where).epoch = Number(/^epoch (\d+)/.exec(detail)?.[1] ?? 0);
     else if (kind === "durable") {

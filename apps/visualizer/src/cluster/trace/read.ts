@@ -29,21 +29,19 @@ export function readTrace(text: string): TraceFile {
   try {
     value = JSON.parse(text);
   } catch {
-    throw new TypeError("This is no JSON. Open the file that --trace wrote, not the one that ends in .txt or .html.");
+    throw new TypeError("The file is not valid JSON. Open the file that --trace wrote, not the .txt or .html file.");
   }
   if (typeof value !== "object" || value === null || !("format" in value) || !("events" in value)) {
     throw new TypeError(
-      "This is no trace: it has no format and events. npm run simulate -- --seed N --trace FILE writes one.",
+      "The file is not a trace: the format and events fields are missing. Write one with npm run simulate -- --seed N --trace FILE.",
     );
   }
   const { format, seed, hash, virtualMs, plan, violation, events } = value as Record<string, unknown>;
-  if (format !== 1) throw new TypeError(`This trace has format ${JSON.stringify(format)}; this page reads format 1.`);
-  if (!Array.isArray(events) || events.length === 0) throw new TypeError("This trace holds no events.");
+  if (format !== 1) throw new TypeError(`The trace must have format 1, got ${JSON.stringify(format)}.`);
+  if (!Array.isArray(events) || events.length === 0) throw new TypeError("The trace contains no events.");
   const wrong = events.findIndex((event) => !isRecord(event));
   if (wrong >= 0)
-    throw new TypeError(
-      `Event ${wrong} of this trace is not { atMs, kind, where, detail, data }: the file is damaged.`,
-    );
+    throw new TypeError(`The file is damaged: event ${wrong} must have the form { atMs, kind, where, detail, data }.`);
   return {
     seed: Number(seed),
     hash: String(hash),

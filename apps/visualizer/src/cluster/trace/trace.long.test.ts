@@ -34,16 +34,16 @@ describe("a trace file", () => {
   ])("is refused where the data of a %s could not be drawn: %j", (kind, data) => {
     const start = { atMs: 0, kind: "start", where: "n1", detail: "" };
     const events = [start, { atMs: 1, kind, where: "n1", detail: "", data }];
-    expect(() => readTrace(JSON.stringify({ format: 1, events }))).toThrow("Event 1 of this trace is not");
+    expect(() => readTrace(JSON.stringify({ format: 1, events }))).toThrow("event 1 must have");
   });
 
   it("is refused in words where it is something else", () => {
     const wrong: readonly (readonly [string, RegExp])[] = [
-      ["  12 ms  n1 send", /no JSON.*\.txt/],
-      ["[1]", /no trace/],
-      ['{"format":2,"events":[]}', /format 2; this page reads format 1/],
+      ["  12 ms  n1 send", /not valid JSON.*\.txt/],
+      ["[1]", /not a trace/],
+      ['{"format":2,"events":[]}', /format 1, got 2/],
       ['{"format":1,"events":[]}', /no events/],
-      ['{"format":1,"events":[{"atMs":1,"kind":"send","where":"n1"}]}', /Event 0 of this trace/],
+      ['{"format":1,"events":[{"atMs":1,"kind":"send","where":"n1"}]}', /event 0 must have/],
     ];
     for (const [text, reason] of wrong) expect(() => readTrace(text)).toThrow(reason);
   });
@@ -127,7 +127,7 @@ describe("a trace file", () => {
         detail: "",
         data: { registers: [{ key: "k", promised: {}, accepted: {} }] },
       },
-      { atMs: 2, kind: "crash", where: "n1", detail: "its disk is wiped" },
+      { atMs: 2, kind: "crash", where: "n1", detail: "disk wiped" },
     ];
     expect(stateAt(events, 1)[0]?.registers.length).toBe(1);
     expect(stateAt(events, 2)[0]).toMatchObject({ isUp: false, epoch: 0, registers: [] });

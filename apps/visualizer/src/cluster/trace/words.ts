@@ -4,18 +4,18 @@ import type { KindGroup, TraceBallot } from "./model.ts";
 export const words = {
   title: "Trace",
   intro:
-    "A failed simulation, event by event. npm run simulate -- --seed N --trace FILE writes FILE; open it here or drop it on the page. It stays in this browser.",
+    "Inspect a simulation run event by event. Write a trace with npm run simulate -- --seed N --trace FILE, then open the file or drop it on this page. The file is not uploaded.",
   open: "Open a trace file",
   drop: "Drop the file here",
   reading: "Reading…",
   tooLarge: (megabytes: number): string =>
-    `The file has ${megabytes} MB; at most 400 MB are read. Make the run smaller: npm run simulate shrinks a failing seed.`,
+    `The file must be at most 400 MB, got ${megabytes} MB. Use a shorter run: npm run simulate shrinks a failing seed.`,
   summary: (seed: number, events: number, ms: number, hash: string): string =>
     `Seed ${seed}: ${events} events in ${ms} ms of virtual time. Trace ${hash}.`,
-  sound: "Nothing was violated.",
+  sound: "No invariant was violated.",
   violated: (invariant: string, rule: string): string => `${invariant} (${rule})`,
   toViolation: "Go to the violation",
-  plan: "The plan of the seed",
+  plan: "Simulation plan",
   filter: "Show",
   node: "Node",
   allNodes: "all nodes",
@@ -28,17 +28,17 @@ export const words = {
     faults: "faults and processes",
   } satisfies Record<KindGroup, string>,
   shown: (shown: number, all: number): string => `${shown} of ${all} events`,
-  event: "The event",
+  event: "Event",
   back: "Back",
   step: "Step",
-  noEvents: "The filter hides every event.",
-  state: "Nodes as of this event",
+  noEvents: "No events match the filter.",
+  state: "Node state at this event",
   up: "up",
   down: "down",
   epoch: (epoch: number): string => (epoch === 0 ? "no epoch" : `epoch ${epoch}`),
   promised: "Promised",
   accepted: "Accepted",
-  noRegisters: "Nothing on its disk that the trace tells of.",
+  noRegisters: "The trace shows no registers on this node's disk.",
 } as const;
 
 /** A ballot in short; nothing for zero. */

@@ -34,7 +34,12 @@ export function Editor({ label, text, marks, problems, follow, onEdit, now }: Ed
     if (place.current === null) return;
     const made = makeView(place.current, label, shown(text), (typed) => heard.current(typed));
     view.current = made;
-    return () => made.destroy();
+    // Line heights are estimates until CodeMirror has measured them, in the next frame.
+    const frame = requestAnimationFrame(() => showLine(made, follow));
+    return () => {
+      cancelAnimationFrame(frame);
+      made.destroy();
+    };
   }, []);
   useEffect(() => {
     const { current } = view;

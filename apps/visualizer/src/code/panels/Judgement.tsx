@@ -32,6 +32,17 @@ export function Judgement({ page }: { readonly page: Page }): JSX.Element {
         </>
       }
     >
+      <Findings page={page} />
+    </Panel>
+  );
+}
+
+/** The explanation of the verdict and the state of the search. `isBrief` leaves out the follow-up controls. */
+export function Findings({ page, isBrief = false }: { readonly page: Page; readonly isBrief?: boolean }): JSX.Element {
+  const verdict = page.verdict.value;
+  const hunting = page.hunt.state.value;
+  return (
+    <>
       {"words" in verdict && (
         <p class={`verdict-words ${verdict.kind === "violation" ? "bad" : ""}`}>{verdict.words}</p>
       )}
@@ -43,16 +54,16 @@ export function Judgement({ page }: { readonly page: Page }): JSX.Element {
       )}
       {hunting.kind === "ended" && (
         <p class={`hunt ${hunting.isViolation ? "bad" : ""}`} role="status">
-          {hunting.words} {verdict.kind !== "violation" && hunting.detail}
+          {hunting.words} {!isBrief && verdict.kind !== "violation" && hunting.detail}
         </p>
       )}
-      {hunting.kind === "ended" && hunting.wrongAt !== undefined && (
+      {!isBrief && hunting.kind === "ended" && hunting.wrongAt !== undefined && (
         <p class="hunt">
           {words.rightEngine(hunting.wrongAt)}{" "}
           <Button label={words.showMoment} onPress={() => page.commands.showMoment(hunting.wrongAt ?? 0)} />
         </p>
       )}
-    </Panel>
+    </>
   );
 }
 

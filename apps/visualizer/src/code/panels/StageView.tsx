@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { Panel } from "../../ui/controls.tsx";
 import { labelPlace, ringPath } from "../../ui/rings.ts";
 import { type Happening, type Message, type World, agreed } from "../../world/index.ts";
-import { describeValue, fieldsOf } from "../../language/index.ts";
+import { type Value, describeValue, fieldsOf } from "../../language/index.ts";
 import { isRefusal, messageName } from "../describe.ts";
 import { isLate, ownerOfMessage } from "./Network.tsx";
 import type { Page } from "../page.ts";
@@ -64,9 +64,15 @@ export function StageView({ page }: { readonly page: Page }): JSX.Element {
   );
 }
 
-/** What is chosen now, in words; and the missile, once its launch is. */
-function ChosenNow({ page }: { readonly page: Page }): JSX.Element {
-  const chosen = page.chosen.value;
+interface ChosenProps {
+  readonly page: Page;
+  /** Selects the short form, which omits the ballot and the acceptors, and formats its values. */
+  readonly describe?: (value: Value) => string;
+}
+
+/** The chosen value of each key, and the missile once its launch is chosen. */
+export function ChosenNow({ page, describe }: ChosenProps): JSX.Element {
+  const chosen = page.chosen.value.toSorted((a, b) => a.key.localeCompare(b.key));
   const isLaunched = chosen.some(({ value }) => fieldsOf(value)["launched"] === true);
   return (
     <div class="stage-chosen">
@@ -80,13 +86,18 @@ function ChosenNow({ page }: { readonly page: Page }): JSX.Element {
       )}
       {chosen.length === 0 && <p class="muted">{words.nothingChosen}</p>}
       {chosen.map(({ key, value, ballot, names }) => (
-        <p key={key}>{words.chosenNow(key, describeValue(value, 160), ballot, words.list(names))}</p>
+        <p key={key}>
+          {describe === undefined
+            ? words.chosenNow(key, describeValue(value, 160), ballot, words.list(names))
+            : words.chosenBriefly(key, describe(value))}
+        </p>
       ))}
     </div>
   );
 }
 
-function* recentHappenings({ session }: Page): Generator<readonly Happening[]> {
+/** The happenings of the latest moments, newest first. */
+export function* recentHappenings({ session }: Page): Generator<readonly Happening[]> {
   const { run, film } = session.loaded.value;
   const path = session.path.value;
   for (let index = path.length - 1; index >= Math.max(0, path.length - recentMax); index--) {

@@ -1,5 +1,4 @@
 import type { JSX } from "preact";
-import { sentenceOf } from "../../lessons/index.ts";
 import { branches } from "../../run/index.ts";
 import { tell } from "../../ui/announce.ts";
 import { Button } from "../../ui/controls.tsx";
@@ -20,6 +19,29 @@ export function Timeline({ page }: { readonly page: Page }): JSX.Element {
   );
 }
 
+/** The part of the timeline that replays a recorded run. */
+export function Playback({ page }: { readonly page: Page }): JSX.Element {
+  const { session, commands, player } = page;
+  const at = session.path.value.length;
+  const atStart = at === 1 ? words.reasons.atStart : undefined;
+  const atEnd = at === session.branch.value.length ? words.reasons.atEnd : undefined;
+  const isPlaying = player.playing.value.kind === "branch";
+  return (
+    <section class="timeline" aria-label={words.timeline}>
+      <div class="timeline-group">
+        <Button label="←" name={words.previousEvent} reason={atStart} onPress={() => commands.go(-1)} />
+        <Button
+          label={isPlaying ? words.pause : words.play}
+          reason={isPlaying ? undefined : atEnd}
+          onPress={() => player.toggle({ kind: "branch" })}
+        />
+        <Button label="→" name={words.nextEvent} reason={atEnd} onPress={() => commands.go(1)} />
+      </div>
+      <Scrubber page={page} />
+    </section>
+  );
+}
+
 function Travel({ page }: { readonly page: Page }): JSX.Element {
   const { session, commands, player } = page;
   const at = session.path.value.length - 1;
@@ -27,7 +49,6 @@ function Travel({ page }: { readonly page: Page }): JSX.Element {
   const atStart = at === 0 ? words.reasons.atStart : undefined;
   const atEnd = at === last ? words.reasons.atEnd : undefined;
   const isPlaying = player.playing.value.kind === "branch";
-  const hint = page.course.hint.value;
   return (
     <div class="timeline-group">
       <Button label={words.toStart} reason={atStart} onPress={() => commands.go(-Infinity)} />
@@ -38,15 +59,7 @@ function Travel({ page }: { readonly page: Page }): JSX.Element {
         onPress={() => player.toggle({ kind: "branch" })}
       />
       <Button label={words.forward} reason={atEnd} onPress={() => commands.go(1)} />
-      <Button
-        label={words.toEnd}
-        reason={atEnd}
-        isHinted={hint?.kind === "page" && hint.press === words.toEnd}
-        onPress={() => {
-          page.course.press({ kind: "page", press: words.toEnd });
-          commands.go(Infinity);
-        }}
-      />
+      <Button label={words.toEnd} reason={atEnd} onPress={() => commands.go(Infinity)} />
     </div>
   );
 }
@@ -152,12 +165,10 @@ export function PhoneBar({ page }: { readonly page: Page }): JSX.Element {
   const selected = session.selected.value;
   const phase = generals[selected]?.phase;
   const isRunning = phase === "ready" || phase === "waiting";
-  const hint = page.course.hint.value;
   const at = session.path.value.length - 1;
   const isEnd = at === session.branch.value.length - 1;
   return (
     <section class={`phone-bar general-${selected}`} aria-label={words.phoneBar}>
-      {hint !== undefined && <p class="phone-hint">{sentenceOf(hint)}</p>}
       <label class="field">
         <span class="visually-hidden">{words.general}</span>
         <select value={selected} onChange={(event) => page.select(Number(event.currentTarget.value))}>

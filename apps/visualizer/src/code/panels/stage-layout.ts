@@ -47,14 +47,26 @@ export interface PlacedMessage {
 const requestShare = 0.42;
 const answerShare = 0.7;
 const shares: readonly number[] = Array.from({ length: 29 }, (_, index) => 0.14 + 0.025 * index);
-/** How far apart messages are drawn, across and down: so that each stands alone, or, where room is short, that none hides another. */
-const gaps = [
-  { x: 4, y: 22 },
-  { x: 0, y: 19 },
-];
+
+/** The text and size of message labels. */
+export interface LabelStyle {
+  readonly labelOf: (message: Message) => string;
+  /** Half the width of a label. */
+  readonly halfOf: (label: string) => number;
+  readonly height: number;
+  /** The horizontal distance to keep between a label and the center of a node. */
+  readonly clearance?: number;
+}
+
+const compact: LabelStyle = { labelOf: abbreviationOf, halfOf: (label) => 7 + 3.6 * label.length, height: 18 };
 
 /** Where each message in flight is drawn; those to or from unknown processes are left out. */
-export function placedMessages(world: World, places: Places): readonly PlacedMessage[] {
+export function placedMessages(world: World, places: Places, style: LabelStyle = compact): readonly PlacedMessage[] {
+  // Prefer a place with a margin around the label; failing that, one where labels only touch.
+  const gaps = [
+    { x: 4, y: style.height + 4 },
+    { x: 0, y: style.height + 1 },
+  ];
   const placed: PlacedMessage[] = [];
   for (const message of world.network) {
     const isRequest = message.kind === "request";
@@ -64,13 +76,16 @@ export function placedMessages(world: World, places: Places): readonly PlacedMes
     if (near === undefined || far === undefined) continue;
     const wanted = isRequest ? requestShare : answerShare;
     const nearest = shares.toSorted((a, b) => Math.abs(a - wanted) - Math.abs(b - wanted));
-    const points = nearest.map((share) => between(near, far, share));
-    const label = labelOf(message);
-    const half = 7 + 3.6 * label.length;
+    const label = style.labelOf(message);
+    const half = style.halfOf(label);
+    const margin = style.clearance === undefined ? 0 : style.clearance + half;
+    const points = nearest
+      .map((share) => between(near, far, share))
+      .filter(({ x }) => x >= near.x + margin && x <= far.x - margin);
     const free = gaps.flatMap(
       (gap) => points.find((point) => placed.every((other) => isClear(other, point, half, gap))) ?? [],
     );
-    const at = free[0] ?? between(near, far, wanted);
+    const at = free[0] ?? points[0] ?? between(near, far, wanted);
     placed.push({ message, from: isRequest ? near : far, at, label, half });
   }
   return placed;
@@ -80,7 +95,8 @@ function isClear({ at, half: other }: PlacedMessage, { x, y }: Point, half: numb
   return Math.abs(at.x - x) > half + other + gap.x || Math.abs(at.y - y) >= gap.y;
 }
 
-function labelOf(message: Message): string {
+/** A short label for a message, such as `P 100` or `A ok`. */
+export function abbreviationOf(message: Message): string {
   const { phase = "" } = words.phasesOfPaper.find(({ handler }) => handler === message.handler) ?? {};
   if (message.kind === "request") return `${phase} ${message.ballot ?? message.handler}`.trim();
   return `${phase} ${isRefusal(message) ? words.no : words.ok}`.trim();

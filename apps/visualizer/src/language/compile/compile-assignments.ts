@@ -21,7 +21,7 @@ export function compileAssignment(builder: Builder, node: Assignment, wanted: bo
   const name = node.operator.slice(0, -1);
   if (target.type === "MemberExpression") return assignMember(builder, node, target, wanted);
   if (target.type !== "Identifier")
-    return builder.problem(target, words.notPart("This kind of target is", "use a name"));
+    return builder.problem(target, words.notPart("This assignment target is", "use a variable"));
   loadName(builder, target, target.name);
   if (isLogical(name)) {
     const decided = builder.emit(node, name);
@@ -54,7 +54,7 @@ export function compileUpdate(builder: Builder, node: Update, wanted: boolean): 
     return;
   }
   if (target.type !== "Identifier")
-    return builder.problem(target, words.notPart("This kind of target is", "use a name"));
+    return builder.problem(target, words.notPart("This assignment target is", "use a variable"));
   loadName(builder, target, target.name);
   change(1);
   if (wanted && node.prefix) builder.emit(node, "dup");

@@ -132,7 +132,7 @@ const unaryOperations = { "!": "not", "-": "negate", "+": "toNumber", "~": "inve
 function compileUnary(builder: Builder, node: Of<"UnaryExpression">): void {
   if (node.operator === "delete") return compileDelete(builder, node);
   if (node.operator === "void") {
-    builder.problem(node, words.notPart("`void` is", "leave it out"));
+    builder.problem(node, words.notPart("`void` is", "remove it"));
     return builder.literal(node, undefined);
   }
   const value = withoutTypes(node.argument);
@@ -160,7 +160,7 @@ function compileDelete(builder: Builder, node: Of<"UnaryExpression">): void {
 function compileBinary(builder: Builder, node: Of<"BinaryExpression">): void {
   if (node.operator === "==" || node.operator === "!=") return compileNullCheck(builder, node);
   if (node.operator === "instanceof") {
-    builder.problem(node, words.notPart("`instanceof` is", "look at a field such as `kind`"));
+    builder.problem(node, words.notPart("`instanceof` is", "check a field such as `kind`"));
     return builder.literal(node, undefined);
   }
   compileExpression(builder, node.left);

@@ -42,7 +42,7 @@ function collect(unit: Unit, source: string, tree: SyntaxTree): void {
     const known = unit.top.get(name);
     const isHost = unit.hostNames.globals.includes(name) || unit.hostNames.awaitable.includes(name);
     if (known !== undefined) unit.problem(source, node, words.duplicate(name, `${known.source}, line ${known.line}`));
-    else if (isHost) unit.problem(source, node, words.duplicate(name, "the page itself"));
+    else if (isHost) unit.problem(source, node, words.duplicate(name, "the runtime"));
     else unit.top.set(name, { index: unit.top.size, source, line: node.loc?.start.line ?? 1, code, isAsync });
   };
   for (const statement of topStatements(tree)) {

@@ -25,7 +25,10 @@ export function bind(builder: Builder, pattern: Node, binding: Binding): void {
     case "ArrayPattern":
       return bindArray(builder, target, binding);
     default:
-      builder.problem(target, words.notPart("This kind of target is", "use a name, a field, or `{ … }` and `[ … ]`"));
+      builder.problem(
+        target,
+        words.notPart("This assignment target is", "use a variable, a field or a destructuring pattern"),
+      );
       builder.emit(target, "pop");
   }
 }
@@ -65,7 +68,7 @@ function bindObject(builder: Builder, pattern: Extract<Node, { type: "ObjectPatt
       if (hasComputed)
         builder.problem(
           part,
-          words.notPart("A rest beside a computed name is", "copy the object and `delete` the field"),
+          words.notPart("A rest element next to a computed key is", "copy the object and `delete` the field"),
         );
       builder.emit(part, "restFields", builder.unit.literals.push(Object.freeze(names)) - 1);
       bind(builder, part.argument, binding);

@@ -25,7 +25,7 @@ function padded(machine: Machine, owner: string, args: readonly Value[], name: s
 
 function repeated(machine: Machine, owner: string, args: readonly Value[], name: string): string {
   const count = Math.trunc(number(args[0], name, 0));
-  if (!(count >= 0)) fail(words.needsArgument(name, "a number from 0", shortText(args[0])));
+  if (!(count >= 0)) fail(words.needsArgument(name, "a non-negative number", shortText(args[0])));
   chargeText(machine, count * owner.length);
   return owner.repeat(owner === "" ? 0 : count);
 }
@@ -55,7 +55,7 @@ function digits(owner: number, args: readonly Value[], name: string): string {
   const radix = number(args[0], name, 10);
   return radix >= 2 && radix < 37
     ? owner.toString(radix)
-    : fail(words.needsArgument(name, "2 to 36", shortText(args[0])));
+    : fail(words.needsArgument(name, "a radix from 2 to 36", shortText(args[0])));
 }
 
 /** The methods that texts can call on strings, by name. */

@@ -77,7 +77,7 @@ export const callOperations = {
   call: (m, _, shape) => {
     const { stack } = m.thread;
     const count = argumentCount(m, shape);
-    callValue(m, stack[stack.length - count - 1], "What is called here", shape, count, 1);
+    callValue(m, stack[stack.length - count - 1], "The called value", shape, count, 1);
   },
   callMethod: (m, name, shape) => {
     callMethod(m, m.program.literals[name] as string, shape, argumentCount(m, shape), 1);
@@ -88,8 +88,7 @@ export const callOperations = {
     const { stack } = m.thread;
     const key = stack[stack.length - count - 1];
     const owner = stack[stack.length - count - 2];
-    if (Array.isArray(owner) && typeof key === "number")
-      callValue(m, owner[key], "What is called here", shape, count, 2);
+    if (Array.isArray(owner) && typeof key === "number") callValue(m, owner[key], "The called value", shape, count, 2);
     else callMethod(m, keyText(key), shape, count, 2);
   },
   callNative: (m, index, shape) => {

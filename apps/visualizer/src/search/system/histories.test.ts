@@ -57,7 +57,7 @@ describe("the histories of a search", () => {
     const together = numberOf(histories, [[0], [1], [0, lee], [1, ross]]);
     expect(new Set([after, before, together]).size).toBe(3);
     expect(histories.violation(after)).toBeUndefined();
-    expect(histories.violation(before)).toContain("Lee was told");
+    expect(histories.violation(before)).toContain("Lee received");
   });
 
   it("know which operation of a general was its last, also where it was told nothing about those before", () => {
@@ -95,7 +95,7 @@ describe("the histories of a search", () => {
     const called = unjudged.after(unjudged.empty(), 0, moveOf({ kind: "called", operation }));
     const history = unjudged.after(called, 0, moveOf({ kind: "returned", result: "Lee" }));
     expect(unjudged.violation(history)).toBeUndefined();
-    expect(unjudged.undecided).toMatch(/^No verdict: count failed when it was applied once more: /);
+    expect(unjudged.undecided).toMatch(/^No verdict: count failed when the checker replayed it: /);
   });
 
   it("take unknown for nothing told", () => {

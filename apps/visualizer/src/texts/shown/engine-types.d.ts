@@ -1,4 +1,4 @@
-/** The shapes that `engine.ts` names. */
+/** The types used by `engine.ts`. */
 declare global {
   type Disk = Record<string, Slot>;
   interface Prepare {
@@ -7,7 +7,7 @@ declare global {
   }
   interface Accept extends Prepare {
     readonly value: State;
-    /** The ballot of the next round: whoever accepts promises it. */
+    /** The ballot of the next round. An acceptor that accepts the value also promises this ballot. */
     readonly next: Ballot;
   }
   interface Accepted {
@@ -19,7 +19,7 @@ declare global {
   }
   interface Proposer {
     counter: number;
-    /** Rounds that may begin with their second phase: the round before got them promised. */
+    /** Rounds that can skip the prepare phase, because the previous round obtained their promises. */
     readonly ready: Record<string, Round | undefined>;
   }
 }

@@ -1,4 +1,4 @@
-// An acceptor keeps one slot for each key, and answers once that is on its disk.
+// An acceptor stores one slot per key, and responds only after writing it to disk.
 const blank: Slot = { promised: 0, accepted: 0, value: undefined };
 
 function promise(disk: Disk, { key, ballot }: Prepare): Slot | Refusal {
@@ -15,7 +15,7 @@ function accept(disk: Disk, { key, ballot, value, next }: Accept): Accepted | Re
   return { promised: next };
 }
 
-// A proposer changes a key by a pure function. Its id is new at every start.
+// A proposer updates a key with a pure function. It gets a new id on every restart.
 const proposer: Proposer = { counter: 0, ready: {} };
 const isQuorum = (names: string[]) => 2 * names.length > acceptors.length;
 const newBallot = () => 100 * ++self.counter + self.id;

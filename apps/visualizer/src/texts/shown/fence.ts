@@ -1,11 +1,11 @@
-// A lock gives a number with it, which only grows. The wall remembers the number of the last painter.
+// The lock issues increasing fencing tokens. The wall stores the highest it has seen.
 interface State {
   readonly number: number;
   readonly name: string;
 }
 const nobody: State = { number: 0, name: "" };
 
-// Whoever takes the lock from somebody whose time is over gets the next number.
+// Taking over an expired lock increments the token.
 function take(lock: State = nobody, name: string): State {
   return { number: lock.number + 1, name };
 }

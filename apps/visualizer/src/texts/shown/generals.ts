@@ -1,4 +1,4 @@
-// The launch needs two generals. A transition makes the next state of this one.
+// The launch needs two sign-offs. A transition computes the next state.
 interface State {
   readonly signed: string[];
   readonly launched: boolean;
@@ -11,7 +11,7 @@ function sign(state: State = nobody, name: string): State {
   return { signed, launched: signed.length >= 2 };
 }
 
-// A general signs off, and once more while nobody knows whether it counted.
+// A general signs off, and retries while the outcome is unknown.
 async function general(name: string): Promise<string> {
   let state = await execute("launch", sign, name);
   while (state === "unknown") {

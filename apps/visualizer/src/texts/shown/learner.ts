@@ -1,4 +1,4 @@
-// Lee signs off. Ross is no general here but a learner: he watches, and never writes.
+// Lee signs off. Ross is a learner: he watches and never writes.
 interface State {
   readonly signed: string[];
 }
@@ -7,12 +7,12 @@ function sign(state: State = { signed: [] }, name: string): State {
   return { signed: [...state.signed, name] };
 }
 
-// An acceptor tells what it has accepted, and promises nothing by that.
+// An acceptor reports what it has accepted, without making a promise.
 function tell(disk: Disk, { key }: { readonly key: string }): Slot {
   return disk[key] ?? blank;
 }
 
-// What a majority has accepted at one ballot is chosen. What fewer have may still come to nothing.
+// A value is chosen once a majority has accepted it at the same ballot.
 async function watch(key: string): Promise<State> {
   for (;;) {
     const { answers } = await ask(acceptors, tell, { key }, isQuorum);

@@ -1,11 +1,11 @@
-// The orders as a log: each place in it is a register of its own, and is written once.
+// The orders as a log: each entry is a separate write-once register.
 type State = string;
 
 function once(chosen: State | undefined, order: string): State {
   return chosen ?? order;
 }
 
-// Whoever finds a place taken has learned an order, and goes on to the next place.
+// If an entry is taken, the general learns its order and tries the next entry.
 async function general(name: string): Promise<string> {
   const order = `report to ${name}`;
   for (let place = 1; ; place++) {

@@ -1,10 +1,10 @@
-/** The shapes that `members.ts` names. A disk holds `members` beside the slots of its keys. */
+/** The types used by `members.ts`. A disk stores `members` in addition to the slots of its keys. */
 declare global {
   /** Slots by key, and `members`. */
   type Disk = Record<string, any>;
   interface Members {
     readonly epoch: number;
-    /** One set of acceptors; an old and a new one while it changes. */
+    /** One set of acceptors, or the old and the new set during a change. */
     readonly sets: string[][];
   }
   interface Prepare {

@@ -1,9 +1,9 @@
-// The members: one set of acceptors, or two while it changes; a majority of each is a quorum.
+// Membership is one set, or two during a change. A quorum is a majority of each.
 const first: Members = { epoch: 1, sets: [["A0", "A1", "A2"]] };
 const blank: Slot = { promised: 0, accepted: 0, value: undefined };
 const proposer: Proposer = { counter: 0, members: first };
 
-// An acceptor serves requests of its own epoch only, and tells others the members.
+// An acceptor refuses requests from other epochs and returns its membership.
 function promise(disk: Disk, { key, ballot, epoch }: Prepare): Slot | Refusal {
   const { members = first, [key]: slot = blank } = disk;
   if (epoch !== members.epoch) return { refused: 0, members };
@@ -65,8 +65,8 @@ async function execute(key: string, action: Action, message: string): Promise<To
   }
 }
 
-// Both sets agree while the key moves: fence the old epoch, copy the newest slot,
-// and then the new set is alone.
+// Joint consensus: fence the old epoch, copy the latest slot to the new set,
+// and then switch to the new set alone.
 async function change(key: string, next: string[]): Promise<string> {
   const { epoch, sets } = self.members;
   const [old] = sets;

@@ -1,4 +1,4 @@
-// The launch again. Ross is the operator, too: first he replaces the set of acceptors.
+// The launch, with Ross as the operator: he changes the acceptors before signing.
 interface State {
   readonly signed: string[];
   readonly launched: boolean;

@@ -1,4 +1,4 @@
-/** The shapes that `plain.ts` names. */
+/** The types used by `plain.ts`. */
 declare global {
   type Disk = Record<string, Slot>;
   interface Prepare {

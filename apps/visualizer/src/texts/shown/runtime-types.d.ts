@@ -1,10 +1,10 @@
-/** What every text of the page takes for granted. */
+/** The types and globals available to every example program. */
 declare global {
   /** A ballot is a number: 100 times a counter, plus the id of the proposer. */
   type Ballot = number;
-  /** A transition of the machine: pure. The state is undefined while nobody wrote the key. */
+  /** A pure transition of the state machine. The state is undefined until the key is first written. */
   type Action = (state: State | undefined, message: string) => State;
-  /** What whoever calls `execute` is told: the new state, or that nobody knows what became of the change. */
+  /** The result of `execute`: the new state, or "unknown" if the outcome of the write is unknown. */
   type Told = State | "unknown";
   /** What an acceptor keeps for a key. */
   interface Slot {
@@ -12,24 +12,24 @@ declare global {
     readonly accepted: Ballot;
     readonly value: State | undefined;
   }
-  /** An answer that says no, and the ballot that stands against the request. */
+  /** A negative response, with the promised ballot that caused it. */
   interface Refusal {
     readonly refused: Ballot;
   }
-  /** What came of a question: `refused` is the highest ballot of a refusal, 0 if there is none. */
+  /** The result of `ask`. `refused` is the highest ballot among the refusals, or 0 if there are none. */
   interface Asked<Answer> {
     readonly won: boolean;
     readonly answers: (Answer & { readonly from: string })[];
     readonly refused: Ballot;
     readonly refusals: (Refusal & { readonly from: string })[];
   }
-  /** The memory of the proposer that runs; `id` is new at every start. */
+  /** The memory of the running proposer. `id` changes on every restart. */
   const self: Proposer & { readonly id: number };
   /** The names of all acceptors. */
   const acceptors: string[];
   /**
-   * Sends `request` to each of `names`, and waits until those that did not refuse are a quorum, or cannot become one
-   * any more, or the general gives up waiting. Answers come in the order in which their acceptors were asked.
+   * Sends `request` to each of `names`. Waits until the acceptors that agreed form a quorum, a quorum becomes
+   * impossible, or the request times out. Responses are returned in the order of `names`.
    */
   function ask<Request, Answer extends object>(
     names: readonly string[],

@@ -1,14 +1,14 @@
-// Three places with one thing on each. Lee swaps what lies on a and b, Ross what lies on b and c.
+// Three registers hold one item each. Lee swaps a and b, and Ross swaps b and c.
 interface State {
   readonly thing: string;
-  /** For whose swap the place is held; "" for nobody's. */
+  /** The general that has locked the register, or "" if it is unlocked. */
   readonly heldBy: string;
-  /** What a swap that was decided here has yet to lay on its other place. */
+  /** The commit record: the item still to be written to the other register. */
   readonly owed: string;
 }
 const things: Record<string, string> = { a: "apple", b: "bread", c: "cheese" };
 
-// Holds a place, if nobody else does, and tells what lies on it.
+// Locks a register if it is unlocked, and returns its item.
 async function hold(place: string, name: string): Promise<string | undefined> {
   const laid: State = { thing: things[place], heldBy: "", owed: "" };
   const take = (now: State = laid, who: string) => (now.heldBy === "" ? { ...now, heldBy: who } : now);
@@ -29,7 +29,7 @@ async function swap(name: string, first: string, second: string): Promise<boolea
     await lay(first, one, "");
     return false;
   }
-  // This one change decides: the first place has its new thing, and says what the second is owed.
+  // This write commits the swap: it stores the new item and the commit record.
   await lay(first, two, one);
   await lay(second, one, "");
   return true;

@@ -4,7 +4,7 @@ export const words = {
   /** Read by screen readers as the place of the cursor. */
   place: (row: number, rows: number, what: string): string =>
     `Row ${row} of ${rows - 1}${what === "" ? "" : `: ${what}`}`,
-  keys: "Arrow keys move one step, Page Up and Page Down a page, Home and End to the ends",
-  empty: "Nothing has happened yet.",
-  states: { delivered: "delivered", lost: "never arrived", waiting: "on its way", duplicate: "a copy" },
+  keys: "Arrow keys move one step, Page Up and Page Down move one page, and Home and End go to the start and the end",
+  empty: "No events yet.",
+  states: { delivered: "delivered", lost: "dropped", waiting: "in flight", duplicate: "duplicate" },
 } as const;

@@ -11,7 +11,7 @@ export function Questions({ questions }: { readonly questions: readonly Question
   const shown = open < 0 ? questions.length : open + 1;
   return (
     <div class="questions">
-      <h3>{words.beforeYouGo}</h3>
+      <h2>{words.beforeYouGo}</h2>
       {questions.slice(0, shown).map(({ asked, answers }, index) => {
         const answer = answers[given[index] ?? -1];
         return (

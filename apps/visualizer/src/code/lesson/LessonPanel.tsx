@@ -1,0 +1,160 @@
+import type { JSX } from "preact";
+import { useEffect, useRef } from "preact/hooks";
+import { type Instruction, type Lesson, lessons, sentenceOf } from "../../lessons/index.ts";
+import { Button } from "../../ui/controls.tsx";
+import { titleOf } from "../../world/index.ts";
+import { isThere } from "../follow.ts";
+import type { Page } from "../page.ts";
+import { Findings } from "../panels/Judgement.tsx";
+import { messageSentence } from "../sentences.ts";
+import { words } from "../words.ts";
+import { Questions } from "./Questions.tsx";
+
+interface Props {
+  readonly page: Page;
+  readonly lesson: Lesson;
+}
+
+/** The explanation of the current step, and the buttons that advance the lesson. */
+export function LessonPanel({ page, lesson }: Props): JSX.Element {
+  const { done, isReached } = page.course;
+  const at = Math.min(done.value, lesson.steps.length - 1);
+  return (
+    <section class={`panel lesson ${isReached.value ? "is-reached" : ""}`} aria-label={words.lesson}>
+      <header class="lesson-head">
+        <p class="lesson-number">{words.lessonOf(lessons.indexOf(lesson) + 1, lessons.length)}</p>
+        <h1>{lesson.title}</h1>
+        <ol class="lesson-progress" aria-label={words.stepOf(at + 1, lesson.steps.length)}>
+          {lesson.steps.map((step, index) => (
+            <li
+              key={step.words}
+              class={index < done.value ? "is-done" : index === at ? "is-now" : ""}
+              aria-label={index < done.value ? words.stepDone(index + 1) : words.stepOf(index + 1, lesson.steps.length)}
+            />
+          ))}
+        </ol>
+      </header>
+      {/* The key resets the scroll position at each step. The tab stop lets the keyboard scroll a long text. */}
+      <div key={`${lesson.id} ${done.value}`} class="lesson-body" tabIndex={0}>
+        {isReached.value ? <Summary lesson={lesson} /> : <Step page={page} lesson={lesson} />}
+        <Findings page={page} isBrief />
+      </div>
+      <Actions page={page} lesson={lesson} />
+    </section>
+  );
+}
+
+/** How many actions of a step are listed at a time. */
+const listedMax = 5;
+
+function Step({ page, lesson }: Props): JSX.Element {
+  const step = lesson.steps[page.course.done.value];
+  if (step === undefined) return <p class="lesson-words">{words.goalMissed}</p>;
+  const followed = page.course.followed.value;
+  const first = Math.max(0, Math.min(followed - 1, step.instructions.length - listedMax));
+  const hidden = step.instructions.length - first - listedMax;
+  return (
+    <>
+      <p class="lesson-words">{step.words}</p>
+      <ol class="lesson-instructions" aria-label={words.actionsOfStep}>
+        {step.instructions.slice(first, first + listedMax).map((instruction, index) => (
+          <li
+            key={first + index}
+            class={first + index < followed ? "is-done" : first + index === followed ? "is-next" : ""}
+            aria-current={first + index === followed ? "step" : undefined}
+          >
+            {sentenceOf(instruction)}
+          </li>
+        ))}
+        {hidden > 0 && <li class="is-more">{words.moreActions(hidden)}</li>}
+      </ol>
+    </>
+  );
+}
+
+function Summary({ lesson }: { readonly lesson: Lesson }): JSX.Element {
+  const heading = useRef<HTMLParagraphElement>(null);
+  useEffect(() => {
+    // The button that had the focus is gone. The focus stays where it is if the user works in another panel.
+    if (document.activeElement === document.body) heading.current?.focus({ preventScroll: true });
+  }, []);
+  return (
+    <>
+      <p ref={heading} class="lesson-reached" tabIndex={-1}>
+        <strong>{words.goalReached}</strong> {lesson.goal.words}
+      </p>
+      <p class="lesson-words">{lesson.moral}</p>
+      {lesson.questions !== undefined && <Questions questions={lesson.questions} />}
+    </>
+  );
+}
+
+/** The main button keeps its place and the focus from one action to the next, so Enter alone plays a lesson. */
+function Actions({ page, lesson }: Props): JSX.Element {
+  const { hint, isReached, next, position } = page.course;
+  const instruction = hint.value;
+  const isSearching = page.hunt.state.value.kind === "running";
+  const isOffScript =
+    !isReached.value && !isSearching && (instruction === undefined || !isThere(page.session.world.value, instruction));
+  const following = next.value;
+  return (
+    <div class="lesson-actions">
+      {!isReached.value && (
+        <>
+          <p class={isOffScript ? "lesson-lost" : "lesson-detail"}>
+            {isOffScript ? words.stepLeft : detailOf(page, instruction)}
+          </p>
+          <div class="lesson-main">
+            {isSearching ? (
+              <Button label={words.cancelSearch} onPress={() => page.rewindLesson(Math.max(0, position.peek() - 1))} />
+            ) : isOffScript || instruction === undefined ? (
+              <Button
+                kind="primary"
+                label={words.resumeLesson}
+                onPress={() => page.rewindLesson(Math.max(0, position.peek() - (instruction === undefined ? 1 : 0)))}
+              />
+            ) : (
+              <Button kind="primary" label={sentenceOf(instruction)} onPress={() => page.doAction()} />
+            )}
+          </div>
+        </>
+      )}
+      <div class="lesson-others">
+        <Button
+          label={words.back}
+          reason={position.value === 0 ? words.reasons.atStart : undefined}
+          onPress={() => page.rewindLesson(position.peek() - 1)}
+        />
+        {isReached.value ? (
+          <>
+            <Button label={words.lessonAgain} onPress={() => page.beginLesson(lesson.id)} />
+            <Button
+              key="next"
+              kind="primary"
+              label={following === undefined ? words.opening.lessons : words.nextLesson}
+              title={following?.title ?? words.opening.lessons}
+              onPress={() =>
+                page.go(following === undefined ? { kind: "lessons" } : { kind: "lesson", id: following.id })
+              }
+            />
+          </>
+        ) : (
+          <Button
+            key="step"
+            label={words.doStep}
+            title={words.doStepTitle}
+            reason={isOffScript ? words.stepLeft : isSearching ? words.reasons.isSearching : undefined}
+            onPress={() => page.doStep()}
+          />
+        )}
+      </div>
+    </div>
+  );
+}
+
+/** The content of the message that the next action delivers or drops. */
+function detailOf({ session }: Page, instruction: Instruction | undefined): string {
+  if (instruction?.kind !== "message") return "";
+  const message = session.world.value.network.find((each) => titleOf(each) === instruction.title);
+  return message === undefined ? "" : messageSentence(message);
+}

@@ -1,0 +1,111 @@
+import type { ComponentChildren, JSX } from "preact";
+import { type Message, gistOf, titleOf } from "../../world/index.ts";
+import { isRefusal, messageName } from "../describe.ts";
+import type { Page } from "../page.ts";
+import { isLate, ownerOfMessage } from "../panels/Network.tsx";
+import { type PlacedMessage, abbreviationOf, placedMessages } from "../panels/stage-layout.ts";
+import { words } from "../words.ts";
+import type { Geometry } from "./geometry.ts";
+
+interface Props {
+  readonly page: Page;
+  readonly geometry: Geometry;
+  readonly isFree: boolean;
+  /** The nodes, which are drawn above the arrows and below the labels. */
+  readonly children: ComponentChildren;
+}
+
+/** The messages in flight. Late messages shrink to dots, so that they do not hide the ones that matter. */
+export function Messages({ page, geometry, isFree, children }: Props): JSX.Element {
+  const { session, commands, course } = page;
+  const world = session.world.value;
+  const hint = course.hint.value;
+  const target = hint?.kind === "message" ? world.network.find((each) => titleOf(each) === hint.title) : undefined;
+  const selected = isFree ? session.message.value : undefined;
+  const isDot = (message: Message) => message !== target && message !== selected && isLate(message, world);
+  // On a phone there is room for full names only where few messages compete for it.
+  const isAbbreviated = (message: Message) =>
+    geometry.isNarrow && (fullName(message).length > 12 || (message !== target && world.generals.length > 1));
+  const network = world.network.toSorted((a, b) => Number(isDot(a)) - Number(isDot(b)));
+  const height = geometry.isNarrow ? 20 : 26;
+  const placed = placedMessages({ ...world, network }, geometry, {
+    labelOf: (message) => (isDot(message) ? "" : labelOf(message, isAbbreviated(message))),
+    halfOf: (label) => (label === "" ? 5 : geometry.isNarrow ? 8 + 3.4 * label.length : 12 + 3.9 * label.length),
+    height,
+    clearance: geometry.radius + (geometry.isNarrow ? 3 : 14),
+  });
+  const classOf = (message: Message) =>
+    [
+      `diagram-message is-${message.kind} general-${ownerOfMessage(message, world, session.owners.value) ?? 0}`,
+      isRefusal(message) ? "is-refusal" : "",
+      message === target ? "is-target" : "",
+      message === selected ? "is-selected" : "",
+      isFree ? "is-free" : "",
+    ].join(" ");
+  const press = (message: Message) => {
+    if (message === target) page.doAction();
+    else if (message === selected) commands.message("deliver", message.id);
+    else if (isFree) session.messageId.value = message.id;
+  };
+  // Later elements are drawn on top: dots first, the target last.
+  const rank = ({ message }: PlacedMessage) => (message === target ? 2 : isDot(message) ? 0 : 1);
+  return (
+    <>
+      <g>
+        {placed
+          .filter(({ label }) => label !== "")
+          .map(({ message, from, at }) => (
+            <line key={message.id} class={classOf(message)} x1={from.x} y1={from.y} x2={at.x} y2={at.y} />
+          ))}
+      </g>
+      {children}
+      <g>
+        {placed
+          .toSorted((a, b) => rank(a) - rank(b))
+          .map((each) => (
+            <g key={each.message.id} class={classOf(each.message)} onClick={() => press(each.message)}>
+              <title>
+                {messageName(each.message, world.network)}
+                {isDot(each.message) ? ` (${words.legend.late})` : ""}
+              </title>
+              <Label placed={each} height={height} isTarget={each.message === target} />
+            </g>
+          ))}
+      </g>
+    </>
+  );
+}
+
+function fullName(message: Message): string {
+  return isRefusal(message) ? words.refused : gistOf(message).replace(/^answer to (.*)/, `$1: ${words.ok}`);
+}
+
+function labelOf(message: Message, isAbbreviated: boolean): string {
+  const name = isAbbreviated ? abbreviationOf(message) : fullName(message);
+  return message.kind === "request" ? `${name} ›` : `‹ ${name}`;
+}
+
+interface LabelProps {
+  readonly placed: PlacedMessage;
+  readonly height: number;
+  readonly isTarget: boolean;
+}
+
+function Label({ placed: { at, from, label, half }, height, isTarget }: LabelProps): JSX.Element {
+  const style = { "--from": `translate(${from.x}px, ${from.y}px)`, transform: `translate(${at.x}px, ${at.y}px)` };
+  if (label === "") return <circle class="diagram-moving" style={style} r={half - 1} />;
+  const box = (margin: number) => ({
+    x: -half - margin,
+    y: -height / 2 - margin,
+    width: 2 * (half + margin),
+    height: height + 2 * margin,
+    rx: height / 2 + margin,
+  });
+  return (
+    <g class="diagram-moving" style={style}>
+      {isTarget && <rect class="diagram-halo" {...box(5)} />}
+      <rect class="diagram-pill" {...box(0)} />
+      <text dy="0.35em">{label}</text>
+    </g>
+  );
+}

@@ -1,0 +1,51 @@
+import type { Places } from "../panels/stage-layout.ts";
+
+/** The size of the diagram's container, in CSS pixels. */
+export interface Size {
+  readonly width: number;
+  readonly height: number;
+}
+
+/** Positions and sizes in the lesson diagram, in the units of its view box. */
+export interface Geometry extends Places {
+  readonly width: number;
+  /** Phones get smaller nodes and abbreviated message labels. */
+  readonly isNarrow: boolean;
+  /** The radius of an acceptor, and half the side of a proposer. */
+  readonly radius: number;
+  /** The card that shows an acceptor's disk. `height` is the most that it may take. */
+  readonly disk: { readonly x: number; readonly width: number; readonly height: number };
+}
+
+const narrowBelowPx = 560;
+/** Room for the column headings. */
+const headHeight = 30;
+
+/**
+ * Lays out proposers, acceptors and disks in three columns that fill the container. The view box has the container's
+ * aspect ratio and at least the size that the nodes need, so a small container scales the diagram down.
+ */
+export function geometryOf(size: Size, generals: number, acceptors: number, hasSets: boolean): Geometry {
+  const isNarrow = size.width < narrowBelowPx;
+  const [widthMin, rowMin, radius, diskWidthMin] = isNarrow ? [368, 63, 17, 128] : [780, 76, 26, 240];
+  const setMargin = hasSets ? 24 : 0;
+  const heightMin = headHeight + 2 * setMargin + rowMin * Math.max(acceptors, 1.6 * generals, 4);
+  const scale = Math.min(size.width / widthMin, size.height / heightMin, 1.6);
+  const [width, height] = [size.width / scale, size.height / scale];
+  const column = (count: number, x: number, margin: number) => {
+    const row = (height - headHeight - 2 * margin) / count;
+    return Array.from({ length: count }, (_, index) => ({ x, y: headHeight + margin + row * (index + 0.5) }));
+  };
+  const diskWidth = diskWidthMin + Math.min(48, 0.5 * (width - widthMin));
+  const diskX = width - diskWidth - (isNarrow ? 6 : 20);
+  return {
+    width,
+    height,
+    isNarrow,
+    radius,
+    // Proposers sit a little higher, because their name and status are written below them.
+    generals: column(generals, isNarrow ? 38 : 96, 0).map(({ x, y }) => ({ x, y: generals === 1 ? y : y - radius })),
+    acceptors: column(acceptors, diskX - radius - (isNarrow ? 18 : 32), setMargin),
+    disk: { x: diskX, width: diskWidth, height: (height - headHeight - 2 * setMargin) / acceptors - 4 },
+  };
+}
