@@ -13,7 +13,7 @@ export const ExitCode = {
 
 export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode];
 
-/** What decides the exit code of a failed operation; a `QuorateError` has this shape. */
+/** The fields that determine the exit code of a failed operation; a `QuorateError` has this shape. */
 export interface FailureFacts {
   readonly reason: string;
   readonly outcome: string;
@@ -83,12 +83,12 @@ const BY_STATUS: Readonly<Record<number, ExitCode>> = {
 };
 
 /**
- * The exit code of a failed operation. An unknown outcome is 6 whatever the reason, because nothing else
- * tells a script that it must look before it repeats; a read changes nothing, so its outcome says nothing.
+ * The exit code of a failed operation. A write with an unknown outcome exits with 6 regardless of the reason, so that a
+ * script knows to check before retrying. The outcome of a read is irrelevant.
  */
 export function exitCodeOf(failure: FailureFacts, verb: "read" | "write"): ExitCode {
   if (verb === "write" && failure.outcome === "unknown") return ExitCode.outcomeUnknown;
-  // A read's round may write, too; that it got no quorum for it is all there is to say.
+  // A read can write back a value, but to the user an unknown outcome then only means that there was no quorum.
   if (verb === "read" && failure.reason === "OUTCOME_UNKNOWN") return ExitCode.notHealthy;
   const byReason = Object.hasOwn(BY_REASON, failure.reason) ? BY_REASON[failure.reason] : undefined;
   return byReason ?? BY_STATUS[failure.code] ?? ExitCode.error;

@@ -1,6 +1,6 @@
 import type { Clock } from "@quorate/replica";
 
-/** A clock for tasks whose errors are the node's, and not those of the program around it. */
+/** Wraps a clock so that errors in its tasks go to `failed` instead of the embedding application. */
 export function guardedClock(clock: Clock, failed: (error: unknown) => void): Clock {
   const guarded = (task: () => void) => (): void => {
     try {

@@ -1,7 +1,7 @@
-/** Keeping a byte order mark makes the text stand for exactly these bytes. */
+/** Keeps a byte order mark, so that the text encodes back to the same bytes. */
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** A value in JSON: text where the bytes are UTF-8, and under another name base64 where they are not. */
+/** Encodes a value for JSON: `value` if the bytes are UTF-8, otherwise `valueBase64`. */
 export function valueInJson(value: Uint8Array): { readonly value: string } | { readonly valueBase64: string } {
   try {
     return { value: utf8.decode(value) };

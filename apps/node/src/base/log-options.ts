@@ -1,4 +1,4 @@
-// Apart from the logger, whose library the client's verbs do without.
+// Separate from the logger, so that client subcommands do not load pino.
 
 /** What `--log-level` accepts. */
 export const logLevels = ["fatal", "error", "warn", "info", "debug", "trace", "silent"] as const;

@@ -1,6 +1,6 @@
 const againMs = 60_000;
 
-/** Tells what is worth a line in the log of something that is tried again and again: what is new, and the same rarely. */
+/** Throttles the log of a retry loop: a new message passes immediately, a repeated one once a minute. */
 export class Rarely {
   #said: string | undefined;
   #atMs = 0;

@@ -1,14 +1,14 @@
 import { write } from "node:fs";
 
-/** Bytes that may wait for whoever reads the log. */
+/** The most bytes that are queued for a slow reader of the log. */
 const waitingBytesMax = 1024 * 1024;
 const retryMs = 100;
-/** A write that takes longer waits for a reader that does not read. */
+/** A write that takes longer is assumed to be blocked by a stalled reader. */
 const stuckMs = 500;
 
 /**
- * Writes lines to a descriptor that may be full, hung up or read by nobody: none of it ends the process, and nothing
- * waits for it. What cannot be written is lost, and counted.
+ * Writes lines to a descriptor without blocking or crashing the process if it is full, closed or unread. Lines that
+ * cannot be written are dropped and counted.
  */
 export class Lines {
   readonly #descriptor: number;
@@ -19,13 +19,13 @@ export class Lines {
   #writingSince: number | undefined;
   #onSettled: (() => void)[] = [];
 
-  /** `onLost` hears how many lines were lost as soon as one gets through again. */
+  /** `onLost` receives the number of dropped lines after the next successful write. */
   constructor(descriptor: number, onLost: (lines: number) => void) {
     this.#descriptor = descriptor;
     this.#onLost = onLost;
   }
 
-  /** Takes one line, its end included. */
+  /** Queues one line, including its newline. */
   write(line: string): void {
     if (this.#waitingBytes + line.length > waitingBytesMax) {
       this.#lost++;
@@ -36,7 +36,7 @@ export class Lines {
     this.#next();
   }
 
-  /** Resolves when every line was written or lost, or waits for a reader that does not read. */
+  /** Resolves when every line has been written or dropped, or the reader has stalled. */
   async settle(): Promise<void> {
     if (this.#writingSince === undefined) return;
     await new Promise<void>((resolve) => {
@@ -45,10 +45,10 @@ export class Lines {
     });
   }
 
-  /** The last thing before the process exits: Node ends the writes that were begun, and waits for them. */
+  /** Flushes at process exit, where Node.js waits for writes that have started. */
   finish(): void {
     if (this.#writingSince !== undefined && performance.now() - this.#writingSince >= stuckMs) {
-      // It would wait for ever.
+      // The exit would block forever on this write.
       process.kill(process.pid, "SIGKILL");
     }
     if (this.#waiting.length > 0) write(this.#descriptor, this.#waiting.join(""), () => undefined);
@@ -70,7 +70,7 @@ export class Lines {
   #put(bytes: Buffer, lines: number): void {
     this.#writingSince = performance.now();
     write(this.#descriptor, bytes, (error, written) => {
-      // Whoever shares the descriptor may have made it one that does not wait.
+      // Another process that shares the descriptor may have made it non-blocking.
       if (error?.code === "EAGAIN") return void setTimeout(() => this.#put(bytes, lines), retryMs);
       if (error === null && written < bytes.length) return this.#put(bytes.subarray(written), lines);
       this.#writingSince = undefined;

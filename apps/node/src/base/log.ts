@@ -7,15 +7,17 @@ export type { Logger } from "@quorate/services/base/context";
 /** A {@link Logger} with everything else that pino offers, such as the level `fatal`. */
 export type { ProcessLogger };
 
-/** One for all loggers of the process, so that their lines stay whole and in order. */
+/** Shared by all loggers of the process, so that their lines do not interleave. */
 let stderr: Lines | undefined;
 
 /**
- * A logger on stderr; stdout stays free for the ready line. Whatever becomes of stderr, the process lives on and does
- * not wait for it.
+ * Creates a logger on stderr; stdout is reserved for the ready line. A full or closed stderr neither blocks nor ends
+ * the process.
  */
 export function createLogger(name: string, level: LogLevel, format: LogFormat): ProcessLogger {
-  const lines = (stderr ??= openStderr((lost) => log.warn(`${lost} lines of this log could not be written`)));
+  const lines = (stderr ??= openStderr((lost) =>
+    log.warn(`dropped ${lost} log lines because stderr was not writable`),
+  ));
   const target: DestinationStream = {
     write: (line) => lines.write(format === "json" ? line : consoleLine(line)),
   };
@@ -29,12 +31,12 @@ function openStderr(onLost: (lines: number) => void): Lines {
   return lines;
 }
 
-/** Resolves when what was logged is written, or cannot be. */
+/** Resolves when the log is flushed, or cannot be. */
 export async function logSettled(): Promise<void> {
   await stderr?.settle();
 }
 
-/** One JSON record as a short line for people: time, level, message, then the remaining fields as `key=value`. */
+/** Formats a JSON record for the console: time, level, message, then the remaining fields as `key=value`. */
 export function consoleLine(record: string): string {
   const { level, time, msg, node, err, ...fields } = JSON.parse(record) as Record<string, unknown>;
   const clock = String(time).slice(11, 23);

@@ -1,44 +1,47 @@
 const mebibyte = 1024 * 1024;
-/** From here on there is room for everything at once, and large values have the shares that they always had. */
+/** With this much memory all budgets fit at once, so large values get their full share. */
 export const plentyBytes: number = 1024 * mebibyte;
 
-/** What a node is in any case: its code, what it loaded, and what the libraries below it keep. */
+/** The baseline of a node: its code, loaded modules and native libraries. */
 const programBytes = 48 * mebibyte;
-/** Two processes for the code of machines, one of them a spare, while they hold little. */
+/** Two idle machine processes, one of them a spare. */
 const machinesBytes = 80 * mebibyte;
 
-/** Tens of millions of small registers. */
+/** Enough for tens of millions of small registers. */
 const packedBytesMax = 8 * 1024 * mebibyte;
 
 /**
- * How often a large value is there while it is written: in pieces, as a message, as it is stored, as a record, in the
- * store's batch, which grows by doubling, in its table, and as it is sent to two others.
+ * Copies of a large value during a write: network chunks, the message, the payload, the record, the store's batch
+ * (which grows by doubling), its memtable, and the frames for two peers.
  */
 const copiesWritten = 8;
-/** The same for an answer: as it was read, as a record, as a message, and in the connection. */
+/** Copies during a read: the stored bytes, the record, the message and the socket buffer. */
 const copiesRead = 4;
 
-/** How a node divides its memory, in bytes. Below a gibibyte the parts and the reserve add up to no more than there is. */
+/**
+ * How a node divides its memory, in bytes. Below 1 GiB, the parts and the reserve add up to at most the available
+ * memory.
+ */
 export interface Budget {
-  /** For what the system counts beside, such as the buffers of connections. */
+  /** For memory that the kernel charges to the process, such as socket buffers. */
   readonly reserve: number;
   readonly program: number;
   readonly machines: number;
-  /** One half of the young generation of the heap, which takes three. */
+  /** One semi-space of V8's young generation, which uses three times this size. */
   readonly young: number;
-  /** Small operations under way. */
+  /** Small operations in flight. */
   readonly operations: number;
   readonly cachedRegisters: number;
-  /** More of them, packed. */
+  /** Further cached registers, in packed form. */
   readonly packedRegisters: number;
   readonly cachedPromises: number;
-  /** The store holds this twice. */
+  /** The store holds up to two write buffers. */
   readonly writeBuffer: number;
-  /** Questions that wait for the disk, most of them from other nodes. */
+  /** Acceptor requests queued for the disk, mostly from peers. */
   readonly waiting: number;
-  /** What nobody uses any more and V8 has not given back. */
+  /** Garbage that V8 has not freed yet. */
   readonly unused: number;
-  /** Large values on their way in, and as much on their way out, each counted once. */
+  /** Large request values, and the same amount again for responses, each counted once. */
   readonly values: number;
 }
 
@@ -63,13 +66,13 @@ export function budgetOf(memory: number, hasMachines: boolean): Budget {
   return { ...parts, values: Math.max(mebibyte, Math.floor(values)) };
 }
 
-/** What all parts take when each is full. */
+/** The total memory when every part is full. */
 export function bytesIn({ young, writeBuffer, values, ...others }: Budget): number {
   const once = Object.values(others).reduce((sum, bytes) => sum + bytes, 0);
   return once + 3 * young + 2 * writeBuffer + (copiesWritten + copiesRead) * values;
 }
 
-/** The least memory in which a node can take values of this length, one at a time. */
+/** The minimum memory for handling one value of this size at a time. */
 export function leastMemory(valueBytesMax: number, hasMachines: boolean): number {
   const lacks = (memory: number): boolean => {
     const budget = budgetOf(memory, hasMachines);
@@ -80,7 +83,7 @@ export function leastMemory(valueBytesMax: number, hasMachines: boolean): number
   return memory;
 }
 
-/** A share of the memory for something that needs no more than `bytesMax` even where there is plenty. */
+/** A fraction of the memory, between 1 MiB and `bytesMax`. */
 function shareOf(memory: number, share: number, bytesMax: number): number {
   return Math.max(mebibyte, Math.min(bytesMax, Math.floor(memory * share)));
 }

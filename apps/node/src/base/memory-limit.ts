@@ -2,17 +2,16 @@ import { readFileSync } from "node:fs";
 import { totalmem } from "node:os";
 import { dirname, join } from "node:path";
 
-/** Memory that this process may use: the least limit of its container, pod or service, else what the machine has. */
+/** The memory that this process may use: its lowest cgroup limit, or else the machine's memory. */
 export function memoryBytes(): number {
   const limit = process.constrainedMemory();
-  // Without a limit systems say 0, or more than there is.
+  // Without a limit, systems report 0 or more than the total.
   return Math.min(limit > 0 ? limit : totalmem(), totalmem(), groupLimit("/"));
 }
 
 /**
- * What Linux allows the control group of this process and every group around it; Infinity where nothing is said. Node
- * looks at the innermost group alone, which is often a service without a limit in a container that has one. `root` is
- * the folder of `proc` and `sys`.
+ * The lowest memory limit of this process's cgroup and its ancestors; Infinity if there is none. Node.js reads only the
+ * innermost cgroup, which is often an unlimited service inside a limited container. `root` contains `proc` and `sys`.
  */
 export function groupLimit(root: string): number {
   const groups = read(join(root, "proc/self/cgroup")) ?? "";
@@ -22,7 +21,7 @@ export function groupLimit(root: string): number {
     if (!isFirst && controllers !== "") continue;
     const top = join(root, isFirst ? "sys/fs/cgroup/memory" : "sys/fs/cgroup");
     const files = isFirst ? ["memory.limit_in_bytes"] : ["memory.max", "memory.high"];
-    // A container may see its own group at the top, and the path that leads there from outside.
+    // A container may see its own cgroup as the root, while the path is still the host's.
     for (let group = join("/", path); ; group = dirname(group)) {
       limits.push(...files.map((file) => Number.parseInt(read(join(top, group, file)) ?? "", 10)));
       if (group === "/") break;

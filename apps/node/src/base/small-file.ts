@@ -3,15 +3,15 @@ import { dirname } from "node:path";
 import { syncDirectory } from "@quorate/store-level";
 
 export interface SmallFileOptions {
-  /** Who may read it; whoever the system lets, unless given. */
+  /** File permissions; the umask decides by default. */
   readonly mode?: number;
-  /** Whose it is; that of this process, unless given. */
+  /** The owner; the user of this process by default. */
   readonly owner?: { readonly uid: number; readonly gid: number };
 }
 
 /**
- * Writes a file whole or not at all, durably: whenever the power fails, the old content is there or the new one. What a crash
- * leaves beside it, under its name and `.new`, is written over by the next one.
+ * Writes a file atomically and durably: after a power failure it has the old or the new content. The next write
+ * overwrites a `.new` file that a crash left behind.
  */
 export async function writeSmallFile(path: string, content: string, options: SmallFileOptions = {}): Promise<void> {
   const { mode = 0o666, owner } = options;
@@ -33,7 +33,7 @@ export async function writeSmallFile(path: string, content: string, options: Sma
   await syncDirectory(dirname(path));
 }
 
-/** Durably: what comes back after a loss of power would be taken for new. */
+/** Removes a file durably, because one that reappeared after a power failure would be treated as new. */
 export async function removeSmallFile(path: string): Promise<void> {
   await rm(path, { force: true });
   await syncDirectory(dirname(path));

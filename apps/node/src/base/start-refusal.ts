@@ -1,9 +1,9 @@
 import type { ExitCode } from "./exit-code.ts";
 
-/** A node that will not run. The process says why, in these lines, and exits with the code. */
+/** The node cannot start. The process prints the message and exits with the code. */
 export class StartRefusal extends Error {
   readonly exitCode: ExitCode;
-  /** The stable code at the head of the first line. */
+  /** The stable code at the start of the first line. */
   readonly reason: string;
 
   constructor(exitCode: ExitCode, reason: string, message: string, options?: ErrorOptions) {

@@ -1,7 +1,7 @@
 import type { TxnResult } from "@quorate/client";
 import { valueInJson } from "./json-value.ts";
 
-/** What an operation of a transaction answered, in JSON: what is missing is null, as it is elsewhere. */
+/** Encodes the result of a transaction operation as JSON, with null for missing values as in other responses. */
 export function txnResultInJson(result: TxnResult): object {
   const { key, value, state, revision, version } = result;
   if (version === undefined) return result;

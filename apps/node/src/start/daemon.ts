@@ -7,10 +7,10 @@ import type { Host } from "./host.ts";
 import { startAgain } from "./recovery/start-again.ts";
 import { onStopSignal } from "./signals.ts";
 
-/** `timeout` and a terminal signal the process and its group, so that one wish to stop arrives twice. */
+/** `timeout` and terminals signal both the process and its group, so one stop request can arrive twice. */
 const echoMs = 100;
 
-/** A process that is nothing but its node, and ends with it. */
+/** The host of a standalone server: the process exits when its node stops. */
 export function daemonHost(log: ProcessLogger, tracing?: Tracing): Host {
   return {
     failed: () => process.exit(ExitCode.error),
@@ -19,24 +19,24 @@ export function daemonHost(log: ProcessLogger, tracing?: Tracing): Host {
   };
 }
 
-/** The last spans are those of the stop. */
+/** Flushes the spans of the shutdown before exiting. */
 async function exitAfter(tracing: Tracing | undefined, exitCode: ExitCode): Promise<never> {
   if (tracing !== undefined) await tracing.close();
   process.exit(exitCode);
 }
 
-/** A signal stops the node gracefully; a second one ends the process at once. */
+/** The first signal stops the node gracefully; a second one exits immediately. */
 export function stopOnSignals(exits: Pick<Exits, "stop">, clock: Pick<Clock, "now">, log: ProcessLogger): void {
   let first: { readonly signal: string; readonly at: number } | undefined;
   onStopSignal((signal) => {
     const at = clock.now();
     if (first !== undefined) {
       if (first.signal === signal && at - first.at < echoMs) return;
-      log.warn({ signal }, "stopped at once");
+      log.warn({ signal }, "received a second signal; exiting immediately");
       process.exit(ExitCode.error);
     }
     first = { signal, at };
-    log.info({ signal }, "stopping; a second signal stops at once");
+    log.info({ signal }, "stopping gracefully; send the signal again to exit immediately");
     exits.stop();
   });
 }

@@ -4,7 +4,7 @@ import { type ProcessLogger, logSettled } from "../base/log.ts";
 import type { Host } from "./host.ts";
 import { type Stoppable, stopAtOnce, stopGracefully } from "./shutdown.ts";
 
-/** How long a removed node answers NOT_A_MEMBER, so that its clients learn where to go. */
+/** How long a removed node keeps returning NOT_A_MEMBER, so that its clients can switch to other members. */
 const farewellMs = 1_500;
 
 export interface ExitsOptions extends Omit<Stoppable, "replica"> {
@@ -14,7 +14,7 @@ export interface ExitsOptions extends Omit<Stoppable, "replica"> {
   readonly host: Host;
 }
 
-/** The ways a running node ends: it is told to, its cluster removes it, or it meets an error that it must not survive. */
+/** Stops a running node: on request, after its removal from the cluster, or after a fatal error. */
 export class Exits {
   readonly #options: ExitsOptions;
   readonly #stopping = new AbortController();
@@ -30,7 +30,7 @@ export class Exits {
     return this.#stopping.signal;
   }
 
-  /** Stops gracefully, and cuts a farewell short. */
+  /** Stops gracefully, without the delay that follows a removal. */
   stop(): void {
     this.#farewell.abort();
     this.#begin(0);
@@ -40,27 +40,27 @@ export class Exits {
     if (event.kind === "fatal") this.fail(event.error);
     if (event.kind === "retired" && event.reason === "removed") {
       const { name, log } = this.#options;
-      log.info(`${name} was removed from its cluster and stops; its data directory is of no further use`);
+      log.info(`${name} was removed from the cluster and is stopping; its data directory can be deleted`);
       this.#begin(farewellMs);
     }
   }
 
-  /** R18: nothing is served after it, so there is nothing to drain. */
+  /** Stops without draining, because nothing may be served after a fatal error (R18). */
   fail(error: unknown): void {
     const { host, log } = this.#options;
-    log.fatal({ err: error }, "the node stops at once: its store or its protocol can no longer be trusted");
+    log.fatal({ err: error }, "stopping immediately after a fatal storage or consensus error");
     host.failed(error);
     void this.#abandon(error);
   }
 
-  /** The store failed of something that opening it anew mends. */
+  /** Restarts the node after a store failure that reopening the store resolves. */
   startAgain(store: Pick<AcceptorStore, "close">, error: unknown): void {
     const { host } = this.#options;
     if (host.startAgain === undefined) this.fail(error);
     else host.startAgain(store);
   }
 
-  /** Lets go of everything at once. Never rejects. */
+  /** Releases all resources immediately. Never rejects. */
   async halt(): Promise<void> {
     this.#begun = true;
     this.#stopping.abort();
@@ -89,7 +89,7 @@ export class Exits {
       }
       await stopGracefully({ ...this.#options, replica: replica() });
     } catch (error) {
-      log.error({ err: error }, "the stop failed half-way");
+      log.error({ err: error }, "graceful shutdown failed");
       await logSettled();
       return host.ended(error);
     }

@@ -1,19 +1,21 @@
 import type { AcceptorStore } from "@quorate/replica";
 
-/** What is around a node: a process that is nothing else, or somebody's program. */
+/** The process around a node: a standalone server, or an application that embeds it. */
 export interface Host {
   /**
-   * Set before a stop where a program asks its own node: resolves when it has the answers to what it began. Some of that
-   * may not have reached the replica yet, which takes nothing more once it drains.
+   * Set before an embedded node stops. Resolves when the application's pending calls have finished; some may not have
+   * reached the replica, which rejects new work once it drains.
    */
   readonly begun?: Promise<void> | undefined;
   /**
-   * Something that the node keeps can no longer be trusted. Nothing more of it is used once this returns (R18), so a
-   * process that is nothing but its node ends here.
+   * Called when the node's state can no longer be trusted. That state is never used after this returns (R18), so a
+   * standalone server exits here.
    */
   failed(error: unknown): void;
-  /** The node has let go of everything. The error is what it failed of, or what went wrong with its stop. */
+  /**
+   * Called when the node has released all resources, with the error that stopped it or that occurred during shutdown.
+   */
   ended(error?: unknown): void;
-  /** The store has to be opened anew, and whoever does that goes on by itself. Without this such a node has failed. */
+  /** Restarts the node to reopen its store. If the host does not provide this, the node fails instead. */
   startAgain?(store: Pick<AcceptorStore, "close">): void;
 }

@@ -4,8 +4,8 @@ import { followAddress } from "./joining/moved.ts";
 import type { RunningNode } from "./open.ts";
 
 /**
- * Makes an open node a member, as its word says, calls `joined`, and has its cluster follow where it is. Resolves when
- * there is nothing left to do, or when the node stops.
+ * Bootstraps an open node, calls `joined`, and updates its peer URL in the cluster if that has changed. Resolves when
+ * that is done or when the node stops.
  */
 export async function live(node: RunningNode, log: Logger, joined: () => void): Promise<void> {
   const { replica, options, address, encrypt, stopping } = node;
@@ -13,11 +13,11 @@ export async function live(node: RunningNode, log: Logger, joined: () => void): 
   try {
     await becomeMember(self);
     const { cluster, store, configuration } = replica.status();
-    log.info({ clusterId: cluster, storeId: store, epoch: configuration?.epoch }, "a member of the cluster");
+    log.info({ clusterId: cluster, storeId: store, epoch: configuration?.epoch }, "running as a member of the cluster");
     joined();
     await followAddress(self);
   } catch (error) {
-    // A stop while waiting is no failure; the stop itself ends the node.
+    // Stopping during the wait is not a failure.
     if (!stopping.aborted) throw error;
   }
 }

@@ -3,28 +3,28 @@ import { join } from "node:path";
 import * as v from "valibot";
 import { removeSmallFile, writeSmallFile } from "../base/small-file.ts";
 
-/** The member that a directory belongs to, readable though its store is not. */
+/** The member that a data directory belongs to. It is kept outside the store, so it survives damage to the store. */
 export interface Membership {
   readonly node: string;
   readonly cluster: string;
-  /** Under which the cluster may know it: the store that was a member, and those damaged since that may have become one. */
+  /** Store ids that the cluster may have for it: the original, and replacements that were themselves damaged. */
   readonly stores: readonly string[];
-  /** Where the cluster looks for it. */
+  /** Its peer URL in the configuration. */
   readonly address: string;
   /** Addresses of the other members. */
   readonly others: readonly string[];
-  /** Whether the others can replace it without its help. */
+  /** Whether the other members form a quorum without it. */
   readonly isDispensable: boolean;
 }
 
-/** A store that is no use any more, and how far its replacement has come. */
+/** A damaged store and the progress of its replacement. */
 export interface Damage {
   readonly lost: Membership;
   readonly reason: string;
-  /** Where in the directory it is kept. */
+  /** The subdirectory that the damaged store is moved to. */
   readonly folder: string;
   readonly isAside: boolean;
-  /** The new store, once the others were asked to take it. */
+  /** The id of the new store, once the replacement has been requested. */
   readonly successor: string | null;
 }
 
@@ -51,7 +51,7 @@ const damage: v.GenericSchema<unknown, Damage> = v.object({
   successor: v.nullable(text),
 });
 
-/** A small file beside the store, written whole or not at all. */
+/** A small JSON file next to the store, written atomically. */
 class Note<Content> {
   readonly #name: string;
   readonly #schema: v.GenericSchema<unknown, Content>;
@@ -61,7 +61,7 @@ class Note<Content> {
     this.#schema = schema;
   }
 
-  /** Undefined where there is none, or none that can be read: the disk may be damaged. */
+  /** Returns undefined if the file is missing or unreadable, since the disk may be damaged. */
   async read(directory: string): Promise<Content | undefined> {
     try {
       return v.parse(this.#schema, JSON.parse(await readFile(join(directory, this.#name), "utf8")));
@@ -74,13 +74,13 @@ class Note<Content> {
     await writeSmallFile(join(directory, this.#name), `${JSON.stringify(content, undefined, 2)}\n`);
   }
 
-  /** A note that came back would have a sound store put aside. */
+  /** The removal is durable: a file that reappeared would cause a healthy store to be replaced. */
   async remove(directory: string): Promise<void> {
     await removeSmallFile(join(directory, this.#name));
   }
 }
 
 export const memberNote: Note<Membership> = new Note("quorate-member.json", membership);
-/** For whoever starts the node without an operator: this directory is of no further use. */
+/** Tells a supervisor that the member was removed and its data directory is obsolete. */
 export const removedNote: Note<Removed> = new Note("quorate-removed.json", v.object({ node: text, store: text }));
 export const damageNote: Note<Damage> = new Note("quorate-damage.json", damage);

@@ -3,13 +3,13 @@ import { readFileSync } from "node:fs";
 const sigint = 2;
 const sigterm = 15;
 
-/** What may run before the program does, and listen for signals for a while. */
+/** Flags that run other code first, which may change the signal handlers. */
 const preloads = /(^|\s)(-r|--require|--import|--(experimental-)?loader)\b/;
 
 /**
- * Whether this process was told to stop while Node itself was loading, which process 1 of a container survives: Node
- * listens for such a signal once and passes it on to the kernel, which keeps it from process 1. That Node does not listen
- * any more is all that is left of it. To be asked before anything listens.
+ * Whether a stop signal arrived while Node.js was starting. PID 1 of a container survives it: Node.js removes its
+ * handler and raises the signal again, and the kernel ignores it. The missing handler is the only trace. Call this
+ * before installing any signal handler.
  */
 export function hasMissedSignal(): boolean {
   if (process.pid !== 1 || preloads.test(`${process.execArgv.join(" ")} ${process.env["NODE_OPTIONS"] ?? ""}`))
@@ -18,7 +18,7 @@ export function hasMissedSignal(): boolean {
   return caught !== undefined && [sigint, sigterm].some((signal) => (caught & (1n << BigInt(signal - 1))) === 0n);
 }
 
-/** The signals that this process listens for, a bit for each; undefined where the system does not tell. */
+/** The bit mask of signals that this process handles; undefined if the system does not report it. */
 function caughtSignals(): bigint | undefined {
   try {
     const [, caught] = /^SigCgt:\s*([\da-f]+)$/m.exec(readFileSync("/proc/self/status", "utf8")) ?? [];

@@ -18,24 +18,24 @@ import type { Damage } from "./member-note.ts";
 import { Irreplaceable, isDamage, noteDamage, rememberMember, resumeRecovery } from "./recovery/recovery.ts";
 import { refuseCopy } from "./joining/copied.ts";
 
-/** How often a node without room looks for it. */
+/** How often a node with a full disk retries. */
 const roomMs = 1_000;
 
 export interface OpenStoreOptions {
-  /** With the ports that were bound. */
+  /** The options, with the ports that were actually bound. */
   readonly options: StartOptions;
   readonly failpoint: Failpoint;
 }
 
 export interface OpenedStore {
   readonly replica: Replica;
-  /** As given, or with the word that a damaged store says. */
+  /** The given options, with the bootstrap mode `replacement` if the store was damaged. */
   readonly options: StartOptions;
 }
 
 /**
- * Opens the replica on its store. One that is damaged, or was found to be while it ran, is put aside, and a new one is
- * opened that takes its place among the members (R29). Throws a {@link StartRefusal} if neither can be.
+ * Opens the replica on its store. A damaged store is moved aside, and a new one is opened to replace it in the cluster
+ * (R29). Throws a {@link StartRefusal} if neither is possible.
  */
 export async function openStore(parts: Parts, given: OpenStoreOptions): Promise<OpenedStore> {
   const { options } = given;
@@ -53,7 +53,7 @@ export async function openStore(parts: Parts, given: OpenStoreOptions): Promise<
       await noteDamage(dataDirectory, causeOf(error)).catch((why: unknown) => refuse(error, why));
     }
     const found = await resumeRecovery(dataDirectory);
-    if (found === undefined) throw new Error("the note of the damage is gone");
+    if (found === undefined) throw new Error("quorate-damage.json disappeared from the data directory during recovery");
     return await openReplacement(parts, given, found);
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
@@ -68,12 +68,12 @@ async function openReplacement(parts: Parts, given: OpenStoreOptions, damage: Da
   const options = { ...given.options, word, advertiseUrl: addressOfMember(given.options, lost.address) };
   parts.node.log.warn(
     { lostStoreId: lost.stores[0], reason },
-    `the damaged store is kept in ${dataDirectory}/${folder}; a new one takes its place, and the other members fill it`,
+    `moved the damaged store to ${dataDirectory}/${folder}; a new store will copy the data from the other members`,
   );
   return { replica: await openWithRoom(parts, { ...given, options }), options };
 }
 
-/** Opening a store writes to it. Where the disk is full the node waits, and goes on by itself. */
+/** Opening a store writes to it, so on a full disk the node retries until there is space. */
 async function openWithRoom(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
   const { exits, node } = parts;
   for (let isSaid = false; ; isSaid = true) {
@@ -81,7 +81,8 @@ async function openWithRoom(parts: Parts, given: OpenStoreOptions): Promise<Repl
       return await openOn(parts, given);
     } catch (error) {
       if (!isFull(error)) throw error;
-      if (!isSaid) node.log.error(`the disk of ${given.options.dataDirectory} is full; this node waits for room on it`);
+      if (!isSaid)
+        node.log.error(`the disk of ${given.options.dataDirectory} is full; the node will start when space is freed`);
     }
     await sleep(roomMs);
     exits.stopping.throwIfAborted();
@@ -97,7 +98,7 @@ async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
   const remember = (): void => {
     remembered = remembered
       .then(async () => rememberMember(name, dataDirectory, (await opening).status()))
-      .catch((error: unknown) => log.warn({ err: error }, "could not note beside the store whose member it is"));
+      .catch((error: unknown) => log.warn({ err: error }, "failed to write quorate-member.json to the data directory"));
   };
   const observe = (event: ReplicaEvent): void => {
     metrics.observe(event);
@@ -106,16 +107,16 @@ async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
     if (event.kind === "adopted" || event.kind === "retired") remember();
     if (event.kind === "adopted") parts.peerSecurity.refresh();
     if (event.kind === "fatal" && isFull(event.error)) {
-      log.error({ err: event.error }, "the disk is full, and the store has to be opened anew");
+      log.error({ err: event.error }, "the disk is full; restarting to reopen the store");
       return exits.startAgain(store, event.error);
     }
     if (event.kind !== "fatal" || !isDamage(event.error)) return exits.observe(event);
     const reason = reasonOf(event.error);
-    log.error({ reason, err: event.error }, "the store is damaged, and this node answers nothing more from it");
+    log.error({ reason, err: event.error }, "the store is damaged; the node has stopped serving from it");
     noteDamage(dataDirectory, causeOf(event.error)).then(
       () => exits.startAgain(store, event.error),
       (why: unknown) => {
-        log.error(`the damaged store is not replaced: ${messageOf(why)}`);
+        log.error(`cannot replace the damaged store: ${messageOf(why)}`);
         exits.observe(event);
       },
     );
@@ -146,12 +147,12 @@ async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
   });
   const replica = await opening;
   remember();
-  // The process ends at once.
+  // A removed node exits immediately, so wait for the file.
   if (replica.status().stage.kind === "retired") await remembered;
   return replica;
 }
 
-/** What the store says, and why nothing follows from it. */
+/** Reports the store's error, and why the store cannot be replaced automatically. */
 function refuse(damage: unknown, why: unknown): never {
   if (!(damage instanceof StoreError) || !(why instanceof Irreplaceable)) throw why;
   const message = `${damage.message.replace(/\nNext: .*$/s, "")}\nNext: ${why.message}.`;
@@ -166,7 +167,7 @@ function reasonOf(error: unknown): string {
   return error instanceof StoreError ? error.code : "LOST_DATA";
 }
 
-/** What is damaged, without the advice to replace the store by hand. */
+/** The first line of the error, without the advice to replace the store manually. */
 function causeOf(error: unknown): string {
   return messageOf(error).split("\n", 1)[0] ?? "";
 }

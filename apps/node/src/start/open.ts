@@ -23,12 +23,12 @@ import { openStore } from "./open-store.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
 import { UsageError } from "./settings/sources.ts";
 
-/** What a node is put together from, besides its options. */
+/** The dependencies of a node, besides its options. */
 export interface Surroundings {
   readonly host: Host;
   readonly log: ProcessLogger;
   readonly clock: Clock;
-  /** Machines whose code runs in this process, beside those in files. */
+  /** Machines that run in this process, in addition to those loaded from files. */
   readonly definitions: readonly AnyMachine[];
   readonly tracing?: Tracing | undefined;
 }
@@ -36,18 +36,18 @@ export interface Surroundings {
 /** A node with an open store and listening servers. */
 export interface RunningNode {
   readonly replica: Replica;
-  /** With the ports that were bound. */
+  /** The options, with the ports that were actually bound. */
   readonly options: StartOptions;
-  /** Where others reach it. */
+  /** The advertised URL. */
   readonly address: string;
   readonly httpUrl: string | undefined;
-  /** For other nodes at `https://` URLs. */
+  /** Opens TLS connections to peers at `https://` URLs. */
   readonly encrypt: Encrypt;
   /** Aborted when the node begins to stop. */
   readonly stopping: AbortSignal;
 }
 
-/** Loads the machines and puts a node together. Throws a {@link StartRefusal} if a file has none. */
+/** Loads the machines and assembles a node. Throws a {@link StartRefusal} if a file exports no machine. */
 export async function assemble(options: StartOptions, { definitions, ...others }: Surroundings): Promise<Parts> {
   const { machineFiles: files, requestTimeoutMs: operationMs } = options;
   const { log } = others;
@@ -60,14 +60,16 @@ export async function assemble(options: StartOptions, { definitions, ...others }
   const parts = compose(options, { ...others, machines, failureLog, certificates });
   parts.exits.stopping.addEventListener("abort", certificates.watch(others.clock), { once: true });
   if (hasCertificate(options.tls) && options.listen.secure !== true) {
-    log.info("this node has certificates for others, and listens without TLS, as --listen-url says");
+    log.info(
+      "listening without TLS, because --listen-url is http://; the certificates are used for outgoing peer connections",
+    );
   }
   return parts;
 }
 
 /** Opens a node: listeners, then the store. Throws a {@link StartRefusal} or UsageError if it cannot run. */
 export async function openNode(parts: Parts, wanted: StartOptions, failpoint: Failpoint): Promise<RunningNode> {
-  // The ports come first, because the store's network has to know under which address it is reached.
+  // Bind the ports first, because the replica needs its final address.
   const listening = await listen(parts, wanted);
   const { replica, options } = await openStore(parts, { options: listening, failpoint });
   try {

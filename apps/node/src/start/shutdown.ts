@@ -7,10 +7,10 @@ import type { InFlight } from "@quorate/services/base/in-flight";
 import type { Watchers } from "@quorate/services/watch/watchers";
 import type { Host } from "./host.ts";
 
-/** Together with the peer streams' second these stay within the ten seconds a stop may take. */
+/** With one second for the peer streams, these keep a shutdown within its ten-second limit. */
 const drainMs = 3_500;
 const serversMs = 5_000;
-/** How long the others may take to close their side after the last answer. */
+/** How long clients may take to close their connections after the last response. */
 const closingMs = 500;
 
 /** The parts of a node, in the order they are stopped. */
@@ -31,8 +31,8 @@ export interface Stoppable {
 }
 
 /**
- * Stops in the order that loses nothing: say so, take no new work, answer what was taken, then let go of peers,
- * clients and the store. Operations left at the end of their time are answered with their outcome.
+ * Stops without losing responses: reports NOT_SERVING, rejects new requests, finishes pending ones, then closes the
+ * peer connections, the store and the servers. Operations that exceed the drain timeout fail with their outcome.
  */
 export async function stopGracefully({
   host,
@@ -60,15 +60,18 @@ export async function stopGracefully({
   await transport.close();
   await replica?.close();
   await Promise.all([grpc.stop(serversMs), http.stop(serversMs)]);
-  // A process that ends before resets a connection on which something still arrives, and its last answers are lost.
+  // Exiting earlier would reset connections with unread input, and their last responses would be lost.
   await crowd.gone(closingMs);
 }
 
-/** Lets go of everything without waiting for anybody. Whoever calls has something worse to tell than what fails here. */
+/**
+ * Releases all resources without waiting for requests. Errors are ignored, because the caller has a fatal one to
+ * report.
+ */
 export async function stopAtOnce(parts: Stoppable): Promise<void> {
   const { stop, replica, transport, grpc, http, crowd } = parts;
   stop();
-  // Before anything is waited for: from now on this node neither votes nor acknowledges (R18).
+  // Close before any await, so that this node neither votes nor acknowledges again (R18).
   const closed = replica?.close();
   await Promise.allSettled([closed, transport.close(), grpc.stop(0), http.stop(0)]);
   await crowd.gone(0);

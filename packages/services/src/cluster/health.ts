@@ -1,10 +1,10 @@
 import { checkReady, readyMsMax, type HealthContext } from "./status.ts";
 
 const intervalMs = 1_000;
-/** A node that cannot serve is looked at more often: whoever waits for it shall hear soon that it can. */
+/** An unhealthy node is checked more often, so that waiting clients see its recovery quickly. */
 const soonMs = 100;
 
-/** Keeps `grpc.health.v1` true: whether this node is a member and reaches a quorum, asked once a second. */
+/** Checks once a second whether this node is a member and reaches a quorum, for `grpc.health.v1`. */
 export class HealthMonitor {
   readonly #node: HealthContext;
   readonly #setServing: (serving: boolean) => void;
@@ -26,7 +26,7 @@ export class HealthMonitor {
     void this.#look();
   }
 
-  /** Not serving from now on, for good. */
+  /** Reports NOT_SERVING permanently. */
   stop(): void {
     this.#stopped = true;
     this.#cancel();
@@ -41,14 +41,14 @@ export class HealthMonitor {
     this.#cancel = this.#node.clock.after(serving ? intervalMs : soonMs, () => void this.#look());
   }
 
-  /** An operator reads of every change, once. Who is no member yet has no quorum to lose. */
+  /** Logs each change once. A node that is not yet a member has no quorum to lose. */
   #tell(serving: boolean): void {
     const { name, log } = this.#node;
     if (serving === this.#hasQuorum) return;
     if (!serving && this.#node.replica().status().stage.kind !== "member") return;
     this.#hasQuorum = serving;
-    if (serving) log.info(`${name} reaches a quorum again`);
-    else log.warn(`${name} reaches no quorum: it answers nothing until enough members are back`);
+    if (serving) log.info(`${name} can reach a quorum again`);
+    else log.warn(`${name} cannot reach a quorum; requests fail until a majority of the members is available`);
   }
 
   async #isReady(): Promise<boolean> {
@@ -57,7 +57,7 @@ export class HealthMonitor {
       await checkReady(this.#node, clock.now() + Math.min(readyMsMax, requestTimeoutMs));
       return true;
     } catch (error) {
-      log.debug({ err: error }, "the node cannot serve");
+      log.debug({ err: error }, "readiness check failed");
       return false;
     }
   }

@@ -5,7 +5,7 @@ import { AskError, type Neighbour } from "./peer-client.ts";
 
 const lookMs = 1_000;
 
-/** Logs which nodes of a list do not answer, whenever that changes. Ends as the signal says. */
+/** Logs the unreachable nodes of a list whenever that set changes. Runs until the signal is aborted. */
 export async function tellAbsent(
   listed: readonly (readonly [node: NodeId, neighbour: Pick<Neighbour, "members">])[],
   { signal, log }: { readonly signal: AbortSignal; readonly log: Logger },
@@ -16,7 +16,7 @@ export async function tellAbsent(
     signal.throwIfAborted();
     const names = absent.map(({ node }) => node).join(", ");
     if (names !== said && names !== "")
-      log.info({ because: absent.map(({ reason }) => reason) }, `waiting for ${names}`);
+      log.info({ because: absent.map(({ reason }) => reason) }, `waiting for ${names} to start`);
     said = names;
     await sleep(lookMs, undefined, { signal });
   }
@@ -29,7 +29,7 @@ async function whyAbsent(
   try {
     await neighbour.members();
   } catch (error) {
-    // A refusal is an answer, too: the node is there, and belongs to no cluster yet.
+    // An error with a reason came from the node: it is running, but has not joined a cluster yet.
     if (error instanceof AskError && (error.reason === undefined || error.reason === "NOT_GRPC")) {
       return [{ node, reason: error.message }];
     }

@@ -6,12 +6,15 @@ import { listedUrl } from "../settings/bootstrap-mode.ts";
 
 type Reachable = Pick<StartOptions, "name" | "advertiseUrl" | "listen" | "word">;
 
-/** Where others reach a node that is yet to become a member; an initial cluster says it, too. */
+/** The advertised URL of a node that is not yet a member. `--initial-cluster` can also supply it. */
 export function addressAtBirth({ name, advertiseUrl, listen, word }: Reachable): string {
   return advertiseUrl ?? listedUrl(word, name) ?? formatUrl(listen);
 }
 
-/** Where others reach the node of this store. A member's word no longer counts: its cluster may have moved it since. */
+/**
+ * The advertised URL of the node with this store. For a member, bootstrap flags are ignored: its address may have
+ * changed.
+ */
 export function addressOf(
   options: Reachable,
   { stage, configuration, store }: Pick<ReplicaStatus, "stage" | "configuration" | "store">,
@@ -21,10 +24,10 @@ export function addressOf(
   return addressOfMember(options, member.address);
 }
 
-/** Where others reach a member that they look for at an address. */
+/** The advertised URL of a member whose address in the configuration is `known`. */
 export function addressOfMember({ name, advertiseUrl, listen, word }: Reachable, known: string): string {
   if (advertiseUrl !== undefined) return advertiseUrl;
-  // The command line of its birth goes on to work as long as the cluster still looks for the node there.
+  // The original `--initial-cluster` keeps working while the configuration still has that address.
   const isWhereItWas = listedUrl(word, name) === known;
   return isWhereItWas || isWildcard(listen) ? known : formatUrl(listen);
 }

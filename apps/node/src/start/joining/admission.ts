@@ -10,10 +10,10 @@ import { StartRefusal } from "../../base/start-refusal.ts";
 const retryMinMs = 250;
 const retryMaxMs = 2_000;
 
-/** Who asks for admission, and where. */
+/** The node that joins, and the members that it contacts. */
 export interface Admission {
   readonly urls: readonly string[];
-  /** Asked anew for every attempt: an aborted admission gives the node a new store. */
+  /** Called for each attempt, because an aborted join gives the node a new store. */
   readonly self: () => Self;
   readonly options: StartOptions;
   readonly signal: AbortSignal;
@@ -21,12 +21,12 @@ export interface Admission {
   readonly log: Logger;
 }
 
-/** No later attempt can end otherwise: the request itself is wrong. */
+/** Reasons that no retry can fix. */
 const hopeless: ReadonlySet<string> = new Set(["INVALID_ARGUMENT", "CLUSTER_ID_MISMATCH", "NOT_GRPC"]);
 
 /**
- * Asks the given nodes, one after the other and again and again, to admit this one; resolves when one of them
- * says it is done. Rejects with a StartRefusal if it can never be.
+ * Asks the given nodes in turn to add this one, retrying until one succeeds. Rejects with a StartRefusal on a permanent
+ * error.
  */
 export async function seekAdmission({ urls, self, options, signal, encrypt, log }: Admission): Promise<void> {
   const neighbours = urls.map((url) => neighbourAt(url, signal, encrypt, options.token));
@@ -38,8 +38,8 @@ export async function seekAdmission({ urls, self, options, signal, encrypt, log 
         const answer = await askOnce(neighbour, self(), options, log);
         if (answer === "admitted") return;
         signal.throwIfAborted();
-        // The same obstacle is worth one line, not one for every attempt.
-        if (answer !== said) log.info(`not admitted yet: ${answer}`);
+        // Log each distinct error once, not on every attempt.
+        if (answer !== said) log.info(`cannot join the cluster yet, retrying: ${answer}`);
         said = answer;
       }
       const delayMs = Math.min(retryMaxMs, retryMinMs * 2 ** Math.min(attempt, 8));
@@ -50,7 +50,7 @@ export async function seekAdmission({ urls, self, options, signal, encrypt, log 
   }
 }
 
-/** A node that has only itself to ask would wait for ever. */
+/** A node that joins only through itself would wait forever. */
 async function refuseItself(
   neighbours: readonly Neighbour[],
   urls: readonly string[],
@@ -60,27 +60,27 @@ async function refuseItself(
   const found = await Promise.allSettled(neighbours.map((neighbour) => neighbour.whoIsThere()));
   if (!found.every((each) => each.status === "fulfilled" && each.value.storeId === store)) return;
   const message = [
-    `--${word.kind} ${urls.join(",")} leads to ${name} itself, which belongs to no cluster yet.`,
-    "Name a running member of the cluster (its --listen-url), or make a new cluster with --form.",
+    `--${word.kind} ${urls.join(",")} points to ${name} itself, which is not in a cluster yet.`,
+    "Pass the --listen-url of a running member, or create a new cluster with --form.",
   ].join("\n");
   throw new StartRefusal(ExitCode.usage, "INVALID_ARGUMENT", message);
 }
 
-/** "admitted", or why not yet. */
+/** Returns "admitted", or the reason why the node has not joined yet. */
 async function askOnce(neighbour: Neighbour, self: Self, options: StartOptions, log: Logger): Promise<string> {
   try {
     const list = await neighbour.members();
     const standing = standingIn(list, self);
     if (standing.kind === "other-store") throw storeMismatch(list, standing.member, self, options);
-    if (standing.kind === "listed") return "its change is being committed";
+    if (standing.kind === "listed") return "the membership change is being committed";
     await neighbour.admit(self.name, self.address, ({ phase, keysDone, keysTotal }) =>
-      log.info({ phase, keysDone, keysTotal }, "being admitted"),
+      log.info({ phase, keysDone, keysTotal }, "joining the cluster"),
     );
     return "admitted";
   } catch (error) {
     if (!(error instanceof AskError)) throw error;
     if (error.reason !== undefined && hopeless.has(error.reason)) {
-      throw new StartRefusal(ExitCode.error, error.reason, `${self.name} is not admitted: ${error.message}`);
+      throw new StartRefusal(ExitCode.error, error.reason, `${self.name} cannot join the cluster: ${error.message}`);
     }
     if (error.reason !== "UNAUTHENTICATED") return error.message;
     return `${error.message}; to join, set QUORATE_TOKEN_FILE to a file with an administrator's token`;

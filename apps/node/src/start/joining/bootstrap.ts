@@ -16,15 +16,15 @@ import { seekReplacement } from "./replacement.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import { type Word, requireWord } from "../settings/bootstrap-mode.ts";
 
-/** How often a node that waits for its membership looks at its own stage. */
+/** How often a node that waits to become a member checks its own stage. */
 const stageMs = 50;
-/** How often it asks others whether they know its name under another store. */
+/** How often it checks whether other nodes have its name registered with another store. */
 const standingMs = 1_000;
 
-/** What a birth needs of the running node. */
+/** The parts of the running node that bootstrap uses. */
 export interface Birth {
   readonly replica: Replica;
-  /** With the ports that were bound. */
+  /** The options, with the ports that were actually bound. */
   readonly options: StartOptions;
   readonly address: string;
   /** Aborted when the node stops. */
@@ -33,7 +33,9 @@ export interface Birth {
   readonly log: Logger;
 }
 
-/** Whether the directory alone says what to do: throws a {@link StartRefusal} or UsageError if this node must not run. */
+/**
+ * Throws a {@link StartRefusal} or UsageError if the state of the data directory forbids starting with these options.
+ */
 export function checkStage({ replica, options }: Pick<Birth, "replica" | "options">): void {
   const { stage, store, configuration } = replica.status();
   const { kind } = options.word;
@@ -44,15 +46,15 @@ export function checkStage({ replica, options }: Pick<Birth, "replica" | "option
     throw new StartRefusal(ExitCode.notHealthy, "NOT_A_MEMBER", message);
   }
   if (stage.kind === "retired" && (kind === "none" || kind === "form")) {
-    const message = `the change that was to admit ${options.name} was aborted (store ${store}). Start it with --standby or --join to try again.`;
+    const message = `the membership change that was adding ${options.name} was aborted (store ${store}). Start it with --standby or --join to try again.`;
     throw new StartRefusal(ExitCode.notHealthy, "NOT_A_MEMBER", message);
   }
   if (stage.kind === "blank" || stage.kind === "retired") requireWord(options);
 }
 
 /**
- * Resolves when this node is a member of a committed configuration. Rejects with a {@link StartRefusal}, or as the
- * signal says.
+ * Resolves when this node is a member of a committed configuration. Rejects with a {@link StartRefusal}, or when the
+ * signal is aborted.
  */
 export async function becomeMember(birth: Birth): Promise<void> {
   const settled = new AbortController();
@@ -67,7 +69,7 @@ export async function becomeMember(birth: Birth): Promise<void> {
   }
 }
 
-/** A store whose admission was aborted is made blank, so that it can be admitted again (R12). */
+/** After an aborted join, the store is reformatted so that the node can join again (R12). */
 async function untilMember({ replica, signal, log, options }: Birth): Promise<void> {
   for (;;) {
     const { stage } = replica.status();
@@ -77,19 +79,19 @@ async function untilMember({ replica, signal, log, options }: Birth): Promise<vo
       await replica.reformat();
       log.warn(
         { storeId: replica.status().store },
-        "the change that was to admit this node was aborted; waiting with a new store",
+        "the membership change that was adding this node was aborted; waiting to join with a new, empty store",
       );
     }
     await sleep(stageMs, undefined, { signal });
   }
 }
 
-/** Does what the word says; resolves when there is nothing left to do but to wait. */
+/** Carries out the bootstrap mode. Resolves when only waiting remains. */
 async function act(birth: Birth): Promise<void> {
   const { replica, options } = birth;
   const { word } = options;
   const { stage } = replica.status();
-  // A member needs no word, and whoever formed a cluster goes on with it by itself.
+  // A member needs no bootstrap, and a replica that began to form a cluster resumes by itself.
   if (stage.kind === "member" || stage.kind === "forming") return;
   switch (word.kind) {
     case "none":
@@ -110,7 +112,9 @@ async function act(birth: Birth): Promise<void> {
   }
 }
 
-/** The least named node forms; everyone looks out for an older cluster that knows its name (Birth, R12). */
+/**
+ * The node with the lowest name forms the cluster. Every node checks for an existing cluster that has its name (R12).
+ */
 async function formTogether(birth: Birth, word: Word & { readonly kind: "initial-cluster" }): Promise<void> {
   const { replica, options, signal, encrypt, log } = birth;
   const [least] = word.members.map(({ node }) => node).toSorted();
@@ -139,26 +143,27 @@ async function formTogether(birth: Birth, word: Word & { readonly kind: "initial
     try {
       await replica.formWith({ members: word.members, token: word.token });
     } catch (error) {
-      // A listed node may just be making its store blank; one that belongs to a cluster shows in its list of members.
+      // A listed node may be reformatting its store. If it belongs to a cluster, the check of its member list detects
+      // that.
       if (!(error instanceof OperationError) || error.reason !== "STORE_MISMATCH") throw error;
       if (obstacle.isNews(error.message)) {
-        log.warn({ reason: error.reason }, `the initial cluster cannot be formed yet: ${error.message}`);
+        log.warn({ reason: error.reason }, `cannot form the initial cluster yet, retrying: ${error.message}`);
       }
       await sleep(standingMs, undefined, { signal });
     }
   }
 }
 
-/** Says once if others would not find this node where the initial cluster has it. */
+/** Warns once if this node is not reachable at its URL in `--initial-cluster`. */
 async function tellMisplaced(own: Neighbour, { replica, options, address, log }: Birth): Promise<void> {
   const found = await own.whoIsThere().catch((error: unknown) => error as Error);
   if (!(found instanceof Error) && found.storeId === replica.status().store) return;
-  const who = found instanceof Error ? found.message : `${found.member} answers at ${address}`;
+  const who = found instanceof Error ? found.message : `${address} is node ${found.member}`;
   const listens = formatUrl(options.listen);
   const url = isWildcard(options.listen) ? "URL" : listens;
   log.warn(
-    `--initial-cluster has ${options.name} at ${address}, but this node does not answer there: ${who}. It listens at ` +
-      `${listens}: write ${options.name}=${url} in the --initial-cluster of every node, or give this one another --listen-url`,
+    `--initial-cluster lists ${options.name} at ${address}, but this node is not reachable there: ${who}. It listens on ` +
+      `${listens}: set ${options.name}=${url} in --initial-cluster on every node, or change this node's --listen-url`,
   );
 }
 

@@ -8,13 +8,12 @@ import { StartRefusal } from "../../base/start-refusal.ts";
 import { memberNote } from "../member-note.ts";
 
 /**
- * Throws a {@link StartRefusal} if the member whose store this directory holds runs elsewhere. Two processes would vote
- * for one store then, and as soon as the others heard both, each would look as if it had lost what the other one wrote
- * (R12, R19).
+ * Throws a {@link StartRefusal} if the member that owns this store is running elsewhere. Two processes would vote as
+ * one store, and each would appear to have lost the other's writes (R12, R19).
  */
 export async function refuseCopy({ dataDirectory, listen }: StartOptions, encrypt: Encrypt | undefined): Promise<void> {
   const note = await memberNote.read(dataDirectory);
-  // What is bound here leads to nobody else.
+  // This process has bound that address, so no other node can be there.
   if (note === undefined || note.address === formatUrl(listen)) return;
   const { node, cluster, stores, address } = note;
   const isSecure = address.startsWith("https:");
@@ -26,7 +25,7 @@ export async function refuseCopy({ dataDirectory, listen }: StartOptions, encryp
   );
   try {
     const { header, members } = await neighbour.members();
-    // Where the address leads here, by a proxy or a name, nothing is answered yet.
+    // If the address reaches this node through a proxy or an alias, the request fails, because it is not ready yet.
     if (header?.clusterId !== cluster || header.member !== node) return;
     if (!members.some(({ name, storeId }) => name === node && stores.includes(storeId))) return;
   } catch (error) {
@@ -36,7 +35,7 @@ export async function refuseCopy({ dataDirectory, listen }: StartOptions, encryp
     neighbour.close();
   }
   const message =
-    `${node} runs at ${address} with the store that ${dataDirectory} holds, too, so one is a copy of the other. ` +
-    "To move the member, stop it there first. To try a backup out, start it where it reaches no member of its cluster.";
+    `${node} is already running at ${address} with the same store as ${dataDirectory}, so one data directory is a copy. ` +
+    "To move the member, stop it there first. To test a copy, start it on a network that cannot reach the cluster.";
   throw new StartRefusal(ExitCode.notHealthy, "STORE_MISMATCH", message);
 }

@@ -6,22 +6,22 @@ import { type StartOptions, readOptions } from "../settings/options.ts";
 import { wordsOf } from "../settings/tls.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 
-/** This node as a cluster may know it. */
+/** The identity of this node in a cluster. */
 export interface Self {
   readonly name: string;
   readonly store: string;
   readonly address: string;
 }
 
-/** What a list of members says of this node. */
+/** This node's status in a member list. */
 export type Standing =
   | { readonly kind: "unknown" }
-  /** The list names this very store: the node only has to wait until it hears of it. */
+  /** The list contains this store; the node only has to wait for the configuration. */
   | { readonly kind: "listed" }
-  /** The list has this name for another store: a wiped directory, or two nodes of one name. */
+  /** The list has this name with another store: the data directory was wiped, or two nodes share a name. */
   | { readonly kind: "other-store"; readonly member: MemberReceived };
 
-/** Looks for this node in a list of members, those that are about to join included (R12). */
+/** Finds this node in a member list, including members that are joining (R12). */
 export function standingIn(
   { members, joining }: Pick<MemberListResponseReceived, "members" | "joining">,
   self: Self,
@@ -32,7 +32,7 @@ export function standingIn(
   return member === undefined ? { kind: "unknown" } : { kind: "other-store", member };
 }
 
-/** The refusal of a node whose name belongs to another store, with the commands that bring it back (R12). */
+/** The error for a node whose name belongs to another store, with the commands that recover it (R12). */
 export function storeMismatch(
   list: Pick<MemberListResponseReceived, "members" | "header">,
   lost: MemberReceived,
@@ -43,24 +43,24 @@ export function storeMismatch(
   const endpoints = others.length > 0 ? others : [lost.peerUrl];
   const message = [
     `${self.name} is a member of cluster ${list.header?.clusterId ?? ""} with store ${lost.storeId}, ` +
-      `but ${options.dataDirectory} holds the new store ${self.store}.`,
-    "If that directory was wiped or lost, replace the lost store by this new one; the other members have its data:",
+      `but ${options.dataDirectory} contains a different store, ${self.store}.`,
+    "If the data directory was wiped or lost, replace the member; it copies its data from the other members:",
     `  ${startCommandLine(self, options)}`,
     `  quorate member replace ${self.name} ${self.name} --peer-urls ${self.address} --endpoints ${endpoints.join(",")}`,
-    `If ${self.name} runs elsewhere, start this node under another --name.`,
+    `If ${self.name} is running elsewhere, start this node with another --name.`,
   ].join("\n");
   return new StartRefusal(ExitCode.notHealthy, "STORE_MISMATCH", message);
 }
 
-/** The refusal of a node that was given another member's data directory. */
+/** The error for a node that was given another member's data directory. */
 export function foreignDirectory(
   owner: string,
   store: string,
   { name, dataDirectory }: Pick<StartOptions, "name" | "dataDirectory">,
 ): StartRefusal {
   const message = [
-    `${dataDirectory} belongs to member ${owner} (store ${store}), but this node was given the name ${name}.`,
-    `Start it with --name ${owner}, or give ${name} a --data-dir of its own.`,
+    `${dataDirectory} belongs to member ${owner} (store ${store}), but this node's name is ${name}.`,
+    `Start it with --name ${owner}, or give ${name} its own --data-dir.`,
   ].join("\n");
   return new StartRefusal(ExitCode.notHealthy, "STORE_MISMATCH", message);
 }
@@ -82,7 +82,7 @@ function startCommandLine(self: Self, options: StartOptions): string {
   return words.map(quoted).join(" ");
 }
 
-/** The flags that have a default, written so that they can be read again. */
+/** The flags that have defaults, formatted as command-line values. */
 function tuning(options: StartOptions): readonly (readonly [flag: string, value: string])[] {
   return [
     ["--request-timeout", `${options.requestTimeoutMs}ms`],

@@ -11,13 +11,13 @@ import type { Word } from "../settings/bootstrap-mode.ts";
 
 const retryMinMs = 250;
 const retryMaxMs = 5_000;
-/** For the change of a cluster of one, which has nobody to wait for. */
+/** The timeout of the change in a single-member cluster, which waits for no peer. */
 const aloneMs = 10_000;
 
 export interface Moved {
   readonly replica: Replica;
   readonly options: StartOptions;
-  /** Where others reach this node. */
+  /** The advertised URL of this node. */
   readonly address: string;
   readonly signal: AbortSignal;
   readonly encrypt: Encrypt | undefined;
@@ -25,14 +25,17 @@ export interface Moved {
 }
 
 /**
- * Has the configuration follow a member that was started at another address than it names. Another member makes the
- * change, because it finds out whether it reaches this store there. Resolves when there is nothing left to follow.
+ * Updates the configuration after a member was started at a new address. Another member coordinates the change, which
+ * verifies that this store is reachable there. Resolves when the configuration is up to date.
  */
 export async function followAddress(moved: Moved): Promise<void> {
   const { replica, options, address, signal, log } = moved;
   const known = knownAddress(replica);
   if (known === undefined || known === address || (await leadsHere(known, moved))) return;
-  log.info({ from: known, to: address }, `${options.name} has moved: its cluster is asked to look for it there`);
+  log.info(
+    { from: known, to: address },
+    `the peer URL of ${options.name} has changed; updating the cluster membership`,
+  );
   const neighbours = new Map<string, Neighbour>();
   let said: string | undefined;
   try {
@@ -40,11 +43,12 @@ export async function followAddress(moved: Moved): Promise<void> {
       const obstacle = await askAll(moved, neighbours);
       signal.throwIfAborted();
       if (obstacle === undefined) {
-        log.info({ address }, `${options.name} is a member at its new address`);
+        log.info({ address }, `updated the peer URL of ${options.name} in the cluster membership`);
         return;
       }
-      // The same obstacle is worth one line, not one for every attempt.
-      if (obstacle !== said) log.warn(`${known} is still where the cluster looks for ${options.name}: ${obstacle}`);
+      // Log each distinct error once, not on every attempt.
+      if (obstacle !== said)
+        log.warn(`cannot update the peer URL of ${options.name} yet (still ${known}), retrying: ${obstacle}`);
       said = obstacle;
       const delayMs = Math.min(retryMaxMs, retryMinMs * 2 ** Math.min(attempt, 8));
       await sleep(delayMs * (0.75 + Math.random() / 2), undefined, { signal });
@@ -54,10 +58,12 @@ export async function followAddress(moved: Moved): Promise<void> {
   }
 }
 
-/** Whether the known address is that of a proxy, say, which an operator gave the member and the command line does not. */
+/**
+ * Whether the configured address still reaches this node, for example through a proxy that the flags do not mention.
+ */
 async function leadsHere(known: string, { replica, options, signal, encrypt }: Moved): Promise<boolean> {
   if (options.advertiseUrl !== undefined) return false;
-  // Without TLS the known address leads nowhere any more, though this very node listens there.
+  // Dial with the configured scheme only: an `http://` address is stale if this node now requires TLS there.
   const neighbour = neighbourAt(
     known,
     signal,
@@ -80,17 +86,17 @@ function knownAddress(replica: Replica): string | undefined {
   return configuration === undefined ? undefined : memberWith(configuration, store)?.address;
 }
 
-/** Undefined once the configuration names the address, or names this store no more; else why it does not. */
+/** Returns undefined once the configuration has the new address or no longer has this store, otherwise the error. */
 async function askAll(moved: Moved, neighbours: Map<string, Neighbour>): Promise<string | undefined> {
   const { replica, options, address, signal, encrypt } = moved;
   const { configuration, store } = replica.status();
   const known = knownAddress(replica);
   if (configuration === undefined || known === undefined || known === address) return undefined;
-  if (configuration.kind === "joint") return "a change of the members is in progress";
+  if (configuration.kind === "joint") return "a membership change is in progress";
   const others = configuration.members.filter((member) => member.store !== store);
   if (others.length === 0) return await moveAlone(moved);
   const obstacles: string[] = [];
-  // Where all have moved, those that the command line names are the only ones to be found.
+  // If all members have moved, only the URLs on the command line are reachable.
   for (const url of new Set([...others.map((member) => member.address), ...urlsIn(options.word)])) {
     if (url === address) continue;
     const neighbour = neighbours.get(url) ?? neighbourAt(url, signal, encrypt, await passIn(options.dataDirectory));
@@ -109,8 +115,9 @@ async function askOnce(neighbour: Neighbour, { replica, options, address }: Move
   try {
     const list = await neighbour.members();
     const { header } = list;
-    if (header === null || header.clusterId !== cluster) return `another cluster is found there: ${header?.clusterId}`;
-    if (standingIn(list, self).kind !== "listed") return "a member does not know this store";
+    if (header === null || header.clusterId !== cluster)
+      return `the peer belongs to another cluster, ${header?.clusterId}`;
+    if (standingIn(list, self).kind !== "listed") return "the peer's member list does not contain this node's store";
     const members = list.members.map(({ name, peerUrl, storeId }) => ({
       name,
       peerUrl: storeId === store ? address : peerUrl,
@@ -123,7 +130,7 @@ async function askOnce(neighbour: Neighbour, { replica, options, address }: Move
   }
 }
 
-/** The only member has nobody to ask. */
+/** The only member of a cluster makes the change itself. */
 async function moveAlone({ replica, options, address }: Moved): Promise<string | undefined> {
   const target = [{ node: replica.status().node, address }];
   const request = { target, replace: [], expectedEpoch: undefined, dryRun: false };

@@ -4,7 +4,7 @@ import { type Encrypt, PeerCredentials, placeOf, targetOf } from "@quorate/trans
 
 const listMs = 2_000;
 
-/** A refusal or failure of another node, as far as a starting node cares. */
+/** A failed request to another node during startup. */
 export class AskError extends Error {
   /** The stable reason; undefined when the node was not reached. */
   readonly reason: string | undefined;
@@ -16,17 +16,17 @@ export class AskError extends Error {
   }
 }
 
-/** Another node's membership service, asked while this one starts. */
+/** A client of another node's membership service, used during startup. */
 export interface Neighbour {
-  /** The members as that node knows them. Rejects with {@link AskError}. */
+  /** Returns that node's member list. Rejects with {@link AskError}. */
   members(): Promise<MemberListResponseReceived>;
-  /** Who answers there. Rejects with {@link AskError}. */
+  /** Returns that node's identity. Rejects with {@link AskError}. */
   whoIsThere(): Promise<{ readonly storeId: string; readonly member: string }>;
-  /** Asks for the admission of a node; resolves when the change is done. Rejects with {@link AskError}. */
+  /** Adds a member and resolves when the change is complete. Rejects with {@link AskError}. */
   admit(name: string, peerUrl: string, onProgress: (progress: ChangeProgressReceived) => void): Promise<void>;
-  /** Has a member's store replaced by the new one of the same node. Like {@link admit}. */
+  /** Replaces a member's store with the new store of the same node. Resolves like {@link admit}. */
   replace(name: string, peerUrl: string, onProgress: (progress: ChangeProgressReceived) => void): Promise<void>;
-  /** Changes to these members, if the configuration in force has this epoch. Like {@link admit}. */
+  /** Changes to these members if the current configuration has this epoch. Resolves like {@link admit}. */
   reconfigure(members: readonly NamedUrl[], expectedEpoch: string): Promise<void>;
   close(): void;
 }
@@ -37,8 +37,8 @@ interface NamedUrl {
 }
 
 /**
- * Connects when first asked. `signal` ends what is asked; `encrypt` is for `https://` URLs, and for nodes that have TLS by now
- * though their URL does not say so; `token` says who asks, where the other node has users.
+ * Connects on the first request. `signal` cancels requests. `encrypt` is used for `https://` URLs, and for nodes that
+ * have enabled TLS although their URL is still `http://`. `token` authenticates the requests.
  */
 export function neighbourAt(url: string, signal: AbortSignal, encrypt?: Encrypt, token?: string): Neighbour {
   let known = neighbourOver(url, signal, encrypt, token);
@@ -92,10 +92,10 @@ function neighbourOver(
       call.on("end", resolve);
     });
   const target = targetOf(url);
-  // One for each, because clients that share a connection are not told why it failed.
+  // Each client gets its own credentials, because clients that share a connection do not learn why it failed.
   const credentials = (): PeerCredentials => new PeerCredentials(placeOf(url), encrypt);
   const options = {
-    // The admission has no deadline, because copying may take long; a dead neighbour must still be noticed.
+    // A join has no deadline, because copying can take long; keepalives detect a dead peer.
     "grpc.keepalive_time_ms": 10_000,
     "grpc.keepalive_timeout_ms": 3_000,
     "grpc.enable_http_proxy": 0,
@@ -145,9 +145,9 @@ function cancelOn(
 }
 
 function askError(url: string, error: ServiceError | null): AskError {
-  if (error === null) return new AskError(undefined, `${url} gave no answer`);
+  if (error === null) return new AskError(undefined, `${url} returned no response`);
   if (/^Protocol error|HTTP\/1/.test(causeIn(error.details))) {
-    const message = `${url} is no peer's port but speaks HTTP/1.1; give the node's --listen-url (4270 unless it was changed), with https:// if it has TLS`;
+    const message = `${url} is an HTTP/1.1 port, not a gRPC port; use the node's --listen-url (port 4270 by default), with https:// if it uses TLS`;
     return new AskError("NOT_GRPC", message, { cause: error });
   }
   const [reason] = error.metadata.get("quorate-reason");
@@ -157,14 +157,14 @@ function askError(url: string, error: ServiceError | null): AskError {
 }
 
 /**
- * The cause alone, without what the library says of its own workings. Where that has none, whoever listens took the
- * connection, and ended it.
+ * Extracts the cause from a grpc-js message. A message without a cause means that the peer accepted the connection and
+ * closed it.
  */
 function causeIn(details: string): string {
   return details
     .replace(/^No connection established\. Last error: (\w*Error: )?/, "")
     .replace(/^(null|Failed to connect)\b.*$/s, "the connection was closed")
-    .replace(/^Deadline exceeded.*$/s, "no answer in time")
+    .replace(/^Deadline exceeded.*$/s, "the request timed out")
     .replace(/\.? Resolution note:.*$/s, "")
     .replace(/^Name resolution failed for target .*$/s, "its host name does not resolve");
 }

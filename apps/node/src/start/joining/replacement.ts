@@ -16,7 +16,7 @@ const retryMaxMs = 5_000;
 export interface ReplacementOptions {
   /** The member whose store is damaged. */
   readonly lost: Membership;
-  /** Asked anew for every attempt: an aborted change gives the node a new store. */
+  /** Called for each attempt, because an aborted change gives the node a new store. */
   readonly self: () => Self;
   readonly options: StartOptions;
   readonly signal: AbortSignal;
@@ -27,8 +27,8 @@ export interface ReplacementOptions {
 type Answer = "replaced" | "unknown" | { readonly obstacle: string };
 
 /**
- * Has the new store of this node take the place of the damaged one: asks the other members, again and again, because
- * they may have no majority yet (R29). Rejects with a StartRefusal if the place was given to another store, or away.
+ * Asks the other members to replace the damaged store with the new one, and retries, because they may have no quorum
+ * yet (R29). Rejects with a StartRefusal if the member was removed or has another store.
  */
 export async function seekReplacement({
   lost,
@@ -51,12 +51,12 @@ export async function seekReplacement({
         signal.throwIfAborted();
         answers.push(answer);
       }
-      // One of them may lag; a majority that no longer knows this member has removed it.
+      // One peer may be lagging. If a majority does not list this member, it was removed.
       if (answers.filter((answer) => answer === "unknown").length > answers.length / 2) throw removed(lost, options);
       const obstacles = answers.flatMap((answer) => (typeof answer === "object" ? [answer.obstacle] : []));
       const why = [...new Set(obstacles)].join("; ");
-      // The same obstacle is worth one line, not one for every attempt.
-      if (why !== said) log.warn(`the damaged store is not replaced yet, and this node goes on trying: ${why}`);
+      // Log each distinct error once, not on every attempt.
+      if (why !== said) log.warn(`cannot replace the damaged store yet, retrying: ${why}`);
       said = why;
       const delayMs = Math.min(retryMaxMs, retryMinMs * 2 ** Math.min(attempt, 8));
       await sleep(delayMs * (0.75 + Math.random() / 2), undefined, { signal });
@@ -76,15 +76,15 @@ async function askOnce(
   try {
     const list = await neighbour.members();
     if (list.header?.clusterId !== lost.cluster) {
-      return { obstacle: `${list.header?.clusterId} is the cluster there, not ${lost.cluster}` };
+      return { obstacle: `the peer belongs to cluster ${list.header?.clusterId}, not ${lost.cluster}` };
     }
     const standing = standingIn(list, self);
     if (standing.kind === "unknown") return "unknown";
-    if (standing.kind === "listed") return { obstacle: "the change is being committed" };
+    if (standing.kind === "listed") return { obstacle: "the membership change is being committed" };
     if (!lost.stores.includes(standing.member.storeId)) throw storeMismatch(list, standing.member, self, options);
     await noteSuccessor(options.dataDirectory, self.store);
     await neighbour.replace(self.name, self.address, ({ phase, keysDone, keysTotal }) =>
-      log.info({ phase, keysDone, keysTotal }, "the damaged store is being replaced"),
+      log.info({ phase, keysDone, keysTotal }, "replacing the damaged store"),
     );
     return "replaced";
   } catch (error) {
@@ -96,6 +96,6 @@ async function askOnce(
 function removed(lost: Membership, { name, dataDirectory }: StartOptions): StartRefusal {
   const message =
     `${name} was removed from its cluster ${lost.cluster}, and its store was damaged (store ${lost.stores[0]}). ` +
-    `To join again, start it with an empty --data-dir; ${dataDirectory} is of no further use.`;
+    `To join again, start it with an empty --data-dir; ${dataDirectory} can be deleted.`;
   return new StartRefusal(ExitCode.notHealthy, "NOT_A_MEMBER", message);
 }

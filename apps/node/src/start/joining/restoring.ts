@@ -14,12 +14,12 @@ import { StartRefusal } from "../../base/start-refusal.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { addressAtBirth } from "./address.ts";
 
-/** Reached when everything is written but the new cluster itself. */
+/** Reached after all registers are written and before the new configuration is. */
 export const restoreFailpoint = "restore-filled";
 
 const sayEveryMs = 2_000;
 
-/** What is restored, and where. */
+/** The backup and the node to restore it into. */
 export interface Restoring {
   readonly options: StartOptions;
   readonly failpoint: Failpoint;
@@ -27,22 +27,22 @@ export interface Restoring {
 }
 
 /**
- * Fills a blank directory with a new cluster of one that has what the backup has (R25). Nobody is served meanwhile, and what a
- * crash leaves is a blank directory again. Does nothing on a member's directory, as any other word. Throws a
- * {@link StartRefusal} if the backup is no good, or finds no room.
+ * Restores a backup into an empty directory as a new single-member cluster (R25). No request is served meanwhile, and a
+ * crash leaves the store blank. Like all bootstrap flags, it is ignored in a member's directory. Throws a {@link
+ * StartRefusal} if the backup is invalid or the disk is full.
  */
 export async function restoreIfAsked({ options, failpoint, log }: Restoring): Promise<void> {
   const { restore, word, dataDirectory } = options;
   if (restore === undefined || word.kind !== "form") return;
-  const ignore = (): void => log.warn(`${dataDirectory} belongs to a cluster already, so nothing is restored`);
+  const ignore = (): void => log.warn(`ignoring --restore, because ${dataDirectory} already belongs to a cluster`);
   if ((await memberNote.read(dataDirectory)) !== undefined) return ignore();
   const before = await namesIn(dataDirectory);
   const hasNone = before?.includes("CURRENT") === false;
-  // Loaded only now: hardly a node needs it.
+  // Loaded lazily, because few starts need it.
   const { checkFiles } = await import("../../backup/backup-set.ts");
   let isOurs = false;
   const begin = async (): Promise<void> => {
-    // Only once it is open a store shows whether it is a member's, which needs no backup any more.
+    // An existing store may turn out to be a member's, which needs no backup; so check the files only once it is open.
     if (!hasNone) await checkFiles(restore);
     isOurs = true;
   };
@@ -52,16 +52,16 @@ export async function restoreIfAsked({ options, failpoint, log }: Restoring): Pr
       await checkFiles(restore);
     }
     const { cluster, registers } = await found(restore, begin, { options, failpoint, log });
-    log.info({ clusterId: cluster, registers }, "a new cluster has what the backup has");
+    log.info({ clusterId: cluster, registers }, "restored the backup into a new cluster");
   } catch (error) {
     if (error instanceof OperationError && error.reason === "STORE_MISMATCH") return ignore();
-    // What was restored so far would take the room until the next start. Another process may have made a store meanwhile.
+    // Free the space of the partial restore, unless the store may be that of another process.
     if (hasNone && isOurs) await removeAllBut(before, dataDirectory).catch(() => undefined);
     throw refusalOf(error, dataDirectory);
   }
 }
 
-/** Undefined if it cannot be read: the store says what is wrong with it. */
+/** Returns undefined if the directory is unreadable; opening the store reports the cause. */
 async function namesIn(directory: string): Promise<readonly string[] | undefined> {
   return await readdir(directory).catch((error: NodeJS.ErrnoException) => (error.code === "ENOENT" ? [] : undefined));
 }
@@ -72,7 +72,7 @@ async function removeAllBut(kept: readonly string[], directory: string): Promise
   }
 }
 
-/** `begin` is awaited once the store is open, and blank. */
+/** Awaits `begin` once the store is open and known to be blank. */
 async function found(
   restore: BackupFiles,
   begin: () => Promise<void>,
@@ -83,7 +83,7 @@ async function found(
     await begin();
     const { about, entries } = await openTogether(restore);
     const facts = { clusterId: about.cluster, takenAt: about.takenAt, epoch: about.epoch };
-    log.info(facts, "restoring a backup; this node serves when it is done");
+    log.info(facts, "restoring a backup; the node serves requests once the restore completes");
     yield* told(restoredPages(entries, log), log);
   };
   return await foundCluster(
@@ -98,7 +98,7 @@ async function found(
   );
 }
 
-/** What the new cluster begins with. */
+/** The initial registers of the new cluster. */
 async function* restoredPages(
   pages: AsyncIterable<readonly Entry[]>,
   log: Logger,
@@ -109,11 +109,11 @@ async function* restoredPages(
   }
   yield fences.rest();
   if (fences.isClockBehind) {
-    log.warn("the clock of this machine is behind that of an earlier restore; set it right before the next one");
+    log.warn("the system clock is earlier than the time of a previous restore; correct it before the next restore");
   }
 }
 
-/** Says now and then how far it is. */
+/** Logs progress periodically. */
 async function* told(pages: AsyncIterable<readonly Kept[]>, log: Logger): AsyncGenerator<readonly Kept[], void, void> {
   let [registers, saidAt] = [0, performance.now()];
   for await (const page of pages) {
@@ -128,14 +128,14 @@ async function* told(pages: AsyncIterable<readonly Kept[]>, log: Logger): AsyncG
 function refusalOf(error: unknown, dataDirectory: string): unknown {
   if (error instanceof BackupError) {
     const { reason, message, next } = error;
-    return new StartRefusal(ExitCode.invalidInput, reason, `${message}; nothing is restored.\nNext: ${next}.`, {
+    return new StartRefusal(ExitCode.invalidInput, reason, `${message}; nothing was restored.\nNext: ${next}.`, {
       cause: error,
     });
   }
   const isFull = error instanceof StoreError ? error.code === "NOSPACE" : error instanceof OperationError;
   if (!isFull) return error;
-  const message = `the disk of ${dataDirectory} has no room for what the backup has, and nothing is restored.`;
-  return new StartRefusal(ExitCode.error, "NOSPACE", `${message}\nNext: make room there, or name another --data-dir.`, {
+  const message = `not enough disk space in ${dataDirectory} for the backup; nothing was restored.`;
+  return new StartRefusal(ExitCode.error, "NOSPACE", `${message}\nNext: free disk space, or use another --data-dir.`, {
     cause: error,
   });
 }

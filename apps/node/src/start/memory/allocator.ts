@@ -1,12 +1,12 @@
 const mebibyte = 1024 * 1024;
-/** With more, what is kept does no harm. */
+/** With more memory, what the allocator retains is harmless. */
 const plentyBytes = 4096 * mebibyte;
 
 /**
- * What the C library's allocator has to be told, by its environment, where there is little memory. From the first large
- * block that is freed, glibc learns to take such blocks from arenas of its threads, which give next to nothing back: after
- * a few hundred values of 900 KB it holds 230 MB of which nobody uses anything. With a threshold of its own a large block
- * goes back to the system as it is freed. Other C libraries do so by themselves, and pass over this.
+ * Environment variables that tune glibc's allocator when memory is small. After the first large block is freed, glibc
+ * serves such blocks from per-thread arenas that it rarely trims: a few hundred 900 KB values leave 230 MB unused. A
+ * fixed threshold returns each large block to the kernel when it is freed. Other C libraries do that anyway, and ignore
+ * these variables.
  */
 export function allocatorSettings(memory: number, environment: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
   const isChosen =
@@ -14,7 +14,7 @@ export function allocatorSettings(memory: number, environment: NodeJS.ProcessEnv
   if (memory >= plentyBytes || isChosen) return {};
   return {
     MALLOC_MMAP_THRESHOLD_: String(mebibyte / 8),
-    // Otherwise the end of the heap would come and go with every few small blocks.
+    // Otherwise the heap would grow and shrink every few small allocations.
     MALLOC_TRIM_THRESHOLD_: environment["MALLOC_TRIM_THRESHOLD_"] ?? String(4 * mebibyte),
   };
 }

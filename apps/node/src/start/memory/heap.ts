@@ -5,16 +5,15 @@ import { memoryBytes } from "../../base/memory-limit.ts";
 import { replaceProcess } from "./replace-process.ts";
 
 const mebibyte = 1024 * 1024;
-/** With less the rest of a node takes a larger share. */
+/** Below this, memory outside the heap takes a larger share. */
 const narrowMebibytes = 1024;
-/** With more V8's own limit for the old generation leaves enough for the rest. */
+/** Above this, V8's default limit for the old generation leaves enough for the rest. */
 const wideMebibytes = 4096;
 
 /**
- * Turns this process into the same one (same pid, arguments, descriptors) with a heap that suits a node and its memory,
- * and an allocator that gives back what is large.
- * What an operator chose, by a flag or by NODE_OPTIONS, stands. Does nothing where a process cannot be replaced
- * (Windows) or may not be (`--permission`). V8 takes none of these flags once it runs.
+ * Re-executes this process (same PID, arguments and descriptors) with heap and allocator settings for its memory,
+ * because V8 accepts these flags only at startup. Settings from the command line or NODE_OPTIONS take precedence. Does
+ * nothing on Windows or under `--permission`.
  */
 export async function sizeHeap(): Promise<void> {
   const memory = memoryBytes();
@@ -26,20 +25,20 @@ export async function sizeHeap(): Promise<void> {
 }
 
 /**
- * Whether the young generation grows with what survives in it, as V8 lets it from the beginning on. A start loads code
- * that stays; a heap grown by that has 30 MB more, and V8 gives none of it back while a node has little to do.
+ * Sets whether V8 grows the young generation with its survivors. Code loaded at startup survives and would grow the
+ * heap by 30 MB, which V8 does not release on an idle node.
  */
 export function letYoungGrow(grows: boolean): void {
   setFlagsFromString(`--semi-space-growth-factor=${grows ? 2 : 1}`);
 }
 
 /**
- * The flags that are still missing for this much memory.
+ * The V8 flags for this much memory that `chosen` does not set already.
  *
- * By default V8 has a young generation too small for thousands of operations in flight, so that what they hold is
- * copied again and again; and from a burst it learns to put such objects into the old generation right away, where they
- * keep everything alive that they refer to until the next full collection. Both together cost up to a third of the
- * processor time of a write. The young generation takes up to three times the size of its half-space.
+ * V8's default young generation is too small for thousands of operations in flight, so their objects are copied
+ * repeatedly. After a burst, V8 also allocates such objects in the old generation, where they keep their references
+ * alive until the next full collection. Together these cost up to a third of the CPU time of a write. The young
+ * generation uses up to three times its semi-space size.
  */
 export function heapFlags(memory: number, chosen: string): string[] {
   const mebibytes = Math.floor(memory / mebibyte);
@@ -54,7 +53,7 @@ export function heapFlags(memory: number, chosen: string): string[] {
   return flags;
 }
 
-/** Where it is not, Node has the function all the same, which throws. */
+/** Where `execve` is unsupported, the function exists but throws. */
 function isReplaceable(): boolean {
   const isAllowed = process.permission === undefined || process.permission.has("child");
   return process.platform !== "win32" && isAllowed;

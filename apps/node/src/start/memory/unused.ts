@@ -1,12 +1,12 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
-/** What arrives meanwhile is little. */
+/** Short enough that little data arrives between checks. */
 const lookMs = 20;
 
 /**
- * Frees buffers that nobody uses any more before there are many more than `bytesMax` of them. V8 does so late: to its heap
- * they are a few small objects, and after a burst of large values it has half as much in them as the heap may grow to.
+ * Triggers garbage collection when unused buffers exceed about `bytesMax`. V8 sees them as a few small objects and
+ * collects late: after a burst of large values they reach half the heap limit.
  */
 export function freeUnused(bytesMax: number): void {
   setFlagsFromString("--expose-gc");
@@ -19,7 +19,7 @@ export function freeUnused(bytesMax: number): void {
     const now = held();
     used = Math.min(used, now);
     const isTooMuch = now - used > bytesMax;
-    // Mostly the young generation has them all, which costs next to nothing.
+    // Usually a minor collection, which is cheap, frees them all.
     if (isTooMuch) collect({ type: isYoungFree ? "major" : "minor" });
     if (isTooMuch && isYoungFree) used = held();
     isYoungFree = isTooMuch && !isYoungFree;

@@ -7,7 +7,7 @@ import { freeUnused } from "./unused.ts";
 
 const mebibyte = 1024 * 1024;
 
-/** Keeps a node within little memory, and says so where that is too little. */
+/** Limits garbage on a node with little memory, and warns if the memory is too small. */
 export function watchMemory(options: StartOptions, log: Logger): void {
   const memory = memoryBytes();
   if (memory >= plentyBytes) return;
@@ -17,6 +17,6 @@ export function watchMemory(options: StartOptions, log: Logger): void {
   if (memory >= least) return;
   const [has, needs, longest] = [memory, least, valueBytesMax].map((bytes) => Math.floor(bytes / mebibyte));
   log.warn(
-    `this node has ${has} MiB of memory and needs ${needs} MiB for values of ${longest} MiB; the system may end it when several come at once`,
+    `this node has ${has} MiB of memory but needs ${needs} MiB for values of ${longest} MiB, and may be OOM-killed; add memory or lower --max-value-bytes`,
   );
 }

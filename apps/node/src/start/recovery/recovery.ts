@@ -6,16 +6,16 @@ import { StoreError, asidePrefix, setAsideStore } from "@quorate/store-level";
 import { type StoreId, isQuorum } from "@quorate/synod";
 import { type Damage, type Membership, damageNote, memberNote, removedNote } from "../member-note.ts";
 
-/** So many stores are kept aside. A disk that damages one after the other fills itself no further, and gets no fourth. */
+/** The most damaged stores that are kept. The limit stops a failing disk from filling up with replacements. */
 const keptMax = 3;
 
-/** Whether an error says that a store lost or changed what it had promised or accepted, for good (R19, R29). */
+/** Whether an error means that the store has permanently lost or altered a promise or an accepted value (R19, R29). */
 export function isDamage(error: unknown): boolean {
   if (error instanceof LostDataError) return true;
   return error instanceof StoreError && (error.code === "CORRUPT" || error.code === "INCOMPLETE");
 }
 
-/** The folders of damaged stores that a directory keeps. */
+/** The subdirectories that contain damaged stores. */
 export function damagedIn(directory: string): readonly string[] {
   try {
     return readdirSync(directory).filter((name) => name.startsWith(asidePrefix));
@@ -24,37 +24,37 @@ export function damagedIn(directory: string): readonly string[] {
   }
 }
 
-/** Why a damaged store is not replaced by itself, and what its operator can do. */
+/** Explains why a damaged store cannot be replaced automatically, and what the operator can do. */
 export class Irreplaceable extends Error {
   override readonly name = "Irreplaceable";
 }
 
 /**
- * Notes that the store of a directory is damaged, so that whichever process starts there next has it replaced. Throws
- * {@link Irreplaceable} where that cannot be.
+ * Records that the store is damaged, so that the next start replaces it. Throws {@link Irreplaceable} if it cannot be
+ * replaced.
  */
 export async function noteDamage(directory: string, reason: string): Promise<Damage> {
   const lost = lostIn(await damageNote.read(directory)) ?? (await memberNote.read(directory));
   if (lost === undefined) {
     throw new Irreplaceable(
-      "nothing beside the store says whose member it is, so this node cannot replace it by itself. If its cluster has " +
-        "other members, start it with --standby and an empty --data-dir, and let them take that with `quorate member replace`",
+      "quorate-member.json is missing or unreadable, so the store cannot be replaced automatically. If the cluster has " +
+        "other members, start this node with --standby and an empty --data-dir, then run `quorate member replace`",
     );
   }
   if (!lost.isDispensable) {
     const others = lost.others.length === 0 ? "no other member" : `no majority without ${lost.node}`;
     throw new Irreplaceable(
-      `its cluster has ${others}, so nothing could take the place of this store, and it stays where it is. If ` +
-        "something else than the disk changed its files, such as a copy or a synchronization, undo that and start again. " +
-        "Otherwise begin a new cluster in an empty --data-dir with --form, and write the data again from where they " +
-        "came; with three members one damaged store costs nothing",
+      `the cluster has ${others}, so the store cannot be replaced and was left in place. If ` +
+        "another program changed its files, such as a copy or sync tool, undo the change and restart. " +
+        "Otherwise create a new cluster with --form in an empty --data-dir, and restore a backup with --restore. " +
+        "A cluster of three members replaces a damaged store automatically",
     );
   }
   const kept = damagedIn(directory);
   if (kept.length >= keptMax) {
     throw new Irreplaceable(
-      `${kept.length} damaged stores were replaced here already and are kept (${kept.toSorted().join(", ")}). If that ` +
-        "was lately, replace the disk. To have this store replaced, too, remove one of these folders and start again",
+      `${kept.length} damaged stores were already replaced in this data directory (${kept.toSorted().join(", ")}). If that ` +
+        "was recent, replace the disk. To replace this store too, delete one of those directories and restart",
     );
   }
   const folder = `${asidePrefix}${new Date().toISOString().replaceAll(":", "-")}`;
@@ -63,7 +63,7 @@ export async function noteDamage(directory: string, reason: string): Promise<Dam
   return damage;
 }
 
-/** The damage that was noted and whose replacement is not complete; the damaged store is out of the way afterwards. */
+/** Returns the recorded damage whose replacement is incomplete, after moving the damaged store aside. */
 export async function resumeRecovery(directory: string): Promise<Damage | undefined> {
   const damage = await damageNote.read(directory);
   if (damage === undefined || damage.isAside) return damage;
@@ -73,17 +73,17 @@ export async function resumeRecovery(directory: string): Promise<Damage | undefi
   return after;
 }
 
-/** Notes which new store the others are asked to take, before they are. */
+/** Records the id of the new store before its replacement is requested. */
 export async function noteSuccessor(directory: string, store: string): Promise<void> {
   const damage = await damageNote.read(directory);
   if (damage === undefined || damage.successor === store) return;
-  // An earlier one was never a member: only an aborted change gives the node another (R12).
+  // An earlier successor never became a member: only an aborted change gives the node another store (R12).
   await damageNote.write(directory, { ...damage, successor: store });
 }
 
 /**
- * Keeps beside the store whose member it is, for the day on which the store cannot say it; a replacement is complete then.
- * And that it is nobody's any more.
+ * Records the node's membership, or its removal, next to the store, for use if the store is damaged later. Becoming a
+ * member completes a replacement.
  */
 export async function rememberMember(node: string, directory: string, status: ReplicaStatus): Promise<void> {
   const { cluster, configuration, stage, store } = status;
@@ -104,13 +104,13 @@ export async function rememberMember(node: string, directory: string, status: Re
   if ((await damageNote.read(directory)) !== undefined) await damageNote.remove(directory);
 }
 
-/** Whether the members can be changed without this one (R10). */
+/** Whether the membership can change without this store (R10). */
 function isDispensable(configuration: Configuration, store: StoreId): boolean {
   const others = storesIn(membersOf(configuration)).filter((other) => other !== store);
   return isQuorum(registerQuorum(configuration), others);
 }
 
-/** Whose store is damaged now, if it was to take the place of another: the cluster knows one or the other. */
+/** The lost member when a replacement store is itself damaged. The cluster may have either store id. */
 function lostIn(earlier: Damage | undefined): Membership | undefined {
   if (earlier === undefined || earlier.successor === null) return earlier?.lost;
   return { ...earlier.lost, stores: [...earlier.lost.stores, earlier.successor] };

@@ -4,26 +4,26 @@ import { endHelpers } from "../../sandbox/machine-process.ts";
 import type { ProcessLogger } from "../../base/log.ts";
 import { replaceProcess } from "../memory/replace-process.ts";
 
-/** How long a store that failed may take to close, and then what was started to end. */
+/** How long to wait for the failed store to close, and then for child processes to exit. */
 const closeMs = 5_000;
 
 /**
- * Ends this process and becomes the same one anew: same pid, arguments and descriptors, so that nobody has to start it.
- * Where a process cannot be replaced it ends, for whoever looks after it to start it again.
+ * Re-executes this process with the same PID, arguments and descriptors, so that no supervisor is needed. Where that is
+ * unsupported, it exits and leaves the restart to a supervisor.
  */
 export async function startAgain(store: Pick<AcceptorStore, "close">, log: ProcessLogger): Promise<void> {
-  // What it has open, or has started, the next process would have, too.
+  // The new process would inherit open files and child processes.
   await inTime(store.close());
   await inTime(endHelpers());
   if (process.platform !== "win32" && process.execve !== undefined) {
-    log.warn("starting again with the same command");
+    log.warn("restarting with the same command line");
     try {
       await replaceProcess([...process.execArgv, ...process.argv.slice(1)]);
     } catch (error) {
-      log.warn({ err: error }, "this process cannot start itself again");
+      log.warn({ err: error }, "failed to restart the process");
     }
   }
-  log.fatal("start this node again: it goes on from here by itself");
+  log.fatal("exiting; restart this node to continue its recovery");
   process.exit(ExitCode.error);
 }
 

@@ -7,14 +7,14 @@ import { operator } from "@quorate/services/auth/change";
 import { updateUsers } from "@quorate/services/auth/update-users";
 import type { Services } from "@quorate/services/assembly/services";
 
-// A member asks others for something while it starts: whether it has moved, or that they replace its damaged store. So each has
-// a token of its own beside its store, which is good as long as that store is a member's.
+// A starting member calls its peers to update its URL or replace a damaged store. For that it keeps its own token next
+// to its store; the token is valid while that store is a member.
 
 const fileName = "quorate-pass";
-/** Without a quorum it is tried again. */
+/** The retry interval while there is no quorum. */
 const againMs = 1_000;
 
-/** The token of the node whose directory this is; undefined as long as its cluster has had no users. */
+/** The member token in a data directory; undefined if authentication has never been enabled. */
 export async function passIn(directory: string): Promise<string | undefined> {
   try {
     return (await readFile(join(directory, fileName), "utf8")).trim() || undefined;
@@ -23,7 +23,7 @@ export async function passIn(directory: string): Promise<string | undefined> {
   }
 }
 
-/** Makes this node known to the others as soon as there are users, and whenever they do not know it. */
+/** Registers this node's token once authentication is enabled, and again whenever it is missing. */
 export function introduceSelf(node: Services, directory: string): void {
   const { access, clock, requestTimeoutMs, leaseExpiry, log } = node;
   let isTrying = false;
@@ -42,10 +42,10 @@ export function introduceSelf(node: Services, directory: string): void {
         await updateUsers(node, change, operator, clock.now() + requestTimeoutMs);
       }
       isTrying = false;
-      // It may be a member in a moment.
+      // The node may be about to become a member.
       if (!isKnown && stage.kind !== "member") clock.after(againMs, () => void look());
     } catch (error) {
-      log.debug({ err: error }, "the other nodes do not know the pass of this one yet");
+      log.debug({ err: error }, "failed to register this node's member token; retrying");
       isTrying = false;
       clock.after(againMs, () => void look());
     }

@@ -5,36 +5,36 @@ import { notesIn, removeNotes } from "./auth-recovery-file.ts";
 import { introduceSelf } from "./member-token.ts";
 import type { Services } from "@quorate/services/assembly/services";
 
-/** Without a majority it is tried again. */
+/** The retry interval while there is no quorum. */
 const againMs = 1_000;
 
-/** What a node has to do for its cluster's users, and for whoever has its directory. */
+/** Registers the member token and applies queued recovery changes. */
 export function beginAccess(node: Services, directory: string): void {
   introduceSelf(node, directory);
   void obeyNotes(node, directory);
 }
 
-/** Makes the changes that somebody with access to the node's directory has left there, as soon as there is a majority. */
+/** Applies the changes that an operator queued in the data directory, once there is a quorum. */
 async function obeyNotes(node: Services, directory: string): Promise<void> {
   const { clock, leaseExpiry, log } = node;
   try {
     const { changes, tooOld } = await notesIn(directory);
-    if (tooOld > 0) log.warn(`the users are not changed as ${directory} asks for: that was more than a day ago`);
-    // One after the other, as they were left.
+    if (tooOld > 0) log.warn(`ignoring user changes queued in ${directory}, because they are more than a day old`);
+    // Sequentially, in the order of the file.
     for (const change of changes) {
       if (leaseExpiry.isStopped) return;
       if (await obey(node, directory, change)) continue;
-      // All are read anew: more may be left by then, and none is harmed by being obeyed twice.
+      // Read the file again: it may have grown, and the changes are idempotent.
       clock.after(againMs, () => void obeyNotes(node, directory));
       return;
     }
     if (changes.length + tooOld > 0) await removeNotes(directory);
   } catch (error) {
-    log.error(`the users are not changed as ${directory} asks for: ${(error as Error).message}`);
+    log.error(`failed to apply the user changes queued in ${directory}: ${(error as Error).message}`);
   }
 }
 
-/** Resolves with false if it has to be tried again. */
+/** Resolves with false if the change must be retried. */
 async function obey(node: Services, directory: string, change: UsersChange): Promise<boolean> {
   const { access, clock, log, requestTimeoutMs } = node;
   const on = "user" in change ? change.user : undefined;
@@ -43,10 +43,10 @@ async function obey(node: Services, directory: string, change: UsersChange): Pro
     access.audit.allowed({ user: undefined, from: directory, call: change.kind, on });
   } catch (error) {
     if (!(error instanceof ServiceError)) {
-      log.warn(`the users are not changed yet, as ${directory} asks for: ${(error as Error).message}`);
+      log.warn(`cannot apply a user change queued in ${directory} yet, retrying: ${(error as Error).message}`);
       return false;
     }
-    log.error(`the users are not changed as ${directory} asks for: ${error.message}`);
+    log.error(`failed to apply a user change queued in ${directory}: ${error.message}`);
   }
   return true;
 }

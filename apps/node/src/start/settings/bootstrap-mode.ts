@@ -4,22 +4,22 @@ import { type NodeUrl, formatUrl, isWildcard } from "@quorate/services/base/url"
 import type { Membership } from "../member-note.ts";
 import { UsageError } from "./sources.ts";
 
-/** What to do on a directory without a membership. On a member's directory it is not looked at. */
+/** How a node with an empty data directory becomes a member. Ignored once the directory belongs to a cluster. */
 export type Word =
   | { readonly kind: "none" }
   | { readonly kind: "form" }
   | { readonly kind: "join"; readonly urls: readonly string[] }
   | { readonly kind: "standby" }
   | { readonly kind: "initial-cluster"; readonly members: readonly Target[]; readonly token: string }
-  /** No flag says it: the directory's store was damaged, and a new one takes its place (R29). */
+  /** Not set by a flag: the store was damaged, and a new one replaces it (R29). */
   | { readonly kind: "replacement"; readonly lost: Membership }
-  /** Words that cannot be followed, and why: a usage error wherever a word is needed. */
+  /** Invalid bootstrap flags. This is a usage error only if the node needs to bootstrap. */
   | { readonly kind: "wrong"; readonly problem: string };
 
-/** The flags that say how a node is born, and those that must agree with them. */
+/** The bootstrap flags, and the flags that must be consistent with them. */
 export interface WordFlags {
   readonly form: boolean;
-  /** Whether there is a backup to begin with. */
+  /** Whether `--restore` was given. */
   readonly restores: boolean;
   readonly join: readonly string[] | undefined;
   readonly standby: boolean;
@@ -30,12 +30,12 @@ export interface WordFlags {
   readonly listen: NodeUrl;
 }
 
-/** The four ways to begin, named wherever one is missing. */
+/** The four bootstrap modes, for error messages. */
 const wordsHelp =
-  "--form (make a new cluster), --join URL (be admitted by a running node), --standby (wait for `quorate member add`) " +
-  "or --initial-cluster n1=URL,n2=URL… (form one together)";
+  "--form (create a new cluster), --join URL (join through a running member), --standby (wait for `quorate member add`) " +
+  "or --initial-cluster n1=URL,n2=URL… (create a cluster with other nodes)";
 
-/** Reads the word; what is wrong with it is kept for those directories that need one. */
+/** Determines the bootstrap mode. An error is kept, and reported only if the node needs to bootstrap. */
 export function wordOf(flags: WordFlags): Word {
   const words: Word[] = [];
   if (flags.form) words.push({ kind: "form" });
@@ -50,34 +50,34 @@ export function wordOf(flags: WordFlags): Word {
   return problem === undefined ? word : { kind: "wrong", problem };
 }
 
-/** Throws a {@link UsageError} unless the word says how to begin on this directory. */
+/** Throws a {@link UsageError} unless there is a valid bootstrap mode. */
 export function requireWord({ word, dataDirectory }: { readonly word: Word; readonly dataDirectory: string }): void {
   if (word.kind === "wrong") throw new UsageError(word.problem);
   if (word.kind === "none") {
-    throw new UsageError(`${dataDirectory} belongs to no cluster yet; say how to begin: ${wordsHelp}`);
+    throw new UsageError(`${dataDirectory} does not belong to a cluster yet; pass one of ${wordsHelp}`);
   }
 }
 
-/** The same for a directory that is empty, or not there, before anything is opened. */
+/** Makes the same check before anything is opened, if the directory is empty or missing. */
 export function requireWordIfEmpty(options: { readonly word: Word; readonly dataDirectory: string }): void {
   if (isEmpty(options.dataDirectory)) requireWord(options);
 }
 
-/** The URL that an initial cluster gives a node. */
+/** The URL of a node in `--initial-cluster`. */
 export function listedUrl(word: Word, node: NodeId | string): string | undefined {
   return word.kind === "initial-cluster" ? word.members.find((member) => member.node === node)?.address : undefined;
 }
 
 function conflictOf(words: readonly Word[]): string | undefined {
   if (words.length < 2) return undefined;
-  return `${words.map(({ kind }) => `--${kind}`).join(" and ")} exclude each other; give one of ${wordsHelp}`;
+  return `${words.map(({ kind }) => `--${kind}`).join(" and ")} cannot be combined; pass one of ${wordsHelp}`;
 }
 
 function restoreProblem({ restores }: WordFlags, { kind }: Word): string | undefined {
   if (!restores || kind === "form") return undefined;
   return (
-    "--restore goes with --form: the first node begins a new cluster with what the backup has, and the others join it, " +
-    "with --join and empty directories"
+    "--restore requires --form: restore the backup on the first node, then start the other nodes " +
+    "with --join and empty data directories"
   );
 }
 
@@ -86,29 +86,29 @@ function clusterProblem({ initialCluster, node }: WordFlags): string | undefined
   for (const part of ["node", "address"] as const) {
     const values = initialCluster.map((member) => member[part]);
     const twice = values.find((value, index) => values.indexOf(value) !== index);
-    if (twice !== undefined) return `--initial-cluster names ${twice} twice`;
+    if (twice !== undefined) return `--initial-cluster lists ${twice} twice`;
   }
   if (initialCluster.some((member) => member.node === node)) return undefined;
   const names = initialCluster.map((member) => member.node).join(", ");
-  return `--initial-cluster does not name this node, ${node}; it names ${names}; set --name to one of them`;
+  return `--initial-cluster must include this node, ${node}, got ${names}; set --name to one of them`;
 }
 
 function addressProblem({ advertiseUrl, listen, node }: WordFlags, word: Word): string | undefined {
   const listed = listedUrl(word, node);
   if (advertiseUrl !== undefined && listed !== undefined && advertiseUrl !== listed) {
-    return `--advertise-url ${advertiseUrl} differs from the ${listed} that --initial-cluster gives ${node}`;
+    return `--advertise-url must match the URL of ${node} in --initial-cluster, ${listed}, got ${advertiseUrl}`;
   }
   if (advertiseUrl !== undefined || listed !== undefined || !isWildcard(listen)) return undefined;
-  return `--listen-url ${formatUrl(listen)} names no address others can use; add --advertise-url`;
+  return `--listen-url ${formatUrl(listen)} is a wildcard address that peers cannot connect to; add --advertise-url`;
 }
 
-/** Whether nothing is in a directory but what every file system has at its root, or there is none. */
+/** Whether a directory is missing, or empty except for `lost+found`. */
 export function isEmpty(directory: string): boolean {
   try {
     return readdirSync(directory).every((name) => name === "lost+found");
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return true;
-    // The store says what is wrong with it.
+    // Opening the store reports the cause.
     return false;
   }
 }

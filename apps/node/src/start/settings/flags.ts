@@ -1,7 +1,7 @@
 import { logFormats, logLevels } from "../../base/log-options.ts";
 import { type TlsFlagName, tlsFlags } from "./tls-flags.ts";
 
-/** The names of the server's flags, as the contract lists them. */
+/** The names of the server's flags. */
 export type FlagName =
   | TlsFlagName
   | "name"
@@ -27,11 +27,11 @@ export type FlagName =
   | "log-format"
   | "warning-unary-request-duration";
 
-/** One server flag: how it is written, and what `--help` says about it. */
+/** A server flag and its help text. */
 export interface Flag {
   /** Without the dashes; also the key in the configuration file. */
   readonly name: FlagName;
-  /** What stands for the value in `--help`; undefined for a flag that is present or not. */
+  /** The placeholder of the value in `--help`; undefined for a boolean flag. */
   readonly value: string | undefined;
   /** Whether the flag may be given several times. */
   readonly repeatable?: true;
@@ -40,65 +40,86 @@ export interface Flag {
 
 /** The server's flags, in the order of `--help`. Each is also an environment variable and a key of the configuration file. */
 export const flags: readonly Flag[] = [
-  { name: "name", value: "<name>", description: "name of this node (default: the host's name)" },
-  { name: "data-dir", value: "<directory>", description: "where the node keeps its data (default: NAME.quorate)" },
+  { name: "name", value: "<name>", description: "name of this node, unique in the cluster (default: the host name)" },
+  {
+    name: "data-dir",
+    value: "<directory>",
+    description: "data directory, one per node; never restore it from a copy (default: NAME.quorate)",
+  },
   {
     name: "listen-url",
     value: "<url>",
-    description: "peers, client services, health, reflection (default: http://127.0.0.1:4270; port 0 takes any)",
+    description: "gRPC listen URL for peers and clients; port 0 selects a free port (default: http://127.0.0.1:4270)",
   },
   {
     name: "listen-http-url",
     value: "<url>",
-    description: "REST and metrics (default: http://127.0.0.1:4280; port 0 takes any)",
+    description: "listen URL for REST and metrics; port 0 selects a free port (default: http://127.0.0.1:4280)",
   },
-  { name: "advertise-url", value: "<url>", description: "where others reach this node (default: the listen URL)" },
-  { name: "form", value: undefined, description: "on an empty directory: make a new cluster of this one node" },
-  { name: "join", value: "<urls>", description: "on an empty directory: ask these nodes for admission (URL[,URL])" },
-  { name: "standby", value: undefined, description: "on an empty directory: wait to be added by `quorate member add`" },
+  {
+    name: "advertise-url",
+    value: "<url>",
+    description: "gRPC URL that peers and clients connect to (default: the listen URL)",
+  },
+  {
+    name: "form",
+    value: undefined,
+    description: "on first start, create a new cluster with this node as its only member",
+  },
+  { name: "join", value: "<urls>", description: "on first start, join a cluster through these members (URL[,URL])" },
+  { name: "standby", value: undefined, description: "on first start, wait to be added by `quorate member add`" },
   {
     name: "initial-cluster",
     value: "<members>",
-    description: "on an empty directory: form a cluster of n1=URL,n2=URL…, the same list on every node",
+    description: "on first start, create a cluster of n1=URL,n2=URL…; use the same list on every node",
   },
-  { name: "initial-cluster-token", value: "<token>", description: "tells initial clusters apart (default: quorate)" },
+  {
+    name: "initial-cluster-token",
+    value: "<token>",
+    description: "token that distinguishes clusters during bootstrap (default: quorate)",
+  },
   {
     name: "restore",
     value: "<files>",
-    description: "with --form: begin with what a backup has (FILE, or a whole one and a later one: FILE,FILE)",
+    description: "with --form, restore a backup into the new cluster (FILE, or FULL,INCREMENTAL)",
   },
-  { name: "passphrase-file", value: "<file>", description: "the passphrase or key of an encrypted backup to restore" },
+  {
+    name: "passphrase-file",
+    value: "<file>",
+    description: "file with the passphrase of the encrypted backup for --restore",
+  },
   {
     name: "machines",
     value: "<file>",
     repeatable: true,
-    description: "a .ts or .js file whose exported state machines this node runs (repeatable)",
+    description: "TypeScript or JavaScript file that exports state machines to run (repeatable)",
   },
-  { name: "request-timeout", value: "<duration>", description: "the longest an operation may take (default: 5s)" },
+  { name: "request-timeout", value: "<duration>", description: "maximum duration of a request (default: 5s)" },
   {
     name: "reconfig-timeout",
     value: "<duration>",
-    description: "abandon a change of members when a new one does not answer for so long (default: 10s)",
+    description: "abort a membership change if a new member is unresponsive for this long (default: 10s)",
   },
-  { name: "max-value-bytes", value: "<size>", description: "the longest value, at most 2MiB (default: 1MiB)" },
-  { name: "insecure", value: undefined, description: "allow listening beyond loopback, without encryption" },
+  { name: "max-value-bytes", value: "<size>", description: "maximum size of a value, up to 2MiB (default: 1MiB)" },
+  { name: "insecure", value: undefined, description: "allow listening on non-loopback addresses without TLS" },
   ...tlsFlags,
   {
     name: "allowed-hosts",
     value: "<names>",
-    description: "more host names by which HTTP clients and proxies reach this node (NAME[,NAME]; * is any)",
+    description: "additional host names to accept in the HTTP Host header (NAME[,NAME]; * accepts any)",
   },
   {
     name: "cors",
     value: "<origins>",
-    description: "web pages elsewhere that may use this node (https://app.example.com[,…]; * is any; default: none)",
+    description:
+      "origins allowed to make cross-origin requests (https://app.example.com[,…]; * allows any; default: none)",
   },
-  { name: "log-level", value: "<level>", description: `${logLevels.join(", ")} (default: info)` },
-  { name: "log-format", value: "<format>", description: `${logFormats.join(" or ")} (default: json)` },
+  { name: "log-level", value: "<level>", description: `log level: ${logLevels.join(", ")} (default: info)` },
+  { name: "log-format", value: "<format>", description: `log format: ${logFormats.join(" or ")} (default: json)` },
   {
     name: "warning-unary-request-duration",
     value: "<duration>",
-    description: "log where the time went of operations that take longer (default: 300ms)",
+    description: "log a latency breakdown of operations that take longer than this (default: 300ms)",
   },
 ];
 

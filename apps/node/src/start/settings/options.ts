@@ -12,52 +12,51 @@ import { type GivenFlags, UsageError } from "./sources.ts";
 import { tlsOf } from "./tls.ts";
 import { type Word, wordOf } from "./bootstrap-mode.ts";
 
-/** Everything a node is started with, checked. */
+/** The validated options of a node. */
 export interface StartOptions {
   readonly name: NodeId;
-  /** Absolute. */
+  /** An absolute path. */
   readonly dataDirectory: string;
   readonly listen: NodeUrl;
-  /** Undefined for none, which no flag says. */
+  /** Undefined if there is no HTTP listener, which only an embedded node can choose. */
   readonly listenHttp: NodeUrl | undefined;
   /** As given with --advertise-url. */
   readonly advertiseUrl: string | undefined;
-  /** Says to the members of a cluster with users who wants to join it. */
+  /** Authenticates the join request if the cluster has authentication enabled. */
   readonly token?: string | undefined;
   readonly word: Word;
-  /** What a cluster begins with that is formed here. */
+  /** The backup to restore into a newly formed cluster. */
   readonly restore: BackupFiles | undefined;
   /** Absolute paths. */
   readonly machineFiles: readonly string[];
   readonly requestTimeoutMs: number;
   readonly reconfigTimeoutMs: number;
   readonly valueBytesMax: number;
-  /** Whether the node listens beyond loopback without encryption. */
+  /** Whether the node listens on a non-loopback address without TLS. */
   readonly insecure: boolean;
   readonly tls: TlsSettings;
-  /** Names by which HTTP clients reach the node, besides those of its URLs. */
+  /** Accepted `Host` names, in addition to those of the node's URLs. */
   readonly allowedHosts: readonly string[];
-  /** Origins of other web pages that may use it. */
+  /** Origins that may make cross-origin requests. */
   readonly corsOrigins: readonly string[];
   readonly logLevel: LogLevel;
   readonly logFormat: LogFormat;
-  /** From which duration on the log says where the time of an operation went. */
+  /** Operations that take longer are logged with a latency breakdown. */
   readonly slowMs: number;
 }
 
 const insecureHelp =
-  "listening beyond loopback needs --insecure, or TLS, which is https:// with --cert-file and --key-file " +
-  "(`quorate cert --help`): over http:// anyone who reaches the port reads and writes everything";
+  "listening on a non-loopback address requires TLS (an https:// URL with --cert-file and --key-file; see " +
+  "`quorate cert --help`) or --insecure; over http://, anyone who can reach the port can read and write all data";
 const valueBytesLimit = 2 * 1024 ** 2;
 const tokenLengthMax = 128;
 const namePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/;
-const nameHelp =
-  "is not a node name: use up to 64 letters, digits, dots, dashes and underscores, beginning with a letter or digit";
+const nameHelp = "must be 1 to 64 letters, digits, dots, dashes or underscores, starting with a letter or digit";
 
-const text = v.string(({ input }) => `${shown(input)} is not a string`);
+const text = v.string(({ input }) => `must be a string, got ${shown(input)}`);
 const name = v.pipe(
   text,
-  v.regex(namePattern, ({ input }) => `"${input}" ${nameHelp}`),
+  v.regex(namePattern, ({ input }) => `${nameHelp}, got "${input}"`),
 );
 const yes = v.union(
   [
@@ -67,14 +66,14 @@ const yes = v.union(
       v.transform((text) => text === "true" || text === "1"),
     ),
   ],
-  ({ input }) => `"${String(input)}" is not true or false`,
+  ({ input }) => `must be true or false, got "${String(input)}"`,
 );
-// A name in another encoding arrives as U+FFFD, and the data would land in a directory of that name.
+// A path in another encoding arrives with U+FFFD, and the data would be written to a directory of that name.
 const path = v.pipe(
   text,
-  v.minLength(1, "is empty; name a path"),
-  v.regex(/^[^\ufffd]*$/, "is not UTF-8"),
-  v.regex(/^\P{Cc}*$/u, "holds a control character, such as the end of a line"),
+  v.minLength(1, "must be a path"),
+  v.regex(/^[^\ufffd]*$/, "must be valid UTF-8"),
+  v.regex(/^\P{Cc}*$/u, "must not contain control characters such as a newline"),
 );
 const duration = numeric(parsed(parseDurationMs));
 const size = numeric(parsed(parseSizeBytes));
@@ -92,8 +91,8 @@ const schema = v.partial(
     "initial-cluster": listOf(parsed(parseTarget)),
     "initial-cluster-token": v.pipe(
       text,
-      v.minLength(1, "is empty"),
-      v.maxLength(tokenLengthMax, `is longer than ${tokenLengthMax} characters`),
+      v.minLength(1, "must not be empty"),
+      v.maxLength(tokenLengthMax, `must be at most ${tokenLengthMax} characters`),
     ),
     restore: listOf(path),
     "passphrase-file": path,
@@ -102,7 +101,7 @@ const schema = v.partial(
     "reconfig-timeout": duration,
     "max-value-bytes": v.pipe(
       size,
-      v.check((bytes) => bytes <= valueBytesLimit, "is more than the limit of 2MiB"),
+      v.check((bytes) => bytes <= valueBytesLimit, "must be at most 2MiB"),
     ),
     insecure: yes,
     "cert-file": path,
@@ -122,7 +121,7 @@ const schema = v.partial(
         text,
         v.regex(
           /^(\*|[a-z0-9._-]{1,253})$/i,
-          ({ input }) => `"${input}" is not a host name: write it without scheme and port`,
+          ({ input }) => `must be a host name without scheme or port, got "${input}"`,
         ),
       ),
     ),
@@ -131,7 +130,7 @@ const schema = v.partial(
         text,
         v.regex(
           /^(\*|[a-z][a-z0-9+.-]*:\/\/[^/\s]+)\/?$/i,
-          ({ input }) => `"${input}" is not an origin like https://app.example.com`,
+          ({ input }) => `must be an origin such as https://app.example.com, got "${input}"`,
         ),
       ),
     ),
@@ -141,7 +140,7 @@ const schema = v.partial(
   } satisfies Record<FlagName, v.GenericSchema>),
 );
 
-/** Reads what {@link gather} found. Throws {@link UsageError}, naming the flag and its value. */
+/** Validates the result of {@link gather}. Throws a {@link UsageError} that names the flag and its value. */
 export function readOptions(given: GivenFlags, host: string = hostname()): StartOptions {
   const result = v.safeParse(schema, Object.fromEntries([...given].map(([flag, { value }]) => [flag, value])));
   if (!result.success) throw new UsageError(problemsOf(result.issues, given));
@@ -155,7 +154,9 @@ export function readOptions(given: GivenFlags, host: string = hostname()): Start
   if (insecure && read.insecure !== true) throw new UsageError(insecureHelp);
   const unfounded = hasCertificate(tls) ? undefined : urls.find(({ secure }) => secure);
   if (unfounded !== undefined) {
-    throw new UsageError(`${formatUrl(unfounded)} needs a certificate: --cert-file and --key-file, or --auto-tls`);
+    throw new UsageError(
+      `${formatUrl(unfounded)} requires a certificate; pass --cert-file and --key-file, or --auto-tls`,
+    );
   }
   const node = read.name ?? sanitised(host);
   const word = wordOf({
@@ -200,7 +201,7 @@ function backupFiles(files: readonly string[], passphraseFile: string | undefine
 
 function parseTarget(text: string): Target {
   const [, node = "", address = ""] = /^([^=]*)=(.*)$/.exec(text) ?? [];
-  if (!namePattern.test(node)) throw new Error(`"${text}" is not NAME=URL, such as n1=http://127.0.0.1:4270`);
+  if (!namePattern.test(node)) throw new Error(`must be NAME=URL, such as n1=http://127.0.0.1:4270, got "${text}"`);
   return { node: node as NodeId, address: parsePeerUrl(address) };
 }
 
@@ -212,7 +213,7 @@ function sanitised(host: string): string {
   return cleaned === "" ? "node" : cleaned;
 }
 
-/** A string read by a function whose error message is for the user. */
+/** A string schema that applies `parse` and reports its error message to the user. */
 function parsed<Value>(parse: (text: string) => Value): v.GenericSchema<unknown, Value> {
   return v.pipe(
     text,
@@ -227,12 +228,12 @@ function parsed<Value>(parse: (text: string) => Value): v.GenericSchema<unknown,
   );
 }
 
-/** The configuration file may write a number as one. */
+/** Also accepts a JSON number, as the configuration file may contain. */
 function numeric<Value>(schema: v.GenericSchema<unknown, Value>): v.GenericSchema<unknown, Value> {
   return before((input) => (typeof input === "number" ? String(input) : input), schema);
 }
 
-/** A comma list in one string, or a list of strings, at least one. */
+/** A non-empty list: a comma-separated string, or an array of strings. */
 function listOf<Value>(item: v.GenericSchema<unknown, Value>): v.GenericSchema<unknown, readonly Value[]> {
   return before(
     (input) => {
@@ -244,17 +245,17 @@ function listOf<Value>(item: v.GenericSchema<unknown, Value>): v.GenericSchema<u
       return input;
     },
     v.pipe(
-      v.array(item, ({ input }) => `${shown(input)} is not a list`),
-      v.minLength(1, "is empty"),
+      v.array(item, ({ input }) => `must be a list, got ${shown(input)}`),
+      v.minLength(1, "must not be empty"),
     ),
   );
 }
 
 function oneOf<const Values extends readonly string[]>(values: Values): v.GenericSchema<unknown, Values[number]> {
-  return word(values, ({ input }) => `"${String(input)}" is not one of ${values.join(", ")}`);
+  return word(values, ({ input }) => `must be one of ${values.join(", ")}, got "${String(input)}"`);
 }
 
-/** One of these words, in small letters or capitals. */
+/** One of the given values, ignoring case. */
 function word<const Values extends readonly string[]>(
   values: Values,
   message?: (issue: { readonly input: unknown }) => string,
@@ -263,7 +264,7 @@ function word<const Values extends readonly string[]>(
   return before(small, v.picklist(values, message));
 }
 
-/** What was given goes through a function before it is checked. */
+/** Transforms the input before validating it. */
 function before<Value>(
   change: (input: unknown) => unknown,
   schema: v.GenericSchema<unknown, Value>,
@@ -275,13 +276,14 @@ function problemsOf(issues: readonly v.BaseIssue<unknown>[], given: GivenFlags):
   const problems = issues.map(({ path, message }) => {
     const flag = path?.[0]?.key;
     const source = given.get(flag as FlagName);
-    const problem = /^(is|holds) /.test(message) ? `${shown(source?.value)} ${message}` : message;
+    const problem =
+      message.startsWith("must ") && !message.includes(", got ") ? `${message}, got ${shown(source?.value)}` : message;
     return `${source?.origin ?? `--${String(flag)}`}: ${problem}`;
   });
   return problems.join("\n");
 }
 
-/** A value in a message. Programs may give what JSON does not have. */
+/** Formats a value for a message. An embedding program can pass values that JSON cannot represent. */
 function shown(value: unknown): string {
   return JSON.stringify(value, (_, part: unknown) => (typeof part === "bigint" ? String(part) : part)) ?? String(value);
 }

@@ -4,17 +4,17 @@ import { lossyPart } from "@quorate/services/base/json-text";
 import { type FlagName, environmentName, flags } from "./flags.ts";
 import { readTextFile } from "./text-file.ts";
 
-/** A value as it was given, and where. */
+/** A raw value and its source. */
 export interface Given {
   readonly value: unknown;
   /** For messages: `--join`, `QUORATE_JOIN`, or `"join" in FILE`. */
   readonly origin: string;
 }
 
-/** What the user said for each flag, before it is read. */
+/** The raw value of each flag, before validation. */
 export type GivenFlags = ReadonlyMap<FlagName, Given>;
 
-/** A start that is not possible as it was written. The command exits with 64. */
+/** Invalid flags or configuration. The command exits with 64. */
 export class UsageError extends Error {
   constructor(message: string) {
     super(message);
@@ -22,11 +22,14 @@ export class UsageError extends Error {
   }
 }
 
-/** The flags of the command line by name, as commander read them: strings, lists of strings, `true`. */
+/** The command-line flags by name, as commander parsed them: strings, lists of strings, or `true`. */
 export type CommandLine = Readonly<Record<string, unknown>>;
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Gathers flags > environment > file. Throws {@link UsageError} for an unreadable file or an unknown key in it. */
+/**
+ * Merges the sources: flags override the environment, which overrides the file. Throws {@link UsageError} for an
+ * unreadable file or an unknown key in it.
+ */
 export function gather(commandLine: CommandLine, environment: Environment): GivenFlags {
   const file = configFileOf(commandLine, environment);
   const given = new Map<FlagName, Given>();
@@ -35,7 +38,7 @@ export function gather(commandLine: CommandLine, environment: Environment): Give
     fromEnvironment(environment),
     fromFlags(commandLine),
   ]) {
-    // The words exclude each other, so that one of them also replaces the others of a weaker source.
+    // Bootstrap flags are mutually exclusive, so one overrides all of them from a source of lower precedence.
     if (source.some(([name, { value }]) => wordFlags.has(name) && !isNo(value))) {
       for (const name of wordFlags) given.delete(name);
     }
@@ -55,7 +58,7 @@ type Source = readonly (readonly [FlagName, Given])[];
 function fromEnvironment(environment: Environment): Source {
   return flags.flatMap(({ name }) => {
     const origin = environmentName(name);
-    // A file of variables that Windows saved ends each of them with a carriage return.
+    // An environment file saved on Windows leaves a carriage return after each value.
     const value = environment[origin]?.trim();
     return value === undefined || value === "" ? [] : [[name, { value, origin }] as const];
   });
@@ -81,14 +84,14 @@ function readConfigFile(file: string): Source {
     const flag = flags.find(({ name }) => name === key);
     if (flag === undefined) {
       throw new UsageError(
-        `--config-file ${file}: unknown key "${key}"; the keys are ${flags.map(({ name }) => name).join(", ")}`,
+        `--config-file ${file}: unknown key "${key}"; valid keys are ${flags.map(({ name }) => name).join(", ")}`,
       );
     }
     return [flag.name, { value: fromFolderOf(file, flag.name, value), origin: `"${key}" in ${file}` }];
   });
 }
 
-/** Paths in the file are relative to its folder, wherever the node is started. */
+/** Resolves paths against the directory of the configuration file, not the working directory. */
 function fromFolderOf(file: string, name: FlagName, value: unknown): unknown {
   const absolute = (path: unknown): unknown =>
     typeof path === "string" && !["", standard].includes(path.trim()) ? resolve(dirname(file), path.trim()) : path;
@@ -110,14 +113,14 @@ function parseConfigFile(file: string): object {
   }
   if (lossy !== undefined) throw new UsageError(`--config-file ${file} ${lossy}`);
   if (typeof content !== "object" || content === null || Array.isArray(content)) {
-    throw new UsageError(`--config-file ${file} must hold one JSON object, such as {"name": "n1"}`);
+    throw new UsageError(`--config-file ${file} must contain a JSON object, such as {"name": "n1"}`);
   }
   return content;
 }
 
 function problemOf(error: unknown): string {
-  if (error instanceof SyntaxError) return `is not JSON: ${error.message}`;
+  if (error instanceof SyntaxError) return `is not valid JSON: ${error.message}`;
   if (!(error instanceof Error)) return String(error);
-  // What the system says; the rest are sentences of our own.
+  // An error with a code comes from the system; the others already continue the sentence.
   return "code" in error ? `cannot be read: ${error.message}` : error.message;
 }

@@ -1,4 +1,4 @@
-/** The names of the flags about TLS, as etcd has them. */
+/** The names of the TLS flags, which match etcd's. */
 export type TlsFlagName =
   | "cert-file"
   | "key-file"
@@ -21,30 +21,47 @@ interface TlsFlag {
 
 const file = "<file>";
 
-/** How each is written, and what `--help` says about it. */
+/** The TLS flags and their help text. */
 export const tlsFlags: readonly TlsFlag[] = [
   {
     name: "cert-file",
     value: file,
-    description: "this node's certificate, for https:// URLs; read again when it changes",
+    description: "server certificate for https:// URLs; reloaded when the file changes",
   },
-  { name: "key-file", value: file, description: "the key of that certificate" },
-  { name: "trusted-ca-file", value: file, description: "the authority that the certificates of clients come from" },
-  { name: "client-cert-auth", value: undefined, description: "serve nobody without a certificate of that authority" },
+  { name: "key-file", value: file, description: "private key of --cert-file" },
+  { name: "trusted-ca-file", value: file, description: "CA certificate that verifies client certificates" },
+  {
+    name: "client-cert-auth",
+    value: undefined,
+    description: "require a client certificate signed by --trusted-ca-file",
+  },
   {
     name: "auto-tls",
     value: undefined,
-    description: "make a certificate at every start: encrypts, and proves nothing",
+    description: "generate a self-signed certificate on each start; encrypts, but does not authenticate the server",
   },
-  { name: "peer-cert-file", value: file, description: "what other nodes are shown (default: the same as clients)" },
-  { name: "peer-key-file", value: file, description: "the key of that certificate" },
+  { name: "peer-cert-file", value: file, description: "certificate for peer connections (default: --cert-file)" },
+  { name: "peer-key-file", value: file, description: "private key of --peer-cert-file" },
   {
     name: "peer-trusted-ca-file",
     value: file,
-    description: "the authority of the nodes' certificates: nobody else may speak as a node (default: that of clients)",
+    description:
+      "CA certificate that verifies peers; every peer must then present a certificate (default: --trusted-ca-file)",
   },
-  { name: "peer-client-cert-auth", value: undefined, description: "as etcd has it; the authority alone says the same" },
-  { name: "peer-cert-allowed-cn", value: "<names>", description: "the common names that nodes may have (NAME[,NAME])" },
-  { name: "peer-auto-tls", value: undefined, description: "the same as --auto-tls, between nodes" },
-  { name: "tls-min-version", value: "<version>", description: "TLS1.2 or TLS1.3 (default: TLS1.2)" },
+  {
+    name: "peer-client-cert-auth",
+    value: undefined,
+    description: "accepted for etcd compatibility; a peer CA alone already requires peer certificates",
+  },
+  {
+    name: "peer-cert-allowed-cn",
+    value: "<names>",
+    description: "common names allowed in peer certificates (NAME[,NAME])",
+  },
+  { name: "peer-auto-tls", value: undefined, description: "like --auto-tls, for peer connections" },
+  {
+    name: "tls-min-version",
+    value: "<version>",
+    description: "minimum TLS version: TLS1.2 or TLS1.3 (default: TLS1.2)",
+  },
 ];

@@ -3,7 +3,7 @@ import { type TlsSettings, problemIn } from "../../net/tls/settings.ts";
 import { UsageError } from "./sources.ts";
 import type { TlsFlagName } from "./tls-flags.ts";
 
-/** The flags about TLS as they were read. */
+/** The parsed TLS flags. */
 type Read = {
   readonly [Name in TlsFlagName]?: Name extends "peer-cert-allowed-cn"
     ? readonly string[] | undefined
@@ -12,7 +12,7 @@ type Read = {
       : boolean | undefined;
 };
 
-/** Puts the flags about TLS together. Throws a {@link UsageError} for those that do not go together. */
+/** Combines the TLS flags into settings. Throws a {@link UsageError} if they conflict. */
 export function tlsOf(read: Read): TlsSettings {
   const absolute = (file: string | undefined): string | undefined => (file === undefined ? undefined : resolve(file));
   const settings = {
@@ -38,7 +38,7 @@ export function tlsOf(read: Read): TlsSettings {
   return settings;
 }
 
-/** The flags again, for a command line that does the same. */
+/** Converts settings back to equivalent command-line arguments. */
 export function wordsOf({ clients, peers, minVersion }: TlsSettings): readonly string[] {
   const words = [
     [clients, "--"],
