@@ -3,7 +3,7 @@ import type { Entry } from "./format/block.ts";
 
 type Pages = AsyncIterable<readonly Entry[]>;
 
-/** Goes through entries one by one, and waits only between two pages. */
+/** Iterates over entries synchronously, and awaits only between pages. */
 class Cursor {
   readonly #pages: AsyncIterator<readonly Entry[]>;
   #page: readonly Entry[] = [];
@@ -33,7 +33,7 @@ class Cursor {
     return this.entry;
   }
 
-  /** All that is left, by pages. */
+  /** The remaining entries, in pages. */
   async *rest(): AsyncGenerator<readonly Entry[], void, void> {
     while ((await this.more()) !== undefined) {
       yield this.#page.slice(this.#at);
@@ -42,7 +42,7 @@ class Cursor {
   }
 }
 
-/** The entries of a whole backup as a later one has changed them. Both are in the order of their keys. */
+/** Applies an incremental backup to a full one. Both are sorted by key. */
 export async function* merged(whole: Pages, later: Pages): AsyncGenerator<readonly Entry[], void, void> {
   const changes = new Cursor(later);
   for await (const page of whole) {
@@ -56,7 +56,7 @@ export async function* merged(whole: Pages, later: Pages): AsyncGenerator<readon
         if (change.payload !== undefined) next.push(change);
         changes.skip();
         if (changes.entry === undefined) {
-          // However much comes between two entries, no page is longer than one of each.
+          // Bounds the output page to one page of each input, however many changes lie between two entries.
           yield next;
           next = [];
         }
@@ -69,7 +69,7 @@ export async function* merged(whole: Pages, later: Pages): AsyncGenerator<readon
   for await (const page of changes.rest()) yield page.filter(({ payload }) => payload !== undefined);
 }
 
-/** What turns the entries of an earlier backup into those of the present, so that {@link merged} gives the present again. */
+/** The changes from `earlier` to `present`; the inverse of {@link merged}. */
 export async function* differences(earlier: Pages, present: Pages): AsyncGenerator<readonly Entry[], void, void> {
   const before = new Cursor(earlier);
   for await (const page of present) {

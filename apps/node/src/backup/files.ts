@@ -2,13 +2,13 @@ import { createReadStream } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { BackupError } from "./format/problem.ts";
 
-/** The files of one backup: a whole one, and one with the differences from it, if there is one. */
+/** The files of one backup: a full backup, and optionally an incremental one. */
 export interface BackupFiles {
   readonly files: readonly string[];
   readonly passphraseFile: string | undefined;
 }
 
-/** Stands for standard input or output, wherever a file is asked for. */
+/** The file name that means standard input or output. */
 export const standard = "-";
 
 const chunkBytes = 256 * 1024;
@@ -27,7 +27,7 @@ export async function* bytesOf(
   }
 }
 
-/** What a passphrase file holds, without the line end that editors and `echo` leave; undefined if none is named. */
+/** Reads a passphrase file without its trailing newline; undefined if no file is given. */
 export async function passphraseIn(file: string | undefined): Promise<Uint8Array | undefined> {
   if (file === undefined) return undefined;
   const content = await readFile(file).catch((error: unknown) => {
@@ -35,29 +35,29 @@ export async function passphraseIn(file: string | undefined): Promise<Uint8Array
   });
   const length = content.length - (/\r?\n$/.exec(content.subarray(-2).toString("latin1"))?.[0].length ?? 0);
   if (length > 0 && length <= secretBytesMax) return content.subarray(0, length);
-  const what = length === 0 ? "is empty" : `has more than ${secretBytesMax} bytes`;
+  const what = length === 0 ? "is empty" : `is larger than ${secretBytesMax} bytes`;
   throw new BackupError(
     "FILE_FAILED",
     `the passphrase file ${file} ${what}`,
-    "write the passphrase, or a key, into it",
+    "write the passphrase or key to the file",
   );
 }
 
 const nextByCode: Readonly<Record<string, string>> = {
   ENOENT: "check the path",
-  EACCES: "let this user have it, or choose another path",
-  EISDIR: "name a file, and not a folder",
+  EACCES: "check the file permissions, or choose another path",
+  EISDIR: "pass a file, not a directory",
   EPIPE: "the backup is incomplete; check why the program that reads it exited",
-  ENOSPC: "make room there, or write to another disk",
-  EDQUOT: "make room there, or write to another disk",
+  ENOSPC: "free disk space, or write to another disk",
+  EDQUOT: "free disk space, or write to another disk",
 };
 
-/** What the system says of a file, as a refusal. */
+/** Converts a file system error to a BackupError. */
 export function fileError(what: "read" | "write", file: string, cause: unknown): unknown {
   if (!(cause instanceof Error) || !("code" in cause) || typeof cause.code !== "string") return cause;
   const isFull = cause.code === "ENOSPC" || cause.code === "EDQUOT";
   const name = file === standard ? `standard ${what === "read" ? "input" : "output"}` : file;
-  const why = isFull ? "there is no room left" : cause.message.replace(/^([A-Z]+): ([^,]*), .*$/, "$2");
-  const next = nextByCode[cause.code] ?? "look at the cause, then try again";
+  const why = isFull ? "no space left on the device" : cause.message.replace(/^([A-Z]+): ([^,]*), .*$/, "$2");
+  const next = nextByCode[cause.code] ?? "fix the cause, then retry";
   return new BackupError(isFull ? "NOSPACE" : "FILE_FAILED", `cannot ${what} ${name}: ${why}`, next, cause);
 }

@@ -10,7 +10,7 @@ import { BackupError } from "./format/problem.ts";
 import { BackupWriter } from "./format/writer.ts";
 import type { BackupTarget } from "./target.ts";
 
-/** The store of one directory, and when it was last written. */
+/** A surviving store and the time of its last write. */
 export interface Left extends StoreCopy {
   readonly directory: string;
   readonly writtenAt: Date;
@@ -18,11 +18,11 @@ export interface Left extends StoreCopy {
 
 export interface Rescue {
   readonly directories: readonly string[];
-  /** Where the backup goes: what is needed meanwhile is put beside it. */
+  /** The output file. Temporary files are created next to it. */
   readonly out: string;
   readonly passphrase: Uint8Array | undefined;
   readonly writtenBy: string;
-  /** Told how many registers there are so far. */
+  /** Receives the number of registers written so far. */
   readonly onProgress: (registers: number) => void;
 }
 
@@ -30,16 +30,16 @@ export interface Rescued {
   readonly about: About;
   readonly totals: Totals;
   readonly survey: Survey<Left>;
-  /** Whether nothing that was acknowledged is missing. */
+  /** Whether the backup contains every acknowledged write. */
   readonly isWhole: boolean;
 }
 
 /**
- * Makes a backup of the stores that are left of a cluster, offline, without changing anything in their directories (R25). Rejects
- * with a StoreError or a BackupError; the target is neither finished nor abandoned here.
+ * Builds a backup offline from the surviving stores of a cluster, without modifying them (R25). Rejects with a
+ * StoreError or a BackupError. The caller finishes or abandons the target.
  */
 export async function rescue(wanted: Rescue, target: BackupTarget): Promise<Rescued> {
-  // Only its owner reads there, either. In containers many processes have the same id.
+  // `mkdtemp` makes the directory private, and unique even where containers share a PID.
   const scratch = await mkdtemp(
     wanted.out === standard ? join(tmpdir(), "quorate-") : `${resolve(wanted.out)}.scratch-`,
   );
@@ -51,7 +51,7 @@ export async function rescue(wanted: Rescue, target: BackupTarget): Promise<Resc
     }
     const survey = surveyOf(stores);
     if (typeof survey === "string") {
-      throw new BackupError("BACKUPS_APART", survey, "name the data directories of one cluster's members");
+      throw new BackupError("BACKUPS_APART", survey, "pass data directories of members of the same cluster");
     }
     return await writeFrom(survey, wanted, target);
   } finally {
@@ -80,7 +80,7 @@ async function writeFrom(survey: Survey<Left>, wanted: Rescue, target: BackupTar
   return { about, totals: await writer.end(), survey, isWhole: about.rescued?.length === 0 };
 }
 
-/** What may be missing, in words. Empty if nothing is. */
+/** Describes the data that may be missing; empty if the backup is complete. */
 function doubtsOf({ missing, members, isMajority }: Survey<Left>): readonly string[] {
   const damaged = members.filter(({ store }) => store.damage !== undefined);
   if (isMajority && damaged.length === 0) return [];
@@ -89,14 +89,16 @@ function doubtsOf({ missing, members, isMajority }: Survey<Left>): readonly stri
   const last = members.map(({ member, store }) => `${member.node} at ${store.writtenAt.toISOString()}`).join(", ");
   return [
     ...damaged.map(({ member, store }) => {
-      return `what cannot be read of ${member.node}: ${store.damage?.message.split(".\n", 1)[0]}`;
+      return `unreadable data of ${member.node}: ${store.damage?.message.split(".\n", 1)[0]}`;
     }),
     ...old.map(({ member, store, lostBatches }) => {
-      return `the last ${lostBatches} batches of ${member.node}: ${store.directory} is older than what it had told the others`;
+      return `the last ${lostBatches} write batches of ${member.node}: ${store.directory} is older than the state that its peers saw`;
     }),
-    ...(missing.length === 0 ? [] : [`what only ${gone} had: no majority of the members is left`]),
-    `all that was written after the last write here: ${last}`,
-    "so a key may have an older value than it had, one that was deleted may be back, and a transaction may be there in part",
+    ...(missing.length === 0
+      ? []
+      : [`writes stored only on ${gone}, because fewer than a majority of the members survive`]),
+    `writes made after the last write to these stores: ${last}`,
+    "as a result, keys may have stale values, deleted keys may reappear, and transactions may be partially applied",
   ];
 }
 

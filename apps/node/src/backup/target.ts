@@ -5,34 +5,34 @@ import { fileError, standard } from "./files.ts";
 import { BackupError } from "./format/problem.ts";
 import type { BackupSink } from "./format/writer.ts";
 
-/** A file that is there as a whole or not at all. */
+/** An output file that appears atomically. */
 export interface BackupTarget extends BackupSink {
-  /** Puts it in its place, durably. */
+  /** Syncs the file and moves it into place. */
   finish(): Promise<void>;
-  /** Leaves nothing behind. Harmless after {@link finish}. */
+  /** Removes the partial file. Does nothing after {@link finish}. */
   abandon(): Promise<void>;
 }
 
 export interface TargetOptions {
-  /** Replace what is there, once the new one is whole. */
+  /** Replace an existing file once the new one is complete. */
   readonly overwrite: boolean;
-  /** Where `-` leads. Both methods fail with the system's error. */
+  /** The destination for `-`. Both methods fail with the system's error. */
   readonly stdout: { readonly write: (bytes: Uint8Array) => Promise<void>; readonly sync: () => void };
 }
 
-/** Everything is in a backup: only its owner reads it. */
+/** A backup contains all data, so only its owner may read it. */
 const mode = 0o600;
 
-/** Opens the target before anything is asked for. Rejects with a BackupError. */
+/** Opens the output before any data is requested. Rejects with a BackupError. */
 export async function openTarget(file: string, { overwrite, stdout }: TargetOptions): Promise<BackupTarget> {
   if (file === standard) return standardOutput(stdout);
   const there = await stat(file).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== "ENOENT") throw fileError("write", file, error);
   });
-  // Pipes and devices have no place to be put in.
+  // Pipes and devices cannot be renamed into place.
   if (there !== undefined && !there.isFile() && !there.isDirectory()) return await streamTo(file);
   if (there?.isDirectory() === true)
-    throw fileError("write", file, Object.assign(new Error("it is a folder"), { code: "EISDIR" }));
+    throw fileError("write", file, Object.assign(new Error("it is a directory"), { code: "EISDIR" }));
   if (there !== undefined && !overwrite) throw taken(file);
   const destination = await followLinks(file);
   const path = `${destination}.${process.pid}.part`;
@@ -95,7 +95,7 @@ async function written(handle: FileHandle, bytes: Uint8Array, file: string): Pro
   }
 }
 
-/** Whoever has written a file of that name meanwhile keeps it. */
+/** Uses a hard link, so that a file created meanwhile is not overwritten. */
 async function place(path: string, file: string): Promise<void> {
   try {
     await link(path, file);
@@ -109,6 +109,6 @@ async function place(path: string, file: string): Promise<void> {
 }
 
 function taken(file: string): BackupError {
-  const next = "choose another name, such as one with the date, or replace it with --overwrite";
-  return new BackupError("FILE_EXISTS", `${basename(file)} is there already`, next);
+  const next = "choose another name, or pass --overwrite";
+  return new BackupError("FILE_EXISTS", `${basename(file)} already exists`, next);
 }

@@ -2,29 +2,29 @@ import { once, setMaxListeners } from "node:events";
 import type { Socket } from "node:net";
 import type { Logger } from "../base/log.ts";
 
-/** How many connections a node takes. */
+/** The connection limits of a node. */
 export interface CrowdLimits {
-  /** Of clients, over gRPC and HTTP together. */
+  /** Client connections, gRPC and HTTP together. */
   readonly clients: number;
-  /** Beyond these, for the other nodes, and for telling a client that it is one too many. */
+  /** Additional connections, for peers and for telling clients that the node is overloaded. */
   readonly spare: number;
 }
 
-/** Where a new connection belongs. */
+/** Whether a new connection is served, takes a spare slot, or is closed. */
 export type Place = "served" | "spare" | "none";
 
-/** Who has connected and said nothing for this long gives way to others, as does who was refused. */
+/** After this long, a connection that has sent nothing, or was rejected, may be closed to free its slot. */
 const patienceMs = 1_000;
-/** However many are refused, the log says so this often. */
+/** The minimum interval between warnings about rejected connections. */
 const tellMs = 60_000;
 
-/** Counts connections, so that neither the store nor the other nodes find every descriptor taken. */
+/** Limits connections, so that file descriptors remain for the store and for peers. */
 export class Crowd {
   readonly #limits: CrowdLimits;
   readonly #log: Logger;
-  /** The oldest first, with the time at which it came. */
+  /** Open connections with their arrival times, oldest first. */
   readonly #open: Map<Socket, number> = new Map();
-  /** Those that were refused, by their remote address: a place for others, should they not leave by themselves. */
+  /** Rejected connections by remote address; they are closed when their slots are needed. */
   readonly #refused: Map<string, Socket> = new Map();
   #toldAt = Number.NEGATIVE_INFINITY;
 
@@ -33,10 +33,10 @@ export class Crowd {
     this.#log = log;
   }
 
-  /** Counts a connection until it is closed, unless there is no place for it. */
+  /** Tracks a connection until it closes, if a slot is free. */
   admit(socket: Socket): Place {
     const { clients, spare } = this.#limits;
-    // Those that never said a word go first.
+    // Close idle connections that have sent nothing first.
     if (this.#open.size >= clients) this.#close(this.#open.keys(), ({ bytesRead }) => bytesRead === 0);
     if (this.#open.size >= clients) this.#tell();
     if (this.#open.size >= clients + spare) this.#close(this.#refused.values(), () => true);
@@ -52,30 +52,30 @@ export class Crowd {
     return place;
   }
 
-  /** Resolves when all of them are closed, on both sides. Those that are not when the time is over are cut. */
+  /** Resolves when both sides have closed every connection. Connections still open at the timeout are destroyed. */
   async gone(timeoutMs: number): Promise<void> {
-    // Who never said a word hears no answer that might be lost.
+    // A connection that sent nothing has no response to lose.
     for (const socket of this.#open.keys()) if (socket.bytesRead === 0) socket.destroy();
     const late = new AbortController();
     setMaxListeners(0, late.signal);
-    // A timer that keeps the process: a program that has nothing else to do would end in the middle of this.
+    // This timer keeps the event loop alive; an otherwise idle process would exit here.
     const timer = setTimeout(() => late.abort(), timeoutMs);
     await Promise.allSettled([...this.#open.keys()].map((socket) => once(socket, "close", { signal: late.signal })));
     clearTimeout(timer);
     this.cut();
   }
 
-  /** Closes all of them, those also that no server has heard of, since nothing or half a handshake came on them. */
+  /** Destroys all connections, including those that have not completed a handshake. */
   cut(): void {
     for (const socket of this.#open.keys()) socket.destroy();
   }
 
-  /** The connection from this address (`HOST:PORT`) is another node's, and stays. */
+  /** Marks the connection from this address (`HOST:PORT`) as a peer's, so that it is never evicted. */
   keep(remote: string): void {
     this.#refused.delete(remote);
   }
 
-  /** Closes such connections, the oldest first, unless they have only just come. */
+  /** Closes matching connections, oldest first, except recent ones. */
   #close(sockets: Iterable<Socket>, isSuch: (socket: Socket) => boolean): void {
     const since = performance.now() - patienceMs;
     for (const socket of sockets) {
@@ -92,7 +92,7 @@ export class Crowd {
     this.#toldAt = now;
     this.#log.warn(
       { connections: this.#open.size },
-      "too many connections: further clients are refused; allow more open files (ulimit -n) or more memory",
+      "too many connections; rejecting new clients. Raise the open file limit (ulimit -n) or the memory limit",
     );
   }
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 
-/** How many files, connections included, the system lets this process have open; Infinity where it does not say. */
+/** The limit on open file descriptors of this process; Infinity if it is unknown. */
 export function descriptorsMax(): number {
   try {
     const [, soft = ""] = /^Max open files\s+(\d+)/m.exec(readFileSync("/proc/self/limits", "utf8")) ?? [];
@@ -10,7 +10,7 @@ export function descriptorsMax(): number {
   }
 }
 
-/** Elsewhere only Node's own report knows; it takes some milliseconds. */
+/** Outside Linux, only the diagnostic report of Node.js has the limit; it takes a few milliseconds. */
 function reported(): number {
   const { userLimits } = process.report.getReport() as { userLimits?: { open_files?: { soft?: unknown } } };
   const soft = Number(userLimits?.open_files?.soft);

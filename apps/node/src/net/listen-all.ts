@@ -2,15 +2,15 @@ import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import type { NodeUrl } from "@quorate/services/base/url";
 
-/** Listens at one address of this machine; resolves with the port. */
+/** Binds one local address and resolves with the port. */
 export type Bind = (address: string, port: number) => Promise<number>;
 
-/** What a machine says of an address that it does not have, such as ::1 where IPv6 is off. */
+/** The errors for an address that this host lacks, such as ::1 with IPv6 disabled. */
 const absent: ReadonlySet<unknown> = new Set(["EADDRNOTAVAIL", "EAFNOSUPPORT"]);
 
 /**
- * Listens at every address that the host of the URL stands for: `localhost` has two, and whoever takes one of them only
- * shares his clients with whoever has the other. Resolves with the port; rejects with what the system said.
+ * Listens on every address of the URL's host. `localhost` has two, and binding only one would let another process
+ * receive some of the clients. Resolves with the port, or rejects with the system's error.
  */
 export async function listenEverywhere({ host, port }: NodeUrl, bind: Bind): Promise<number> {
   const addresses = await addressesOf(host);
@@ -28,11 +28,11 @@ export async function listenEverywhere({ host, port }: NodeUrl, bind: Bind): Pro
   return bound;
 }
 
-/** The addresses of the host of a URL; rejects with what the system said, which may take it a minute. */
+/** Resolves a host name. Rejects with the system's error, which can take a minute. */
 export async function addressesOf(name: string): Promise<readonly string[]> {
   const host = name.replace(/^\[(.*)\]$/, "$1");
   if (isIP(host) !== 0) return [host];
-  // Whatever the machine's file of hosts says, clients try either.
+  // Clients try both, regardless of the hosts file.
   if (host === "localhost") return ["127.0.0.1", "::1"];
   const found = await lookup(host, { all: true });
   return [...new Set(found.map(({ address }) => address))];

@@ -4,31 +4,31 @@ import type { NodeUrl } from "@quorate/services/base/url";
 import { listenEverywhere } from "./listen-all.ts";
 
 /**
- * What a server listens with. In a worker of `node:cluster` the port is this process's own: by default all workers share
- * one, and a connection to this node would end up at another one's.
+ * Listen options. The port is exclusive, because `node:cluster` workers share ports by default, and a connection to
+ * this node would reach another worker's node.
  */
 export function boundTo(host: string, port: number): { host: string; port: number; exclusive: true } {
   return { host, port, exclusive: true };
 }
 
-/** Takes connections at every address of a URL and hands them on. */
+/** Accepts connections on every address of a URL and passes them to a handler. */
 export class Listener {
   readonly #servers: Server[] = [];
   readonly #take: (socket: Socket) => void;
   readonly #allowHalfOpen: boolean;
 
-  /** `allowHalfOpen` is for protocols whose callers may close their side before they have read the answer. */
+  /** `allowHalfOpen` is for protocols whose clients may close their side before reading the response. */
   constructor(take: (socket: Socket) => void, { allowHalfOpen }: { readonly allowHalfOpen: boolean }) {
     this.#take = take;
     this.#allowHalfOpen = allowHalfOpen;
   }
 
-  /** Resolves with the port; rejects with what the operating system said. */
+  /** Resolves with the port, or rejects with the system's error. */
   async listen(url: NodeUrl): Promise<number> {
     return await listenEverywhere(url, (address, port) => this.listenAt(address, port));
   }
 
-  /** The same for one address. */
+  /** Like {@link listen}, for one address. */
   async listenAt(address: string, port: number): Promise<number> {
     const server = createServer({ allowHalfOpen: this.#allowHalfOpen, noDelay: true }, this.#take);
     this.#servers.push(server);
@@ -37,7 +37,7 @@ export class Listener {
     return (server.address() as AddressInfo).port;
   }
 
-  /** Takes no further connection; those that were handed on are not its own. */
+  /** Stops accepting connections; accepted ones stay open. */
   close(): void {
     for (const server of this.#servers) server.close();
   }

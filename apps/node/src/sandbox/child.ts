@@ -26,15 +26,14 @@ import {
 } from "@quorate/services/transitions/job";
 import { type Request, type Response, packed } from "./messages.ts";
 
-// The process in which a node runs the code of machines, and nothing else. It may loop, grow or die: the node ends it
-// and starts another.
+// The child process that runs machine code. If that code loops, leaks or crashes, the node replaces the process.
 
-/** So long it works before it answers: the node goes on with what is done, and takes silence for trouble. */
+/** Results are reported after this much work, so that the node can continue and does not treat the process as hung. */
 const answerMs = 0.5;
-/** A run ends early when it took so long, or made so many characters: what is left is asked for again. */
+/** A run returns early after this time or this many characters; the node resubmits the remaining steps. */
 const runMsMax = 50;
 const runLengthMax = 4 * 1024 * 1024;
-/** Characters of a state or an output. The thread that votes reads them, and no node stores half as many. */
+/** The maximum characters of a state or output. The node's main thread parses them, and it stores much less. */
 const textLengthMax = 16 * 1024 * 1024;
 
 type RunArguments = readonly [
@@ -48,12 +47,12 @@ const send = process.send?.bind(process);
 const later = setImmediate;
 let machines: ReadonlyMap<string, AnyMachine> | undefined;
 let waiting: Job[] = [];
-/** Also until the node has heard all that it says of its machines: work may be here by then that never ends. */
+/** Also true until the load result has been sent, because a queued job might never return. */
 let isWorking = true;
-/** Which of all jobs it works on, the first being 1, for the thread beside this one to tell; 0 for none of them. */
+/** The 1-based number of the running job, or 0. The lifeline thread reports it to the node. */
 const progress = new Int32Array(new SharedArrayBuffer(4));
 let begun = 0;
-/** Node itself goes on by a timer after an error that nobody caught. */
+/** After an uncaught exception, Node.js itself sets a timer to resume. */
 let isAfterStray = false;
 
 guard();
@@ -88,7 +87,7 @@ function goOn(): void {
   }
   waiting = waiting.slice(done.length);
   Atomics.store(progress, 0, 0);
-  // After the promises that the jobs left behind: if those never end, there is no answer, and one of these jobs did it.
+  // Respond after the jobs' pending microtasks, so that an endless chain of them is attributed to these jobs.
   later(() => {
     answer({ kind: "done", done: done.map(packed) });
     isWorking = false;
@@ -98,7 +97,7 @@ function goOn(): void {
 
 function work(loaded: ReadonlyMap<string, AnyMachine>, job: Job): Done {
   const machine = loaded.get(job.machine);
-  if (machine === undefined) throw new Error(`there is no machine ${job.machine}`);
+  if (machine === undefined) throw new Error(`machine ${job.machine} is not loaded`);
   const endBy = performance.now() + runMsMax;
   if (job.kind === "check") {
     const checks: Checked[] = [];
@@ -125,7 +124,7 @@ function work(loaded: ReadonlyMap<string, AnyMachine>, job: Job): Done {
   return { kind: "ran", results };
 }
 
-/** Without a name it is no transition, and only the state is migrated. */
+/** An empty transition name only migrates the state. */
 function run(machine: AnyMachine, transition: string, ...rest: RunArguments): TransitionRun {
   const [state, , , version] = rest;
   if (transition !== "" || state === undefined) return runTransition(machine, transition, ...rest);
@@ -143,7 +142,7 @@ function bounded(run: TransitionRun): TransitionRun {
   if (run.kind === "rejected") return run;
   const length = Math.max(run.state?.length ?? 0, run.output.length, lengthOf(run.alarms));
   if (length <= textLengthMax) return run;
-  const message = `it made a text of ${length} characters; at most ${textLengthMax} are allowed`;
+  const message = `the state, output and alarm inputs must each be at most ${textLengthMax} characters, got ${length}`;
   return { kind: "rejected", message, isMistake: true };
 }
 
@@ -151,17 +150,17 @@ function lengthOf(alarms: AlarmChanges = {}): number {
   return Object.values(alarms).reduce((sum, alarm) => sum + (alarm?.input?.length ?? 0), 0);
 }
 
-/** `written` is called when all of it is on its way. */
+/** `written` is called once the message has been flushed. */
 function answer(response: Response, written?: () => void): void {
   send?.(response, undefined, undefined, written);
 }
 
-/** Takes away by what the code of machines could end this process, or go on in it after its turn, by mistake. */
+/** Removes the ways in which machine code could accidentally exit this process or keep running after its transition. */
 function guard(): void {
-  // A terminal and a service manager send their signals to the whole group; the node says when it is over.
+  // Terminals and service managers signal the whole process group; only the node may stop this process.
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => undefined);
   process.exit = process.abort = () => {
-    throw new TypeError("a machine cannot end the process");
+    throw new TypeError("machine code must not exit the process");
   };
   const guarded = Object.fromEntries(
     (["setTimeout", "setInterval", "setImmediate"] as const).map((name) => [name, onlyWhileLoading(name)]),
@@ -173,11 +172,11 @@ function guard(): void {
     isAfterStray = true;
     answer({ kind: "stray", error: error instanceof Error ? (error.stack ?? error.message) : String(error) });
   });
-  // Where memory runs out for all, the system ends this process before the node.
+  // Under memory pressure, the kernel should kill this process before the node.
   try {
     writeFileSync("/proc/self/oom_score_adj", "1000");
   } catch {
-    // Other systems choose by themselves.
+    // Only Linux has this file.
   }
   new Worker(new URL(`./lifeline${extname(import.meta.url)}`, import.meta.url), { workerData: progress }).unref();
 }
@@ -188,7 +187,9 @@ function onlyWhileLoading(name: "setTimeout" | "setInterval" | "setImmediate"): 
       const isAllowed = machines === undefined || isAfterStray;
       isAfterStray = false;
       if (isAllowed) return Reflect.apply(timer, self, given) as unknown;
-      throw new TypeError(`a machine has no ${name}: a transition is a function of state and input alone`);
+      throw new TypeError(
+        `a transition must not call ${name}; it must be a pure function of its state and input. Use an alarm instead`,
+      );
     },
   });
 }

@@ -1,9 +1,9 @@
 import type { Checked, Step } from "@quorate/services/transitions/job";
 
-/** Has inputs of one machine checked, in order. Answers for as many as there was time for. */
+/** Validates inputs of one machine in order. May return fewer results if time runs out. */
 export type CheckAll = (machine: string, steps: readonly Step[], bornAt: number) => Promise<readonly Checked[]>;
 
-/** More than these go one after the other, so that what follows a check need not wait for all. */
+/** The maximum batch, so that the first operations need not wait for all checks. */
 const togetherMax = 256;
 
 interface Gathered {
@@ -11,7 +11,7 @@ interface Gathered {
   readonly settle: ((result: Checked | undefined) => void)[];
 }
 
-/** Has inputs that come in one tick checked as one: the way to the process and back costs more than most checks. */
+/** Batches the input checks of one tick, because the round trip to the process costs more than most checks. */
 export class Checks {
   readonly #checkAll: CheckAll;
   readonly #gathered = new Map<string, Gathered>();
@@ -20,7 +20,7 @@ export class Checks {
     this.#checkAll = checkAll;
   }
 
-  /** Undefined if it was not come to, or one of those that were gathered with it stopped the process. */
+  /** Resolves with undefined if the check did not run, or its batch stopped the process. */
   do(machine: string, step: Step, bornAt: number): Promise<Checked | undefined> {
     let gathered = this.#gathered.get(machine);
     if (gathered === undefined) {
@@ -39,7 +39,7 @@ export class Checks {
     if (this.#gathered.get(machine) !== gathered) return;
     this.#gathered.delete(machine);
     const { steps, settle } = gathered;
-    // One that is alone is checked where it is known whose it is.
+    // The caller runs a single check itself, so that a failure is attributed to it.
     const results = steps.length === 1 ? [] : await this.#checkAll(machine, steps, bornAt);
     for (const [index, resolve] of settle.entries()) resolve(results[index]);
   }

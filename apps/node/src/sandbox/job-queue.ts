@@ -4,56 +4,56 @@ import { type Failure, type Limits, Watch } from "./watchdog.ts";
 
 const looksPerPatience = 10;
 
-/** A job that was not done, since its process had to be ended or ended by itself. */
+/** A job that did not complete, because its process was killed or exited. */
 export interface Stopped {
   readonly kind: "stopped";
   readonly why: Failure;
-  /** Whether nothing else was in that process. */
+  /** Whether the job ran alone in that process. */
   readonly wasApart: boolean;
 }
 
 export interface LaneOptions {
   readonly limits: Limits;
-  /** So many jobs go in one message, and so many messages at a time; what arrives meanwhile goes together. */
+  /** The maximum jobs per message and messages in flight. Jobs that arrive meanwhile are batched. */
   readonly jobsMax: number;
   readonly messagesMax: number;
-  /** A process, loaded or about to be. */
+  /** Returns a process that is loaded or loading. */
   readonly start: () => Helper;
   /**
-   * Takes over a process that takes too long for one job, with what was sent to it, and gives another for it. Without
-   * this, one job at a time is apart here.
+   * Takes over a process whose job is slow, with the jobs sent to it, and returns a replacement. A queue without this
+   * function is the isolated one, which runs one job at a time.
    */
   readonly trade?: (helper: Helper, sent: Task[][]) => Helper | undefined;
   /** How long to wait before the next message. */
   readonly restMs: () => number;
-  /** A job that waited for so long is not begun. */
+  /** A job that has been queued this long is not started. */
   readonly patienceMs: number;
   readonly failed: (why: Failure) => void;
 }
 
-/** Who a job is for. */
+/** The submitter of a job. */
 export interface Client {
-  /** Whether it is worth any trouble. */
+  /** Whether the job came from this node's own client, and so merits a second chance. */
   readonly isOwn: boolean;
-  /** When it began to wait, here or elsewhere. */
+  /** When it was first queued, here or in the other queue. */
   readonly bornAt: number;
-  /** Notes that it stopped a process; `isCertain`: nothing else was in that, and it had its time. */
+  /** Records that the job stopped a process. `isCertain` means that it ran alone and had its full time. */
   readonly blame: (isCertain: boolean) => void;
-  /** Whether it, or others like it, had to be stopped of late: then it is not done in this lane. */
+  /** Whether it or a similar job was killed recently, which excludes it from this queue. */
   readonly isSuspect: () => boolean;
 }
 
 export interface Task {
   readonly job: Job;
   readonly client: Client;
-  /** It was in a message that stopped a process: so it travels by itself, and the guilty one is found. */
+  /** It was in a batch that stopped a process, so it is sent alone to identify the cause. */
   readonly isSuspect?: true;
-  /** It is done elsewhere; only its answer still comes. */
+  /** It has been resubmitted elsewhere; its result here is discarded. */
   readonly isForgotten?: true;
   readonly settle: (result: Done | Stopped) => void;
 }
 
-/** Jobs on their way through one process, and through the next one when that has to be ended. */
+/** A queue of jobs for one process, which continues on a new process when that one is killed. */
 export class Lane {
   readonly #options: LaneOptions;
   #helper: Helper | undefined;
@@ -62,7 +62,7 @@ export class Lane {
   #sent: Task[][] = [];
   #isFlushing = false;
   #lateTimer: NodeJS.Timeout | undefined;
-  /** How often it was answered. */
+  /** The number of responses received. */
   #heard = 0;
 
   constructor(options: LaneOptions, helper: Helper) {
@@ -73,12 +73,12 @@ export class Lane {
   do(job: Job, client: Client): Promise<Done | Stopped> {
     return new Promise((settle) => {
       this.#waiting.push({ job, client, settle });
-      // Whatever arrives in this tick travels together.
+      // Jobs that arrive in the same tick are sent together.
       this.#flushIn(0);
     });
   }
 
-  /** Goes on with a process and its jobs for one that has nothing to do, if it has one. */
+  /** Swaps its own process, if idle, for a busy one and its jobs. */
   trade(helper: Helper, sent: Task[][]): Helper | undefined {
     const idle = this.#idle();
     if (idle === undefined) return undefined;
@@ -88,7 +88,7 @@ export class Lane {
     return idle;
   }
 
-  /** Hands out its process if that has nothing to do, and starts another. */
+  /** Gives away its process, if idle, and starts another. */
   handOver(): Helper | undefined {
     const idle = this.#idle();
     if (idle !== undefined) this.#use(this.#options.start());
@@ -99,11 +99,11 @@ export class Lane {
     this.#watch = new Watch(helper, this.#options.limits, (why) => void this.#exceeded(helper, why));
   }
 
-  /** The process itself tells which job it is, unless it has gone on meanwhile, or cannot. */
+  /** Asks the process which job is running. It may have moved on meanwhile, or be unable to answer. */
   async #exceeded(helper: Helper, why: Failure): Promise<void> {
     const heard = this.#heard;
     const index = await helper.busyWith();
-    // It ended, and was missed already.
+    // The process has exited, and that was already handled.
     if (this.#helper !== helper || this.#sent.length === 0) return;
     if (this.#heard === heard || why !== "time") this.#fail(why, index);
     else this.#watchOver(helper);
@@ -137,7 +137,7 @@ export class Lane {
       if (rest > 0) return this.#flushIn(rest);
       if (this.#helper === undefined) this.#use(start());
       const helper = this.#helper as Helper;
-      // Suspects were sent first, so they wait before all others.
+      // Suspects were sent first, so they are at the head of the queue.
       const tasks = this.#waiting.splice(0, this.#waiting[0]?.isSuspect === true ? 1 : jobsMax);
       this.#sent.push(tasks);
       helper.send(tasks.map(({ job }) => job));
@@ -145,7 +145,7 @@ export class Lane {
     }
   }
 
-  /** Whoever waits hears of it in time, whatever the process does. */
+  /** Fails jobs that have been queued too long, even if the process hangs. */
   #dropLate(): void {
     if (this.#waiting.length === 0 || this.#lateTimer !== undefined) return;
     const { patienceMs } = this.#options;
@@ -185,8 +185,8 @@ export class Lane {
   }
 
   /**
-   * One job did it, the one with this index where that is known. Else it is one of the first message, since answers come
-   * in order, and those go one by one from now on. All others go on in another process.
+   * Handles a failed process. The cause is the job at `index`, if known. Otherwise it is in the first batch, because
+   * responses are ordered, and those jobs are retried one by one. All other jobs continue in another process.
    */
   #fail(why: Failure, index?: number): void {
     const { start, failed, trade } = this.#options;
@@ -205,7 +205,7 @@ export class Lane {
     this.#waiting = [...again, ...this.#waiting];
     this.#sendAway(isApart ? "barred" : why, isApart, ({ client }) => client.isSuspect());
     failed(why);
-    // What it does of the others is done twice, and counts once.
+    // The other jobs may run twice; only one result is used.
     const sent = all.map((task) =>
       task === guilty ? task : ({ ...task, settle: () => undefined, isForgotten: true } as const),
     );
@@ -215,7 +215,7 @@ export class Lane {
       helper?.end();
       guilty?.settle({ kind: "stopped", why, wasApart: isApart });
     }
-    // One that ended with nothing to do is not missed until there is something.
+    // A process that exited while idle is replaced only when the next job arrives.
     if (other !== undefined || all.length > 0) this.#use(other ?? start());
     if (!this.#isFlushing) this.#flush();
   }

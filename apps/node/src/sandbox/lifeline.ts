@@ -1,8 +1,8 @@
 import { Socket } from "node:net";
 import { workerData } from "node:worker_threads";
 
-// A thread beside the code of machines: that may loop for ever, and would outlive a node that was killed. The pipe ends
-// with the node. Whatever comes through it asks which job keeps the other thread busy.
+// A worker thread that kills this process when the node dies, which closes the pipe; machine code in an endless loop
+// would otherwise outlive the node. Any data on the pipe asks which job is running.
 const progress = workerData as Int32Array;
 const pipe = new Socket({ fd: 4 });
 pipe.on("error", () => undefined);

@@ -24,7 +24,7 @@ export async function loadMachines(
     for (const file of new Set(files)) {
       for (const machine of await machinesIn(file, timeoutMs)) {
         if (machines.has(machine.name)) {
-          throw refusal(`--machines ${file}: a machine named "${machine.name}" was already loaded; names must differ`);
+          throw refusal(`--machines ${file}: machine names must be unique, but "${machine.name}" is already loaded`);
         }
         machines.set(machine.name, machine);
         // Node identifies a module by its real path.
@@ -38,7 +38,7 @@ export async function loadMachines(
 }
 
 async function machinesIn(file: string, timeoutMs: number): Promise<readonly AnyMachine[]> {
-  if (!existsSync(file)) throw refusal(`--machines ${file}: there is no such file`);
+  if (!existsSync(file)) throw refusal(`--machines ${file}: no such file`);
   let exported: Record<string, unknown>;
   try {
     exported = await importWithin(file, timeoutMs);
@@ -48,7 +48,9 @@ async function machinesIn(file: string, timeoutMs: number): Promise<readonly Any
   const machines = new Set(Object.values(exported).filter(isMachineDefinition));
   if (machines.size === 0) {
     const names = Object.keys(exported).join(", ") || "nothing";
-    throw refusal(`--machines ${file}: exports no machine (it exports ${names}); export default defineMachine({ … })`);
+    throw refusal(
+      `--machines ${file}: exports no machine (it exports ${names}); add export default defineMachine({ … })`,
+    );
   }
   return [...machines];
 }
@@ -56,7 +58,9 @@ async function machinesIn(file: string, timeoutMs: number): Promise<readonly Any
 async function importWithin(file: string, timeoutMs: number): Promise<Record<string, unknown>> {
   const timeout = new AbortController();
   const late = sleep(timeoutMs, undefined, { signal: timeout.signal }).then(() => {
-    throw new Error(`it is not done after ${formatDurationMs(timeoutMs)}; does it await something that never comes?`);
+    throw new Error(
+      `loading timed out after ${formatDurationMs(timeoutMs)}; check for a top-level await that never resolves`,
+    );
   });
   late.catch(() => undefined);
   try {
@@ -66,12 +70,12 @@ async function importWithin(file: string, timeoutMs: number): Promise<Record<str
   }
 }
 
-/** What a file threw; of a syntax error also where, as far as the error knows. */
+/** The message of a load error, with the location of a syntax error if known. */
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const [, place] = (error instanceof SyntaxError && /^((?:file:\/\/)?\/.*:\d+)$/m.exec(error.stack ?? "")) || [];
   const hint = commonJsSigns.test(error.message)
-    ? '; a .js file needs "type": "module" in its package.json, or the name .mjs'
+    ? '; a .js file needs "type": "module" in its package.json, or the extension .mjs'
     : "";
   return `${error.message}${place === undefined ? "" : ` at ${place}`}${hint}`;
 }

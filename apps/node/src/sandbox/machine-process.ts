@@ -9,44 +9,44 @@ import type { SourceTexts } from "@quorate/services/transitions/fingerprint";
 import type { Done, Job, MachineFacts } from "@quorate/services/transitions/job";
 import { type Request, type Response, unpacked } from "./messages.ts";
 
-/** What one process may hold. */
+/** The memory limit of one process. */
 export const memoryBytesMax: number = 256 * 1024 * 1024;
-// Beyond it, so that the process is ended by its node and not by V8, which fills the log with what it found.
+// Above that limit, so that the node kills the process before V8 aborts it with a long crash report.
 const heapMebibytes = 384;
 
-/** Flags of this process that would harm another one: its heap's, and the port of its inspector. */
+/** Flags that a child must not inherit: heap sizes, profilers and the inspector port. */
 const ownFlags = /^--(max[-_](semi|old)[-_]space|inspect|no-allocation-site|cpu-prof|heap-prof)/;
 
-/** Inherited descriptors: logs of machines go where the node's go, and the last one ends with the node. */
+/** Machine output goes to the node's stderr. The last descriptor is the lifeline, which closes when the node exits. */
 const stdio = ["ignore", 2, 2, "ipc", "pipe"] as const;
 
 const program = fileURLToPath(new URL(`./child${extname(import.meta.url)}`, import.meta.url));
 const ticksPerSecond = 100;
 const pageBytes = 4096;
-/** A process that does not say in time what it does may have no thread left to say it. */
+/** The timeout for asking which job is running; the lifeline thread may be dead too. */
 const busyMs = 1_000;
 
-/** What the files of a node's machines held when the node started. */
+/** The machines and their sources as of the node's start. */
 export interface Loaded {
   readonly machines: readonly MachineFacts[];
   readonly sources: SourceTexts;
 }
 
-/** Who hears what a {@link Helper} says. */
+/** The callbacks of a {@link Helper}. */
 export interface HelperEvents {
   readonly done: (done: readonly Done[]) => void;
-  /** It ended by itself, or was ended by somebody else. */
+  /** The process exited, or something other than the node killed it. */
   readonly ended: (why: "start" | "death" | "memory") => void;
 }
 
 export interface Usage {
   readonly processorMs: number;
   readonly bytes: number;
-  /** Whether it waits for something other than a processor. */
+  /** Whether it is blocked on something other than the CPU. */
   readonly isWaiting: boolean;
 }
 
-/** The files to load, and what they shall contain, if they changed since. */
+/** The files to load, and the sources to use if the files have changed since. */
 export interface LoadOptions {
   readonly files: readonly string[];
   readonly timeoutMs: number;
@@ -54,19 +54,19 @@ export interface LoadOptions {
   readonly log: Logger;
 }
 
-/** All that have not ended yet. */
+/** All child processes that are still running. */
 const living = new Set<ChildProcess>();
 
-/** A process that the system keeps for longer, because it waits for a disk, is left to it. */
+/** How long to wait for a killed process, which may be stuck in disk I/O. */
 const endMs = 5_000;
 
 /**
- * Ends all of them and waits until they are gone. A process that becomes another program keeps those that it started,
- * and would never hear of their end.
+ * Kills all machine processes and waits for them to exit. After `execve` they would remain children that are never
+ * reaped.
  */
 export async function endHelpers(): Promise<void> {
   const signal = AbortSignal.timeout(endMs);
-  // Whoever misses one may start another meanwhile.
+  // A queue may start a replacement meanwhile.
   while (living.size > 0 && !signal.aborted) {
     const ends = [...living].map((each) => once(each, "exit", { signal }));
     for (const each of living) each.kill("SIGKILL");
@@ -74,16 +74,16 @@ export async function endHelpers(): Promise<void> {
   }
 }
 
-/** A process that runs the code of machines. It answers jobs in their order, until somebody ends it or it ends itself. */
+/** A child process that runs machine code. It completes jobs in order until it is killed or exits. */
 export class Helper {
-  /** Rejects with the message of whatever keeps the files from being loaded. */
+  /** Rejects with the reason why the files could not be loaded. */
   readonly loaded: Promise<Loaded>;
   isLoaded = false;
   events: HelperEvents | undefined;
   readonly #process: ChildProcess;
   readonly #log: Logger;
   #isOver = false;
-  /** Jobs that were answered. */
+  /** The number of completed jobs. */
   #answered = 0;
 
   constructor(options: LoadOptions) {
@@ -92,20 +92,20 @@ export class Helper {
     this.#process = started(args);
     this.#log = options.log;
     this.loaded = this.#load(options);
-    // Whoever waits for it hears of it; it may also be a spare one.
+    // A spare process has no waiter, so its rejection must not be unhandled.
     this.loaded.catch(() => undefined);
-    // It ends with the node and does not keep it.
+    // The child must not keep the node's process alive.
     this.#process.unref();
     this.#process.channel?.unref();
     this.#lifeline?.on("error", () => undefined).unref();
   }
 
-  /** Gives it work. The answers come by its events. */
+  /** Submits jobs. The results arrive through `events`. */
   send(jobs: readonly Job[]): void {
     this.#tell({ kind: "work", jobs });
   }
 
-  /** Which of the jobs that it has not answered keeps it busy, the first being 0; undefined if it cannot tell. */
+  /** The index of the running job among the pending ones; undefined if it is unknown. */
   async busyWith(): Promise<number | undefined> {
     const pipe = this.#lifeline;
     const asked = this.#answered;
@@ -122,18 +122,18 @@ export class Helper {
   }
 
   get #lifeline(): Socket | undefined {
-    // Where no descriptor was left it has none of its streams, whatever its type says.
+    // If the spawn ran out of descriptors, `stdio` is undefined despite its type.
     const streams = this.#process.stdio as ChildProcess["stdio"] | undefined;
     return (streams?.[4] as Socket | null | undefined) ?? undefined;
   }
 
-  /** Ends it, whatever it does. */
+  /** Kills the process. */
   end(): void {
     this.#isOver = true;
     this.#process.kill("SIGKILL");
   }
 
-  /** What it has taken and holds; undefined where the system does not tell. */
+  /** Its CPU time and memory; undefined if the system does not report them. */
   usage(): Usage | undefined {
     const { pid } = this.#process;
     try {
@@ -155,17 +155,17 @@ export class Helper {
         const wasLoaded = this.isLoaded;
         this.end();
         reject(new Error(message));
-        // So V8 ends a process whose heap is full.
+        // V8 aborts a process whose heap is full.
         const why = signal === "SIGABRT" ? "memory" : "death";
         this.events?.ended(wasLoaded ? why : "start");
-        // Before the node is started, whoever starts it says so.
-        if (!wasLoaded && this.events !== undefined) this.#log.error(`machines cannot run: ${message}`);
+        // During the node's startup, the caller reports the error.
+        if (!wasLoaded && this.events !== undefined) this.#log.error(`cannot run state machines: ${message}`);
       };
-      // The process itself gives up after that time, unless its thread is kept busy, or the whole machine is.
+      // The child enforces `timeoutMs` itself, unless its thread is blocked or the host is overloaded.
       const lateMs = 6 * timeoutMs;
-      const late = setTimeout(() => fail(`they are not loaded after ${lateMs} ms`), lateMs);
-      this.#process.on("error", (error) => fail(`no process can be started for them: ${error.message}`));
-      this.#process.on("exit", (_code, signal) => fail("their process ended by itself", signal));
+      const late = setTimeout(() => fail(`loading the machine files timed out after ${lateMs} ms`), lateMs);
+      this.#process.on("error", (error) => fail(`cannot start the machine process: ${error.message}`));
+      this.#process.on("exit", (_code, signal) => fail("the machine process exited unexpectedly", signal));
       this.#process.on("message", (response: Response) => {
         clearTimeout(late);
         if (response.kind === "loaded") {
@@ -186,17 +186,18 @@ export class Helper {
       this.events?.done(response.done.map(unpacked));
     }
     if (response.kind !== "stray") return;
-    const message = "a machine left something behind that failed later; nothing but its state is the cluster's";
+    const message =
+      "uncaught error in machine code after its transition returned; transitions must not start asynchronous work";
     this.#log.warn({ err: { stack: response.error } }, message);
   }
 
   #tell(request: Request): void {
-    // One that is gone says so by its end.
+    // The exit event reports a dead process.
     if (this.#process.connected) this.#process.send(request, () => undefined);
   }
 }
 
-/** Node throws some of the reasons why there can be no process; the one that votes must outlive all of them (R30). */
+/** `spawn` throws for some failures instead of emitting an error, and the node must survive all of them (R30). */
 function started(args: readonly string[]): ChildProcess {
   try {
     const child = spawn(process.execPath, args, { stdio: [...stdio], serialization: "json" });

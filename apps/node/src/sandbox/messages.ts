@@ -2,29 +2,31 @@ import type { AlarmChanges, TransitionRun } from "@quorate/machine";
 import type { SourceTexts } from "@quorate/services/transitions/fingerprint";
 import type { Done, Job, MachineFacts } from "@quorate/services/transitions/job";
 
-/** To the process that runs machines. */
+/** A message to the machine process. */
 export type Request =
   | {
       readonly kind: "load";
       readonly files: readonly string[];
       readonly timeoutMs: number;
-      /** Stands for what is in those files now. */
+      /** Overrides the current contents of those files. */
       readonly sources: SourceTexts;
     }
   | { readonly kind: "work"; readonly jobs: readonly Job[] };
 
-/** From it. Jobs are answered in order. */
+/** A message from the machine process. Jobs complete in order. */
 export type Response =
   | { readonly kind: "loaded"; readonly machines: readonly MachineFacts[]; readonly sources: SourceTexts }
   | { readonly kind: "refused"; readonly message: string }
   | { readonly kind: "done"; readonly done: readonly PackedDone[] }
-  /** Something that a machine left behind failed, after its transition. */
+  /** An uncaught error in machine code after its transition returned. */
   | { readonly kind: "stray"; readonly error: string };
 
-/** An answer as it passes: the names of fields would be most of it, and reading them most of what a transition costs. */
+/**
+ * The compact form of a result. Field names would be most of the message, and parsing them most of a transition's cost.
+ */
 export type PackedDone = (Done & { kind: "checked" }) | readonly PackedRun[];
 
-/** A new state, or 0 for the one before, and an output. */
+/** The new state, or 0 if unchanged, and the output. */
 type PackedRun =
   | readonly [state: string | 0, output: string, alarms?: AlarmChanges]
   | (TransitionRun & { kind: "rejected" });

@@ -5,7 +5,7 @@ const suspectedMs = 60_000;
 const instancesMax = 3;
 const barredMs = 10_000;
 
-/** One try of a transition; `on` is the state that it got, or that only its input was to be checked. */
+/** One attempt of a transition. `on` is the state that it received, or "input" for an input check. */
 export interface Try {
   readonly machine: string;
   readonly step: Step;
@@ -13,20 +13,20 @@ export interface Try {
 }
 
 /**
- * Transitions that had to be stopped, for a while. They are run apart from all others; and what was stopped there too is
- * not tried again soon, else those who call it wait behind each other for longer than any of them can.
+ * Remembers transitions that were killed. They run in isolation for a while. One that was killed in isolation too is
+ * blocked briefly, because its callers would otherwise queue behind each other past their deadlines.
  */
 export class Suspects {
-  /** For each transition the instances it was stopped in, and until when that counts. */
+  /** For each transition, the instances in which it was killed, and when each record expires. */
   readonly #stopped = new Map<string, Map<string, number>>();
-  /** Transitions that have ended, in any instance. */
+  /** Transitions that have completed in at least one instance. */
   readonly #proven = new Set<string>();
-  /** What is not tried, and until when. */
+  /** Blocked transitions, and when each block expires. */
   readonly #barred = new Map<string, number>();
 
-  /** Where it is wrong for several instances, it probably is for others too; for one, if it never went well. */
+  /** A transition is suspect in all instances if it failed in several, or failed in one and has never completed. */
   has(machine: string, transition: string, id: string): boolean {
-    // As good as always.
+    // The usual case.
     if (this.#stopped.size === 0) return false;
     const name = `${machine}/${transition}`;
     const instances = this.#stopped.get(name);
@@ -38,12 +38,12 @@ export class Suspects {
     return instances.has(id) || others >= instancesMax || (others > 0 && !this.#proven.has(name));
   }
 
-  /** Whether it has ended here before, and did not have to be stopped of late. */
+  /** Whether the transition has completed on this node and was not killed recently. */
   trusts(machine: string, transition: string, id: string): boolean {
     return this.#proven.has(`${machine}/${transition}`) && !this.has(machine, transition, id);
   }
 
-  /** It has ended by itself. */
+  /** Records that the transition completed. */
   clear(machine: string, transition: string, id: string): void {
     const name = `${machine}/${transition}`;
     this.#proven.add(name);
@@ -60,7 +60,7 @@ export class Suspects {
     if (instances.size > instancesMax && oldest !== undefined) instances.delete(oldest);
   }
 
-  /** It was stopped with nothing else in its process. */
+  /** Blocks a transition that was killed while running alone. */
   bar(tried: Try): void {
     const now = performance.now();
     for (const [each, until] of this.#barred) if (until < now) this.#barred.delete(each);
@@ -73,8 +73,8 @@ export class Suspects {
   }
 
   /**
-   * A transition that never ended is barred as a whole. Of one that did, only the same input on the same state is, which
-   * would do the same again: whoever sends one bad input takes it from nobody else.
+   * A transition that has never completed is blocked entirely. Otherwise only the same input on the same state is, so
+   * that one client's bad input does not affect other clients.
    */
   #scopeOf({ machine, step: [transition, input], on }: Try): string {
     const name = `${machine}/${transition}`;

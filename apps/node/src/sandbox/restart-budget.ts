@@ -1,21 +1,21 @@
-/** What processes that had to be ended have cost may take this share of a processor; a first while is free. */
+/** Killed processes may waste this share of one CPU, after an initial allowance. */
 const share = 0.25;
 const freeMs = 5_000;
-/** About what it takes to end one and to start another. */
+/** The approximate cost of killing a process and starting another. */
 const startMs = 300;
 
-/** Keeps count of the processor time that went into nothing, so that it does not become all there is. */
+/** Tracks the CPU time wasted on killed processes, so that runaway transitions cannot saturate the host. */
 export class Waste {
   #ms = 0;
   #at = 0;
 
-  /** One more process was ended, after it had been silent for so long. */
+  /** Records a process that was killed after running for `silentMs`. */
   add(silentMs: number): void {
     this.#ms = this.#left() + silentMs + startMs;
     this.#at = performance.now();
   }
 
-  /** How long to wait before the next risk. */
+  /** How long to wait before running the next suspect. */
   get restMs(): number {
     return Math.max(0, (this.#left() - freeMs) / share);
   }

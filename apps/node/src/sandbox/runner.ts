@@ -19,9 +19,9 @@ export interface Subject {
   readonly bornAt: number;
 }
 
-/** What a transition may take. */
+/** The limits of one transition. */
 const limits = { processorMs: 500, waitingMs: 1_000 };
-/** What it may take where others wait for the same process; after that they go on in another one. */
+/** The limits in the shared process; beyond them, the other jobs move to another process. */
 const sharedLimits = { processorMs: 100, waitingMs: 200, silentMs: Number.POSITIVE_INFINITY };
 
 /** Longer than a replica lets others wait for a change that is not ready. */
@@ -31,25 +31,25 @@ export interface RunnerOptions {
   readonly files: readonly string[];
   /** How long the files may take to load. */
   readonly timeoutMs: number;
-  /** How long an operation may take. */
+  /** The request timeout. */
   readonly operationMs: number;
   readonly log: Logger;
   readonly failureLog: FailureLog;
 }
 
 /**
- * Runs the code of a node's machines in other processes, under limits (R30). All of it shares one process. What does not
- * end there in a moment, or ends that process, is run again apart, one transition at a time: so the guilty one is found,
- * and nobody else waits for it. There are never more jobs than operations of the node.
+ * Runs machine code in child processes, under limits (R30). Jobs share one process. A job that is slow there, or
+ * crashes it, is rerun in isolation, one transition at a time, which identifies the cause without delaying other jobs.
+ * The number of jobs is bounded by the node's pending operations.
  */
 export class Runner {
   readonly machines: readonly MachineFacts[];
   readonly #shared: Lane;
-  /** Its process is also the spare one, so that nobody has to wait for a start. */
+  /** Its process doubles as the spare, so that no job waits for a process to start. */
   readonly #apart: Lane;
   readonly #suspects = new Suspects();
   readonly #failureLog: FailureLog;
-  /** Nobody is blamed for what stops one of these: each is checked again by itself. */
+  /** A failed batch blames no input; each is then checked alone. */
   readonly #checks = new Checks(async (machine, steps, bornAt) => {
     const client = { isOwn: false, bornAt, blame: () => undefined, isSuspect: () => false };
     const done = await this.#shared.do({ kind: "check", machine, steps }, client);
@@ -70,7 +70,7 @@ export class Runner {
     const waste = new Waste();
     this.#apart = new Lane(
       {
-        // With its wait it leaves some time: whoever asked shall hear the reason.
+        // Together with the queue time this leaves part of the request timeout, so that the client receives the reason.
         limits: { ...limits, silentMs: 0.3 * operationMs },
         jobsMax: 1,
         messagesMax: 1,
@@ -96,17 +96,17 @@ export class Runner {
     );
   }
 
-  /** Whether transitions of this kind had to be stopped of late. */
+  /** Whether this transition was killed recently. */
   isSuspect({ machine, id }: Subject, [transition]: Step): boolean {
     return this.#suspects.has(machine, transition, id);
   }
 
-  /** Whether another node may be asked to run it: one that may not end is tried by nobody else. */
+  /** Whether the transition may be forwarded. One that might not terminate stays on this node. */
   mayTravel({ machine, id }: Subject, [transition]: Step): boolean {
     return this.#suspects.trusts(machine, transition, id);
   }
 
-  /** Checks an input by the schema of its transition. */
+  /** Validates an input against its transition's schema. */
   async check(subject: Subject, step: Step): Promise<CheckedText | Conviction> {
     const { machine, bornAt } = subject;
     const result =
@@ -122,20 +122,20 @@ export class Runner {
     return result ?? this.#convicted(subject, step, done);
   }
 
-  /** Runs transitions one after the other, the first on `state`. Answers for as many as there was time for. */
+  /** Runs transitions in sequence from `start`. May return fewer results if time runs out. */
   async run(subject: Subject, start: Start, steps: readonly Step[]): Promise<readonly Ruling[]> {
     const { machine, id, isForwarded } = subject;
     const done = await this.#together(subject, { kind: "run", machine, ...start, steps }, steps);
     if (done?.kind === "ran") return this.#cleared(subject, steps, done.results);
     if (done?.kind === "stopped" && steps.length === 1) return [this.#convicted(subject, steps[0] as Step, done)];
     if (!isForwarded) return this.#runApart(subject, start, steps);
-    // It is left to the node that checked it, which says what is wrong, once.
+    // Decline, so that the forwarding node runs it and reports the failure once.
     for (const [transition] of steps) this.#suspects.add(machine, transition, id);
     await new Promise((resolve) => setTimeout(resolve, declinedMs));
     return [];
   }
 
-  /** Undefined if one of them may be trouble, and has to be run apart. */
+  /** Returns undefined if a step is suspect and must run in isolation. */
   async #together(subject: Subject, job: Job, steps: readonly Step[]): Promise<Done | Stopped | undefined> {
     const isSuspect = (): boolean => steps.some((step) => this.isSuspect(subject, step));
     if (isSuspect()) return undefined;
@@ -149,7 +149,7 @@ export class Runner {
     return done.kind === "stopped" && !done.wasApart ? undefined : done;
   }
 
-  /** Does it with nothing else in the process, unless that is known to be in vain. */
+  /** Runs the job in isolation, unless it is blocked. */
   async #alone({ bornAt }: Subject, job: Job, step: Step): Promise<Done | Stopped> {
     const tried = tryOf(job, step);
     const isSuspect = (): boolean => this.#suspects.isBarred(tried);
@@ -174,7 +174,7 @@ export class Runner {
         done.kind === "ran" ? this.#cleared(subject, [step], done.results) : [this.#convicted(subject, step, done)];
       if (ruling === undefined) return rulings;
       rulings.push(ruling);
-      // What follows is asked for again, and nobody before it waits for that.
+      // The remaining steps are resubmitted, so that the earlier ones need not wait.
       if ("isFinal" in ruling) return rulings;
       if (ruling.kind !== "applied" || ruling.state === undefined) continue;
       at = { state: ruling.state, version: this.#versionOf(subject.machine) };
@@ -192,10 +192,10 @@ export class Runner {
     const why = done.kind === "stopped" ? done.why : undefined;
     const isLate = why === "late" && !this.isSuspect(subject, step);
     if (why !== "late" && why !== "barred") this.#suspects.add(machine, transition, id);
-    const message = why === undefined ? "its process answered something else" : whyStopped[why];
+    const message = why === undefined ? "the machine process returned an unexpected response" : whyStopped[why];
     const isUntried = why === "late" || why === "barred" || why === "start";
     const rejection = { kind: "rejected", message, isMistake: true, isFinal: true, isLate, isUntried } as const;
-    // Whoever asked may have given up before. What is barred was heard of.
+    // Log here, because the client may have timed out. A blocked transition was logged already.
     if (!isLate && why !== "barred") this.#failureLog.hear({ machine, transition, id }, rejection);
     return rejection;
   }
@@ -210,10 +210,10 @@ function start({ files, timeoutMs, log }: RunnerOptions, sources: Loaded["source
 }
 
 const whyStopped: Readonly<Record<Failure, string>> = {
-  time: `it did not end within ${formatDurationMs(limits.processorMs)} and was stopped`,
-  memory: `it took more than ${memoryBytesMax / 1024 ** 2} MiB of memory and was stopped`,
-  death: "its process ended, or was killed",
-  start: "no process for it can be started",
-  late: "it takes long, and there was no time to see whether it ends",
-  barred: "it had to be stopped a moment ago, and is not tried again yet",
+  time: `it exceeded the CPU time limit of ${formatDurationMs(limits.processorMs)} and was killed`,
+  memory: `it exceeded the memory limit of ${memoryBytesMax / 1024 ** 2} MiB and was killed`,
+  death: "the machine process exited or was killed",
+  start: "the machine process could not be started",
+  late: "it did not complete within the request timeout",
+  barred: "it was killed recently for exceeding a limit, and is blocked for up to 10s",
 };

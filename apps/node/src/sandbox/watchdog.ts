@@ -1,36 +1,36 @@
 import { type Helper, memoryBytesMax } from "./machine-process.ts";
 
-/** Why a job was not done: what became of its process, or why it was not begun. */
+/** Why a job did not complete: its process failed, or it was never started. */
 export type Failure = "time" | "memory" | "death" | "start" | "late" | "barred";
 
-/** How long a process may be silent over its jobs. A busy machine is not their fault, as long as callers wait. */
+/** How long a process may work without responding. Time lost to a busy host counts only against `silentMs`. */
 export interface Limits {
-  /** Processor time that it uses meanwhile. */
+  /** CPU time used. */
   readonly processorMs: number;
-  /** Time in which it only waits, for something other than a processor. */
+  /** Time blocked on something other than the CPU. */
   readonly waitingMs: number;
-  /** In all: whoever waits has to hear something, though the processor had no time for it. */
+  /** Total time, so that callers get a response even if the process is starved of CPU. */
   readonly silentMs: number;
 }
 
-/** How often a process is looked at while it has work. */
+/** How often a busy process is checked. */
 const lookMs = 20;
-/** What two looks count for at most: on a busy machine they are far apart, and one of them proves little. */
+/** The most time that one check accounts for. On a busy host checks are far apart, and one sample proves little. */
 const awakeMsMax = 100;
-/** Memory is looked at now and then even if every job is short: they may leave something behind. */
+/** Memory is checked periodically even if every job is short, because jobs can leak. */
 const looksPerMemory = 50;
 
-/** Watches a process while it has work, from the thread that it cannot keep busy. */
+/** Monitors a busy machine process from the node's thread, which machine code cannot block. */
 export class Watch {
   readonly #helper: Helper;
   readonly #limits: Limits;
   readonly #exceeded: (why: Failure) => void;
   readonly #timer: NodeJS.Timeout;
   #lookedAt: number = performance.now();
-  /** Since the last answer, as far as this process was awake. */
+  /** Time since the last response, not counting time in which the node itself was paused. */
   #silentMs = 0;
   #waitingMs = 0;
-  /** What the process had used when it was first found silent. */
+  /** The CPU time of the process when it was first found unresponsive. */
   #usedMs: number | undefined;
   #looks = 0;
 
@@ -42,7 +42,7 @@ export class Watch {
     this.#timer = setInterval(() => this.#look(), lookMs).unref();
   }
 
-  /** It has answered something. */
+  /** Resets the limits after a response. */
   heard(): void {
     this.#silentMs = 0;
     this.#waitingMs = 0;
@@ -57,9 +57,9 @@ export class Watch {
     const now = performance.now();
     const passedMs = now - this.#lookedAt;
     this.#lookedAt = now;
-    // How long it takes to start is nobody's fault.
+    // Startup time does not count.
     if (!this.#helper.isLoaded) return;
-    // If this process was stopped, the other one may have been, too.
+    // If this process was paused, the child may have been too.
     const awakeMs = Math.min(passedMs, awakeMsMax);
     this.#silentMs += awakeMs;
     if (this.#silentMs <= lookMs && ++this.#looks % looksPerMemory !== 0) return;
@@ -71,7 +71,7 @@ export class Watch {
     const { processorMs, waitingMs, silentMs } = this.#limits;
     const isTooLong = usedMs >= processorMs || this.#waitingMs >= waitingMs;
     if (!isTooLong && this.#silentMs < silentMs) return;
-    // The answer may be there and not read yet.
+    // The response may have arrived but not been read yet.
     setImmediate(() => {
       if (this.#silentMs > 0) this.#end(isTooLong ? "time" : "late");
     });

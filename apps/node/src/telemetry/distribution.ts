@@ -1,10 +1,10 @@
-/** How often values fell into each range. Nothing is allocated or looked up for a value: every operation has some. */
+/** A histogram that neither allocates nor looks up labels per sample, because every operation records several. */
 export class Distribution {
   readonly #bounds: readonly number[];
   readonly #counts: number[];
   #sum = 0;
 
-  /** Each range ends with its bound; the last one has none. */
+  /** `bounds` are the inclusive upper bounds of the buckets; a last, unbounded bucket is added. */
   constructor(bounds: readonly number[]) {
     this.#bounds = bounds;
     this.#counts = Array.from({ length: bounds.length + 1 }, () => 0);
@@ -17,7 +17,7 @@ export class Distribution {
     this.#sum += value;
   }
 
-  /** As a histogram of Prometheus. */
+  /** Formats it as a Prometheus histogram. */
   lines(name: string, label: string): readonly string[] {
     let total = 0;
     const buckets = this.#counts.map((count, index) => {

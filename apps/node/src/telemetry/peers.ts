@@ -3,16 +3,16 @@ import type { ReplicaStatus } from "@quorate/replica";
 import type { TransportEvent } from "@quorate/transport-grpc";
 import type { Logger } from "../base/log.ts";
 
-/** How long a stream must be up or down before that is news: a restart or a stream exchanged for another is none. */
+/** How long a stream must stay up or down before that is logged, so that quick reconnects are not. */
 const newsMs = 1_000;
 
-/** Follows the peer streams: a line in the log for what an operator should see, and who is up for the metrics. */
+/** Tracks the peer streams for the log and the metrics. */
 export class PeerWatch {
   readonly #status: () => ReplicaStatus | undefined;
   readonly #log: Logger;
-  /** Addresses that this node's own streams reach. */
+  /** Addresses with an open outgoing stream. */
   readonly #up = new Set<string>();
-  /** Addresses of members that the log says are lost. */
+  /** Addresses of members that were logged as unreachable. */
   readonly #lost = new Set<string>();
   readonly #looks = new Map<string, ReturnType<typeof setTimeout>>();
 
@@ -25,19 +25,19 @@ export class PeerWatch {
     const { kind, ...facts } = event;
     switch (kind) {
       case "peer-up":
-        this.#log.debug(facts, "peer up");
+        this.#log.debug(facts, "peer connected");
         break;
       case "peer-down":
-        this.#log.debug(facts, "peer down");
+        this.#log.debug(facts, "peer disconnected");
         break;
       case "refused":
-        this.#log.warn(facts, "a peer stream was refused");
+        this.#log.warn(facts, "a peer connection was rejected");
         return;
       case "malformed":
-        this.#log.warn(facts, "a frame was dropped: it does not decode");
+        this.#log.warn(facts, "dropped a malformed frame from a peer");
         return;
       case "dropped":
-        this.#log.debug(facts, "frames were dropped before they were sent");
+        this.#log.debug(facts, "dropped queued frames for a peer");
         return;
     }
     if (event.direction === "incoming") return;
@@ -61,10 +61,10 @@ export class PeerWatch {
     if (isLost === this.#lost.has(address)) return;
     if (isLost) {
       this.#lost.add(address);
-      this.#log.info({ address, reason }, `${member.node} does not answer`);
+      this.#log.info({ address, reason }, `member ${member.node} is unreachable`);
     } else {
       this.#lost.delete(address);
-      if (member !== undefined) this.#log.info({ address }, `${member.node} is back`);
+      if (member !== undefined) this.#log.info({ address }, `member ${member.node} is reachable again`);
     }
   }
 }

@@ -3,32 +3,32 @@ import type { Clock, Delays, ReplicaStatus, SlowOperation } from "@quorate/repli
 import type { Logger } from "../base/log.ts";
 import { RecentSteps, isPartOf } from "./steps.ts";
 
-/** After a line about something slow the next ones are only counted for so long. */
+/** After a slow operation is logged, further ones are only counted for this long. */
 const quietMs = 60_000;
 
-/** Steps are remembered from this share of the time on that is too long for an operation. */
+/** Steps are recorded if they take at least the slow threshold divided by this. */
 const stepShare = 10;
-/** For so many keys. */
+/** The most keys whose steps are recorded. */
 const keysMax = 1_000;
 const syncsMax = 16;
-/** Characters of a key in a line. */
+/** The most characters of a key in a log line. */
 const keyMax = 100;
 
-/** The node's own reads, such as its look for a quorum, are nobody's operations. */
+/** Excludes the node's internal reads, such as readiness probes. */
 const ofClients = /^(kv|machine|time)\//;
 const ownName = "this node";
 
-/** A sync of the own disk, and when it ended. */
+/** A local fsync and its end time. */
 interface Sync {
   readonly tookMs: number;
   readonly endedAtMs: number;
 }
 
-/** Where the time of one operation went, in milliseconds; what is left out took none worth a word. */
+/** The latency breakdown of one operation, in milliseconds. Negligible parts are omitted. */
 export interface SlowFacts {
   readonly key: string;
   readonly tookMs: number;
-  /** Behind earlier operations on the key, and between the steps. */
+  /** Time queued behind earlier operations on the key, and between steps. */
   readonly waitingMs: number;
   readonly prepareMs?: number;
   readonly acceptMs?: number;
@@ -36,20 +36,20 @@ export interface SlowFacts {
   readonly forwardMs?: number;
   readonly machineMs?: number;
   readonly transactionMs?: number;
-  /** Whose answer the longest step ended with. */
+  /** The member whose response completed the longest step. */
   readonly last?: string;
-  /** Who had not answered by then. */
+  /** The members that had not responded by then. */
   readonly silent?: readonly string[];
-  /** The longest sync of this node's own disk meanwhile. */
+  /** The longest local fsync during the operation. */
   readonly syncMs?: number;
 }
 
 /**
- * Tells which operations took long, and where their time went. The first one has a line of its own at once, the others of the
- * next minute one together: a slow cluster would drown in its log.
+ * Logs slow operations with a latency breakdown. The first is logged immediately, and those of the next minute as one
+ * summary, so that a slow cluster does not flood its log.
  */
 export class SlowLog {
-  /** For the replica. */
+  /** The hooks to pass to the replica. */
   readonly delays: Delays;
   readonly #clock: Pick<Clock, "now">;
   readonly #log: Logger;
@@ -76,17 +76,17 @@ export class SlowLog {
       stepMs: slowMs / stepShare,
       onStep: (step) => this.#steps.add(step),
     };
-    const more = (count: number): string => `${count} more took over ${slowMs} ms in the last minute, the slowest`;
+    const more = (count: number): string => `${count} more took over ${slowMs} ms in the last minute; the slowest:`;
     this.#operations = new Minute((facts, count) => {
       this.#log.warn(facts, `slow operation: ${count === 0 ? "" : `${more(count)} `}${inWords(facts)}`);
     });
     this.#disk = new Minute(({ tookMs }, count) => {
       const ms = Math.round(tookMs);
-      this.#log.warn({ syncMs: ms }, `slow disk: ${count === 0 ? "a sync took" : more(count)} ${ms} ms`);
+      this.#log.warn({ syncMs: ms }, `slow disk: ${count === 0 ? "an fsync took" : more(count)} ${ms} ms`);
     });
   }
 
-  /** A batch was made durable on the own disk. */
+  /** Records a local fsync. */
   synced(tookMs: number): void {
     if (tookMs < this.delays.stepMs) return;
     if (this.#syncs.push({ tookMs, endedAtMs: this.#clock.now() }) > syncsMax) this.#syncs.shift();
@@ -121,14 +121,14 @@ export class SlowLog {
   }
 }
 
-/** The members by their stores, as far as they are known. */
+/** Maps store ids to member names, where they are known. */
 export function namesIn(status: ReplicaStatus | undefined, own: string = ownName): (store: string) => string {
   const { configuration, store: self } = status ?? {};
   const members = configuration === undefined ? [] : membersOf(configuration);
   return (store) => (store === self ? own : (members.find((member) => member.store === store)?.node ?? store));
 }
 
-/** Tells the first thing at once, and the slowest of those that come within a minute after it, with their number. */
+/** Reports the first event immediately, then the count and the slowest of the events in each following minute. */
 class Minute<Thing> {
   readonly #tell: (thing: Thing, more: number) => void;
   #isQuiet = false;
@@ -140,7 +140,7 @@ class Minute<Thing> {
     this.#tell = tell;
   }
 
-  /** Looks at the thing only if it is told: where everything is slow, this must not make it slower. */
+  /** Calls `look` only for an event that may be reported, so that logging adds little load when everything is slow. */
   add(tookMs: number, look: () => Thing): void {
     if (!this.#isQuiet) {
       this.#tell(look(), 0);
@@ -154,7 +154,7 @@ class Minute<Thing> {
 
   #beQuiet(): void {
     this.#isQuiet = true;
-    // It keeps no program alive.
+    // The timer must not keep the process alive.
     setTimeout(() => this.#look(), quietMs).unref();
   }
 
@@ -171,13 +171,13 @@ class Minute<Thing> {
 }
 
 const parts = [
-  ["waitingMs", "waiting for its turn"],
+  ["waitingMs", "queued"],
   ["prepareMs", "in prepare"],
   ["acceptMs", "in accept"],
   ["readMs", "reading"],
-  ["forwardMs", "at another node"],
-  ["machineMs", "in the machine's code"],
-  ["transactionMs", "behind a transaction"],
+  ["forwardMs", "forwarded to another node"],
+  ["machineMs", "in machine code"],
+  ["transactionMs", "blocked by a transaction"],
 ] as const satisfies readonly (readonly [keyof SlowFacts, string])[];
 
 function inWords(facts: SlowFacts): string {
@@ -185,11 +185,11 @@ function inWords(facts: SlowFacts): string {
     .map(([part, words]) => ({ ms: facts[part] ?? 0, words }))
     .filter(({ ms }) => ms > 0)
     .toSorted((a, b) => b.ms - a.ms)
-    .map(({ ms, words }) => `${ms} ${words}`);
+    .map(({ ms, words }) => `${ms} ms ${words}`);
   const { key, tookMs, last, silent, syncMs } = facts;
   const isAlone = last === ownName && silent !== undefined;
-  const who = last === undefined || isAlone ? "" : `; ${last} answered last`;
-  const missing = silent === undefined ? "" : `; ${silent.join(", ")} had not answered by then`;
-  const disk = syncMs === undefined ? "" : `; a sync of this disk took ${syncMs}`;
+  const who = last === undefined || isAlone ? "" : `; ${last} responded last`;
+  const missing = silent === undefined ? "" : `; no response yet from ${silent.join(", ")}`;
+  const disk = syncMs === undefined ? "" : `; a local fsync took ${syncMs} ms`;
   return `${JSON.stringify(key)} took ${tookMs} ms: ${spent.join(", ")}${who}${missing}${disk}`;
 }

@@ -1,12 +1,12 @@
 import type { SlowStep } from "@quorate/replica";
 
-/** So many steps of a key are remembered. */
+/** The most steps that are kept per key. */
 const stepsMax = 16;
 
 /** A step, and when it ended. */
 export type EndedStep = SlowStep & { readonly endedAtMs: number };
 
-/** The last steps of those keys that had any lately. */
+/** The latest steps of recently active keys. */
 export class RecentSteps {
   readonly #keysMax: number;
   readonly #now: () => number;
@@ -17,11 +17,11 @@ export class RecentSteps {
     this.#now = now;
   }
 
-  /** Adds one that ends now. */
+  /** Adds a step that ends now. */
   add(step: SlowStep): void {
     const steps = this.#steps.get(step.key) ?? [];
     if (steps.push({ ...step, endedAtMs: this.#now() }) > stepsMax) steps.shift();
-    // The key that had one last is forgotten last.
+    // Reinsert the key, so that the least recently used one is evicted.
     this.#steps.delete(step.key);
     this.#steps.set(step.key, steps);
     if (this.#steps.size > this.#keysMax)
@@ -33,7 +33,10 @@ export class RecentSteps {
   }
 }
 
-/** Whether a step is part of an operation that came at a time. One that began before is another's, for which it waited. */
+/**
+ * Whether a step belongs to an operation that arrived at `cameAtMs`. An earlier step is one that the operation waited
+ * for.
+ */
 export function isPartOf({ endedAtMs, tookMs }: EndedStep, cameAtMs: number): boolean {
   return endedAtMs - tookMs >= cameAtMs - 1;
 }

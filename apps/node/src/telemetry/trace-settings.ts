@@ -34,12 +34,14 @@ export function traceSettingsOf(environment: Environment, warn: (message: string
   const protocol =
     variables.text("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL") ?? variables.text("OTEL_EXPORTER_OTLP_PROTOCOL");
   if (protocol !== undefined && protocol.toLowerCase() !== "http/protobuf") {
-    warn(`no traces are sent: OTEL_* asks for the protocol ${protocol}, and only http/protobuf is supported`);
+    warn(`tracing is disabled: the OTLP protocol (OTEL_*) must be http/protobuf, got ${protocol}`);
     return undefined;
   }
   // The exporter would fall back to its default endpoint, and send the traces to the wrong place.
   if (endpoint !== undefined && !/^https?:$/.test(URL.parse(endpoint)?.protocol ?? "")) {
-    warn(`no traces are sent: OTEL_* names "${endpoint}", which is no URL such as http://127.0.0.1:4318`);
+    warn(
+      `tracing is disabled: the OTLP endpoint (OTEL_*) must be a URL such as http://127.0.0.1:4318, got "${endpoint}"`,
+    );
     return undefined;
   }
   const sampler = variables.choice("OTEL_TRACES_SAMPLER", samplers) ?? "parentbased_always_on";

@@ -28,9 +28,9 @@ import { type EndedStep, RecentSteps, isPartOf } from "./steps.ts";
 import type { TraceSettings } from "./trace-settings.ts";
 import type { TraceHeaders, Tracing } from "@quorate/services/base/tracing";
 
-/** How long a stop waits for the last spans to leave. */
+/** How long a shutdown waits for the last spans to be exported. */
 const closeMs = 1_000;
-/** Steps are remembered for so many keys. */
+/** The most keys whose steps are recorded. */
 const keysMax = 10_000;
 
 /** A request that is being served. */
@@ -39,7 +39,7 @@ interface Served {
   readonly context: Context;
 }
 
-/** Says when spans are lost on their way, once, and when they arrive again. The library tells nobody. */
+/** Logs once when exports start failing, and when they recover. The library reports neither. */
 class Exporter extends OTLPTraceExporter {
   readonly #log: Logger;
   #isLosing = false;
@@ -52,15 +52,15 @@ class Exporter extends OTLPTraceExporter {
   override export(...[spans, done]: Parameters<OTLPTraceExporter["export"]>): void {
     super.export(spans, (result) => {
       const { error } = result;
-      if (error !== undefined && !this.#isLosing) this.#log.warn(`traces do not arrive: ${error.message}`);
-      if (error === undefined && this.#isLosing) this.#log.info("traces arrive again");
+      if (error !== undefined && !this.#isLosing) this.#log.warn(`cannot export traces: ${error.message}`);
+      if (error === undefined && this.#isLosing) this.#log.info("exporting traces again");
       this.#isLosing = error !== undefined;
       done(result);
     });
   }
 }
 
-/** The traces of a node, sent by OTLP. Loaded only where they are asked for: the libraries are large. */
+/** Exports a node's traces over OTLP. Loaded only if tracing is enabled, because the libraries are large. */
 export class Traces implements Tracing {
   readonly #provider: TracerProvider;
   readonly #tracer: Tracer;
@@ -111,7 +111,7 @@ export class Traces implements Tracing {
     await Promise.race([this.#provider.shutdown().catch(() => undefined), sleep(closeMs, undefined, { ref: false })]);
   }
 
-  /** An operation is told in the turn of its request, and after its steps. */
+  /** Called in the async context of the operation's request, after its steps. */
   #ended({ key, tookMs }: SlowOperation, nameOf: (store: string) => string): void {
     const served = this.#serving.getStore();
     if (served === undefined || !served.span.isRecording()) return;
@@ -121,7 +121,7 @@ export class Traces implements Tracing {
     for (const step of own) this.#tell(step, served.context, nameOf);
   }
 
-  /** Other members make no spans: what they do is seen from here. */
+  /** Peers create no spans, so their response times are recorded here. */
   #tell(
     { step, tookMs, endedAtMs, answers = [] }: EndedStep,
     parent: Context,

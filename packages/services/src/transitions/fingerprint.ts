@@ -1,15 +1,15 @@
 import { createHash } from "node:crypto";
 import type { AnyMachine } from "@quorate/machine";
 
-/** Counts up when the same file would run differently in this release: in the package `machine` or around it. */
+/** Incremented when a release changes how the same machine file behaves. */
 const semantics = 4;
 
 const known = new WeakMap<AnyMachine, string>();
 
 /**
- * Names the code of a machine, so that no node applies what another one checked by other code (R30): the same on nodes
- * that loaded the same files. A machine that came from no file has the text of its functions instead, and a schema's
- * text says little.
+ * Identifies a machine's code, so that no node applies an input that was validated by different code (R30). Nodes that
+ * loaded the same files agree. For a machine without a file it hashes the source of its functions, which captures
+ * little of a schema.
  */
 export function fingerprintOf(machine: AnyMachine): string {
   const found = known.get(machine) ?? digest([machine.name, JSON.stringify(machine.initial), textOf(machine)]);
@@ -17,35 +17,35 @@ export function fingerprintOf(machine: AnyMachine): string {
   return found;
 }
 
-/** Notes that a machine came from a file; `source` is what {@link Sources} says of it. */
+/** Records that a machine came from a file; `source` is the hash from {@link Sources}. */
 export function rememberSource(machine: AnyMachine, source: string): void {
-  // The file may have made it of what it found around it: the initial state shows some of that.
+  // The definition may depend on the environment, which the initial state partly reflects.
   known.set(machine, digest([machine.name, JSON.stringify(machine.initial), source]));
 }
 
 /**
- * Which modules import which, and what they contain. Names and places of files do not count: every node may have them
- * elsewhere.
+ * The import graph and contents of the loaded modules. File paths are not hashed, because they can differ between
+ * nodes.
  */
 export class Sources {
   readonly #imports = new Map<string, Set<string>>();
   readonly #contents = new Map<string, string>();
   readonly #given: SourceTexts;
 
-  /** With what was read before, which stands for what is there now. */
+  /** `given` holds previously read sources, which override the files on disk. */
   constructor(given: SourceTexts = {}) {
     this.#given = given;
   }
 
-  /** A module imports another. */
+  /** Records an import. */
   imports(parent: string, child: string): void {
     const children = this.#imports.get(parent) ?? new Set();
     this.#imports.set(parent, children.add(child));
   }
 
   /**
-   * Notes what a module contains. Answers what it contained before, if that was something else: a process that is
-   * started again runs what the node was started with, though a new version may lie there by now.
+   * Records a module's source. Returns the earlier source if the file has changed, so that a restarted process runs the
+   * code that the node started with.
    */
   read(url: string, content: Buffer): Buffer | undefined {
     const found = content.toString("latin1");
@@ -54,15 +54,15 @@ export class Sources {
     return text === found ? undefined : Buffer.from(text, "latin1");
   }
 
-  /** All that was read, with a character for each byte. */
+  /** All recorded sources, one character per byte. */
   texts(): SourceTexts {
     return Object.fromEntries(this.#contents);
   }
 
-  /** One text for a module and everything that it leads to. */
+  /** The hash of a module and its transitive imports. */
   of(url: string): string {
     const reached = new Set([url]);
-    // A set that grows while it is walked through is walked through to its end.
+    // Iterating over a Set also visits the entries added meanwhile.
     for (const each of reached) for (const child of this.#imports.get(each) ?? []) reached.add(child);
     return digest([...reached].map((each) => digest([this.#contents.get(each) ?? ""])).toSorted());
   }
@@ -83,5 +83,5 @@ function digest(parts: readonly (string | Uint8Array)[]): string {
   return hash.digest("base64url").slice(0, 22);
 }
 
-/** What modules contain, by their URLs. */
+/** Module sources by URL. */
 export type SourceTexts = Readonly<Record<string, string>>;

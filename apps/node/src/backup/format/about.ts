@@ -3,42 +3,42 @@ import * as v from "valibot";
 /** The newest format of backups, which this release writes. It reads every earlier one. */
 export const newestFormat = 1;
 
-/** The first line of every backup, so that whoever looks into it sees what it is. */
+/** The start of every backup, which identifies the file type. */
 export const firstWords = "quorate backup ";
 
-/** Tells a backup from any other. Times are ISO 8601 in UTC. */
+/** The identity of a backup. Times are ISO 8601 in UTC. */
 export interface Named {
   readonly id: string;
   readonly takenAt: string;
 }
 
-/** What a backup says of itself. */
+/** The metadata of a backup. */
 export interface About extends Named {
-  /** The cluster that it is of. */
+  /** The id of the cluster. */
   readonly cluster: string;
   /** The epoch of the cut, or of the newest configuration that was found. */
   readonly epoch: number;
   readonly members: readonly string[];
   /** The release that wrote it. */
   readonly writtenBy: string;
-  /** The backup that it has the differences from; without it this one is whole. */
+  /** The full backup that this incremental one is based on; absent in a full backup. */
   readonly since?: Named | undefined;
-  /** It is made of the stores that were left, and no consistent cut: what may be missing. */
+  /** Present if `rescue` built it from surviving stores instead of a consistent cut; lists what may be missing. */
   readonly rescued?: readonly string[] | undefined;
 }
 
-/** One kind of content, and how much there is of it. */
+/** The count and size of one group of registers. */
 export interface Group {
   readonly name: string;
   readonly count: number;
   readonly bytes: number;
 }
 
-/** What a backup has in it. */
+/** Statistics of a backup's contents. */
 export interface Totals {
   /** All registers. */
   readonly count: number;
-  /** Of keys and values, uncompressed. */
+  /** The size of keys and values, uncompressed. */
   readonly bytes: number;
   /** Registers that are in the earlier backup and were deleted since. */
   readonly deleted: number;
@@ -46,16 +46,16 @@ export interface Totals {
   readonly machines: number;
   readonly leases: number;
   readonly locks: number;
-  /** By the part of a key up to its first slash, the largest ones; without a name those of all others. */
+  /** The largest groups by key prefix, up to the first slash. The group without a name holds the rest. */
   readonly prefixes: readonly Group[];
-  /** By the name of the machine. */
+  /** Groups by machine name. */
   readonly instances: readonly Group[];
 }
 
 /** The last part of a backup. */
 export interface End {
   readonly totals: Totals;
-  /** Of all bytes before it. */
+  /** The hash of all preceding bytes. */
   readonly sha256: string;
 }
 
@@ -88,7 +88,7 @@ const totals: v.GenericSchema<unknown, Totals> = v.object({
 
 const end: v.GenericSchema<unknown, End> = v.object({ totals, sha256: text });
 
-/** Later releases may add fields within a format, which are left out here. Undefined for anything else. */
+/** Ignores unknown fields, which later releases may add within a format. Returns undefined for invalid input. */
 export function readAbout(json: string): About | undefined {
   return read(about, json);
 }

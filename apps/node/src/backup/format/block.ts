@@ -1,7 +1,7 @@
 import { type Kept, readVarint, varintLength, writeVarint } from "@quorate/replica";
 import { damaged } from "./problem.ts";
 
-/** A register in a backup. Without a payload it was deleted since the earlier one. */
+/** A register in a backup. An entry without a payload was deleted after the full backup. */
 export type Entry = Kept | Gone;
 
 export interface Gone {
@@ -9,14 +9,14 @@ export interface Gone {
   readonly payload: undefined;
 }
 
-/** About how many bytes of entries are compressed together. */
+/** The approximate size of a compression block. */
 export const blockBytes: number = 1024 * 1024;
 
 const gone = 0;
 const plain = 1;
 const tagged = 2;
 
-/** About what an entry takes in a block. */
+/** The approximate encoded size of an entry. */
 export function sizeOf(entry: Entry): number {
   const key = entry.key.length + 8;
   return entry.payload === undefined ? key : key + entry.payload.length + (entry.tag?.length ?? 0);
@@ -53,19 +53,19 @@ function lengthMax(entry: Entry): number {
   return entry.payload === undefined ? key : key + entry.payload.length + 3 * (entry.tag?.length ?? 0) + 3 * 8;
 }
 
-/** The entries of a block; payloads are views on it. */
+/** Decodes a block. Payloads are views of its buffer. */
 export function decodeBlock(block: Buffer): readonly Entry[] {
   const entries: Entry[] = [];
   let at = 0;
   const number = (): number => {
     const value = readVarint(block, at, block.length);
-    if (value < 0) throw damaged("a block of it has no number where one should be");
+    if (value < 0) throw damaged("a block contains an invalid varint");
     at += varintLength(value);
     return value;
   };
   const bytes = (): Buffer => {
     const length = number();
-    if (length > block.length - at) throw damaged("a block of it ends within an entry");
+    if (length > block.length - at) throw damaged("a block ends in the middle of an entry");
     at += length;
     return block.subarray(at - length, at);
   };
@@ -76,7 +76,7 @@ export function decodeBlock(block: Buffer): readonly Entry[] {
       entries.push({ key, payload: undefined });
       continue;
     }
-    if (kind > tagged) throw damaged(`an entry of it has the kind ${kind}, which there is not`);
+    if (kind > tagged) throw damaged(`an entry has the unknown kind ${kind}`);
     const version = number();
     const tag = kind === tagged ? bytes().toString() : undefined;
     const payload = bytes();

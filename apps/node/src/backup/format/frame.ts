@@ -3,11 +3,11 @@ import { firstWords, newestFormat } from "./about.ts";
 import { BackupError, cutShort, damaged } from "./problem.ts";
 
 /**
- * A backup is a line of text, then frames. Each has the length of its body in four bytes, its kind in one, the body, and a
- * CRC-32 of all of that which begins with the checksum before it: so none can be left out, or change its place.
+ * A backup is one line of text followed by frames. A frame has a 4-byte body length, a 1-byte kind, the body, and a
+ * CRC-32 seeded with the previous checksum, so that missing or reordered frames are detected.
  */
 export const kinds = {
-  /** How the others are encrypted, in clear. */
+  /** The encryption parameters, in plaintext. */
   seal: 1,
   about: 2,
   contents: 3,
@@ -16,7 +16,7 @@ export const kinds = {
 
 const headBytes = 5;
 const checksumBytes = 4;
-/** An entry has a value of 2 MiB at most, and is alone in its block then. */
+/** Well above the largest block: a value is at most 2 MiB. */
 const bodyBytesMax = 32 * 1024 * 1024;
 const lineBytesMax = 64;
 
@@ -29,7 +29,7 @@ export interface Frame {
 
 export const firstLine: Buffer = Buffer.from(`${firstWords}${newestFormat}\n`);
 
-/** Makes the frames of one backup, in their order. */
+/** Encodes the frames of one backup, in order. */
 export class FrameWriter {
   #checksum = crc32(firstLine);
 
@@ -45,7 +45,7 @@ export class FrameWriter {
   }
 }
 
-/** The frames of a backup as they come; each is whole. Throws a {@link BackupError} for anything else. */
+/** Yields the verified frames of a backup. Throws a {@link BackupError} for invalid input. */
 export async function* framesIn(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Frame, void, void> {
   const input = new Input(chunks);
   const line = await firstLineIn(input);
@@ -54,12 +54,13 @@ export async function* framesIn(chunks: AsyncIterable<Uint8Array>): AsyncGenerat
     const head = await input.take(headBytes);
     if (head.length === 0) return;
     const length = head.length < headBytes ? 0 : head.readUInt32LE(0);
-    // Before so much is waited for, and held in memory.
-    if (length > bodyBytesMax) throw damaged(`part ${number} claims to have ${length} bytes`);
+    // Check before buffering that many bytes.
+    if (length > bodyBytesMax) throw damaged(`frame ${number} has an invalid length of ${length} bytes`);
     const rest = await input.take(length + checksumBytes);
-    if (head.length < headBytes || rest.length < length + checksumBytes) throw cutShort(`within part ${number}`);
+    if (head.length < headBytes || rest.length < length + checksumBytes)
+      throw cutShort(`in the middle of frame ${number}`);
     checksum = crc32(rest.subarray(0, length), crc32(head, checksum));
-    if (checksum !== rest.readUInt32LE(length)) throw damaged(`the checksum of part ${number} is wrong`);
+    if (checksum !== rest.readUInt32LE(length)) throw damaged(`frame ${number} has a checksum mismatch`);
     yield { kind: head[4] ?? 0, body: rest.subarray(0, length), bytes: Buffer.concat([head, rest]) };
   }
 }
@@ -70,16 +71,18 @@ async function firstLineIn(input: Input): Promise<Buffer> {
   const [, format, end] = /^(\d{1,9})(\n?)$/.exec(text.slice(firstWords.length)) ?? [];
   if (text.startsWith(firstWords) && format !== undefined && end !== "") {
     if (Number(format) <= newestFormat) return line;
-    const what = `the backup has format ${format}, and this release reads up to format ${newestFormat}`;
+    const what = `the backup has format ${format}, but this release reads only up to format ${newestFormat}`;
     throw new BackupError("NEWER_FORMAT", what, "use the release that wrote it, or a later one");
   }
   if (text.startsWith(firstWords) && text.endsWith("\r\n")) {
-    throw damaged("its line ends were converted, probably by a terminal (ssh -t, docker -t) or a text-mode transfer");
+    throw damaged(
+      "its line endings were converted, probably by a terminal (ssh -t, docker -t) or a text-mode transfer",
+    );
   }
   const isBeginning = firstWords.startsWith(text) || (text.startsWith(firstWords) && end === "");
-  if (line.length > 0 && isBeginning) throw cutShort("within its first line");
-  const what = line.length === 0 ? "the file is empty" : "the file is no backup of quorate: it does not begin like one";
-  throw new BackupError("NOT_A_BACKUP", what, "name a file that `quorate backup save` or `quorate rescue` wrote");
+  if (line.length > 0 && isBeginning) throw cutShort("in the middle of its first line");
+  const what = line.length === 0 ? "the file is empty" : "the file is not a quorate backup";
+  throw new BackupError("NOT_A_BACKUP", what, "pass a file written by `quorate backup save` or `quorate rescue`");
 }
 
 /** Takes exact numbers of bytes from a stream of chunks. */
@@ -91,7 +94,7 @@ class Input {
     this.#chunks = chunks[Symbol.asyncIterator]();
   }
 
-  /** Fewer only where the stream ends. */
+  /** Returns fewer bytes only at the end of the stream. */
   async take(length: number): Promise<Buffer> {
     const parts: Buffer[] = [];
     let bytes = 0;
@@ -104,7 +107,7 @@ class Input {
     }
   }
 
-  /** Up to the end of a line, and that; no more than so many bytes. */
+  /** Reads through the next newline, up to `length` bytes. */
   async line(length: number): Promise<Buffer> {
     const bytes: Buffer[] = [];
     while (bytes.length < length) {

@@ -1,4 +1,4 @@
-/** What can be wrong with a backup, or with what is to be done with it; stable, unlike messages. */
+/** The stable reason codes of backup errors. */
 export type BackupReason =
   | "NOT_A_BACKUP"
   | "NEWER_FORMAT"
@@ -12,7 +12,7 @@ export type BackupReason =
   | "FILE_FAILED"
   | "NOSPACE";
 
-/** Why a backup is refused, and what to do about it. Nothing has been changed. */
+/** A backup operation failed, and nothing was changed. `next` says what to do. */
 export class BackupError extends Error {
   override readonly name = "BackupError";
   readonly reason: BackupReason;
@@ -25,13 +25,13 @@ export class BackupError extends Error {
   }
 }
 
-/** What a backup is good for that is not whole. */
-const another = "use another copy of it, or an older backup; `quorate backup inspect FILE` checks a file to its end";
+/** The advice for a truncated or corrupt backup. */
+const another = "use another copy or an older backup; verify it with `quorate backup inspect FILE`";
 
 export function cutShort(where: string): BackupError {
-  return new BackupError("CUT_SHORT", `the backup is cut short: it ends ${where}`, another);
+  return new BackupError("CUT_SHORT", `the backup is truncated: it ends ${where}`, another);
 }
 
 export function damaged(what: string, cause?: unknown): BackupError {
-  return new BackupError("DAMAGED", `the backup is damaged: ${what}`, another, cause);
+  return new BackupError("DAMAGED", `the backup is corrupt: ${what}`, another, cause);
 }

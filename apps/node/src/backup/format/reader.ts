@@ -8,20 +8,20 @@ import { BackupError, cutShort, damaged } from "./problem.ts";
 import { Seal } from "./seal.ts";
 
 const decompress = promisify(zstdDecompress);
-/** More than any block has: what claims to be more would fill the memory. */
+/** Above any valid block; protects against decompression bombs. */
 const blockBytesMax = 64 * 1024 * 1024;
 
 /** A backup that is being read. */
 export interface OpenBackup {
   readonly about: About;
   readonly isEncrypted: boolean;
-  /** All entries, in the order of their keys, once. Whoever has them all knows that the backup is whole. */
+  /** All entries, sorted by key; iterable once. The backup is verified only when the iteration completes. */
   readonly entries: AsyncGenerator<readonly Entry[], Totals, void>;
 }
 
 /**
- * Begins to read a backup. What is not whole, of a newer format or something else rejects with a BackupError, at the latest
- * when the entries have been read.
+ * Opens a backup for reading. A truncated, corrupt or unsupported file causes a BackupError, at the latest at the end
+ * of the entries.
  */
 export async function openBackup(
   chunks: AsyncIterable<Uint8Array>,
@@ -31,7 +31,7 @@ export async function openBackup(
   return { about: await aboutIn(parts), isEncrypted: parts.isEncrypted, entries: entriesIn(parts) };
 }
 
-/** Reads a backup to its end without unpacking it, and so finds out whether it is whole. */
+/** Verifies a whole backup without decompressing it. */
 export async function checkBackup(
   chunks: AsyncIterable<Uint8Array>,
   passphrase: Uint8Array | undefined,
@@ -45,7 +45,7 @@ export async function checkBackup(
 async function aboutIn(parts: Parts): Promise<About> {
   const body = await parts.next(kinds.about);
   const about = body && readAbout(body.toString());
-  if (about === undefined) throw damaged("what it says of itself cannot be read");
+  if (about === undefined) throw damaged("its metadata is invalid");
   return about;
 }
 
@@ -54,13 +54,13 @@ async function* entriesIn(parts: Parts): AsyncGenerator<readonly Entry[], Totals
     const body = await parts.next(kinds.contents);
     if (body === undefined) return parts.totals;
     const block = await decompress(body, { maxOutputLength: blockBytesMax }).catch((error: unknown) => {
-      throw damaged("a block of it cannot be unpacked", error);
+      throw damaged("a block cannot be decompressed", error);
     });
     yield decodeBlock(block);
   }
 }
 
-/** The parts of a backup, decrypted, and checked as a whole at the end. */
+/** Decrypts the frames of a backup, and verifies the overall hash at the end. */
 class Parts {
   readonly #frames: AsyncGenerator<Frame, void, void>;
   readonly #passphrase: Uint8Array | undefined;
@@ -79,13 +79,13 @@ class Parts {
     return this.#seal !== undefined;
   }
 
-  /** Once the end was read. */
+  /** Available after the last frame has been read. */
   get totals(): Totals {
-    if (this.#totals === undefined) throw cutShort("before its end");
+    if (this.#totals === undefined) throw cutShort("before its last frame");
     return this.#totals;
   }
 
-  /** The next part, which has to be of this kind; undefined at the end of a whole backup. */
+  /** Returns the next body, which must be of this kind; undefined at the end of a complete backup. */
   async next(kind: number): Promise<Buffer | undefined> {
     let frame = await this.#frame();
     if (frame.kind === kinds.seal && this.#count === 0) {
@@ -95,17 +95,18 @@ class Parts {
       frame = first;
     }
     const body = this.#seal === undefined ? frame.body : this.#seal.open(this.#count, frame.kind, frame.body);
-    if (body === undefined) throw damaged("an encrypted part of it was modified");
+    if (body === undefined) throw damaged("an encrypted frame was modified");
     this.#count++;
     if (frame.kind === kind) return body;
-    if (frame.kind !== kinds.end || kind !== kinds.contents) throw damaged(`a part of it has the kind ${frame.kind}`);
+    if (frame.kind !== kinds.end || kind !== kinds.contents)
+      throw damaged(`a frame has the unexpected kind ${frame.kind}`);
     await this.#finish(body);
     return undefined;
   }
 
   async #frame(): Promise<Frame> {
     const { done, value } = await this.#frames.next();
-    if (done === true) throw cutShort("before its last part");
+    if (done === true) throw cutShort("before its last frame");
     if (value.kind !== kinds.end) this.#hash.update(value.bytes);
     this.#bytes += value.bytes.length;
     return value;
@@ -113,8 +114,8 @@ class Parts {
 
   async #finish(body: Buffer): Promise<void> {
     const end = readEnd(body.toString());
-    if (end === undefined) throw damaged("its end cannot be read");
-    if (end.sha256 !== this.#hash.digest("hex")) throw damaged("its parts are whole, but not the ones it was made of");
+    if (end === undefined) throw damaged("its last frame is invalid");
+    if (end.sha256 !== this.#hash.digest("hex")) throw damaged("its SHA-256 hash does not match its contents");
     if (await this.#hasMore()) {
       const what = `the backup is complete, but other data follows its ${this.#bytes} bytes, probably a command's output`;
       throw new BackupError("DAMAGED", what, `remove that data: head -c ${this.#bytes} FILE >FIXED`);

@@ -6,9 +6,9 @@ import { BackupError, damaged } from "./problem.ts";
 const keyBytes = 32;
 const tagBytes = 16;
 const saltBytes = 16;
-/** 64 MiB and a tenth of a second for every try. */
+/** Each derivation takes 64 MiB and about 100 ms. */
 const cost = { N: 2 ** 16, r: 8, p: 1 };
-/** What a file may ask for. */
+/** The most memory that a file's scrypt parameters may require. */
 const memoryMax = 512 * 1024 * 1024;
 
 const params = v.object({
@@ -21,10 +21,13 @@ const params = v.object({
 });
 type Parameters = v.InferOutput<typeof params>;
 
-/** Encrypts and decrypts the parts of one backup. Each has its number as nonce: the salt, and so the key, is new for each. */
+/**
+ * Encrypts and decrypts the frames of one backup. The frame number is a safe nonce, because each backup has a new salt
+ * and key.
+ */
 export class Seal {
   readonly #key: Buffer;
-  /** What the file says in clear, as JSON. */
+  /** The parameters that the file stores in plaintext, as JSON. */
   readonly parameters: string;
 
   private constructor(key: Buffer, parameters: string) {
@@ -41,9 +44,9 @@ export class Seal {
   /** The seal of a file, by its parameters. `opens` tests a key against the file's first encrypted part. */
   static async of(passphrase: Uint8Array | undefined, text: string, opens: (seal: Seal) => boolean): Promise<Seal> {
     const found = v.safeParse(v.pipe(v.string(), v.parseJson(), params), text);
-    if (!found.success) throw damaged("how it is encrypted cannot be read");
+    if (!found.success) throw damaged("its encryption parameters are invalid");
     if (passphrase === undefined) {
-      const next = "name the file that has its passphrase or key: --passphrase-file FILE";
+      const next = "pass its passphrase or key with --passphrase-file FILE";
       throw new BackupError("PASSPHRASE_MISSING", "the backup is encrypted", next);
     }
     for (const spelling of spellingsOf(passphrase)) {
@@ -52,7 +55,7 @@ export class Seal {
     }
     const next =
       "use the file that the backup was saved with; spaces, a byte order mark and further lines are part of the passphrase";
-    throw new BackupError("PASSPHRASE_WRONG", "the passphrase does not open the backup", next);
+    throw new BackupError("PASSPHRASE_WRONG", "the passphrase is wrong for this backup", next);
   }
 
   close(number: number, kind: number, plain: Uint8Array): Buffer {
@@ -63,7 +66,7 @@ export class Seal {
   /** Returns undefined if the key is wrong or the part was tampered with. */
   open(number: number, kind: number, sealed: Buffer): Buffer | undefined {
     const end = sealed.length - tagBytes;
-    if (end < 0) throw damaged("a part of it is too short");
+    if (end < 0) throw damaged("an encrypted frame is too short");
     const cipher = createDecipheriv("aes-256-gcm", this.#key, nonceOf(number)).setAAD(Buffer.of(kind));
     cipher.setAuthTag(sealed.subarray(end));
     try {
@@ -91,7 +94,7 @@ async function keyOf(passphrase: Uint8Array, { N, r, p, salt }: Parameters): Pro
   try {
     return await derive(passphrase, Buffer.from(salt, "base64"), keyBytes, { N, r, p, maxmem: memoryMax });
   } catch (error) {
-    throw damaged("how it is encrypted cannot be followed", error);
+    throw damaged("its key derivation parameters are unsupported", error);
   }
 }
 

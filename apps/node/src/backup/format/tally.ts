@@ -1,9 +1,9 @@
 import type { Group, Totals } from "./about.ts";
 import type { Entry } from "./block.ts";
 
-/** Groups are told of so many; the rest counts together. */
+/** The number of groups that are reported; the rest are summed. */
 const groupsMax = 20;
-/** What is kept of them until the end: entries come in order, so that a group never comes again. */
+/** The number kept while counting. Entries are sorted, so a dropped group never reappears. */
 const keptMax = 10 * groupsMax;
 
 type Count = { -readonly [Field in keyof Group]: Group[Field] };
@@ -11,7 +11,7 @@ type Count = { -readonly [Field in keyof Group]: Group[Field] };
 /** Counts one kind of content by name. */
 class Groups {
   #all: Count[] = [];
-  /** What has no name, and what was left out. */
+  /** Unnamed entries and dropped groups. */
   readonly #others: Count = { name: "", count: 0, bytes: 0 };
   #last: Count | undefined;
 
@@ -42,7 +42,7 @@ class Groups {
   }
 }
 
-/** Counts what goes into a backup, in the order of the keys. */
+/** Counts the entries of a backup, which must be sorted by key. */
 export class Tally {
   readonly #prefixes = new Groups();
   readonly #instances = new Groups();
@@ -56,7 +56,7 @@ export class Tally {
       this.#deleted++;
       return;
     }
-    // People know it without the room that its register is in.
+    // Count the name that users see, without the internal prefix.
     const name = key.replace(/^(kv|machine\/[^/]*|time\/lease|time\/lock)\//, "");
     const bytes = Buffer.byteLength(name) + payload.length;
     this.#count++;

@@ -8,7 +8,7 @@ import { Seal } from "./seal.ts";
 import { Tally } from "./tally.ts";
 
 const compress = promisify(zstdCompress);
-/** The quickest: what it gains is nearly all there is to gain with small values. */
+/** The fastest level; with small values, higher levels gain little. */
 const quickly = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };
 
 /** Where the bytes of a backup go. */
@@ -42,7 +42,7 @@ export class BackupWriter {
     return writer;
   }
 
-  /** How many registers are in so far. */
+  /** The number of registers added so far. */
   get count(): number {
     return this.#tally.count;
   }
@@ -52,7 +52,7 @@ export class BackupWriter {
     return this.#bytes;
   }
 
-  /** Payloads are read until the next call has ended. */
+  /** The payloads must stay unchanged until the next call completes. */
   async add(entries: Iterable<Entry>): Promise<void> {
     for (const entry of entries) {
       this.#tally.add(entry);

@@ -3,25 +3,25 @@ import type { TLSSocket } from "node:tls";
 import { commonNamesOf, hostsOf, named, refusal } from "@quorate/client/tls";
 import type { Identity } from "./identities.ts";
 
-/** What is to be thought of a caller whose handshake is done. */
+/** The result of verifying a caller after the TLS handshake. */
 export type Judgement =
   | { readonly kind: "welcome" }
-  /** Why he is not served, for the log. */
+  /** The reason for the rejection, for the log. */
   | { readonly kind: "refused"; readonly why: string };
 
-/** What a caller has shown. */
+/** The certificate that a caller presented, and its verification result. */
 export interface Showing {
   readonly certificate: X509Certificate | undefined;
-  /** Whether it comes from the authority that was asked for, and counts now. */
+  /** Whether the certificate is signed by the trusted CA and currently valid. */
   readonly isAuthorized: boolean;
-  /** Why it does not, as OpenSSL calls it. */
+  /** OpenSSL's code for the verification failure. */
   readonly problem: string;
 }
 
 const welcome: Judgement = { kind: "welcome" };
 const serverAuth = "1.3.6.1.5.5.7.3.1";
 
-/** Judges a client by what he has shown. */
+/** Verifies a client's certificate. */
 export function judgeClient(
   shown: Showing,
   { authorities }: Pick<Identity, "authorities">,
@@ -29,10 +29,10 @@ export function judgeClient(
 ): Judgement {
   if (authorities === undefined) return welcome;
   if (shown.certificate !== undefined) return judge(shown, authorities.origin);
-  return mustShow ? refused("it showed no certificate, and --client-cert-auth wants one") : welcome;
+  return mustShow ? refused("the client sent no certificate, but --client-cert-auth requires one") : welcome;
 }
 
-/** Judges who says that he is a node. */
+/** Verifies a caller that connects as a peer. */
 export function judgePeer(
   shown: Showing,
   { authorities }: Pick<Identity, "authorities">,
@@ -40,24 +40,25 @@ export function judgePeer(
 ): Judgement {
   if (authorities === undefined) return welcome;
   const { certificate } = shown;
-  if (certificate === undefined) return refused("it wants to speak as a node, and showed no certificate");
+  if (certificate === undefined) return refused("the caller connected as a peer but sent no certificate");
   const judgement = judge(shown, authorities.origin);
   if (judgement.kind === "refused") return judgement;
   const lack = whyNoServer(certificate);
-  if (lack !== undefined) return refused(`${named(certificate)} is a client's and cannot speak as a node: it ${lack}`);
+  if (lack !== undefined)
+    return refused(`${named(certificate)} is a client certificate and cannot identify a peer: it ${lack}`);
   const names = commonNamesOf(certificate);
   if (allowedNames === undefined || names.some((name) => allowedNames.includes(name))) return welcome;
   return refused(
-    `${named(certificate)} has a name that --peer-cert-allowed-cn does not allow: ${allowedNames.join(", ")}`,
+    `the common name of ${named(certificate)} is not in --peer-cert-allowed-cn (${allowedNames.join(", ")})`,
   );
 }
 
-/** Where one authority makes all certificates, this tells those of nodes, which are servers, from those of clients. */
+/** With a shared CA, this distinguishes node certificates, which are server certificates, from client certificates. */
 function whyNoServer(certificate: X509Certificate): string | undefined {
-  // Node.js calls the extended uses so, and has none where the certificate has none.
+  // Node.js exposes the extended key usage as `keyUsage`, which is undefined if the extension is absent.
   const { keyUsage: uses } = certificate as { readonly keyUsage: readonly string[] | undefined };
   if (uses !== undefined) return uses.includes(serverAuth) ? undefined : "lacks the extended key usage serverAuth";
-  return hostsOf(certificate).length > 0 ? undefined : "names no address of a server";
+  return hostsOf(certificate).length > 0 ? undefined : "has no subject alternative names";
 }
 
 function judge({ certificate, isAuthorized, problem }: Showing, authorities: string): Judgement {
@@ -68,7 +69,7 @@ function refused(why: string): Judgement {
   return { kind: "refused", why };
 }
 
-/** What the other end of a connection has shown. */
+/** The certificate of the remote end of a connection. */
 export function showingOf(socket: TLSSocket): Showing {
   return {
     certificate: socket.getPeerX509Certificate(),

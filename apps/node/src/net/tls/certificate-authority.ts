@@ -22,7 +22,7 @@ import {
 
 const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 const dayMs = 86_400_000;
-/** Clocks differ: a new certificate counts from an hour ago. */
+/** Certificates are backdated by an hour to tolerate clock skew. */
 const earlierMs = 3_600_000;
 
 const { crypto } = globalThis;
@@ -35,27 +35,27 @@ interface Keys {
   readonly publicKey: Key;
 }
 
-/** A certificate and its key, as they are written to files. */
+/** A certificate and its private key, in PEM format. */
 export interface Issued {
   readonly cert: string;
   readonly key: string;
 }
 
-/** Whoever signs certificates. */
+/** A CA that can sign certificates. */
 export interface Authority extends Issued {
   readonly certificate: X509Certificate;
   readonly signingKey: Key;
 }
 
-/** What a certificate is for. */
+/** The subject and lifetime of a certificate to issue. */
 export interface Wanted {
   readonly name: string;
-  /** Names and addresses of a server; none for a client. */
+  /** Host names and IP addresses of a server; empty for a client. */
   readonly hosts: readonly string[];
   readonly days: number;
 }
 
-/** Makes an authority. */
+/** Creates a self-signed CA. */
 export async function makeAuthority(name: string, days: number): Promise<Authority> {
   const keys = await makeKeys();
   const certificate = await X509CertificateGenerator.createSelfSigned({
@@ -72,23 +72,26 @@ export async function makeAuthority(name: string, days: number): Promise<Authori
   return { certificate, signingKey: keys.privateKey, cert: pem(certificate), key: await pemOfKey(keys.privateKey) };
 }
 
-/** Takes up an authority that this made before. While another one takes its place the file may hold both. */
+/** Loads a CA that {@link makeAuthority} created. During a rotation, the file may contain two certificates. */
 export async function readAuthority({ cert, key }: Issued): Promise<Authority> {
   const own = pairOf({ text: cert, origin: "ca.pem" }, { text: key, origin: "ca.key" });
   const why = untimely(own.certificate, new Date());
   if (why !== undefined) {
-    throw new Error(`${named(own.certificate, own.origin)} ${why}; another --out makes a new authority`);
+    throw new Error(`${named(own.certificate, own.origin)} ${why}; use another --out directory to create a new CA`);
   }
   const bytes = createPrivateKey(own.key).export({ type: "pkcs8", format: "der" });
   const signingKey = await crypto.subtle
     .importKey("pkcs8", bytes, algorithm, true, ["sign"])
     .catch((cause: unknown) => {
-      throw new Error("ca.key is no key that `quorate cert` makes: sign with the program that made it", { cause });
+      throw new Error(
+        "ca.key must be an ECDSA P-256 key, as `quorate cert` creates; sign with the tool that created this CA",
+        { cause },
+      );
     });
   return { certificate: new X509Certificate(own.certificate.toString()), signingKey, cert, key };
 }
 
-/** Has an authority make a certificate: for a node if there are hosts, else for a client. */
+/** Issues a node certificate if there are hosts, otherwise a client certificate. */
 export async function issue({ certificate: issuer, signingKey }: Authority, wanted: Wanted): Promise<Issued> {
   const keys = await makeKeys();
   const { notBefore, notAfter } = validFor(wanted.days);
@@ -105,7 +108,7 @@ export async function issue({ certificate: issuer, signingKey }: Authority, want
   return { cert: pem(certificate), key: await pemOfKey(keys.privateKey) };
 }
 
-/** A certificate that nobody has signed but its owner, for this machine. */
+/** Creates a self-signed certificate for this host. */
 export async function ownCertificate(name: string): Promise<Pair> {
   const keys = await makeKeys();
   const hosts = ["localhost", hostname(), "127.0.0.1", "::1"];
@@ -116,7 +119,7 @@ export async function ownCertificate(name: string): Promise<Pair> {
     signingAlgorithm: algorithm,
     extensions: usesOf({ name, hosts, days: 365 }),
   });
-  const origin = "made at the start";
+  const origin = "self-signed at startup";
   return pairOf({ text: pem(certificate), origin }, { text: await pemOfKey(keys.privateKey), origin });
 }
 

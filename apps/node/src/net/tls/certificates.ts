@@ -19,10 +19,10 @@ import { authorityEndsSoon, endsSoon } from "./expiry.ts";
 
 const fileFlags = { certFile: "cert-file", keyFile: "key-file", trustedCaFile: "trusted-ca-file" } as const;
 
-/** How often it is looked whether the files have changed. */
+/** How often the files are checked for changes. */
 const lookMs = 1_000;
 
-/** The certificates of a node, as the files have them now. */
+/** A node's current certificates, reloaded when their files change. */
 export class Certificates {
   readonly settings: TlsSettings;
   readonly #log: Logger;
@@ -30,13 +30,13 @@ export class Certificates {
   readonly #renewed = new Set<() => void>();
   #now: Identities;
   #authorities: readonly AuthorityInFile[];
-  /** What was seen of the files when they were last read; undefined if they have not been looked at. */
+  /** The inode, size and times of the files at the last reload; undefined before the first check. */
   #stamps: string | undefined;
   #said: string | undefined;
-  /** What was said of the end of a certificate, by its fingerprint. */
+  /** The last logged expiry state of each certificate, by fingerprint. */
   readonly #ending = new Map<string, string>();
 
-  /** `made` is what the node shows where it was told to make a certificate. Throws a TlsError for files that cannot be used. */
+  /** `made` is the self-signed certificate for `--auto-tls`. Throws a TlsError for invalid files. */
   constructor(settings: TlsSettings, made: Pair | undefined, log: Logger) {
     this.settings = settings;
     this.#made = made;
@@ -50,12 +50,12 @@ export class Certificates {
     return this.#now;
   }
 
-  /** Calls back when they have changed. */
+  /** Registers a callback for reloads. */
   onRenewal(callback: () => void): void {
     this.#renewed.add(callback);
   }
 
-  /** Follows the files, until the returned function is called. */
+  /** Polls the files until the returned function is called. */
   watch(clock: Clock): () => void {
     let isOver = this.#files.length === 0;
     let cancel = (): void => undefined;
@@ -77,10 +77,9 @@ export class Certificates {
     try {
       found = this.#read();
     } catch (error) {
-      // Somebody may just be writing them, so they are looked at again; once is enough to tell.
+      // The files may be half written, so retry at the next poll, and log each distinct error once.
       const why = error instanceof Error ? error.message : String(error);
-      if (why !== this.#said)
-        this.#log.warn(`changed certificates cannot be used, and those before them go on: ${why}`);
+      if (why !== this.#said) this.#log.warn(`cannot reload the certificates; keeping the previous ones: ${why}`);
       this.#said = why;
       return;
     }
@@ -90,7 +89,7 @@ export class Certificates {
     this.#now = found;
     this.#authorities = authoritiesInUse(found);
     for (const { certificate, origin } of this.#own()) {
-      this.#log.info({ until: moment(new Date(certificate.validTo)) }, `${named(certificate, origin)} was read again`);
+      this.#log.info({ until: moment(new Date(certificate.validTo)) }, `reloaded ${named(certificate, origin)}`);
     }
     for (const callback of this.#renewed) callback();
   }
@@ -124,9 +123,9 @@ export class Certificates {
         authorities,
         server: {
           minVersion,
-          // A session that is taken up again would bring back a certificate that has ended since.
+          // Session resumption would accept a certificate that has expired since.
           secureOptions: constants.SSL_OP_NO_TICKET,
-          // Without an authority no certificate says who somebody is, whoever has signed it.
+          // Without a configured CA, trust none, not even the system's.
           ca: authorities?.text ?? [],
           allowPartialTrustChain: authorities !== undefined,
           ...(own === undefined ? {} : { cert: own.chain, key: own.key }),
@@ -136,7 +135,7 @@ export class Certificates {
     const peers = sideOfPeers(this.settings);
     return {
       clients: identityOf(sideOfClients(this.settings), true),
-      // Nodes that make their own certificates know nobody who could vouch for them.
+      // Self-signed peer certificates cannot be verified.
       peers: identityOf(peers, !(peers.auto && peers.trustedCaFile === undefined)),
     };
   }
@@ -149,7 +148,7 @@ export class Certificates {
     return auto ? this.#made : undefined;
   }
 
-  /** How a file was given, for messages: one side may have those of the other. */
+  /** The flag that supplied a file, for messages; one side can inherit the other's files. */
   #flagOf(file: keyof typeof fileFlags, side: Side): string {
     return `${this.settings.clients[file] === side[file] ? "--" : "--peer-"}${fileFlags[file]}`;
   }
@@ -160,7 +159,7 @@ export class Certificates {
     return pairs.filter((pair, index) => pairs.findIndex(({ origin }) => origin === pair.origin) === index);
   }
 
-  /** Others only refuse a certificate that has ended; here is who can renew it. */
+  /** Warns about expiry here, where the certificate can be renewed; other nodes only see failed handshakes. */
   #tellTimes(): void {
     const now = new Date();
     for (const { certificate, origin } of [...this.#own(), ...this.#authorities]) {
@@ -171,9 +170,10 @@ export class Certificates {
       if (this.#ending.get(certificate.fingerprint256) === state) continue;
       this.#ending.set(certificate.fingerprint256, state);
       const it = named(certificate, origin);
-      if (why !== undefined) this.#log.error(`${it} ${why}; until then others refuse this node`);
+      if (why !== undefined)
+        this.#log.error(`${it} ${why}; peers and clients reject this node until the certificate is valid`);
       else if (isSoon)
-        this.#log.warn(`${it} ends on ${moment(new Date(to))}: renew it, the node reads the new one by itself`);
+        this.#log.warn(`${it} expires on ${moment(new Date(to))}; renew it, and the node reloads it automatically`);
     }
   }
 }

@@ -13,30 +13,30 @@ import { Refusals } from "./rejection-log.ts";
 /** How long a handshake may take. */
 const handshakeMs = 10_000;
 
-/** What a server listens with, and what came of each handshake. */
+/** The TLS options of a server, and the verification of its callers. */
 export interface Door {
   readonly options: TlsOptions;
-  /** Lets nobody pass to the server's own listeners who is not welcome. To be called once, before anybody comes. */
+  /** Keeps unverified connections from the server's listeners. Call it once, before the server accepts connections. */
   guard(server: Server): void;
 }
 
 export interface DoorOptions {
   readonly certificates: Certificates;
   readonly log: Logger;
-  /** What is spoken behind it, the best first. */
+  /** The ALPN protocols, in order of preference. */
   readonly protocols: readonly string[];
-  /** Whether other nodes come here, too. */
+  /** Whether peers also connect to this server. */
   readonly takesPeers: boolean;
 }
 
-/** Lets in who shows what is asked for, and names in the log what others have shown. */
+/** Verifies the certificates of callers, and logs why a connection was rejected. */
 export function doorOf({ certificates, log, protocols, takesPeers }: DoorOptions): Door {
   const { settings } = certificates;
   const mustShow = settings.clients.certAuth;
   const { clients: first, peers: firstPeers } = certificates.now;
   const asksPeers = takesPeers && firstPeers.authorities !== undefined;
   const refusals = new Refusals(log);
-  /** Taken down in the handshake, since a refused connection is closed before anybody is told. */
+  /** Recorded during the handshake, because a rejected socket is closed before the error is reported. */
   const shown = new WeakMap<TLSSocket, { readonly certificate: X509Certificate | undefined; readonly from: string }>();
   const peerContext = () => createSecureContext(certificates.now.peers.server);
   let peers = takesPeers ? peerContext() : undefined;
@@ -45,7 +45,7 @@ export function doorOf({ certificates, log, protocols, takesPeers }: DoorOptions
     ...first.server,
     handshakeTimeout: handshakeMs,
     requestCert: asksPeers || first.authorities !== undefined,
-    // OpenSSL itself refuses who shows none. Whatever else is refused is so below, or by Node.js where it looks first.
+    // OpenSSL rejects callers without a certificate. Other rejections happen below, or earlier in Node.js.
     rejectUnauthorized: mustShow && (asksPeers || !takesPeers),
     SNICallback: (name, answer) => answer(null, name === peerServerName ? peers : undefined),
     ALPNCallback(this: TLSSocket, { protocols: offered }) {
@@ -69,7 +69,7 @@ export function doorOf({ certificates, log, protocols, takesPeers }: DoorOptions
     guard(server) {
       trustIntermediates(server, first.server);
       const plain = (socket: Socket): void => {
-        refusals.tell(socket.remoteAddress, "it sent plaintext to a TLS port; use https:// instead of http://");
+        refusals.tell(socket.remoteAddress, "the client sent plaintext to a TLS port; use https:// instead of http://");
         refusePlain(socket);
       };
       before<Socket>(server, "connection", log, (socket, goOn) => byFirstByte(socket, log, { secure: goOn, plain }));
@@ -79,7 +79,7 @@ export function doorOf({ certificates, log, protocols, takesPeers }: DoorOptions
         refusals.tell(socket.remoteAddress, judgement.why);
         socket.destroy();
       });
-      // That of an HTTP server would answer who has not finished the handshake.
+      // The HTTP server's own listener would send a response before the handshake has finished.
       server.removeAllListeners("tlsClientError");
       const report = (error: NodeJS.ErrnoException, socket: TLSSocket): void => {
         const { certificate, from } = shown.get(socket) ?? {};
@@ -111,12 +111,12 @@ function trustIntermediates(server: Server, { allowPartialTrustChain }: SecureCo
   shared?.context?.setAllowPartialTrustChain?.();
 }
 
-/** Whether the other end called this one as a node does. */
+/** Whether the caller connected with the peer server name. */
 export function isPeer(socket: TLSSocket): boolean {
   return socket.servername === peerServerName;
 }
 
-/** Runs `look` ahead of the server's own listeners, which hear of the connection only if it calls `goOn`. */
+/** Runs `look` before the server's own listeners, which receive the connection only if it calls `goOn`. */
 function before<Each extends Socket>(
   server: Server,
   event: string,

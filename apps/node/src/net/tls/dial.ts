@@ -5,7 +5,7 @@ import { peerServerName } from "./names.ts";
 import { hasCertificate } from "./settings.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
 
-/** Speaks as a node, with the certificate that there is for it now. */
+/** Encrypts outgoing peer connections with the current certificate. */
 export function encryptWith(certificates: Certificates): Encrypt {
   return (socket, { host, port }) =>
     secure({ host, port, socket, serverName: peerServerName }, certificates.now.peers.credentials).ready;

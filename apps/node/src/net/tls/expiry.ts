@@ -1,7 +1,7 @@
 const soonMs = 14 * 86_400_000;
 const authoritySoonMs = 12 * 3_600_000;
 
-/** A certificate that ends in less than two weeks, or in a fifth of its time, should have been renewed. */
+/** Whether renewal is overdue: less than two weeks remain, and less than a fifth of the lifetime. */
 export function endsSoon(fromMs: number, untilMs: number, nowMs: number): boolean {
   return untilMs - nowMs < Math.min(soonMs, (untilMs - fromMs) / 5);
 }

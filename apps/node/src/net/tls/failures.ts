@@ -2,26 +2,26 @@ import type { X509Certificate } from "node:crypto";
 import { named, refusal } from "@quorate/client/tls";
 import type { Identity } from "./identities.ts";
 
-/** What is known of a handshake that came to nothing. */
+/** The details of a failed handshake. */
 export interface Failed {
-  /** As Node.js and OpenSSL call it. */
+  /** The error code from Node.js or OpenSSL. */
   readonly code: string | undefined;
-  /** Why the other end's certificate did not pass, if it was that. */
+  /** Why the caller's certificate failed verification, if it did. */
   readonly problem: string | undefined;
   readonly certificate: X509Certificate | undefined;
 }
 
 const causes: readonly (readonly [code: RegExp, why: string])[] = [
-  [/PEER_DID_NOT_RETURN_A_CERTIFICATE/, "it showed no certificate, and --client-cert-auth wants one"],
+  [/PEER_DID_NOT_RETURN_A_CERTIFICATE/, "the client sent no certificate, but --client-cert-auth requires one"],
   [
     /NO_APPLICATION_PROTOCOL/,
-    "it does not speak what this port does: gRPC at --listen-url, HTTP/1.1 at --listen-http-url",
+    "the client uses the wrong protocol for this port: --listen-url serves gRPC, and --listen-http-url serves HTTP/1.1",
   ],
-  [/UNSUPPORTED_PROTOCOL|VERSION_TOO_LOW/, "it speaks only versions of TLS that are older than --tls-min-version"],
-  [/NO_SHARED_CIPHER|NO_SHARED_GROUP/, "it has no cipher in common with this node"],
+  [/UNSUPPORTED_PROTOCOL|VERSION_TOO_LOW/, "the client supports only TLS versions below --tls-min-version"],
+  [/NO_SHARED_CIPHER|NO_SHARED_GROUP/, "the client and this node have no cipher suite in common"],
 ];
 
-/** Why a handshake failed, in words for the operator; undefined where somebody only left. */
+/** Explains a failed handshake for the log; undefined if the caller simply disconnected. */
 export function whyFailed(
   { code = "", problem, certificate }: Failed,
   { credentials, authorities }: Identity,
@@ -35,5 +35,5 @@ export function whyFailed(
   const { own } = credentials;
   if (alert === undefined || own === undefined) return undefined;
   const said = alert.toLowerCase().replaceAll("_", " ");
-  return `it does not accept ${named(own.certificate, own.origin)}, and says "${said}": see whether it knows the authority`;
+  return `the client rejected ${named(own.certificate, own.origin)} with the alert "${said}"; check that it trusts the CA`;
 }

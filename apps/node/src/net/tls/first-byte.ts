@@ -4,20 +4,20 @@ import { isolated } from "../isolate.ts";
 import type { Logger } from "../../base/log.ts";
 import { Refusals } from "./rejection-log.ts";
 
-/** How a TLS handshake begins. No text does. */
+/** The first byte of a TLS handshake, which no text protocol starts with. */
 const handshake = 22;
 
-/** What to do with a connection, by what its other end speaks. */
+/** The handlers for TLS and plaintext connections. */
 export interface Ways {
   readonly secure: (socket: Socket) => void;
   readonly plain: (socket: Socket) => void;
 }
 
-/** Waits for the first byte, which stays to be read, and hands the connection on. */
+/** Peeks at the first byte and passes the connection to the matching handler. */
 export function byFirstByte(socket: Socket, log: Logger, { secure, plain }: Ways): void {
-  // Who leaves without a word is none of anybody's business.
+  // A client that disconnects before sending anything is not an error.
   socket.on("error", () => undefined);
-  // Half open, the connection of who has left would stay.
+  // Otherwise the connection would stay half open.
   const leave = (): void => void socket.destroy();
   const look = (): void => {
     const first: unknown = socket.read();
@@ -29,9 +29,9 @@ export function byFirstByte(socket: Socket, log: Logger, { secure, plain }: Ways
   socket.on("readable", look).once("end", leave);
 }
 
-const noTls = "it speaks TLS, and this port does not: it has to write http:// instead of https://";
+const noTls = "the client used TLS on a plaintext port; use http:// instead of https://";
 
-/** Tells the log who speaks TLS to an HTTP server that does not; his answer is the server's. */
+/** Logs TLS connections to a plaintext HTTP server, which sends the response itself. */
 export function tellOfTls(server: Server, log: Logger): void {
   const refusals = new Refusals(log);
   server.on("clientError", ({ rawPacket }: Error & { readonly rawPacket?: Buffer }, socket) => {
@@ -39,25 +39,25 @@ export function tellOfTls(server: Server, log: Logger): void {
   });
 }
 
-/** Hands on who speaks plainly, and tells the log of others. */
+/** Passes plaintext connections on, and rejects and logs TLS connections. */
 export function plainly(log: Logger, handOn: (socket: Socket) => void): (socket: Socket) => void {
   const refusals = new Refusals(log);
   const secure = (socket: Socket): void => {
     refusals.tell(socket.remoteAddress, noTls);
-    // Whatever is no TLS tells its client the same.
+    // Any plaintext response tells a TLS client that the port does not use TLS.
     refusePlain(socket, "this port speaks no TLS: write http:// instead of https://\n");
   };
   return (socket) => byFirstByte(socket, log, { secure, plain: handOn });
 }
 
-/** Tells a caller that he speaks plainly where TLS is spoken. Every client shows some of it. */
+/** Sends an HTTP 400 that explains the mismatch, and closes the connection. Most clients show part of it. */
 export function refusePlain(
   socket: Socket,
   body: string = "this port speaks TLS: write https:// instead of http://\n",
 ): void {
   const head = `HTTP/1.1 400 Bad Request\r\ncontent-type: text/plain\r\ncontent-length: ${body.length}`;
   socket.end(`${head}\r\nconnection: close\r\n\r\n${body}`);
-  // What is not read would reset the connection, and the answer would be lost with it.
+  // Unread input would reset the connection and discard the response.
   socket.resume();
   socket.setTimeout(1_000, () => socket.destroy());
 }

@@ -4,7 +4,7 @@ import type { Logger } from "../../base/log.ts";
 import type { Certificates } from "./certificates.ts";
 import { doorOf, isPeer } from "./client-verification.ts";
 
-/** Takes connections for HTTP/2, and hands on those whose other end is who it has to be. */
+/** Terminates TLS for HTTP/2, and passes verified connections on. */
 export function entryOf(
   certificates: Certificates,
   log: Logger,

@@ -4,11 +4,11 @@ import { X509Certificate } from "node:crypto";
 import { writeSmallFile } from "../../base/small-file.ts";
 import { type Authority, type Issued, issue, makeAuthority, readAuthority } from "./certificate-authority.ts";
 
-/** By these a node is reached from its own machine. */
+/** The names by which a node is reached from its own host. */
 const ownHosts = ["localhost", "127.0.0.1", "::1"];
 const authorityDays = 3_650;
 
-/** Certificates to make in a folder, which has an authority already, or gets one. */
+/** The certificates to issue in a directory. A CA is created there if it has none. */
 export interface Order {
   readonly folder: string;
   readonly nodes: readonly { readonly name: string; readonly hosts: readonly string[] }[];
@@ -16,7 +16,7 @@ export interface Order {
   readonly days: number;
 }
 
-/** What was written where. */
+/** The paths of the files that were written. */
 export interface Delivery {
   readonly authority: string;
   readonly certificates: readonly {
@@ -27,7 +27,7 @@ export interface Delivery {
   }[];
 }
 
-/** Makes the certificates and writes them, in place of those that were there. */
+/** Issues the certificates and writes them, replacing existing files. */
 export async function writeCertificates({ folder, nodes, clients, days }: Order): Promise<Delivery> {
   await mkdir(folder, { recursive: true });
   const authority = await authorityIn(folder);
@@ -61,7 +61,7 @@ async function authorityIn(folder: string): Promise<Authority> {
   if (cert !== undefined || key !== undefined) {
     const missing = join(folder, cert === undefined ? "ca.pem" : "ca.key");
     throw new Error(
-      `${missing} is missing beside the other half of the authority; bring it back, or name another --out`,
+      `${missing} is missing, but the CA needs both ca.pem and ca.key; restore the file, or use another --out directory`,
     );
   }
   const authority = await makeAuthority("quorate authority", authorityDays);
@@ -69,7 +69,7 @@ async function authorityIn(folder: string): Promise<Authority> {
   return authority;
 }
 
-/** Whoever reads the files meanwhile finds whole ones. */
+/** Writes each file atomically, because running nodes reload them. */
 async function write(
   folder: string,
   name: string,

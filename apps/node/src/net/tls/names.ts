@@ -1,5 +1,5 @@
 /**
- * By this name nodes call each other in the handshake, whatever their addresses are: whoever is called so shows the
- * certificate for nodes, and asks for one of their authority. The certificate itself is checked for the true address.
+ * The TLS server name (SNI) of peer connections, regardless of address. It makes the server present its peer
+ * certificate and require one from the peer CA. The certificate is still verified against the real address.
  */
 export const peerServerName = "node.quorate.internal";

@@ -3,7 +3,7 @@ import { hostsOf, named } from "@quorate/client/tls";
 import type { Identity } from "./identities.ts";
 import { issuersOf, missingUsage, parseCertificates } from "./chain.ts";
 
-/** Why other nodes would refuse what this one shows at its address, a host and a port. */
+/** The reasons why peers would reject this node's certificate at its advertised URL. */
 export function problemsOfOwn({ credentials, authorities }: Identity, address: string): readonly string[] {
   const { own, verifies } = credentials;
   if (own === undefined || !verifies) return [];
@@ -11,20 +11,18 @@ export function problemsOfOwn({ credentials, authorities }: Identity, address: s
   const { certificate, origin } = own;
   const problems: string[] = [];
   if ((isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) === undefined) {
-    const hosts = hostsOf(certificate).join(", ") || "no address at all";
+    const hosts = hostsOf(certificate).join(", ") || "no hosts";
     problems.push(
-      `${named(certificate, origin)} is for ${hosts}, and others look for this node at ${host}: make one that names it`,
+      `${named(certificate, origin)} is valid for ${hosts}, but peers connect to ${host}; issue a certificate that includes it`,
     );
   }
   if (
     authorities !== undefined &&
     issuersOf(parseCertificates(own.chain), parseCertificates(authorities.text)) === undefined
   ) {
-    problems.push(
-      `${named(certificate, origin)} does not come from ${authorities.origin}, so that other nodes refuse it`,
-    );
+    problems.push(`${named(certificate, origin)} is not signed by ${authorities.origin}, so peers will reject it`);
   }
   const missing = authorities && missingUsage(own.chain, authorities.text);
-  if (missing !== undefined) problems.push(`other nodes refuse ${origin}, because ${missing}`);
+  if (missing !== undefined) problems.push(`peers will reject ${origin}, because ${missing}`);
   return problems;
 }

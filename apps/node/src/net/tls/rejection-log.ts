@@ -1,11 +1,11 @@
 import type { Logger } from "../../base/log.ts";
 
-/** However often somebody tries, the same is told so often. */
+/** The minimum interval between identical log lines. */
 const againMs = 60_000;
-/** Of so many it is remembered what was told. */
+/** The most host and cause pairs that are remembered. */
 const rememberedMax = 1_000;
 
-/** Tells the log who was not let in, and why: once a minute for each host and cause. */
+/** Logs rejected connections, at most once a minute for each host and cause. */
 export class Refusals {
   readonly #log: Logger;
   readonly #toldAt = new Map<string, number>();
@@ -21,6 +21,6 @@ export class Refusals {
     if (now - (this.#toldAt.get(key) ?? Number.NEGATIVE_INFINITY) < againMs) return;
     if (this.#toldAt.size >= rememberedMax) this.#toldAt.clear();
     this.#toldAt.set(key, now);
-    this.#log.warn({ from }, `a connection was refused: ${why}`);
+    this.#log.warn({ from }, `rejected a connection: ${why}`);
   }
 }

@@ -1,21 +1,21 @@
-/** What one kind of caller is shown, and has to show. */
+/** The TLS flags for one kind of caller: clients or peers. */
 export interface Side {
   /** Paths of a certificate and its key. */
   readonly certFile: string | undefined;
   readonly keyFile: string | undefined;
-  /** The path of the authorities that the others' certificates come from. */
+  /** The path of the CA certificates that verify callers. */
   readonly trustedCaFile: string | undefined;
-  /** Whether nobody is served without a certificate. */
+  /** Whether callers must present a certificate. */
   readonly certAuth: boolean;
-  /** Whether the node makes a certificate for itself where it is given none. */
+  /** Whether the node generates a self-signed certificate. */
   readonly auto: boolean;
 }
 
-/** What the flags say about TLS. */
+/** The TLS flags of a node. */
 export interface TlsSettings {
   readonly clients: Side;
   readonly peers: Side & {
-    /** Common names, one of which a certificate must have to speak as a node; undefined for any. */
+    /** The common names allowed in peer certificates; undefined allows any. */
     readonly allowedNames: readonly string[] | undefined;
   };
   readonly minVersion: "TLSv1.2" | "TLSv1.3";
@@ -26,21 +26,21 @@ export function hasCertificate({ clients, peers }: Pick<TlsSettings, "clients" |
   return [clients, peers].some(({ certFile, auto }) => certFile !== undefined || auto);
 }
 
-/** The settings of the other nodes: what is not said for them is as it is for clients. */
+/** The effective peer settings; unset ones default to the client settings. */
 export function sideOfPeers({ clients, peers }: Pick<TlsSettings, "clients" | "peers">): Side {
-  // No authority vouches for certificates that nodes make for themselves.
+  // No CA can verify self-signed certificates.
   if (peers.auto) return peers;
   const shown = peers.certFile === undefined ? clients : peers;
   return { ...shown, trustedCaFile: peers.trustedCaFile ?? clients.trustedCaFile };
 }
 
-/** The settings of clients: a node with a certificate for its peers alone shows it to everybody. */
+/** The effective client settings; a node with only a peer certificate presents that to clients too. */
 export function sideOfClients({ clients, peers }: TlsSettings): Side {
   if (clients.certFile !== undefined || clients.auto) return clients;
   return { ...clients, certFile: peers.certFile, keyFile: peers.keyFile, auto: peers.auto };
 }
 
-/** Whether only certificates of an authority may speak as a node. */
+/** Whether peers must present a certificate signed by a CA. */
 export function knowsNodes(settings: TlsSettings): boolean {
   return sideOfPeers(settings).trustedCaFile !== undefined;
 }
@@ -54,26 +54,26 @@ export function peerVerification(settings: TlsSettings | undefined): PeerVerific
   return settings.peers.allowedNames === undefined ? "ca" : "name";
 }
 
-/** What is wrong with the flags together; undefined if nothing is. */
+/** Describes a conflict between the TLS flags; undefined if there is none. */
 export function problemIn({ clients, peers }: Pick<TlsSettings, "clients" | "peers">): string | undefined {
   for (const [side, prefix] of [
     [clients, "--"],
     [peers, "--peer-"],
   ] as const) {
     const { certFile, keyFile, trustedCaFile, certAuth, auto } = side;
-    if (certFile !== undefined && keyFile === undefined) return `${prefix}cert-file needs ${prefix}key-file`;
-    if (certFile === undefined && keyFile !== undefined) return `${prefix}key-file needs ${prefix}cert-file`;
-    if (certFile !== undefined && auto) return `${prefix}auto-tls and ${prefix}cert-file exclude each other`;
+    if (certFile !== undefined && keyFile === undefined) return `${prefix}cert-file requires ${prefix}key-file`;
+    if (certFile === undefined && keyFile !== undefined) return `${prefix}key-file requires ${prefix}cert-file`;
+    if (certFile !== undefined && auto) return `${prefix}auto-tls and ${prefix}cert-file cannot be combined`;
     if (certAuth && trustedCaFile === undefined) {
-      return `${prefix}client-cert-auth needs ${prefix}trusted-ca-file: the authority that the certificates come from`;
+      return `${prefix}client-cert-auth requires ${prefix}trusted-ca-file, the CA that verifies the certificates`;
     }
   }
   const knowsAuthority = sideOfPeers({ clients, peers }).trustedCaFile !== undefined;
   if (clients.certAuth && !knowsAuthority) {
-    return "--client-cert-auth needs --peer-trusted-ca-file, too: anybody may say that he is a node, and nodes use the same port";
+    return "--client-cert-auth requires --peer-trusted-ca-file: peers use the same port, so any client could claim to be a peer";
   }
   if (peers.allowedNames !== undefined && !knowsAuthority) {
-    return "--peer-cert-allowed-cn needs --peer-trusted-ca-file: anybody can make a certificate of any name";
+    return "--peer-cert-allowed-cn requires --peer-trusted-ca-file: without a CA, anyone can create a certificate with any name";
   }
   return undefined;
 }
