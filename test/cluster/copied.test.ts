@@ -21,7 +21,7 @@ it("a copy of a member's directory that is started elsewhere is refused, and the
     await client.put("k", "after");
     const copy = cluster.spawn("n2", [], { directory });
     expect(await copy.exited).toEqual({ code: 5, signal: null });
-    expect(copy.logs().join("\n")).toContain(`STORE_MISMATCH: n2 runs at ${member.info.grpcUrl} with the store`);
+    expect(copy.logs().join("\n")).toContain(`STORE_MISMATCH: n2 is already running at ${member.info.grpcUrl}`);
     // Two members need each other for it.
     await client.put("k", "later");
     expect(member.running()).toBe(true);

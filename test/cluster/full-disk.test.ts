@@ -71,7 +71,7 @@ async function tryFullDisks(cluster: Cluster, disks: readonly string[]): Promise
   client.close();
   expect(NAMES.map((name) => cluster.node(name).running())).toEqual([true, true, true]);
   // Each is the process that it was, and never began anew.
-  expect(cluster.logs()).not.toContain("starting again");
+  expect(cluster.logs()).not.toContain("restarting");
 }
 
 function mounted(cluster: Cluster, name: string): string {

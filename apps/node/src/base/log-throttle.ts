@@ -1,7 +1,7 @@
 const againMs = 60_000;
 
 /** Throttles the log of a retry loop: a new message passes immediately, a repeated one once a minute. */
-export class Rarely {
+export class LogThrottle {
   #said: string | undefined;
   #atMs = 0;
 

@@ -28,7 +28,7 @@ describe("arguments", () => {
   it.each([
     ["n1", '"n1" is not NAME=URL'],
     ["=http://a:1", '"=http://a:1" is not NAME=URL'],
-    ["n1=a", '"a" is not a URL'],
+    ["n1=a", 'got "a"'],
     ["n1=http://a:1,n1=http://b:2", '"n1" is listed twice'],
   ])("refuse the members %j with what is wrong", (text, message) => {
     expect(() => membersArgument(text)).toThrow(message);

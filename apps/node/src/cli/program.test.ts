@@ -46,7 +46,7 @@ describe("bad usage exits 64, says what is wrong and connects to nothing", () =>
     [["put", "k", "v", "--if-absent", "--if-revision", "r"], {}, "cannot be used with"],
     [["put", "k", "--if-absent"], {}, "missing required argument 'value'"],
     [["member", "add", "n4"], {}, "--peer-urls"],
-    [["member", "add", "n4", "--peer-urls", "n4"], {}, '"n4" is not a URL'],
+    [["member", "add", "n4", "--peer-urls", "n4"], {}, 'got "n4"'],
     [["member", "remove", "n4", "--expected-epoch", "x"], {}, '"x" is not an epoch'],
     [["reconfig"], {}, "--members"],
     [["reconfig", "--members", "n1"], {}, '"n1" is not NAME=URL'],

@@ -16,7 +16,7 @@ import { readOptions } from "../start/settings/options.ts";
 import { restoreFailpoint } from "../start/joining/restoring.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
 import { type CommandLine, type Environment, UsageError, gather } from "../start/settings/sources.ts";
-import { isEmpty, requireWordIfEmpty } from "../start/settings/bootstrap-mode.ts";
+import { isEmpty, requireBootstrapModeIfEmpty } from "../start/settings/bootstrap-mode.ts";
 
 const failpoints = [...stepNames, ...upgradeStepNames, repairFailpoint, ...transactionFailpoints, restoreFailpoint];
 
@@ -39,7 +39,7 @@ export async function start(commandLine: CommandLine, environment: Environment):
   });
   const options = { ...given, token };
   const failpoint = readFailpoint(environment, failpoints);
-  requireWordIfEmpty(options);
+  requireBootstrapModeIfEmpty(options);
   const log = createLogger(options.name, options.logLevel, options.logFormat);
   process.on("uncaughtException", (error) => {
     if (!isOfOneAnswer(error)) dieOf(error, log);

@@ -79,7 +79,7 @@ it("fails a running cluster in which one certificate was renewed by an untrusted
   const n1 = await start("n1", { tls: await tlsFor("n1", ca) });
   await start("n2", { tls: await tlsFor("n2", ca), join: [n1.url] });
   await tlsFor("n2", await issue("other", { subject: "CN=other", isCa: true }));
-  await expect.poll(() => logOf("n2")).toContain("does not come from");
+  await expect.poll(() => logOf("n2")).toContain("is not signed by");
   const problems = async (insecureSkipVerify: boolean) => {
     const client = connect({ endpoints: [n1.url], tls: { ca: ca.certFile, insecureSkipVerify }, timeoutMs: 5_000 });
     onTestFinished(() => client.close());

@@ -146,15 +146,15 @@ describe("a node in a program", () => {
     });
     await expect(openIn("a")).rejects.toMatchObject({ name: "QuorateError", reason: "LOCKED" });
     await expect(openIn("b", { peers: { a: "http://127.0.0.1:1" } })).rejects.toThrow(
-      new TypeError("peers does not name this node, b; it names a; set name to one of them"),
+      new TypeError("peers must include this node, b, got a; set name to one of them"),
     );
     await expect(openIn("b", { listen: "http://0.0.0.0:0" })).rejects.toThrow(
-      /^listening beyond loopback needs insecure, or TLS/,
+      /^listening on a non-loopback address requires TLS .* or insecure/,
     );
     await expect(openIn("b", { nam: "b" } as object)).rejects.toThrow(/^there is no option nam;/);
     await expect(openIn("b", { signal: {} as AbortSignal })).rejects.toThrow(new TypeError("signal is an AbortSignal"));
     await expect(openIn("b", { join: [node.url], standby: true })).rejects.toThrow(
-      "join and standby exclude each other",
+      "join and standby cannot be combined",
     );
     const { url } = node;
     await node.close();
@@ -194,7 +194,7 @@ describe("a node in a program", () => {
     let isAsked = false;
     const log = ({ message }: LogEntry): void => {
       // It listens, and belongs to no cluster; it says so until it does.
-      if (isAsked || message !== "the node cannot serve") return;
+      if (isAsked || message !== "readiness check failed") return;
       isAsked = true;
       adding.resolve(node.addMember("b", before.url));
     };

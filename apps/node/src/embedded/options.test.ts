@@ -17,7 +17,7 @@ it.each([
   [{ tls: Promise.resolve({ autoTls: true }) }, anObject],
   [{ token: 5 }, /^token .*printable ASCII/],
   [{ token: "secret\n" }, /^token [a-z -]*ASCII characters without spaces$/],
-  [{ name: 5n }, /^name: "5" is not a string$/],
+  [{ name: 5n }, /^name: must be a string, got "5"$/],
   [{ tls: { certFile: "/no/a.pem", keyFile: "/no/a.key" } }, /^tls\.certFile \/no\/a\.pem cannot be read/],
   [{ tls: { peerTrustedCaFile: "/no/ca.pem" } }, /^tls\.peerTrustedCaFile \/no\/ca\.pem cannot be read/],
 ])("%o is a TypeError that speaks of options", async (options, message) => {

@@ -3,7 +3,7 @@ import { type AnyMachine, isMachineDefinition } from "@quorate/machine";
 import type { FlagName } from "../start/settings/flags.ts";
 import { type StartOptions, readOptions } from "../start/settings/options.ts";
 import { type Given, UsageError } from "../start/settings/sources.ts";
-import { requireWordIfEmpty } from "../start/settings/bootstrap-mode.ts";
+import { requireBootstrapModeIfEmpty } from "../start/settings/bootstrap-mode.ts";
 import { isObject } from "./object.ts";
 import { type OpenTls, tlsGiven, tlsOptionOf } from "./tls.ts";
 import type { LogEntry, LogOptions } from "./log.ts";
@@ -115,7 +115,7 @@ export function readOpenOptions(options: OpenOptions): Opening {
     token: token === "" ? undefined : checkToken(token),
     ...(http === undefined && { listenHttp: undefined }),
   };
-  requireWordIfEmpty(wanted);
+  requireBootstrapModeIfEmpty(wanted);
   return { wanted, definitions: machinesIn(options), timeoutMs: checkTimeout(timeoutMs), signal, log, logLevel };
 }
 

@@ -13,7 +13,7 @@ import { createGrpcServer } from "./server.ts";
 import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
 import { Certificates } from "../net/tls/certificates.ts";
 import { encryptWith } from "../net/tls/dial.ts";
-import { neighbourAt } from "../start/joining/peer-client.ts";
+import { peerClientAt } from "../start/joining/peer-client.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
 
 const log = pino({ level: "silent" });
@@ -67,7 +67,7 @@ it("a node's certificate needs no user for what administrators may do, and is na
   await enable();
   const allowed = vi.spyOn(node.access.audit, "allowed");
   const url = `https://127.0.0.1:${port}`;
-  const other = neighbourAt(url, new AbortController().signal, encryptWith(certificatesOf("n2")));
+  const other = peerClientAt(url, new AbortController().signal, encryptWith(certificatesOf("n2")));
   onTestFinished(() => other.close());
   await other.members();
   expect(allowed).not.toHaveBeenCalled();

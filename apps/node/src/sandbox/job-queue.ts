@@ -1,6 +1,6 @@
-import type { Helper } from "./machine-process.ts";
+import type { MachineProcess } from "./machine-process.ts";
 import type { Done, Job } from "@quorate/services/transitions/job";
-import { type Failure, type Limits, Watch } from "./watchdog.ts";
+import { type Failure, type Limits, Watchdog } from "./watchdog.ts";
 
 const looksPerPatience = 10;
 
@@ -12,18 +12,18 @@ export interface Stopped {
   readonly wasApart: boolean;
 }
 
-export interface LaneOptions {
+export interface JobQueueOptions {
   readonly limits: Limits;
   /** The maximum jobs per message and messages in flight. Jobs that arrive meanwhile are batched. */
   readonly jobsMax: number;
   readonly messagesMax: number;
   /** Returns a process that is loaded or loading. */
-  readonly start: () => Helper;
+  readonly start: () => MachineProcess;
   /**
    * Takes over a process whose job is slow, with the jobs sent to it, and returns a replacement. A queue without this
    * function is the isolated one, which runs one job at a time.
    */
-  readonly trade?: (helper: Helper, sent: Task[][]) => Helper | undefined;
+  readonly trade?: (child: MachineProcess, sent: Task[][]) => MachineProcess | undefined;
   /** How long to wait before the next message. */
   readonly restMs: () => number;
   /** A job that has been queued this long is not started. */
@@ -54,10 +54,10 @@ export interface Task {
 }
 
 /** A queue of jobs for one process, which continues on a new process when that one is killed. */
-export class Lane {
-  readonly #options: LaneOptions;
-  #helper: Helper | undefined;
-  #watch: Watch | undefined;
+export class JobQueue {
+  readonly #options: JobQueueOptions;
+  #child: MachineProcess | undefined;
+  #watch: Watchdog | undefined;
   #waiting: Task[] = [];
   #sent: Task[][] = [];
   #isFlushing = false;
@@ -65,9 +65,9 @@ export class Lane {
   /** The number of responses received. */
   #heard = 0;
 
-  constructor(options: LaneOptions, helper: Helper) {
+  constructor(options: JobQueueOptions, child: MachineProcess) {
     this.#options = options;
-    this.#use(helper);
+    this.#use(child);
   }
 
   do(job: Job, client: Client): Promise<Done | Stopped> {
@@ -79,43 +79,43 @@ export class Lane {
   }
 
   /** Swaps its own process, if idle, for a busy one and its jobs. */
-  trade(helper: Helper, sent: Task[][]): Helper | undefined {
+  trade(child: MachineProcess, sent: Task[][]): MachineProcess | undefined {
     const idle = this.#idle();
     if (idle === undefined) return undefined;
-    this.#use(helper);
+    this.#use(child);
     this.#sent = sent;
-    this.#watchOver(helper);
+    this.#watchOver(child);
     return idle;
   }
 
   /** Gives away its process, if idle, and starts another. */
-  handOver(): Helper | undefined {
+  handOver(): MachineProcess | undefined {
     const idle = this.#idle();
     if (idle !== undefined) this.#use(this.#options.start());
     return idle;
   }
 
-  #watchOver(helper: Helper): void {
-    this.#watch = new Watch(helper, this.#options.limits, (why) => void this.#exceeded(helper, why));
+  #watchOver(child: MachineProcess): void {
+    this.#watch = new Watchdog(child, this.#options.limits, (why) => void this.#exceeded(child, why));
   }
 
   /** Asks the process which job is running. It may have moved on meanwhile, or be unable to answer. */
-  async #exceeded(helper: Helper, why: Failure): Promise<void> {
+  async #exceeded(child: MachineProcess, why: Failure): Promise<void> {
     const heard = this.#heard;
-    const index = await helper.busyWith();
+    const index = await child.busyWith();
     // The process has exited, and that was already handled.
-    if (this.#helper !== helper || this.#sent.length === 0) return;
+    if (this.#child !== child || this.#sent.length === 0) return;
     if (this.#heard === heard || why !== "time") this.#fail(why, index);
-    else this.#watchOver(helper);
+    else this.#watchOver(child);
   }
 
-  #idle(): Helper | undefined {
-    return this.#sent.length === 0 ? this.#helper : undefined;
+  #idle(): MachineProcess | undefined {
+    return this.#sent.length === 0 ? this.#child : undefined;
   }
 
-  #use(helper: Helper): void {
-    this.#helper = helper;
-    helper.events = { done: (done) => this.#answered(done), ended: (why) => this.#fail(why) };
+  #use(child: MachineProcess): void {
+    this.#child = child;
+    child.events = { done: (done) => this.#answered(done), ended: (why) => this.#fail(why) };
   }
 
   #flushIn(ms: number): void {
@@ -135,13 +135,13 @@ export class Lane {
     while (this.#waiting.length > 0 && this.#sent.length < messagesMax) {
       const rest = restMs();
       if (rest > 0) return this.#flushIn(rest);
-      if (this.#helper === undefined) this.#use(start());
-      const helper = this.#helper as Helper;
+      if (this.#child === undefined) this.#use(start());
+      const child = this.#child as MachineProcess;
       // Suspects were sent first, so they are at the head of the queue.
       const tasks = this.#waiting.splice(0, this.#waiting[0]?.isSuspect === true ? 1 : jobsMax);
       this.#sent.push(tasks);
-      helper.send(tasks.map(({ job }) => job));
-      if (this.#watch === undefined) this.#watchOver(helper);
+      child.send(tasks.map(({ job }) => job));
+      if (this.#watch === undefined) this.#watchOver(child);
     }
   }
 
@@ -193,9 +193,9 @@ export class Lane {
     const [suspects = []] = this.#sent;
     const all = this.#sent.flat();
     const guilty = index === undefined ? (suspects.length === 1 ? suspects[0] : undefined) : all[index];
-    const helper = this.#helper;
+    const child = this.#child;
     this.#unwatch();
-    this.#helper = undefined;
+    this.#child = undefined;
     this.#sent = [];
     const others = all.filter((task) => task !== guilty && task.isForgotten !== true);
     const marked = guilty === undefined ? new Set(suspects) : undefined;
@@ -209,10 +209,10 @@ export class Lane {
     const sent = all.map((task) =>
       task === guilty ? task : ({ ...task, settle: () => undefined, isForgotten: true } as const),
     );
-    const mayGoOn = why === "time" && guilty?.client.isOwn === true && helper !== undefined;
-    const other = mayGoOn ? trade?.(helper, [sent]) : undefined;
+    const mayGoOn = why === "time" && guilty?.client.isOwn === true && child !== undefined;
+    const other = mayGoOn ? trade?.(child, [sent]) : undefined;
     if (other === undefined) {
-      helper?.end();
+      child?.end();
       guilty?.settle({ kind: "stopped", why, wasApart: isApart });
     }
     // A process that exited while idle is replaced only when the next job arrives.

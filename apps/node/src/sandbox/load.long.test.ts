@@ -135,7 +135,7 @@ describe("the machines of a node", () => {
   it("that never finish loading are given up by name", async () => {
     const endless = file("endless.ts", "await new Promise(() => {}); export default 1;");
     const { error } = (await load(endless)) ?? {};
-    expect(error).toContain(`--machines ${endless}: cannot be loaded: it is not done after 300ms`);
+    expect(error).toContain(`--machines ${endless}: cannot be loaded: loading timed out after 300ms`);
   });
 
   it("an export under two names is one machine", async () => {
@@ -206,6 +206,6 @@ describe("the machines of a node", () => {
   });
 
   it("a file that is not there is refused by name", async () => {
-    await expect(load("/nowhere/m.ts")).resolves.toEqual({ error: "--machines /nowhere/m.ts: there is no such file" });
+    await expect(load("/nowhere/m.ts")).resolves.toEqual({ error: "--machines /nowhere/m.ts: no such file" });
   });
 });

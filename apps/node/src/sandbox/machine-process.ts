@@ -32,15 +32,15 @@ export interface Loaded {
   readonly sources: SourceTexts;
 }
 
-/** The callbacks of a {@link Helper}. */
-export interface HelperEvents {
+/** The callbacks of a {@link MachineProcess}. */
+export interface MachineProcessEvents {
   readonly done: (done: readonly Done[]) => void;
   /** The process exited, or something other than the node killed it. */
   readonly ended: (why: "start" | "death" | "memory") => void;
 }
 
 export interface Usage {
-  readonly processorMs: number;
+  readonly cpuMs: number;
   readonly bytes: number;
   /** Whether it is blocked on something other than the CPU. */
   readonly isWaiting: boolean;
@@ -64,7 +64,7 @@ const endMs = 5_000;
  * Kills all machine processes and waits for them to exit. After `execve` they would remain children that are never
  * reaped.
  */
-export async function endHelpers(): Promise<void> {
+export async function killMachineProcesses(): Promise<void> {
   const signal = AbortSignal.timeout(endMs);
   // A queue may start a replacement meanwhile.
   while (living.size > 0 && !signal.aborted) {
@@ -75,11 +75,11 @@ export async function endHelpers(): Promise<void> {
 }
 
 /** A child process that runs machine code. It completes jobs in order until it is killed or exits. */
-export class Helper {
+export class MachineProcess {
   /** Rejects with the reason why the files could not be loaded. */
   readonly loaded: Promise<Loaded>;
   isLoaded = false;
-  events: HelperEvents | undefined;
+  events: MachineProcessEvents | undefined;
   readonly #process: ChildProcess;
   readonly #log: Logger;
   #isOver = false;
@@ -141,7 +141,7 @@ export class Helper {
       const values = fields.split(" ").map(Number);
       const ticks = (values[11] ?? 0) + (values[12] ?? 0);
       const bytes = (values[21] ?? 0) * pageBytes;
-      return { processorMs: (ticks * 1_000) / ticksPerSecond, bytes, isWaiting: !fields.startsWith("R") };
+      return { cpuMs: (ticks * 1_000) / ticksPerSecond, bytes, isWaiting: !fields.startsWith("R") };
     } catch {
       return undefined;
     }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Step } from "@quorate/services/transitions/job";
-import { Suspects, type Try } from "./quarantine.ts";
+import { Quarantine, type Try } from "./quarantine.ts";
 
 function tryOf(input: string, state: string): Try {
   const step: Step = ["match", input];
@@ -9,13 +9,13 @@ function tryOf(input: string, state: string): Try {
 
 describe("a transition that was stopped with nothing beside it", () => {
   it("is not tried again with any input, if it never ended", () => {
-    const suspects = new Suspects();
+    const suspects = new Quarantine();
     suspects.bar(tryOf("1", "a"));
     expect(suspects.isBarred(tryOf("2", "b"))).toBe(true);
   });
 
   it("is refused to nobody else, if others end: only the same input on the same state is", () => {
-    const suspects = new Suspects();
+    const suspects = new Quarantine();
     suspects.clear("m", "match", "good");
     suspects.bar(tryOf("1", "a"));
     const tries = [tryOf("1", "a"), tryOf("2", "a"), tryOf("1", "b")];

@@ -16,7 +16,7 @@ export interface Try {
  * Remembers transitions that were killed. They run in isolation for a while. One that was killed in isolation too is
  * blocked briefly, because its callers would otherwise queue behind each other past their deadlines.
  */
-export class Suspects {
+export class Quarantine {
   /** For each transition, the instances in which it was killed, and when each record expires. */
   readonly #stopped = new Map<string, Map<string, number>>();
   /** Transitions that have completed in at least one instance. */

@@ -5,7 +5,7 @@ const freeMs = 5_000;
 const startMs = 300;
 
 /** Tracks the CPU time wasted on killed processes, so that runaway transitions cannot saturate the host. */
-export class Waste {
+export class RestartBudget {
   #ms = 0;
   #at = 0;
 

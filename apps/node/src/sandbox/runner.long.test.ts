@@ -50,9 +50,9 @@ describe("a process that runs machines", () => {
       const messages = results.map((result) => String(result.kind === "rejected" && result.message));
       // The others were not even tried, and an alarm for one of them is not over.
       expect(results.filter((result) => "isUntried" in result && result.isUntried)).toHaveLength(instances.length - 1);
-      const isNew = (message: string) => message === "it did not end within 500ms and was stopped";
+      const isNew = (message: string) => message === "it exceeded the CPU time limit of 500ms and was killed";
       expect(messages.filter(isNew)).toHaveLength(1);
-      const known = "it had to be stopped a moment ago, and is not tried again yet";
+      const known = "it was killed recently for exceeding a limit, and is blocked for up to 10s";
       expect(messages.filter((message) => !isNew(message))).toEqual(instances.slice(1).map(() => known));
     },
     patienceMs,
@@ -72,7 +72,7 @@ describe("a process that runs machines", () => {
       { kind: "ok", input: "2" },
       { kind: "ok", input: "8" },
     ]);
-    expect(endless).toMatchObject({ message: "it did not end within 500ms and was stopped" });
+    expect(endless).toMatchObject({ message: "it exceeded the CPU time limit of 500ms and was killed" });
     const many = await Promise.all(Array.from({ length: 1_000 }, (_, index) => check(2 * index + 2)));
     expect(many.map((each) => each.kind === "ok" && each.input)).toEqual(many.map((_, index) => `${2 * index + 2}`));
   });
@@ -85,24 +85,24 @@ describe("a process that runs machines", () => {
   });
 
   it("keeps a text to itself that would keep the node busy", async () => {
-    const message = `it made a text of ${17 * 1024 ** 2 + 2} characters; at most ${16 * 1024 ** 2} are allowed`;
+    const message = `the state, output and alarm inputs must each be at most ${16 * 1024 ** 2} characters, got ${17 * 1024 ** 2 + 2}`;
     await expect(run("hugeOutput")).resolves.toEqual([{ kind: "rejected", message, isMistake: true }]);
   });
 
   it("that cannot be started for want of descriptors costs its node nothing but the transition", async () => {
     const script = `
       import { closeSync, openSync } from "node:fs";
-      import { Helper } from ${JSON.stringify(new URL("./machine-process.ts", import.meta.url).href)};
+      import { MachineProcess } from ${JSON.stringify(new URL("./machine-process.ts", import.meta.url).href)};
       const taken = [];
       try {
         for (;;) taken.push(openSync("/dev/null"));
       } catch {}
-      const helper = new Helper({ files: [], timeoutMs: 1000, sources: {}, log: console });
+      const helper = new MachineProcess({ files: [], timeoutMs: 1000, sources: {}, log: console });
       for (const each of taken) closeSync(each);
       helper.loaded.catch(({ message }) => console.log(message));`;
     const node = [process.execPath, ...process.execArgv, "--input-type=module", "--eval", script];
     const { stdout } = await execFileAsync("/bin/sh", ["-c", 'ulimit -n 64; exec "$0" "$@"', ...node]);
-    expect(stdout).toMatch(/^no process can be started for them: .*EMFILE/);
+    expect(stdout).toMatch(/^cannot start the machine process: .*EMFILE/);
   });
 });
 

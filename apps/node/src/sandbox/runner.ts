@@ -2,11 +2,11 @@ import type { Logger } from "../base/log.ts";
 import { formatDurationMs } from "@quorate/services/base/units";
 import { Checks } from "./input-checks.ts";
 import type { FailureLog } from "@quorate/services/transitions/failure-log";
-import { Helper, type Loaded, memoryBytesMax } from "./machine-process.ts";
+import { MachineProcess, type Loaded, memoryBytesMax } from "./machine-process.ts";
 import type { Checked, CheckedText, Done, Job, MachineFacts, Step } from "@quorate/services/transitions/job";
-import { Lane, type Stopped } from "./job-queue.ts";
-import { Suspects, type Try } from "./quarantine.ts";
-import { Waste } from "./restart-budget.ts";
+import { JobQueue, type Stopped } from "./job-queue.ts";
+import { Quarantine, type Try } from "./quarantine.ts";
+import { RestartBudget } from "./restart-budget.ts";
 import type { Failure } from "./watchdog.ts";
 import type { Conviction, Start, Ruling } from "@quorate/services/transitions/transition-result";
 
@@ -20,9 +20,9 @@ export interface Subject {
 }
 
 /** The limits of one transition. */
-const limits = { processorMs: 500, waitingMs: 1_000 };
+const limits = { cpuMs: 500, waitingMs: 1_000 };
 /** The limits in the shared process; beyond them, the other jobs move to another process. */
-const sharedLimits = { processorMs: 100, waitingMs: 200, silentMs: Number.POSITIVE_INFINITY };
+const sharedLimits = { cpuMs: 100, waitingMs: 200, silentMs: Number.POSITIVE_INFINITY };
 
 /** Longer than a replica lets others wait for a change that is not ready. */
 const declinedMs = 50;
@@ -44,10 +44,10 @@ export interface RunnerOptions {
  */
 export class Runner {
   readonly machines: readonly MachineFacts[];
-  readonly #shared: Lane;
+  readonly #shared: JobQueue;
   /** Its process doubles as the spare, so that no job waits for a process to start. */
-  readonly #apart: Lane;
-  readonly #suspects = new Suspects();
+  readonly #apart: JobQueue;
+  readonly #suspects = new Quarantine();
   readonly #failureLog: FailureLog;
   /** A failed batch blames no input; each is then checked alone. */
   readonly #checks = new Checks(async (machine, steps, bornAt) => {
@@ -62,13 +62,13 @@ export class Runner {
     return new Runner(options, first, await first.loaded);
   }
 
-  private constructor(options: RunnerOptions, first: Helper, { machines, sources }: Loaded) {
+  private constructor(options: RunnerOptions, first: MachineProcess, { machines, sources }: Loaded) {
     this.machines = machines;
     this.#failureLog = options.failureLog;
     const { operationMs } = options;
-    const another = (): Helper => start(options, sources);
-    const waste = new Waste();
-    this.#apart = new Lane(
+    const another = (): MachineProcess => start(options, sources);
+    const waste = new RestartBudget();
+    this.#apart = new JobQueue(
       {
         // Together with the queue time this leaves part of the request timeout, so that the client receives the reason.
         limits: { ...limits, silentMs: 0.3 * operationMs },
@@ -77,18 +77,18 @@ export class Runner {
         patienceMs: 0.5 * operationMs,
         start: another,
         restMs: () => waste.restMs,
-        failed: (why) => waste.add(why === "time" ? limits.processorMs : 0),
+        failed: (why) => waste.add(why === "time" ? limits.cpuMs : 0),
       },
       another(),
     );
-    this.#shared = new Lane(
+    this.#shared = new JobQueue(
       {
         limits: sharedLimits,
         jobsMax: 512,
         messagesMax: 2,
         patienceMs: operationMs,
         start: () => this.#apart.handOver() ?? another(),
-        trade: (helper, sent) => this.#apart.trade(helper, sent),
+        trade: (child, sent) => this.#apart.trade(child, sent),
         restMs: () => 0,
         failed: () => undefined,
       },
@@ -205,12 +205,12 @@ function tryOf(job: Job, step: Step): Try {
   return { machine: job.machine, step, on: job.kind === "run" ? { state: job.state } : "input" };
 }
 
-function start({ files, timeoutMs, log }: RunnerOptions, sources: Loaded["sources"]): Helper {
-  return new Helper({ files, timeoutMs, sources, log });
+function start({ files, timeoutMs, log }: RunnerOptions, sources: Loaded["sources"]): MachineProcess {
+  return new MachineProcess({ files, timeoutMs, sources, log });
 }
 
 const whyStopped: Readonly<Record<Failure, string>> = {
-  time: `it exceeded the CPU time limit of ${formatDurationMs(limits.processorMs)} and was killed`,
+  time: `it exceeded the CPU time limit of ${formatDurationMs(limits.cpuMs)} and was killed`,
   memory: `it exceeded the memory limit of ${memoryBytesMax / 1024 ** 2} MiB and was killed`,
   death: "the machine process exited or was killed",
   start: "the machine process could not be started",

@@ -1,4 +1,4 @@
-import { type Helper, memoryBytesMax } from "./machine-process.ts";
+import { type MachineProcess, memoryBytesMax } from "./machine-process.ts";
 
 /** Why a job did not complete: its process failed, or it was never started. */
 export type Failure = "time" | "memory" | "death" | "start" | "late" | "barred";
@@ -6,7 +6,7 @@ export type Failure = "time" | "memory" | "death" | "start" | "late" | "barred";
 /** How long a process may work without responding. Time lost to a busy host counts only against `silentMs`. */
 export interface Limits {
   /** CPU time used. */
-  readonly processorMs: number;
+  readonly cpuMs: number;
   /** Time blocked on something other than the CPU. */
   readonly waitingMs: number;
   /** Total time, so that callers get a response even if the process is starved of CPU. */
@@ -21,8 +21,8 @@ const awakeMsMax = 100;
 const looksPerMemory = 50;
 
 /** Monitors a busy machine process from the node's thread, which machine code cannot block. */
-export class Watch {
-  readonly #helper: Helper;
+export class Watchdog {
+  readonly #child: MachineProcess;
   readonly #limits: Limits;
   readonly #exceeded: (why: Failure) => void;
   readonly #timer: NodeJS.Timeout;
@@ -35,8 +35,8 @@ export class Watch {
   #looks = 0;
 
   /** `exceeded` is called once. */
-  constructor(helper: Helper, limits: Limits, exceeded: (why: Failure) => void) {
-    this.#helper = helper;
+  constructor(child: MachineProcess, limits: Limits, exceeded: (why: Failure) => void) {
+    this.#child = child;
     this.#limits = limits;
     this.#exceeded = exceeded;
     this.#timer = setInterval(() => this.#look(), lookMs).unref();
@@ -58,18 +58,18 @@ export class Watch {
     const passedMs = now - this.#lookedAt;
     this.#lookedAt = now;
     // Startup time does not count.
-    if (!this.#helper.isLoaded) return;
+    if (!this.#child.isLoaded) return;
     // If this process was paused, the child may have been too.
     const awakeMs = Math.min(passedMs, awakeMsMax);
     this.#silentMs += awakeMs;
     if (this.#silentMs <= lookMs && ++this.#looks % looksPerMemory !== 0) return;
-    const usage = this.#helper.usage();
+    const usage = this.#child.usage();
     if (usage !== undefined && usage.bytes > memoryBytesMax) return this.#end("memory");
-    this.#usedMs ??= usage?.processorMs;
+    this.#usedMs ??= usage?.cpuMs;
     if (usage?.isWaiting === true) this.#waitingMs += awakeMs;
-    const usedMs = usage === undefined ? this.#silentMs : usage.processorMs - (this.#usedMs ?? 0);
-    const { processorMs, waitingMs, silentMs } = this.#limits;
-    const isTooLong = usedMs >= processorMs || this.#waitingMs >= waitingMs;
+    const usedMs = usage === undefined ? this.#silentMs : usage.cpuMs - (this.#usedMs ?? 0);
+    const { cpuMs, waitingMs, silentMs } = this.#limits;
+    const isTooLong = usedMs >= cpuMs || this.#waitingMs >= waitingMs;
     if (!isTooLong && this.#silentMs < silentMs) return;
     // The response may have arrived but not been read yet.
     setImmediate(() => {

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type NodeProcess, startBare, startNode } from "./process.test-support.ts";
-import { Rarely } from "../base/log-throttle.ts";
+import { LogThrottle } from "../base/log-throttle.ts";
 
 const slow = { timeout: 60_000 };
 let folder: string;
@@ -54,7 +54,7 @@ describe("a node that was given its own URL", () => {
 });
 
 it("an obstacle is told when it is new, and again after a minute", () => {
-  const obstacle = new Rarely();
+  const obstacle = new LogThrottle();
   const told = [
     ["a", 0],
     ["a", 1_000],

@@ -7,7 +7,7 @@ import { namesIn } from "../telemetry/slow-log.ts";
 import { bothHear } from "../telemetry/tracing.ts";
 import { tell, tellRoom } from "../telemetry/event-log.ts";
 import { systemRandom } from "../base/random.ts";
-import { addressAtBirth, addressOfMember } from "./joining/address.ts";
+import { initialAddress, addressOfMember } from "./joining/address.ts";
 import { restoreIfAsked } from "./joining/restoring.ts";
 import { encryptWith } from "../net/tls/dial.ts";
 import type { Parts } from "./compose.ts";
@@ -130,7 +130,7 @@ async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
   });
   const opening = openReplica({
     node: name,
-    address: addressAtBirth(options),
+    address: initialAddress(options),
     store,
     transport,
     clock,

@@ -199,7 +199,7 @@ describe("a data directory", () => {
     expect(await other.ended()).toBe(5);
     expect(other.stderr()).toContain("STORE_MISMATCH");
     expect(other.stderr()).toContain("belongs to member n1");
-    expect(other.stderr()).toContain("Start it with --name n1, or give other a --data-dir of its own");
+    expect(other.stderr()).toContain("--name n1");
     expect(other.stdout()).toBe("");
   });
 
@@ -224,7 +224,7 @@ describe("a data directory", () => {
     const { grpcUrl } = await node("n1", ["--form"]).ready();
     const second = node("n2", ["--form", "--listen-url", grpcUrl]);
     expect(await second.ended()).toBe(1);
-    expect(second.stderr()).toContain(`CANNOT_LISTEN: --listen-url ${grpcUrl}: the port is taken; choose another`);
+    expect(second.stderr()).toContain(`CANNOT_LISTEN: --listen-url ${grpcUrl}: the port is already in use`);
     expect(second.stderr()).not.toContain("No address added");
     expect(existsSync(join(folder, "n2"))).toBe(false);
   });
@@ -268,7 +268,7 @@ describe("a node without a quorum", () => {
     const pending = put().catch(() => undefined);
     await expect.poll(() => pendingOperations(httpUrl), { timeout: 5_000 }).toBeGreaterThan(0);
     second.child.kill("SIGTERM");
-    await expect.poll(() => second.stderr(), { timeout: 5_000 }).toContain("a second signal stops at once");
+    await expect.poll(() => second.stderr(), { timeout: 5_000 }).toContain("stopping gracefully");
     const startedAt = performance.now();
     // Another one, for the same again within a moment counts once.
     expect(await stop(second, "SIGINT")).toBe(1);

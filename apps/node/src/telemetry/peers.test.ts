@@ -30,10 +30,10 @@ it("a member that is lost, and back, is one line each, however its streams come 
   expect(said).toEqual([]);
   see("peer-down");
   vi.advanceTimersByTime(5_000);
-  expect(said).toEqual(["n2 does not answer"]);
+  expect(said).toEqual(["member n2 is unreachable"]);
   flap();
   vi.advanceTimersByTime(5_000);
-  expect(said).toEqual(["n2 does not answer", "n2 is back"]);
+  expect(said).toEqual(["member n2 is unreachable", "member n2 is reachable again"]);
   see("peer-down");
   replica.configuration = stableOf(["n1"]);
   vi.advanceTimersByTime(5_000);

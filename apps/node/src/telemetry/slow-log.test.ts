@@ -50,7 +50,7 @@ describe("the log of slow operations", () => {
         acceptMs: 400,
         last: "n2",
         silent: ["n3"],
-        msg: 'slow operation: "kv/a" took 550 ms: 400 in accept, 100 in prepare, 50 waiting for its turn; n2 answered last; n3 had not answered by then',
+        msg: 'slow operation: "kv/a" took 550 ms: 400 ms in accept, 100 ms in prepare, 50 ms queued; n2 responded last; no response yet from n3',
       }),
     ]);
   });
@@ -71,9 +71,7 @@ describe("the log of slow operations", () => {
     slow.synced(290);
     slow.delays.onStep({ key: "kv/a", step: "accept", tookMs: 310, last: store("n1"), silent: [store("n2")] });
     slow.delays.onOperation({ key: "kv/a", kind: "change", tookMs: 310 });
-    expect(lines).toEqual([
-      expect.objectContaining({ syncMs: 290, msg: expect.stringContaining("a sync of this disk took 290") }),
-    ]);
+    expect(lines).toEqual([expect.objectContaining({ syncMs: 290, msg: expect.stringContaining("fsync took 290") })]);
   });
 
   it("writes two lines in a minute however many are slow, and then nothing when all is well", () => {
@@ -86,7 +84,7 @@ describe("the log of slow operations", () => {
     expect(lines.map(({ msg }) => msg)).toEqual([
       expect.stringMatching(/^slow operation: "kv\/0" took 400 ms/),
       expect.stringMatching(
-        /^slow operation: 99 more took over 300 ms in the last minute, the slowest "kv\/50" took 900 ms/,
+        /^slow operation: 99 more took over 300 ms in the last minute; the slowest: "kv\/50" took 900 ms/,
       ),
     ]);
     vi.advanceTimersByTime(600_000);
@@ -102,6 +100,6 @@ describe("the log of slow operations", () => {
     slow.synced(299);
     expect(lines).toEqual([]);
     slow.synced(300);
-    expect(lines).toEqual([expect.objectContaining({ syncMs: 300, msg: "slow disk: a sync took 300 ms" })]);
+    expect(lines).toEqual([expect.objectContaining({ syncMs: 300, msg: "slow disk: an fsync took 300 ms" })]);
   });
 });

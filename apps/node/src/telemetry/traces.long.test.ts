@@ -133,7 +133,7 @@ describe("the variables of OpenTelemetry", () => {
 
   it.each(["127.0.0.1:4318", "localhost:4318", "collector"])("have to name a URL, unlike %s", async (endpoint) => {
     expect(await openTracing({ OTEL_EXPORTER_OTLP_ENDPOINT: endpoint }, "n1", log)).toBeUndefined();
-    expect(lines.splice(0)).toEqual([expect.stringContaining(`names \\"${endpoint}\\", which is no URL`)]);
+    expect(lines.splice(0)).toEqual([expect.stringContaining(`got \\"${endpoint}\\"`)]);
   });
 
   const unsampled = { ...untraced, traceparent: "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-00" };
@@ -187,7 +187,7 @@ describe("the variables of OpenTelemetry", () => {
     }
   });
 
-  it("may name a place where traces do not arrive, which the log says", async () => {
+  it("may name a place where cannot export traces, which the log says", async () => {
     const refusing = new Receiver();
     refusing.status = 400;
     const variables = { OTEL_EXPORTER_OTLP_ENDPOINT: await refusing.listen() };
@@ -197,7 +197,7 @@ describe("the variables of OpenTelemetry", () => {
       await tracing?.serve("get", untraced, () => Promise.resolve());
       await tracing?.close();
       expect(refusing.spans.map(({ name }) => name)).toEqual(["get"]);
-      expect(lines.splice(0).slice(1)).toEqual([expect.stringContaining("traces do not arrive")]);
+      expect(lines.splice(0).slice(1)).toEqual([expect.stringContaining("cannot export traces")]);
     } finally {
       vi.unstubAllEnvs();
       refusing.close();

@@ -39,7 +39,7 @@ describe("the health watch", () => {
     for (const quorum of [true, false, false, true, true]) await look(quorum);
     expect(lines()).toMatchObject([
       { level: "warn", msg: expect.stringContaining("reaches no quorum") },
-      { level: "info", msg: expect.stringContaining("reaches a quorum again") },
+      { level: "info", msg: expect.stringContaining("can reach a quorum again") },
     ]);
   });
 

@@ -124,7 +124,9 @@ describe("doctor before the first start", () => {
       `http://127.0.0.1:${port}`,
     ]);
     expect(code).toBe(5);
-    expect(stdout).toMatch(/must {2}n1 port: --listen-url .* cannot be listened at\n {6}do: the port is taken/);
+    expect(stdout).toMatch(
+      /must {2}n1 port: --listen-url .* cannot be listened at\n {6}do: the port is already in use/,
+    );
     expect(stdout).toMatch(/must {2}n1 directory: .*letter\.txt/);
     const refused = await quorate([...flags, "--listen-url", "http://0.0.0.0:0"]);
     expect([refused.code, refused.stdout]).toEqual([5, expect.stringMatching(/^must {2}start flags: .*--insecure/)]);
@@ -135,7 +137,7 @@ describe("doctor before the first start", () => {
     mkdirSync(begun);
     writeFileSync(join(begun, "CURRENT"), "");
     const wrong = ["--form", "--standby"];
-    expect((await quorate([...flags, "--data-dir", fresh])).stdout).toMatch(/note {2}n1 flags: .* say how to begin/);
+    expect((await quorate([...flags, "--data-dir", fresh])).stdout).toMatch(/note {2}n1 flags: .* pass one of --form/);
     expect((await quorate([...flags, "--data-dir", fresh, ...wrong])).stdout).toMatch(/must {2}n1 flags: .* exclude/);
     const { code, stdout } = await quorate([...flags, "--data-dir", begun, ...wrong]);
     expect([code, stdout]).toEqual([0, expect.not.stringContaining("n1 flags")]);

@@ -5,12 +5,12 @@ import { refuseLeftovers } from "@quorate/store-level";
 import { addressesOf } from "../../net/listen-all.ts";
 import { Listener } from "../../net/listener.ts";
 import { listenProblem } from "../../net/listen-error.ts";
-import { addressAtBirth } from "../../start/joining/address.ts";
+import { initialAddress } from "../../start/joining/address.ts";
 import { createLogger } from "../../base/log.ts";
 import { openCertificates } from "../../net/tls/open.ts";
 import { sideOfPeers } from "../../net/tls/settings.ts";
 import type { StartOptions } from "../../start/settings/options.ts";
-import { requireWordIfEmpty } from "../../start/settings/bootstrap-mode.ts";
+import { requireBootstrapModeIfEmpty } from "../../start/settings/bootstrap-mode.ts";
 import { type NodeUrl, formatUrl, isLoopback, isWildcard, parseListenUrl } from "@quorate/services/base/url";
 import { formatDurationMs } from "@quorate/services/base/units";
 import { certificateFacts } from "../../diagnostics/certificates.ts";
@@ -56,7 +56,7 @@ async function certificatesBeforeStart(findings: Findings, options: StartOptions
   try {
     const certificates = await openCertificates(options, createLogger(options.name, "silent", "json"));
     return [
-      ...certificateFindings(options.name, certificateFacts(certificates, addressAtBirth(options)), Date.now()),
+      ...certificateFindings(options.name, certificateFacts(certificates, initialAddress(options)), Date.now()),
       ...securityFindings(options.name, trustFacts(certificates, Date.now()).security),
     ];
   } catch (error) {
@@ -68,7 +68,7 @@ async function certificatesBeforeStart(findings: Findings, options: StartOptions
 /** Whether the start would know how to begin; who only asks about the machine need not have said it yet. */
 function wordFindings(findings: Findings, options: StartOptions): void {
   try {
-    requireWordIfEmpty(options);
+    requireBootstrapModeIfEmpty(options);
   } catch (error) {
     if (options.word.kind === "none") findings.note("flags", messageOf(error));
     else findings.must("flags", messageOf(error), "correct the flags");
@@ -106,7 +106,7 @@ async function portFindings(findings: Findings, flag: string, url: NodeUrl, time
 /** Whether the other nodes will find this one. */
 async function addressFindings(findings: Findings, options: StartOptions, timeoutMs: number): Promise<void> {
   const others = neighboursOf(options).map(parseListenUrl);
-  const address = addressAtBirth(options);
+  const address = initialAddress(options);
   const url = parseListenUrl(address);
   const advertise = "give an --advertise-url that the other machines reach";
   if (isWildcard(url)) return findings.must("address", `${address} names no address that others can use`, advertise);

@@ -123,7 +123,7 @@ describe("a caller", () => {
 
   it("speaks as a node with the certificate of one alone", () => {
     expect(judgePeer(shows(node), known, undefined)).toEqual(welcome);
-    expect(judgePeer(shows(client), known, undefined)).toEqual(refused(/CN=alice is a client's/));
+    expect(judgePeer(shows(client), known, undefined)).toEqual(refused(/CN=alice is a client certificate/));
     expect(judgePeer(shows(undefined), known, undefined)).toEqual(refused(/no certificate/));
     expect(judgePeer(shows(node), known, ["n2", "n3"])).toEqual(refused(/CN=n1 .*--peer-cert-allowed-cn/));
     expect(judgePeer(shows(node), known, ["n1"])).toEqual(welcome);
@@ -140,6 +140,6 @@ describe("a caller", () => {
     const identity = { credentials: { own }, authorities: undefined } as unknown as Parameters<typeof whyFailed>[1];
     const failed = (code: string) => whyFailed({ code, problem: undefined, certificate: undefined }, identity);
     expect(failed("ECONNRESET")).toBeUndefined();
-    expect(failed("ERR_SSL_TLSV1_ALERT_UNKNOWN_CA")).toMatch(/does not accept the certificate CN=n1 .*"unknown ca"/);
+    expect(failed("ERR_SSL_TLSV1_ALERT_UNKNOWN_CA")).toMatch(/rejected the certificate CN=n1 .*"unknown ca"/);
   });
 });

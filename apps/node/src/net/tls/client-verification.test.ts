@@ -89,13 +89,13 @@ it("clients and nodes are told apart by what they show", async () => {
   expect(await heardBy("alice")).toBe("a client");
   expect(await heardByNode("n1")).toBe("a node");
   expect(await heardByNode("alice")).toMatch(/rejected the certificate CN=alice/);
-  expect(lines.join("")).toMatch(/CN=alice is a client's and cannot speak as a node/);
+  expect(lines.join("")).toMatch(/CN=alice is a client certificate/);
 });
 
 it("who shows nothing, or what has expired, is refused, and both ends can say why", async () => {
   expect(await heardBy(undefined)).toMatch(/requires a client certificate/);
   expect(await heardBy("old")).toMatch(/the certificate CN=old \(.*old\.pem\) expired on/);
-  await expect.poll(() => lines.join("")).toMatch(/showed no certificate(.|\n)*the certificate CN=old expired on/);
+  await expect.poll(() => lines.join("")).toMatch(/sent no certificate(.|\n)*the certificate CN=old expired on/);
 });
 
 it("whoever speaks plainly is told so", async () => {
@@ -117,7 +117,7 @@ it("a changed certificate is shown from then on, and half of one is not", async 
   const before = await serial();
   const whole = readFileSync(file("n1.pem"), "utf8");
   writeFileSync(file("n1.pem"), whole.slice(0, 300));
-  await expect.poll(() => lines.join(""), { timeout: 9_000 }).toMatch(/cannot be used.*truncated certificate/);
+  await expect.poll(() => lines.join(""), { timeout: 9_000 }).toMatch(/cannot reload.*truncated certificate/);
   expect(await serial()).toBe(before);
   await writeCertificates({ folder, nodes, clients: [], days: 9 });
   await expect.poll(serial, { timeout: 9_000 }).not.toBe(before);

@@ -4,7 +4,7 @@ import { Client, Metadata, status } from "@grpc/grpc-js";
 import { exchangeMethod } from "@quorate/protos/contract";
 import { type Encrypt, PeerCredentials, placeOf, targetOf } from "@quorate/transport-grpc";
 import { addAdministrator, testNodes } from "../../embedded/cluster.test-support.ts";
-import { neighbourAt } from "../../start/joining/peer-client.ts";
+import { peerClientAt } from "../../start/joining/peer-client.ts";
 import { peerServerName } from "./names.ts";
 import { type TestCertificate, testPki } from "./pki.test-support.ts";
 
@@ -41,7 +41,7 @@ it("does not take the certificate of a restricted or deleted user for a node's",
   const reasons = { "CN=eve": "PERMISSION_DENIED", "CN=gone": "UNAUTHENTICATED", "CN=n9, CN=eve": "UNAUTHENTICATED" };
   for (const [subject, reason] of Object.entries(reasons)) {
     const encrypt = asNode(await issue("user", { subject, issuer: ca }), ca);
-    const neighbour = neighbourAt(n1.url, new AbortController().signal, encrypt);
+    const neighbour = peerClientAt(n1.url, new AbortController().signal, encrypt);
     onTestFinished(() => neighbour.close());
     await expect(
       neighbour.admit("n9", "https://127.0.0.1:1", () => undefined),

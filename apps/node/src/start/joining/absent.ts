@@ -1,18 +1,18 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeId } from "@quorate/membership";
 import type { Logger } from "../../base/log.ts";
-import { AskError, type Neighbour } from "./peer-client.ts";
+import { PeerRequestError, type PeerClient } from "./peer-client.ts";
 
 const lookMs = 1_000;
 
 /** Logs the unreachable nodes of a list whenever that set changes. Runs until the signal is aborted. */
 export async function tellAbsent(
-  listed: readonly (readonly [node: NodeId, neighbour: Pick<Neighbour, "members">])[],
+  listed: readonly (readonly [node: NodeId, peer: Pick<PeerClient, "members">])[],
   { signal, log }: { readonly signal: AbortSignal; readonly log: Logger },
 ): Promise<never> {
   let said = "";
   for (;;) {
-    const absent = (await Promise.all(listed.map(([node, neighbour]) => whyAbsent(node, neighbour)))).flat();
+    const absent = (await Promise.all(listed.map(([node, peer]) => whyAbsent(node, peer)))).flat();
     signal.throwIfAborted();
     const names = absent.map(({ node }) => node).join(", ");
     if (names !== said && names !== "")
@@ -24,13 +24,13 @@ export async function tellAbsent(
 
 async function whyAbsent(
   node: NodeId,
-  neighbour: Pick<Neighbour, "members">,
+  peer: Pick<PeerClient, "members">,
 ): Promise<{ readonly node: NodeId; readonly reason: string }[]> {
   try {
-    await neighbour.members();
+    await peer.members();
   } catch (error) {
     // An error with a reason came from the node: it is running, but has not joined a cluster yet.
-    if (error instanceof AskError && (error.reason === undefined || error.reason === "NOT_GRPC")) {
+    if (error instanceof PeerRequestError && (error.reason === undefined || error.reason === "NOT_GRPC")) {
       return [{ node, reason: error.message }];
     }
   }

@@ -7,7 +7,7 @@ import { listedUrl } from "../settings/bootstrap-mode.ts";
 type Reachable = Pick<StartOptions, "name" | "advertiseUrl" | "listen" | "word">;
 
 /** The advertised URL of a node that is not yet a member. `--initial-cluster` can also supply it. */
-export function addressAtBirth({ name, advertiseUrl, listen, word }: Reachable): string {
+export function initialAddress({ name, advertiseUrl, listen, word }: Reachable): string {
   return advertiseUrl ?? listedUrl(word, name) ?? formatUrl(listen);
 }
 
@@ -20,7 +20,7 @@ export function addressOf(
   { stage, configuration, store }: Pick<ReplicaStatus, "stage" | "configuration" | "store">,
 ): string {
   const member = configuration === undefined ? undefined : memberWith(configuration, store);
-  if (stage.kind === "blank" || stage.kind === "retired" || member === undefined) return addressAtBirth(options);
+  if (stage.kind === "blank" || stage.kind === "retired" || member === undefined) return initialAddress(options);
   return addressOfMember(options, member.address);
 }
 

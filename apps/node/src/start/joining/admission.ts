@@ -3,7 +3,7 @@ import type { Encrypt } from "@quorate/transport-grpc";
 import { ExitCode } from "../../base/exit-code.ts";
 import type { Logger } from "../../base/log.ts";
 import { type Self, standingIn, storeMismatch } from "./identity.ts";
-import { AskError, type Neighbour, neighbourAt } from "./peer-client.ts";
+import { PeerRequestError, type PeerClient, peerClientAt } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 
@@ -29,13 +29,13 @@ const hopeless: ReadonlySet<string> = new Set(["INVALID_ARGUMENT", "CLUSTER_ID_M
  * error.
  */
 export async function seekAdmission({ urls, self, options, signal, encrypt, log }: Admission): Promise<void> {
-  const neighbours = urls.map((url) => neighbourAt(url, signal, encrypt, options.token));
+  const peers = urls.map((url) => peerClientAt(url, signal, encrypt, options.token));
   let said: string | undefined;
   try {
-    await refuseItself(neighbours, urls, self(), options);
+    await refuseItself(peers, urls, self(), options);
     for (let attempt = 0; ; attempt++) {
-      for (const neighbour of neighbours) {
-        const answer = await askOnce(neighbour, self(), options, log);
+      for (const peer of peers) {
+        const answer = await askOnce(peer, self(), options, log);
         if (answer === "admitted") return;
         signal.throwIfAborted();
         // Log each distinct error once, not on every attempt.
@@ -46,18 +46,18 @@ export async function seekAdmission({ urls, self, options, signal, encrypt, log 
       await sleep(delayMs * (0.75 + Math.random() / 2), undefined, { signal });
     }
   } finally {
-    for (const neighbour of neighbours) neighbour.close();
+    for (const peer of peers) peer.close();
   }
 }
 
 /** A node that joins only through itself would wait forever. */
 async function refuseItself(
-  neighbours: readonly Neighbour[],
+  peers: readonly PeerClient[],
   urls: readonly string[],
   { name, store }: Self,
   { word }: StartOptions,
 ): Promise<void> {
-  const found = await Promise.allSettled(neighbours.map((neighbour) => neighbour.whoIsThere()));
+  const found = await Promise.allSettled(peers.map((peer) => peer.whoIsThere()));
   if (!found.every((each) => each.status === "fulfilled" && each.value.storeId === store)) return;
   const message = [
     `--${word.kind} ${urls.join(",")} points to ${name} itself, which is not in a cluster yet.`,
@@ -67,18 +67,18 @@ async function refuseItself(
 }
 
 /** Returns "admitted", or the reason why the node has not joined yet. */
-async function askOnce(neighbour: Neighbour, self: Self, options: StartOptions, log: Logger): Promise<string> {
+async function askOnce(peer: PeerClient, self: Self, options: StartOptions, log: Logger): Promise<string> {
   try {
-    const list = await neighbour.members();
+    const list = await peer.members();
     const standing = standingIn(list, self);
     if (standing.kind === "other-store") throw storeMismatch(list, standing.member, self, options);
     if (standing.kind === "listed") return "the membership change is being committed";
-    await neighbour.admit(self.name, self.address, ({ phase, keysDone, keysTotal }) =>
+    await peer.admit(self.name, self.address, ({ phase, keysDone, keysTotal }) =>
       log.info({ phase, keysDone, keysTotal }, "joining the cluster"),
     );
     return "admitted";
   } catch (error) {
-    if (!(error instanceof AskError)) throw error;
+    if (!(error instanceof PeerRequestError)) throw error;
     if (error.reason !== undefined && hopeless.has(error.reason)) {
       throw new StartRefusal(ExitCode.error, error.reason, `${self.name} cannot join the cluster: ${error.message}`);
     }

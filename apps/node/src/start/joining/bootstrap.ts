@@ -9,12 +9,12 @@ import { tellAbsent } from "./absent.ts";
 import { seekAdmission } from "./admission.ts";
 import { type Self, foreignDirectory, standingIn, storeMismatch } from "./identity.ts";
 import { formatUrl, isWildcard } from "@quorate/services/base/url";
-import { Rarely } from "../../base/log-throttle.ts";
-import { type Neighbour, neighbourAt } from "./peer-client.ts";
+import { LogThrottle } from "../../base/log-throttle.ts";
+import { type PeerClient, peerClientAt } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { seekReplacement } from "./replacement.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
-import { type Word, requireWord } from "../settings/bootstrap-mode.ts";
+import { type BootstrapMode, requireBootstrapMode } from "../settings/bootstrap-mode.ts";
 
 /** How often a node that waits to become a member checks its own stage. */
 const stageMs = 50;
@@ -22,7 +22,7 @@ const stageMs = 50;
 const standingMs = 1_000;
 
 /** The parts of the running node that bootstrap uses. */
-export interface Birth {
+export interface Bootstrap {
   readonly replica: Replica;
   /** The options, with the ports that were actually bound. */
   readonly options: StartOptions;
@@ -36,7 +36,7 @@ export interface Birth {
 /**
  * Throws a {@link StartRefusal} or UsageError if the state of the data directory forbids starting with these options.
  */
-export function checkStage({ replica, options }: Pick<Birth, "replica" | "options">): void {
+export function checkStage({ replica, options }: Pick<Bootstrap, "replica" | "options">): void {
   const { stage, store, configuration } = replica.status();
   const { kind } = options.word;
   const member = configuration === undefined ? undefined : memberWith(configuration, store);
@@ -49,16 +49,16 @@ export function checkStage({ replica, options }: Pick<Birth, "replica" | "option
     const message = `the membership change that was adding ${options.name} was aborted (store ${store}). Start it with --standby or --join to try again.`;
     throw new StartRefusal(ExitCode.notHealthy, "NOT_A_MEMBER", message);
   }
-  if (stage.kind === "blank" || stage.kind === "retired") requireWord(options);
+  if (stage.kind === "blank" || stage.kind === "retired") requireBootstrapMode(options);
 }
 
 /**
  * Resolves when this node is a member of a committed configuration. Rejects with a {@link StartRefusal}, or when the
  * signal is aborted.
  */
-export async function becomeMember(birth: Birth): Promise<void> {
+export async function becomeMember(bootstrap: Bootstrap): Promise<void> {
   const settled = new AbortController();
-  const inner = { ...birth, signal: AbortSignal.any([birth.signal, settled.signal]) };
+  const inner = { ...bootstrap, signal: AbortSignal.any([bootstrap.signal, settled.signal]) };
   const waiting = untilMember(inner);
   const acting = act(inner);
   try {
@@ -70,7 +70,7 @@ export async function becomeMember(birth: Birth): Promise<void> {
 }
 
 /** After an aborted join, the store is reformatted so that the node can join again (R12). */
-async function untilMember({ replica, signal, log, options }: Birth): Promise<void> {
+async function untilMember({ replica, signal, log, options }: Bootstrap): Promise<void> {
   for (;;) {
     const { stage } = replica.status();
     if (stage.kind === "member") return;
@@ -87,8 +87,8 @@ async function untilMember({ replica, signal, log, options }: Birth): Promise<vo
 }
 
 /** Carries out the bootstrap mode. Resolves when only waiting remains. */
-async function act(birth: Birth): Promise<void> {
-  const { replica, options } = birth;
+async function act(bootstrap: Bootstrap): Promise<void> {
+  const { replica, options } = bootstrap;
   const { word } = options;
   const { stage } = replica.status();
   // A member needs no bootstrap, and a replica that began to form a cluster resumes by itself.
@@ -102,11 +102,11 @@ async function act(birth: Birth): Promise<void> {
       if (stage.kind === "blank") await replica.form();
       return;
     case "join":
-      return seekAdmission({ ...birth, urls: word.urls, self: () => selfOf(birth) });
+      return seekAdmission({ ...bootstrap, urls: word.urls, self: () => selfOf(bootstrap) });
     case "replacement":
-      return seekReplacement({ ...birth, lost: word.lost, self: () => selfOf(birth) });
+      return seekReplacement({ ...bootstrap, lost: word.lost, self: () => selfOf(bootstrap) });
     case "initial-cluster":
-      return formTogether(birth, word);
+      return formTogether(bootstrap, word);
     default:
       unreachable(word);
   }
@@ -115,25 +115,28 @@ async function act(birth: Birth): Promise<void> {
 /**
  * The node with the lowest name forms the cluster. Every node checks for an existing cluster that has its name (R12).
  */
-async function formTogether(birth: Birth, word: Word & { readonly kind: "initial-cluster" }): Promise<void> {
-  const { replica, options, signal, encrypt, log } = birth;
+async function formTogether(
+  bootstrap: Bootstrap,
+  word: BootstrapMode & { readonly kind: "initial-cluster" },
+): Promise<void> {
+  const { replica, options, signal, encrypt, log } = bootstrap;
   const [least] = word.members.map(({ node }) => node).toSorted();
   const others = word.members.filter(({ node }) => node !== options.name);
   const listed = others.map(
-    ({ node, address }) => [node, neighbourAt(address, signal, encrypt, options.token)] as const,
+    ({ node, address }) => [node, peerClientAt(address, signal, encrypt, options.token)] as const,
   );
-  const neighbours = listed.map(([, neighbour]) => neighbour);
-  const own = neighbourAt(birth.address, signal, encrypt);
-  const obstacle = new Rarely();
+  const peers = listed.map(([, peer]) => peer);
+  const own = peerClientAt(bootstrap.address, signal, encrypt);
+  const obstacle = new LogThrottle();
   try {
-    await Promise.all([keepTrying(), tellAbsent(listed, birth), tellMisplaced(own, birth)]);
+    await Promise.all([keepTrying(), tellAbsent(listed, bootstrap), tellMisplaced(own, bootstrap)]);
   } finally {
-    for (const neighbour of [own, ...neighbours]) neighbour.close();
+    for (const peer of [own, ...peers]) peer.close();
   }
 
   async function keepTrying(): Promise<never> {
     for (;;) {
-      await refuseOtherStore(birth, neighbours);
+      await refuseOtherStore(bootstrap, peers);
       if (options.name === least && replica.status().stage.kind === "blank") await form();
       else await sleep(standingMs, undefined, { signal });
     }
@@ -155,7 +158,7 @@ async function formTogether(birth: Birth, word: Word & { readonly kind: "initial
 }
 
 /** Warns once if this node is not reachable at its URL in `--initial-cluster`. */
-async function tellMisplaced(own: Neighbour, { replica, options, address, log }: Birth): Promise<void> {
+async function tellMisplaced(own: PeerClient, { replica, options, address, log }: Bootstrap): Promise<void> {
   const found = await own.whoIsThere().catch((error: unknown) => error as Error);
   if (!(found instanceof Error) && found.storeId === replica.status().store) return;
   const who = found instanceof Error ? found.message : `${address} is node ${found.member}`;
@@ -167,16 +170,16 @@ async function tellMisplaced(own: Neighbour, { replica, options, address, log }:
   );
 }
 
-async function refuseOtherStore(birth: Birth, neighbours: readonly Neighbour[]): Promise<void> {
-  const lists = await Promise.allSettled(neighbours.map((neighbour) => neighbour.members()));
-  const self = selfOf(birth);
+async function refuseOtherStore(bootstrap: Bootstrap, peers: readonly PeerClient[]): Promise<void> {
+  const lists = await Promise.allSettled(peers.map((peer) => peer.members()));
+  const self = selfOf(bootstrap);
   for (const list of lists) {
     if (list.status === "rejected") continue;
     const standing = standingIn(list.value, self);
-    if (standing.kind === "other-store") throw storeMismatch(list.value, standing.member, self, birth.options);
+    if (standing.kind === "other-store") throw storeMismatch(list.value, standing.member, self, bootstrap.options);
   }
 }
 
-function selfOf({ replica, options, address }: Birth): Self {
+function selfOf({ replica, options, address }: Bootstrap): Self {
   return { name: options.name, store: replica.status().store, address };
 }

@@ -2,7 +2,7 @@ import type { Encrypt } from "@quorate/transport-grpc";
 import { ExitCode } from "../../base/exit-code.ts";
 import { passIn } from "../security/member-token.ts";
 import { formatUrl } from "@quorate/services/base/url";
-import { AskError, neighbourAt } from "./peer-client.ts";
+import { PeerRequestError, peerClientAt } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import { memberNote } from "../member-note.ts";
@@ -17,22 +17,22 @@ export async function refuseCopy({ dataDirectory, listen }: StartOptions, encryp
   if (note === undefined || note.address === formatUrl(listen)) return;
   const { node, cluster, stores, address } = note;
   const isSecure = address.startsWith("https:");
-  const neighbour = neighbourAt(
+  const peer = peerClientAt(
     address,
     new AbortController().signal,
     isSecure ? encrypt : undefined,
     await passIn(dataDirectory),
   );
   try {
-    const { header, members } = await neighbour.members();
+    const { header, members } = await peer.members();
     // If the address reaches this node through a proxy or an alias, the request fails, because it is not ready yet.
     if (header?.clusterId !== cluster || header.member !== node) return;
     if (!members.some(({ name, storeId }) => name === node && stores.includes(storeId))) return;
   } catch (error) {
-    if (error instanceof AskError) return;
+    if (error instanceof PeerRequestError) return;
     throw error;
   } finally {
-    neighbour.close();
+    peer.close();
   }
   const message =
     `${node} is already running at ${address} with the same store as ${dataDirectory}, so one data directory is a copy. ` +

@@ -5,9 +5,9 @@ import type { Encrypt } from "@quorate/transport-grpc";
 import { passIn } from "../security/member-token.ts";
 import type { Logger } from "../../base/log.ts";
 import { standingIn } from "./identity.ts";
-import { AskError, type Neighbour, neighbourAt } from "./peer-client.ts";
+import { PeerRequestError, type PeerClient, peerClientAt } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
-import type { Word } from "../settings/bootstrap-mode.ts";
+import type { BootstrapMode } from "../settings/bootstrap-mode.ts";
 
 const retryMinMs = 250;
 const retryMaxMs = 5_000;
@@ -36,11 +36,11 @@ export async function followAddress(moved: Moved): Promise<void> {
     { from: known, to: address },
     `the peer URL of ${options.name} has changed; updating the cluster membership`,
   );
-  const neighbours = new Map<string, Neighbour>();
+  const peers = new Map<string, PeerClient>();
   let said: string | undefined;
   try {
     for (let attempt = 0; ; attempt++) {
-      const obstacle = await askAll(moved, neighbours);
+      const obstacle = await askAll(moved, peers);
       signal.throwIfAborted();
       if (obstacle === undefined) {
         log.info({ address }, `updated the peer URL of ${options.name} in the cluster membership`);
@@ -54,7 +54,7 @@ export async function followAddress(moved: Moved): Promise<void> {
       await sleep(delayMs * (0.75 + Math.random() / 2), undefined, { signal });
     }
   } finally {
-    for (const neighbour of neighbours.values()) neighbour.close();
+    for (const peer of peers.values()) peer.close();
   }
 }
 
@@ -64,20 +64,20 @@ export async function followAddress(moved: Moved): Promise<void> {
 async function leadsHere(known: string, { replica, options, signal, encrypt }: Moved): Promise<boolean> {
   if (options.advertiseUrl !== undefined) return false;
   // Dial with the configured scheme only: an `http://` address is stale if this node now requires TLS there.
-  const neighbour = neighbourAt(
+  const peer = peerClientAt(
     known,
     signal,
     known.startsWith("https:") ? encrypt : undefined,
     await passIn(options.dataDirectory),
   );
   try {
-    const { header } = await neighbour.members();
+    const { header } = await peer.members();
     return header?.clusterId === replica.status().cluster && header?.member === options.name;
   } catch (error) {
-    if (error instanceof AskError) return false;
+    if (error instanceof PeerRequestError) return false;
     throw error;
   } finally {
-    neighbour.close();
+    peer.close();
   }
 }
 
@@ -87,7 +87,7 @@ function knownAddress(replica: Replica): string | undefined {
 }
 
 /** Returns undefined once the configuration has the new address or no longer has this store, otherwise the error. */
-async function askAll(moved: Moved, neighbours: Map<string, Neighbour>): Promise<string | undefined> {
+async function askAll(moved: Moved, peers: Map<string, PeerClient>): Promise<string | undefined> {
   const { replica, options, address, signal, encrypt } = moved;
   const { configuration, store } = replica.status();
   const known = knownAddress(replica);
@@ -99,9 +99,9 @@ async function askAll(moved: Moved, neighbours: Map<string, Neighbour>): Promise
   // If all members have moved, only the URLs on the command line are reachable.
   for (const url of new Set([...others.map((member) => member.address), ...urlsIn(options.word)])) {
     if (url === address) continue;
-    const neighbour = neighbours.get(url) ?? neighbourAt(url, signal, encrypt, await passIn(options.dataDirectory));
-    neighbours.set(url, neighbour);
-    const obstacle = await askOnce(neighbour, moved);
+    const peer = peers.get(url) ?? peerClientAt(url, signal, encrypt, await passIn(options.dataDirectory));
+    peers.set(url, peer);
+    const obstacle = await askOnce(peer, moved);
     signal.throwIfAborted();
     if (obstacle === undefined) return undefined;
     obstacles.push(obstacle);
@@ -109,11 +109,11 @@ async function askAll(moved: Moved, neighbours: Map<string, Neighbour>): Promise
   return obstacles.join("; ");
 }
 
-async function askOnce(neighbour: Neighbour, { replica, options, address }: Moved): Promise<string | undefined> {
+async function askOnce(peer: PeerClient, { replica, options, address }: Moved): Promise<string | undefined> {
   const { store, cluster } = replica.status();
   const self = { name: options.name, store, address };
   try {
-    const list = await neighbour.members();
+    const list = await peer.members();
     const { header } = list;
     if (header === null || header.clusterId !== cluster)
       return `the peer belongs to another cluster, ${header?.clusterId}`;
@@ -122,10 +122,10 @@ async function askOnce(neighbour: Neighbour, { replica, options, address }: Move
       name,
       peerUrl: storeId === store ? address : peerUrl,
     }));
-    await neighbour.reconfigure(members, header.epoch);
+    await peer.reconfigure(members, header.epoch);
     return undefined;
   } catch (error) {
-    if (error instanceof AskError) return error.message;
+    if (error instanceof PeerRequestError) return error.message;
     throw error;
   }
 }
@@ -147,7 +147,7 @@ async function moveAlone({ replica, options, address }: Moved): Promise<string |
   }
 }
 
-function urlsIn(word: Word): readonly string[] {
+function urlsIn(word: BootstrapMode): readonly string[] {
   if (word.kind === "join") return word.urls;
   return word.kind === "initial-cluster" ? word.members.map((member) => member.address) : [];
 }

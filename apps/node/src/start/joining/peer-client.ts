@@ -5,24 +5,24 @@ import { type Encrypt, PeerCredentials, placeOf, targetOf } from "@quorate/trans
 const listMs = 2_000;
 
 /** A failed request to another node during startup. */
-export class AskError extends Error {
+export class PeerRequestError extends Error {
   /** The stable reason; undefined when the node was not reached. */
   readonly reason: string | undefined;
 
   constructor(reason: string | undefined, message: string, options?: ErrorOptions) {
     super(message, options);
-    this.name = "AskError";
+    this.name = "PeerRequestError";
     this.reason = reason;
   }
 }
 
 /** A client of another node's membership service, used during startup. */
-export interface Neighbour {
-  /** Returns that node's member list. Rejects with {@link AskError}. */
+export interface PeerClient {
+  /** Returns that node's member list. Rejects with {@link PeerRequestError}. */
   members(): Promise<MemberListResponseReceived>;
-  /** Returns that node's identity. Rejects with {@link AskError}. */
+  /** Returns that node's identity. Rejects with {@link PeerRequestError}. */
   whoIsThere(): Promise<{ readonly storeId: string; readonly member: string }>;
-  /** Adds a member and resolves when the change is complete. Rejects with {@link AskError}. */
+  /** Adds a member and resolves when the change is complete. Rejects with {@link PeerRequestError}. */
   admit(name: string, peerUrl: string, onProgress: (progress: ChangeProgressReceived) => void): Promise<void>;
   /** Replaces a member's store with the new store of the same node. Resolves like {@link admit}. */
   replace(name: string, peerUrl: string, onProgress: (progress: ChangeProgressReceived) => void): Promise<void>;
@@ -40,15 +40,15 @@ interface NamedUrl {
  * Connects on the first request. `signal` cancels requests. `encrypt` is used for `https://` URLs, and for nodes that
  * have enabled TLS although their URL is still `http://`. `token` authenticates the requests.
  */
-export function neighbourAt(url: string, signal: AbortSignal, encrypt?: Encrypt, token?: string): Neighbour {
-  let known = neighbourOver(url, signal, encrypt, token);
+export function peerClientAt(url: string, signal: AbortSignal, encrypt?: Encrypt, token?: string): PeerClient {
+  let known = peerClientOver(url, signal, encrypt, token);
   if (encrypt === undefined || url.startsWith("https:")) return known;
-  const ask = async <Answer>(question: (neighbour: Neighbour) => Promise<Answer>): Promise<Answer> => {
+  const ask = async <Answer>(question: (peer: PeerClient) => Promise<Answer>): Promise<Answer> => {
     try {
       return await question(known);
     } catch (error) {
-      if (!(error instanceof AskError) || error.reason !== "NOT_GRPC") throw error;
-      const secure = neighbourOver(url.replace(/^http:/, "https:"), signal, encrypt, token);
+      if (!(error instanceof PeerRequestError) || error.reason !== "NOT_GRPC") throw error;
+      const secure = peerClientOver(url.replace(/^http:/, "https:"), signal, encrypt, token);
       try {
         const answer = await question(secure);
         known.close();
@@ -56,26 +56,26 @@ export function neighbourAt(url: string, signal: AbortSignal, encrypt?: Encrypt,
         return answer;
       } catch (second) {
         secure.close();
-        throw second instanceof AskError && second.message.includes("does not use TLS") ? error : second;
+        throw second instanceof PeerRequestError && second.message.includes("does not use TLS") ? error : second;
       }
     }
   };
   return {
-    members: () => ask((neighbour) => neighbour.members()),
-    whoIsThere: () => ask((neighbour) => neighbour.whoIsThere()),
-    admit: (...given) => ask((neighbour) => neighbour.admit(...given)),
-    replace: (...given) => ask((neighbour) => neighbour.replace(...given)),
-    reconfigure: (...given) => ask((neighbour) => neighbour.reconfigure(...given)),
+    members: () => ask((peer) => peer.members()),
+    whoIsThere: () => ask((peer) => peer.whoIsThere()),
+    admit: (...given) => ask((peer) => peer.admit(...given)),
+    replace: (...given) => ask((peer) => peer.replace(...given)),
+    reconfigure: (...given) => ask((peer) => peer.reconfigure(...given)),
     close: () => known.close(),
   };
 }
 
-function neighbourOver(
+function peerClientOver(
   url: string,
   signal: AbortSignal,
   encrypt: Encrypt | undefined,
   token: string | undefined,
-): Neighbour {
+): PeerClient {
   const metadata = (): Metadata => {
     const shown = new Metadata();
     if (token !== undefined) shown.set("authorization", `Bearer ${token}`);
@@ -144,16 +144,16 @@ function cancelOn(
   call.on("status", () => signal.removeEventListener("abort", cancel));
 }
 
-function askError(url: string, error: ServiceError | null): AskError {
-  if (error === null) return new AskError(undefined, `${url} returned no response`);
+function askError(url: string, error: ServiceError | null): PeerRequestError {
+  if (error === null) return new PeerRequestError(undefined, `${url} returned no response`);
   if (/^Protocol error|HTTP\/1/.test(causeIn(error.details))) {
     const message = `${url} is an HTTP/1.1 port, not a gRPC port; use the node's --listen-url (port 4270 by default), with https:// if it uses TLS`;
-    return new AskError("NOT_GRPC", message, { cause: error });
+    return new PeerRequestError("NOT_GRPC", message, { cause: error });
   }
   const [reason] = error.metadata.get("quorate-reason");
   const message =
     reason === undefined ? `${url} cannot be reached: ${causeIn(error.details)}` : `${url}: ${error.details}`;
-  return new AskError(reason?.toString(), message, { cause: error });
+  return new PeerRequestError(reason?.toString(), message, { cause: error });
 }
 
 /**

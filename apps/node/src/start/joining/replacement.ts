@@ -4,7 +4,7 @@ import { ExitCode } from "../../base/exit-code.ts";
 import { passIn } from "../security/member-token.ts";
 import type { Logger } from "../../base/log.ts";
 import { type Self, standingIn, storeMismatch } from "./identity.ts";
-import { AskError, type Neighbour, neighbourAt } from "./peer-client.ts";
+import { PeerRequestError, type PeerClient, peerClientAt } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import type { Membership } from "../member-note.ts";
@@ -40,13 +40,13 @@ export async function seekReplacement({
 }: ReplacementOptions): Promise<void> {
   // A member that was down when authentication was enabled has no token of its own.
   const pass = (await passIn(options.dataDirectory)) ?? options.token;
-  const neighbours = lost.others.map((address) => neighbourAt(address, signal, encrypt, pass));
+  const peers = lost.others.map((address) => peerClientAt(address, signal, encrypt, pass));
   let said: string | undefined;
   try {
     for (let attempt = 0; ; attempt++) {
       const answers: Answer[] = [];
-      for (const neighbour of neighbours) {
-        const answer = await askOnce(neighbour, lost, self(), options, log);
+      for (const peer of peers) {
+        const answer = await askOnce(peer, lost, self(), options, log);
         if (answer === "replaced") return;
         signal.throwIfAborted();
         answers.push(answer);
@@ -62,19 +62,19 @@ export async function seekReplacement({
       await sleep(delayMs * (0.75 + Math.random() / 2), undefined, { signal });
     }
   } finally {
-    for (const neighbour of neighbours) neighbour.close();
+    for (const peer of peers) peer.close();
   }
 }
 
 async function askOnce(
-  neighbour: Neighbour,
+  peer: PeerClient,
   lost: Membership,
   self: Self,
   options: StartOptions,
   log: Logger,
 ): Promise<Answer> {
   try {
-    const list = await neighbour.members();
+    const list = await peer.members();
     if (list.header?.clusterId !== lost.cluster) {
       return { obstacle: `the peer belongs to cluster ${list.header?.clusterId}, not ${lost.cluster}` };
     }
@@ -83,12 +83,12 @@ async function askOnce(
     if (standing.kind === "listed") return { obstacle: "the membership change is being committed" };
     if (!lost.stores.includes(standing.member.storeId)) throw storeMismatch(list, standing.member, self, options);
     await noteSuccessor(options.dataDirectory, self.store);
-    await neighbour.replace(self.name, self.address, ({ phase, keysDone, keysTotal }) =>
+    await peer.replace(self.name, self.address, ({ phase, keysDone, keysTotal }) =>
       log.info({ phase, keysDone, keysTotal }, "replacing the damaged store"),
     );
     return "replaced";
   } catch (error) {
-    if (!(error instanceof AskError)) throw error;
+    if (!(error instanceof PeerRequestError)) throw error;
     return { obstacle: error.message };
   }
 }

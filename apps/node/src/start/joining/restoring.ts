@@ -12,7 +12,7 @@ import { systemRandom } from "../../base/random.ts";
 import { memberNote } from "../member-note.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import type { StartOptions } from "../settings/options.ts";
-import { addressAtBirth } from "./address.ts";
+import { initialAddress } from "./address.ts";
 
 /** Reached after all registers are written and before the new configuration is. */
 export const restoreFailpoint = "restore-filled";
@@ -89,7 +89,7 @@ async function found(
   return await foundCluster(
     {
       node: options.name,
-      address: addressAtBirth(options),
+      address: initialAddress(options),
       store: openLevelStore({ directory: options.dataDirectory }),
       random: systemRandom,
       beforeBirth: () => failpoint(restoreFailpoint),

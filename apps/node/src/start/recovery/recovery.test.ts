@@ -67,7 +67,7 @@ describe("a damaged store", () => {
   });
 
   it.each([
-    ["nobody knows whose it is", async (directory: string) => memberNote.remove(directory), "whose member"],
+    ["nobody knows whose it is", async (directory: string) => memberNote.remove(directory), "quorate-member.json"],
     [
       "no other member has its data",
       async (directory: string) => memberNote.write(directory, { ...member, others: [], isDispensable: false }),

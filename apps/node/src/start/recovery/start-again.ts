@@ -1,6 +1,6 @@
 import type { AcceptorStore } from "@quorate/replica";
 import { ExitCode } from "../../base/exit-code.ts";
-import { endHelpers } from "../../sandbox/machine-process.ts";
+import { killMachineProcesses } from "../../sandbox/machine-process.ts";
 import type { ProcessLogger } from "../../base/log.ts";
 import { replaceProcess } from "../memory/replace-process.ts";
 
@@ -14,7 +14,7 @@ const closeMs = 5_000;
 export async function startAgain(store: Pick<AcceptorStore, "close">, log: ProcessLogger): Promise<void> {
   // The new process would inherit open files and child processes.
   await inTime(store.close());
-  await inTime(endHelpers());
+  await inTime(killMachineProcesses());
   if (process.platform !== "win32" && process.execve !== undefined) {
     log.warn("restarting with the same command line");
     try {

@@ -2,10 +2,10 @@ import { mkdtempSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { addressAtBirth, addressOf } from "../joining/address.ts";
+import { initialAddress, addressOf } from "../joining/address.ts";
 import { type StartOptions, readOptions } from "./options.ts";
 import { type CommandLine, UsageError, gather } from "./sources.ts";
-import { requireWord, requireWordIfEmpty } from "./bootstrap-mode.ts";
+import { requireBootstrapMode, requireBootstrapModeIfEmpty } from "./bootstrap-mode.ts";
 
 function read(commandLine: CommandLine): StartOptions {
   return readOptions(gather(commandLine, {}), "host");
@@ -13,30 +13,30 @@ function read(commandLine: CommandLine): StartOptions {
 
 const wrong: readonly (readonly [CommandLine, string])[] = [
   [{ "listen-url": "http://0.0.0.0:1", insecure: true, form: true }, "add --advertise-url"],
-  [{ form: true, standby: true }, "--form and --standby exclude each other"],
-  [{ name: "n3", "initial-cluster": "n1=http://a:1" }, "does not name this node, n3"],
-  [{ name: "n1", "initial-cluster": "n1=http://a:1,n1=http://b:1" }, "names n1 twice"],
-  [{ name: "n1", "initial-cluster": "n1=http://a:1,n2=http://a:1" }, "names http://a:1 twice"],
-  [{ name: "n1", "initial-cluster": "n1=http://a:1", "advertise-url": "http://b:1" }, "differs from the http://a:1"],
-  [{}, "belongs to no cluster yet"],
+  [{ form: true, standby: true }, "--form and --standby cannot be combined"],
+  [{ name: "n3", "initial-cluster": "n1=http://a:1" }, "must include this node, n3"],
+  [{ name: "n1", "initial-cluster": "n1=http://a:1,n1=http://b:1" }, "n1 twice"],
+  [{ name: "n1", "initial-cluster": "n1=http://a:1,n2=http://a:1" }, "http://a:1 twice"],
+  [{ name: "n1", "initial-cluster": "n1=http://a:1", "advertise-url": "http://b:1" }, "http://a:1, got http://b:1"],
+  [{}, "does not belong to a cluster"],
 ];
 
 describe("the words that say how a node begins", () => {
   it.each(wrong)("%o are read without complaint, and refused where a word is needed", (commandLine, message) => {
     const options = read(commandLine);
-    expect(() => requireWord(options)).toThrow(UsageError);
-    expect(() => requireWord(options)).toThrow(message);
+    expect(() => requireBootstrapMode(options)).toThrow(UsageError);
+    expect(() => requireBootstrapMode(options)).toThrow(message);
   });
 
   it("are needed before anything is opened on a directory that is empty, or the root of a file system", () => {
     const directory = mkdtempSync(join(tmpdir(), "quorate-word-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const options = read({ "data-dir": directory });
-    expect(() => requireWordIfEmpty(options)).toThrow(UsageError);
+    expect(() => requireBootstrapModeIfEmpty(options)).toThrow(UsageError);
     mkdirSync(join(directory, "lost+found"));
-    expect(() => requireWordIfEmpty(options)).toThrow(UsageError);
+    expect(() => requireBootstrapModeIfEmpty(options)).toThrow(UsageError);
     writeFileSync(join(directory, "CURRENT"), "");
-    requireWordIfEmpty(options);
+    requireBootstrapModeIfEmpty(options);
   });
 });
 
@@ -49,7 +49,7 @@ describe("where others reach a node", () => {
     [{ "initial-cluster": cluster }, "http://b:2"],
     [{ form: true, "advertise-url": "http://c:3" }, "http://c:3"],
   ])("before its birth with %o is %s", (flags, address) => {
-    expect(addressAtBirth(read({ name: "n2", ...flags }))).toBe(address);
+    expect(initialAddress(read({ name: "n2", ...flags }))).toBe(address);
   });
 
   it.each<[string, CommandLine, string, string]>([

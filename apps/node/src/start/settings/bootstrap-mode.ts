@@ -5,7 +5,7 @@ import type { Membership } from "../member-note.ts";
 import { UsageError } from "./sources.ts";
 
 /** How a node with an empty data directory becomes a member. Ignored once the directory belongs to a cluster. */
-export type Word =
+export type BootstrapMode =
   | { readonly kind: "none" }
   | { readonly kind: "form" }
   | { readonly kind: "join"; readonly urls: readonly string[] }
@@ -17,7 +17,7 @@ export type Word =
   | { readonly kind: "wrong"; readonly problem: string };
 
 /** The bootstrap flags, and the flags that must be consistent with them. */
-export interface WordFlags {
+export interface BootstrapFlags {
   readonly form: boolean;
   /** Whether `--restore` was given. */
   readonly restores: boolean;
@@ -36,8 +36,8 @@ const wordsHelp =
   "or --initial-cluster n1=URL,n2=URL… (create a cluster with other nodes)";
 
 /** Determines the bootstrap mode. An error is kept, and reported only if the node needs to bootstrap. */
-export function wordOf(flags: WordFlags): Word {
-  const words: Word[] = [];
+export function bootstrapModeOf(flags: BootstrapFlags): BootstrapMode {
+  const words: BootstrapMode[] = [];
   if (flags.form) words.push({ kind: "form" });
   if (flags.join !== undefined) words.push({ kind: "join", urls: flags.join });
   if (flags.standby) words.push({ kind: "standby" });
@@ -51,7 +51,13 @@ export function wordOf(flags: WordFlags): Word {
 }
 
 /** Throws a {@link UsageError} unless there is a valid bootstrap mode. */
-export function requireWord({ word, dataDirectory }: { readonly word: Word; readonly dataDirectory: string }): void {
+export function requireBootstrapMode({
+  word,
+  dataDirectory,
+}: {
+  readonly word: BootstrapMode;
+  readonly dataDirectory: string;
+}): void {
   if (word.kind === "wrong") throw new UsageError(word.problem);
   if (word.kind === "none") {
     throw new UsageError(`${dataDirectory} does not belong to a cluster yet; pass one of ${wordsHelp}`);
@@ -59,21 +65,24 @@ export function requireWord({ word, dataDirectory }: { readonly word: Word; read
 }
 
 /** Makes the same check before anything is opened, if the directory is empty or missing. */
-export function requireWordIfEmpty(options: { readonly word: Word; readonly dataDirectory: string }): void {
-  if (isEmpty(options.dataDirectory)) requireWord(options);
+export function requireBootstrapModeIfEmpty(options: {
+  readonly word: BootstrapMode;
+  readonly dataDirectory: string;
+}): void {
+  if (isEmpty(options.dataDirectory)) requireBootstrapMode(options);
 }
 
 /** The URL of a node in `--initial-cluster`. */
-export function listedUrl(word: Word, node: NodeId | string): string | undefined {
+export function listedUrl(word: BootstrapMode, node: NodeId | string): string | undefined {
   return word.kind === "initial-cluster" ? word.members.find((member) => member.node === node)?.address : undefined;
 }
 
-function conflictOf(words: readonly Word[]): string | undefined {
+function conflictOf(words: readonly BootstrapMode[]): string | undefined {
   if (words.length < 2) return undefined;
   return `${words.map(({ kind }) => `--${kind}`).join(" and ")} cannot be combined; pass one of ${wordsHelp}`;
 }
 
-function restoreProblem({ restores }: WordFlags, { kind }: Word): string | undefined {
+function restoreProblem({ restores }: BootstrapFlags, { kind }: BootstrapMode): string | undefined {
   if (!restores || kind === "form") return undefined;
   return (
     "--restore requires --form: restore the backup on the first node, then start the other nodes " +
@@ -81,7 +90,7 @@ function restoreProblem({ restores }: WordFlags, { kind }: Word): string | undef
   );
 }
 
-function clusterProblem({ initialCluster, node }: WordFlags): string | undefined {
+function clusterProblem({ initialCluster, node }: BootstrapFlags): string | undefined {
   if (initialCluster === undefined) return undefined;
   for (const part of ["node", "address"] as const) {
     const values = initialCluster.map((member) => member[part]);
@@ -93,7 +102,7 @@ function clusterProblem({ initialCluster, node }: WordFlags): string | undefined
   return `--initial-cluster must include this node, ${node}, got ${names}; set --name to one of them`;
 }
 
-function addressProblem({ advertiseUrl, listen, node }: WordFlags, word: Word): string | undefined {
+function addressProblem({ advertiseUrl, listen, node }: BootstrapFlags, word: BootstrapMode): string | undefined {
   const listed = listedUrl(word, node);
   if (advertiseUrl !== undefined && listed !== undefined && advertiseUrl !== listed) {
     return `--advertise-url must match the URL of ${node} in --initial-cluster, ${listed}, got ${advertiseUrl}`;

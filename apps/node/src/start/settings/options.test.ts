@@ -96,26 +96,29 @@ describe("the flags of a node", () => {
   });
 
   it.each<[CommandLine, string]>([
-    [{ name: "a/b" }, `--name: "a/b" is not a node name`],
-    [{ name: "" }, `--name: "" is not a node name`],
-    [{ "data-dir": "" }, `--data-dir: "" is empty`],
-    [{ "data-dir": "/d\r" }, `--data-dir: "/d\\r" holds a control character`],
-    [{ "data-dir": "/d\ufffd" }, `is not UTF-8`],
-    [{ "listen-url": "127.0.0.1" }, `--listen-url: "127.0.0.1" is not a URL`],
-    [{ "listen-url": "http://10.0.0.1:1" }, "needs --insecure"],
-    [{ "listen-http-url": "http://0.0.0.0:1" }, "needs --insecure"],
-    [{ "advertise-url": "http://n1:0" }, `--advertise-url: "http://n1:0" has port 0`],
-    [{ join: "" }, `--join: "" is empty`],
-    [{ join: "nonsense" }, `--join: "nonsense" is not a URL`],
-    [{ "initial-cluster": "n1" }, `--initial-cluster: "n1" is not NAME=URL`],
+    [{ name: "a/b" }, `letter or digit, got "a/b"`],
+    [{ name: "" }, `--name: must be 1 to 64`],
+    [{ "data-dir": "" }, `--data-dir: must be a path, got ""`],
+    [{ "data-dir": "/d\r" }, `--data-dir: must not contain control characters such as a newline, got "/d\\r"`],
+    [{ "data-dir": "/d\ufffd" }, `must be valid UTF-8`],
+    [{ "listen-url": "127.0.0.1" }, `got "127.0.0.1"`],
+    [{ "listen-url": "http://10.0.0.1:1" }, "or --insecure"],
+    [{ "listen-http-url": "http://0.0.0.0:1" }, "or --insecure"],
+    [{ "advertise-url": "http://n1:0" }, `other than 0, got "http://n1:0"`],
+    [{ join: "" }, `--join: must not be empty, got ""`],
+    [{ join: "nonsense" }, `got "nonsense"`],
+    [{ "initial-cluster": "n1" }, `--initial-cluster: must be NAME=URL`],
     [{ "request-timeout": "5" }, `--request-timeout: "5" is not a duration`],
     [{ "reconfig-timeout": "soon" }, `--reconfig-timeout: "soon" is not a duration`],
-    [{ "max-value-bytes": "3MiB" }, `--max-value-bytes: "3MiB" is more than the limit of 2MiB`],
-    [{ "allowed-hosts": "http://q:4280" }, `--allowed-hosts: "http://q:4280" is not a host name`],
-    [{ cors: "app.example.com" }, `--cors: "app.example.com" is not an origin like https://app.example.com`],
+    [{ "max-value-bytes": "3MiB" }, `--max-value-bytes: must be at most 2MiB, got "3MiB"`],
+    [
+      { "allowed-hosts": "http://q:4280" },
+      `--allowed-hosts: must be a host name without scheme or port, got "http://q:4280"`,
+    ],
+    [{ cors: "app.example.com" }, `--cors: must be an origin such as https://app.example.com, got "app.example.com"`],
     [{ "max-value-bytes": "1MB" }, `--max-value-bytes: "1MB" is not a size`],
-    [{ "log-level": "loud" }, `--log-level: "loud" is not one of fatal, error`],
-    [{ "log-format": "xml" }, `--log-format: "xml" is not one of json, console`],
+    [{ "log-level": "loud" }, `--log-level: must be one of fatal, error`],
+    [{ "log-format": "xml" }, `--log-format: must be one of json, console, got "xml"`],
   ])("%o is refused, naming flag and value", (commandLine, message) => {
     expect(() => read(commandLine)).toThrow(UsageError);
     expect(() => read(commandLine)).toThrow(message);
@@ -157,18 +160,18 @@ describe("where a flag may be given", () => {
   it("a problem names the variable, or the key and the file", () => {
     expect(() => read({}, { QUORATE_REQUEST_TIMEOUT: "5" })).toThrow(`QUORATE_REQUEST_TIMEOUT: "5" is not a duration`);
     const file = configFile({ standby: "perhaps" });
-    expect(() => read({ "config-file": file })).toThrow(`"standby" in ${file}: "perhaps" is not true or false`);
+    expect(() => read({ "config-file": file })).toThrow(`"standby" in ${file}: must be true or false, got "perhaps"`);
   });
 
   it.each<[unknown, string]>([
     [{ nme: "n1" }, `unknown key "nme"`],
     [{ "config-file": "x" }, `unknown key "config-file"`],
-    ["{", "is not JSON"],
-    [[], "must hold one JSON object"],
-    [{ name: 5 }, "5 is not a string"],
+    ["{", "is not valid JSON"],
+    [[], "must contain a JSON object"],
+    [{ name: 5 }, "must be a string, got 5"],
     [{ "request-timeout": 5 }, `"5" is not a duration`],
-    [{ "max-value-bytes": 3_000_000 }, "is more than the limit of 2MiB"],
-    [{ machines: 5 }, "5 is not a list"],
+    [{ "max-value-bytes": 3_000_000 }, "must be at most 2MiB"],
+    [{ machines: 5 }, "must be a list, got 5"],
   ])("a file with %o is refused", (content, message) => {
     const file = configFile(content);
     expect(() => read({ "config-file": file })).toThrow(UsageError);
@@ -191,7 +194,7 @@ describe("where a flag may be given", () => {
   it("a file in a legacy encoding is refused with the place", () => {
     const file = configFile({});
     writeFileSync(file, Buffer.from('{"name":"n1",\n "data-dir":"/münchen"}', "latin1"));
-    const words = `--config-file ${file} is not UTF-8 (line 2, after "\\"data-dir\\":\\"/m"); save it as UTF-8`;
+    const words = `--config-file ${file} must be valid UTF-8 (line 2, after "\\"data-dir\\":\\"/m"); save it as UTF-8`;
     expect(() => read({ "config-file": file })).toThrow(words);
   });
 

@@ -10,7 +10,7 @@ import { type NodeUrl, formatUrl, isLoopback, parseListenUrl, parsePeerUrl } fro
 import type { FlagName } from "./flags.ts";
 import { type GivenFlags, UsageError } from "./sources.ts";
 import { tlsOf } from "./tls.ts";
-import { type Word, wordOf } from "./bootstrap-mode.ts";
+import { type BootstrapMode, bootstrapModeOf } from "./bootstrap-mode.ts";
 
 /** The validated options of a node. */
 export interface StartOptions {
@@ -24,7 +24,7 @@ export interface StartOptions {
   readonly advertiseUrl: string | undefined;
   /** Authenticates the join request if the cluster has authentication enabled. */
   readonly token?: string | undefined;
-  readonly word: Word;
+  readonly word: BootstrapMode;
   /** The backup to restore into a newly formed cluster. */
   readonly restore: BackupFiles | undefined;
   /** Absolute paths. */
@@ -159,7 +159,7 @@ export function readOptions(given: GivenFlags, host: string = hostname()): Start
     );
   }
   const node = read.name ?? sanitised(host);
-  const word = wordOf({
+  const word = bootstrapModeOf({
     form: read.form ?? false,
     restores: read.restore !== undefined,
     join: read.join,

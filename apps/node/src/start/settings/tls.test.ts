@@ -13,7 +13,7 @@ describe("the flags about TLS", () => {
     expect([listen.secure, listenHttp?.secure]).toEqual([true, true]);
     const open = { "listen-url": `https://${everywhere}`, "advertise-url": "https://n1:4270" };
     expect(read({ ...pair, ...open }).insecure).toBe(false);
-    expect(() => read({ ...pair, "listen-url": `http://${everywhere}` })).toThrow("needs --insecure, or TLS");
+    expect(() => read({ ...pair, "listen-url": `http://${everywhere}` })).toThrow("or --insecure");
   });
 
   it("leave a node with certificates where it is if its URLs say so", () => {
@@ -42,21 +42,21 @@ describe("the flags about TLS", () => {
   });
 
   it.each([
-    [{ "listen-url": "https://127.0.0.1:1" }, "https://127.0.0.1:1 needs a certificate"],
-    [{ "cert-file": "a" }, "--cert-file needs --key-file"],
-    [{ "peer-key-file": "a" }, "--peer-key-file needs --peer-cert-file"],
-    [{ ...pair, "client-cert-auth": true }, "--client-cert-auth needs --trusted-ca-file"],
+    [{ "listen-url": "https://127.0.0.1:1" }, "https://127.0.0.1:1 requires a certificate"],
+    [{ "cert-file": "a" }, "--cert-file requires --key-file"],
+    [{ "peer-key-file": "a" }, "--peer-key-file requires --peer-cert-file"],
+    [{ ...pair, "client-cert-auth": true }, "--client-cert-auth requires --trusted-ca-file"],
     [
       { ...pair, "trusted-ca-file": "ca", "client-cert-auth": true, "peer-auto-tls": true },
-      "--client-cert-auth needs --peer-trusted-ca-file, too",
+      "--client-cert-auth requires --peer-trusted-ca-file",
     ],
-    [{ ...pair, "auto-tls": true }, "exclude each other"],
-    [{ ...pair, "peer-cert-allowed-cn": "n1" }, "needs --peer-trusted-ca-file"],
+    [{ ...pair, "auto-tls": true }, "cannot be combined"],
+    [{ ...pair, "peer-cert-allowed-cn": "n1" }, "requires --peer-trusted-ca-file"],
     [
       { ...pair, "trusted-ca-file": "ca", "peer-auto-tls": true, "peer-cert-allowed-cn": "n1" },
-      "needs --peer-trusted-ca-file",
+      "requires --peer-trusted-ca-file",
     ],
-    [{ "tls-min-version": "TLS1.1" }, "is not one of tls1.2, tls1.3"],
+    [{ "tls-min-version": "TLS1.1" }, "must be one of tls1.2, tls1.3"],
   ])("%o is refused", (commandLine, message) => {
     expect(() => read(commandLine)).toThrow(UsageError);
     expect(() => read(commandLine)).toThrow(message);

@@ -108,9 +108,9 @@ describe("quorate backup", () => {
     expect((await get("dir/b")).code).toBe(4);
     const foreign = { answers: { backup: () => backupOf(monday, "c2") } };
     const refused = await quorate(["backup", "save", join(folder, "x"), ...since], foreign);
-    expect([refused.code, refused.stderr]).toEqual([3, expect.stringContaining("is of the cluster c1")]);
+    expect([refused.code, refused.stderr]).toEqual([3, expect.stringContaining("cluster c1")]);
     const alone = await quorate(["backup", "get", join(folder, "tuesday"), "a"]);
-    expect([alone.code, alone.stderr]).toEqual([3, expect.stringContaining("name both files")]);
+    expect([alone.code, alone.stderr]).toEqual([3, expect.stringContaining("both files")]);
   });
 
   it("goes through standard output and input, encrypted with what a file has", async () => {
