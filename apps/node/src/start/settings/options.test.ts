@@ -194,7 +194,7 @@ describe("where a flag may be given", () => {
   it("a file in a legacy encoding is refused with the place", () => {
     const file = configFile({});
     writeFileSync(file, Buffer.from('{"name":"n1",\n "data-dir":"/münchen"}', "latin1"));
-    const words = `--config-file ${file} must be valid UTF-8 (line 2, after "\\"data-dir\\":\\"/m"); save it as UTF-8`;
+    const words = `--config-file ${file} is not UTF-8 (line 2, after "\\"data-dir\\":\\"/m"); save it as UTF-8`;
     expect(() => read({ "config-file": file })).toThrow(words);
   });
 
