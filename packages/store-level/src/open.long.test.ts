@@ -138,7 +138,7 @@ describe("the records a store needs to open", () => {
     const directory = await storeWith(batches);
     await withDatabase(directory, (database) => database.del(ringKey(dropped)));
     const error = await storeErrorOf(storeOn(directory).open());
-    expect([error.code, error.message]).toEqual(["CORRUPT", expect.stringContaining(`Batch ${dropped} is missing`)]);
+    expect([error.code, error.message]).toEqual(["CORRUPT", expect.stringContaining(`batch ${dropped} is missing`)]);
   });
 
   it("show a dropped batch of the second round by what its ring record still says", async () => {
@@ -152,7 +152,7 @@ describe("the records a store needs to open", () => {
     for (let number = 101; number <= 170; number++) await longer.write(batchOf([], 100));
     await longer.close();
     await withDatabase(directory, (database) => database.put(ringKey(90), present(old[0])));
-    expect((await storeErrorOf(storeOn(directory).open())).message).toContain("Batch 154 is missing");
+    expect((await storeErrorOf(storeOn(directory).open())).message).toContain("batch 154 is missing");
   });
 
   it.each([
