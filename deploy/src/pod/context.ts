@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Pod, StatefulSet } from "./beginning.ts";
+import type { Pod, StatefulSet } from "./bootstrap.ts";
 import type { Cli } from "./command.ts";
 
 const retryMs = 1_000;

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { request } from "node:https";
 import { join } from "node:path";
-import type { StatefulSet } from "./beginning.ts";
+import type { StatefulSet } from "./bootstrap.ts";
 
 /** Where Kubernetes mounts the pod's service account credentials. */
 const account = "/var/run/secrets/kubernetes.io/serviceaccount";

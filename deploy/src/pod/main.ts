@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import http from "node:http";
 import https from "node:https";
-import { othersOf, setOf } from "./beginning.ts";
+import { othersOf, setOf } from "./bootstrap.ts";
 import { createCli } from "./command.ts";
 import type { Context } from "./context.ts";
 import { readStatefulSet } from "./kubernetes.ts";

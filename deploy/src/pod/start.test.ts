@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { othersOf } from "./beginning.ts";
+import { othersOf } from "./bootstrap.ts";
 import { prepareStart } from "./start.ts";
 
 it("pod 0 with an empty volume joins the surplus pods of a scale-down instead of forming a second cluster", async () => {

@@ -1,6 +1,6 @@
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { type Stage, beginningOf, setOf } from "./beginning.ts";
+import { type Stage, beginningOf, setOf } from "./bootstrap.ts";
 import { type Cli, isDenied, listMembers, removeMember } from "./command.ts";
 import { type Context, retry } from "./context.ts";
 

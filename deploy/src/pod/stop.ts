@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type StatefulSet, isLeaving, setOf } from "./beginning.ts";
+import { type StatefulSet, isLeaving, setOf } from "./bootstrap.ts";
 import { type Cli, type Member, listMembers, removeMember } from "./command.ts";
 import { type Context, retry } from "./context.ts";
 

@@ -17,11 +17,11 @@ import type { ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } fro
 import { type Core, createCore, progressKnown, readStore } from "./core.ts";
 import { stageOf } from "./content/durable-state.ts";
 import { OperationError } from "./api/error.ts";
-import { Founder } from "./founder.ts";
+import { Founder } from "./bootstrap.ts";
 import { checkQuery, describePage, readPage } from "./inspection.ts";
 import { travelOf } from "./operations/key-queue.ts";
 import { checkKey, compareKeys } from "./content/keys.ts";
-import { inTime } from "./transactions/in-time.ts";
+import { inTime } from "./transactions/with-deadline.ts";
 import type { OnKey } from "./transactions/settler.ts";
 import { changeOf, transformed } from "./transactions/one-key.ts";
 import type {

@@ -1,6 +1,6 @@
 import { mkdir, readdir, rename } from "node:fs/promises";
 import { join } from "node:path";
-import { claimDirectory } from "./claim.ts";
+import { claimDirectory } from "./directory-lock.ts";
 import { createDirectory, isLocked, lockedError, syncDirectory } from "./directory.ts";
 import { StoreError } from "./error.ts";
 

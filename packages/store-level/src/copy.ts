@@ -2,7 +2,7 @@ import { copyFile, mkdir, readFile, readdir, realpath, rm, stat, symlink } from 
 import { join } from "node:path";
 import type { Register, StoreHead, StorePage } from "@quorate/replica";
 import { Level } from "level";
-import { claimDirectory } from "./claim.ts";
+import { claimDirectory } from "./directory-lock.ts";
 import { isLocked, lockedError, unsoundError } from "./directory.ts";
 import { Engine } from "./engine.ts";
 import { StoreError } from "./error.ts";

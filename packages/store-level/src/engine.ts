@@ -4,10 +4,10 @@ import type { StoreHead } from "@quorate/replica";
 import { Level } from "level";
 import { lockedError, saysLocked, syncDirectory } from "./directory.ts";
 import { type Database, readHead } from "./records/head.ts";
-import { Presence } from "./presence.ts";
+import { Presence } from "./directory-monitor.ts";
 import type { RecordCodec } from "./records/record.ts";
-import type { DiskPlan } from "./room/reserve.ts";
-import { forgetUnwritten, noteUnwritten } from "./room/unwritten.ts";
+import type { DiskPlan } from "./disk-space/reserve.ts";
+import { forgetUnwritten, noteUnwritten } from "./disk-space/unwritten.ts";
 
 /** What is put under a key; undefined where it is deleted. */
 export type Change = readonly [key: Buffer, record: Buffer | undefined];

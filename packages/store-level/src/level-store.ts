@@ -1,19 +1,19 @@
 import { resolve } from "node:path";
 import type { AcceptorStore, Register, Room, StoreBatch, StoreHead, StorePage, StoreSnapshot } from "@quorate/replica";
-import { type Claim, claimDirectory } from "./claim.ts";
+import { type Claim, claimDirectory } from "./directory-lock.ts";
 import { createDirectory, damagedError, inspectDirectory } from "./directory.ts";
 import { assertCount, encodeBatch } from "./records/batch.ts";
 import { type Change, Engine } from "./engine.ts";
 import { StoreError } from "./error.ts";
 import { failedError, fullError, saysFull, withDescriptors } from "./failure.ts";
 import { FileDamage } from "./files/damage.ts";
-import { Patrol } from "./files/patrol.ts";
+import { Patrol } from "./files/scrubber.ts";
 import { decoded, drawBinding, eraseAll, eraseBatchMax } from "./records/head.ts";
 import { type PageLimits, type PageRange, rangeAbove, readLastKeys, readPage } from "./records/page.ts";
-import { lookEveryMs } from "./presence.ts";
+import { lookEveryMs } from "./directory-monitor.ts";
 import { kinds, RecordCodec, textKey } from "./records/record.ts";
-import { Reclaim, beforeAll, behindAll, mergeWritten } from "./room/reclaim.ts";
-import { Reserve, roomEveryMs } from "./room/reserve.ts";
+import { Reclaim, beforeAll, behindAll, mergeWritten } from "./disk-space/reclaim.ts";
+import { Reserve, roomEveryMs } from "./disk-space/reserve.ts";
 import { type Read, snapshotOf } from "./snapshot.ts";
 
 /** Options for {@link openLevelStore}. */

@@ -1,10 +1,10 @@
 import type { Frame, Link, Message, StoreId } from "@quorate/replica";
-import { Approach, wayTo } from "./approach.ts";
+import { Approach, wayTo } from "./dialer.ts";
 import { type Hello, spokenBy, storeIn } from "./hello.ts";
 import type { GrpcTransportOptions } from "./options.ts";
 import type { End, PeerStream } from "./peer-stream.ts";
 import { SendQueue } from "./send-queue.ts";
-import { Silence } from "./silence.ts";
+import { Silence } from "./stall-detector.ts";
 import { encodeWithin } from "./codec/split.ts";
 
 /** What a link tells its transport. */

@@ -192,12 +192,12 @@ export const collection: readonly Mutant[] = [
     breaks: "the listing of a catch-up leaves deleted keys out",
     rewrites: [
       {
-        file: "packages/replica/src/acceptor/answering.ts",
+        file: "packages/replica/src/acceptor/store-requests.ts",
         from: "keys: entries.map(([key]) => key),",
         to: "keys: entries.filter(([, { value }]) => value === undefined || !isTombstone(value)).map(([key]) => key),",
       },
       {
-        file: "packages/replica/src/acceptor/answering.ts",
+        file: "packages/replica/src/acceptor/store-requests.ts",
         from: 'import { digestOf } from "../content/digest.ts";',
         to: 'import { digestOf } from "../content/digest.ts";\nimport { isTombstone } from "../content/envelope.ts";',
       },

@@ -60,7 +60,7 @@ export const durability: readonly Mutant[] = [
     breaks: "a store that lost batches which a peer saw goes on voting",
     rewrites: [
       {
-        file: "packages/replica/src/receiving.ts",
+        file: "packages/replica/src/frame-dispatch.ts",
         from: "durable > opening.limitOf(process)",
         to: "durable > opening.limitOf(process) + 1e9",
       },
@@ -74,7 +74,7 @@ export const durability: readonly Mutant[] = [
       "what a peer saw is compared with what the store holds by now, so that new batches hide the loss of old ones",
     rewrites: [
       {
-        file: "packages/replica/src/receiving.ts",
+        file: "packages/replica/src/frame-dispatch.ts",
         from: "durable > opening.limitOf(process)",
         to: "process !== ballots.proposer && durable > host.durable",
       },
@@ -103,7 +103,7 @@ export const durability: readonly Mutant[] = [
     breaks: "nobody remembers how far the stores of others were",
     rewrites: [
       {
-        file: "packages/replica/src/receiving.ts",
+        file: "packages/replica/src/frame-dispatch.ts",
         from: "  host.sees(frame.from.store, { process: frame.from.process, durable: frame.durable });\n",
         to: "",
       },
@@ -129,7 +129,7 @@ export const durability: readonly Mutant[] = [
     breaks: "a process that finds more on the disk than a peer saw is believed, though its predecessor had found less",
     rewrites: [
       {
-        file: "packages/replica/src/acceptor/opening.ts",
+        file: "packages/replica/src/acceptor/start-history.ts",
         from: "    const before = bytes === undefined ? [] : (JSON.parse(decodeText(bytes)) as readonly Start[]);",
         to: "    const before: readonly Start[] = [];",
       },
@@ -160,7 +160,7 @@ export const durability: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/store-level/src/presence.long.test.ts", "was renamed acknowledges no more"),
+    killer: scripted("packages/store-level/src/directory-monitor.long.test.ts", "was renamed acknowledges no more"),
   },
   {
     name: "page-with-gaps",
@@ -181,12 +181,12 @@ export const durability: readonly Mutant[] = [
     breaks: "a table that is damaged while the store is open is noticed only when somebody needs it",
     rewrites: [
       {
-        file: "packages/store-level/src/files/patrol.ts",
+        file: "packages/store-level/src/files/scrubber.ts",
         from: "if (this.#whole.has(file)) throw error;",
         to: "",
       },
     ],
-    killer: scripted("packages/store-level/src/files/patrol.test.ts", "is found damaged"),
+    killer: scripted("packages/store-level/src/files/scrubber.test.ts", "is found damaged"),
   },
   {
     name: "full-disk-copies",
@@ -199,7 +199,7 @@ export const durability: readonly Mutant[] = [
         to: "rest.length > 0;",
       },
     ],
-    killer: scripted("packages/replica/src/acceptor/room.test.ts", "copy what they missed"),
+    killer: scripted("packages/replica/src/acceptor/disk-space.test.ts", "copy what they missed"),
   },
   {
     name: "full-disk-grows",
@@ -207,12 +207,12 @@ export const durability: readonly Mutant[] = [
     breaks: "a store without room takes what grows it, until LevelDB fails",
     rewrites: [
       {
-        file: "packages/replica/src/acceptor/room.ts",
+        file: "packages/replica/src/acceptor/disk-space.ts",
         from: "return content.payload !== undefined && sameBallot(content.ballot, ballot);",
         to: "return false;",
       },
     ],
-    killer: scripted("packages/replica/src/acceptor/room.test.ts", "are no burden"),
+    killer: scripted("packages/replica/src/acceptor/disk-space.test.ts", "are no burden"),
   },
   {
     name: "no-space-unsettled",
@@ -225,7 +225,7 @@ export const durability: readonly Mutant[] = [
         to: "if (false as boolean) return",
       },
     ],
-    killer: scripted("packages/replica/src/acceptor/room.test.ts", "end a change that was under way"),
+    killer: scripted("packages/replica/src/acceptor/disk-space.test.ts", "end a change that was under way"),
   },
   {
     name: "uncounted-failure",

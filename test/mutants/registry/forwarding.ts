@@ -44,7 +44,7 @@ export const forwarding: readonly Mutant[] = [
         to: "  if (last === undefined || envelope === before) return",
       },
     ],
-    killer: scripted("packages/replica/src/reception.test.ts", "are recorded though they change nothing"),
+    killer: scripted("packages/replica/src/forward-receiver.test.ts", "are recorded though they change nothing"),
   },
   {
     name: "owner-ignores-birth",
@@ -57,7 +57,10 @@ export const forwarding: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/replica/src/reception.test.ts", "are carried by no ballot at or below their birth"),
+    killer: scripted(
+      "packages/replica/src/forward-receiver.test.ts",
+      "are carried by no ballot at or below their birth",
+    ),
   },
   {
     name: "covered-batch-applied",
@@ -83,12 +86,12 @@ export const forwarding: readonly Mutant[] = [
     breaks: "a forwarded batch is split: a round applies its first half",
     rewrites: [
       {
-        file: "packages/replica/src/reception.ts",
+        file: "packages/replica/src/forward-receiver.ts",
         from: "operations: made, configuration",
         to: "operations: made.slice(0, Math.ceil(made.length / 2)), configuration",
       },
     ],
-    killer: scripted("packages/replica/src/reception.test.ts", "are applied in one round under their origin"),
+    killer: scripted("packages/replica/src/forward-receiver.test.ts", "are applied in one round under their origin"),
   },
   {
     name: "batch-partly-covered",
@@ -101,7 +104,7 @@ export const forwarding: readonly Mutant[] = [
         to: "  return ofLast;",
       },
     ],
-    killer: scripted("packages/replica/src/reception.test.ts", "are declined where some are in already"),
+    killer: scripted("packages/replica/src/forward-receiver.test.ts", "are declined where some are in already"),
   },
   {
     name: "batch-recorded-under-the-owner",
@@ -180,7 +183,7 @@ export const forwarding: readonly Mutant[] = [
     breaks: "operations are taken that were forwarded in another configuration",
     rewrites: [
       {
-        file: "packages/replica/src/reception.ts",
+        file: "packages/replica/src/forward-receiver.ts",
         from: "if (!isOurs || epoch !== context.epoch || configuration !== context.configuration) return false;",
         to: "if (!isOurs) return false;",
       },
@@ -190,6 +193,6 @@ export const forwarding: readonly Mutant[] = [
         to: "",
       },
     ],
-    killer: scripted("packages/replica/src/reception.test.ts", "in a frame of another configuration"),
+    killer: scripted("packages/replica/src/forward-receiver.test.ts", "in a frame of another configuration"),
   },
 ];

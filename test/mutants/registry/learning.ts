@@ -48,9 +48,13 @@ export const learning: readonly Mutant[] = [
     rule: "R22",
     breaks: "what a member told and did not arrive is not missed",
     rewrites: [
-      { file: `${room}/row.ts`, from: "    this.restart();\n    this.#extend(last);", to: "    this.#extend(last);" },
+      {
+        file: `${room}/gap-detector.ts`,
+        from: "    this.restart();\n    this.#extend(last);",
+        to: "    this.#extend(last);",
+      },
     ],
-    killer: scripted(`${room}/row.test.ts`, "if a hole stays open"),
+    killer: scripted(`${room}/gap-detector.test.ts`, "if a hole stays open"),
   },
   {
     name: "batch-told-in-part",
@@ -65,14 +69,14 @@ export const learning: readonly Mutant[] = [
       },
       { file: host, from: "(R22).\n    transaction.tell();\n", to: "(R22).\n" },
     ],
-    killer: scripted(`${room}/teller.test.ts`, "whatever is lost leaves a hole"),
+    killer: scripted(`${room}/accept-publisher.test.ts`, "whatever is lost leaves a hole"),
   },
   {
     name: "late-question-obeyed",
     rule: "R22",
     breaks: "a member that hears an earlier question for less tells no more than that",
-    rewrites: [{ file: `${room}/teller.ts`, from: "number < known.number", to: "number < 0" }],
-    killer: scripted(`${room}/teller.test.ts`, "though an earlier question for less arrives late"),
+    rewrites: [{ file: `${room}/accept-publisher.ts`, from: "number < known.number", to: "number < 0" }],
+    killer: scripted(`${room}/accept-publisher.test.ts`, "though an earlier question for less arrives late"),
   },
   {
     name: "silence-overlooked",

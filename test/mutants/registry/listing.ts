@@ -38,12 +38,12 @@ export const listing: readonly Mutant[] = [
     breaks: "a member that holds something else is taken for one that holds the same",
     rewrites: [
       {
-        file: "packages/replica/src/listing/asking.ts",
+        file: "packages/replica/src/listing/page-requests.ts",
         from: "sum !== undefined && page.sum === sum",
         to: "sum !== undefined && page.keys.length === 0",
       },
     ],
-    killer: scripted("packages/replica/src/listing/asking.test.ts", "are not taken for the same by another sum"),
+    killer: scripted("packages/replica/src/listing/page-requests.test.ts", "are not taken for the same by another sum"),
   },
   {
     name: "range-read-before-a-write",

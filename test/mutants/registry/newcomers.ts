@@ -47,7 +47,7 @@ export const newcomers: readonly Mutant[] = [
     breaks: "a change goes on for ever though a newcomer is silent",
     rewrites: [
       {
-        file: "packages/membership/src/coordinator/patience.ts",
+        file: "packages/membership/src/coordinator/failure-detector.ts",
         from: "if (lost.length > 0) return",
         to: "if (lost.length > members.length) return",
       },

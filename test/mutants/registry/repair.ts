@@ -49,12 +49,12 @@ export const repair: readonly Mutant[] = [
       "a member that went back to an earlier release is asked again what that does not know, and drops accepts with it",
     rewrites: [
       {
-        file: "packages/replica/src/repair/asking.ts",
+        file: "packages/replica/src/repair/requests.ts",
         from: "if (needsDigests && !knowsDigests(member)) return giveUp();",
         to: "",
       },
     ],
-    killer: scripted("packages/replica/src/repair/asking.test.ts", "runs an earlier release"),
+    killer: scripted("packages/replica/src/repair/requests.test.ts", "runs an earlier release"),
   },
   {
     name: "refused-repair-forgotten",
@@ -127,7 +127,7 @@ export const repair: readonly Mutant[] = [
     breaks: "a member that answers late is compared with from the beginning, again and again",
     rewrites: [
       {
-        file: "packages/replica/src/repair/asking.ts",
+        file: "packages/replica/src/repair/requests.ts",
         from: "questions.length > repetitionsMax || ",
         to: "questions.length > 0 || ",
       },

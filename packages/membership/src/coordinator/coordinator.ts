@@ -18,7 +18,7 @@ import { advanceEntering, enteringEffects, stepEntering } from "./entering.ts";
 import { advanceJoint, beginJoint, jointEffects, stepJoint } from "./in-joint.ts";
 import { advanceLeaving, leavingEffects, stepLeaving } from "./leaving.ts";
 import { newestLevel } from "../level.ts";
-import { excused } from "./patience.ts";
+import { excused } from "./failure-detector.ts";
 import { planChange } from "../plan.ts";
 import { advanceProbing, probingEffects, stepProbing } from "./probing.ts";
 import { advanceUpgrading, beginUpgrading, stepUpgrading, upgradingEffects } from "./upgrading.ts";

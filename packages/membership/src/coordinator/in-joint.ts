@@ -16,7 +16,7 @@ import {
 import { advanceFilling, beginFilling, fillingEffects, stepFilling } from "./filling.ts";
 import { type Link, abortJoint, dataQuorum, leaveJoint, memberWith, membersOf } from "../configuration.ts";
 import { beginLeaving, successorOf } from "./leaving.ts";
-import { awaited, heard, reasonToAbandon } from "./patience.ts";
+import { awaited, heard, reasonToAbandon } from "./failure-detector.ts";
 
 /** The joint configuration was chosen: from here on only its successor ends the change. */
 export function beginJoint(nowMs: number, link: JointLink, task: JointTask): InJoint {

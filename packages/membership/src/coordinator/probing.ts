@@ -3,7 +3,7 @@ import type { ChangeEvent, ChangeResult, Effect, Refusal } from "../change.ts";
 import { type ChangeStage, type ChangeState, type Probing, finished, progressOf } from "./change-state.ts";
 import { missedIn } from "../commit-rule.ts";
 import { type Member, enterJoint, membersProblem, storesIn } from "../configuration.ts";
-import { lastSpare } from "./patience.ts";
+import { lastSpare } from "./failure-detector.ts";
 import { judgeProbe } from "../plan.ts";
 
 /** Takes one event while newcomers and majorities are being asked. */

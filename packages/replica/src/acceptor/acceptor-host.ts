@@ -10,17 +10,17 @@ import type { AnswerBody, ControlBody, FencedBody, FrameHeader, Sighting } from 
 import { isReserved } from "../content/keys.ts";
 import { Deletions } from "../ranges/deletions.ts";
 import { RangeCache } from "../ranges/range-cache.ts";
-import type { Opening } from "./opening.ts";
+import type { Opening } from "./start-history.ts";
 import type { AcceptorStore, Clock, Observer, StoreHead } from "../api/ports.ts";
-import { answerFromStore } from "./answering.ts";
+import { answerFromStore } from "./store-requests.ts";
 import { KeptCuts, type KeptCutsOptions } from "./kept-cuts.ts";
-import { lackOfRoom } from "./room.ts";
+import { lackOfRoom } from "./disk-space.ts";
 import { SeenBatches } from "./seen-batches.ts";
 import type { Standing } from "../api/standing.ts";
 import { RegisterCache } from "../cache/register-cache.ts";
 import { Transaction } from "./transaction.ts";
 import { type Vote, bytesOf, dropIn, isLook, look, vote } from "./vote.ts";
-import { type Asked, type Entry, answerAll, load, Waiting } from "./waiting.ts";
+import { type Asked, type Entry, answerAll, load, Waiting } from "./request-queue.ts";
 
 export interface AcceptorHostOptions extends Pick<KeptCutsOptions, "mayBegin"> {
   readonly node: string;

@@ -3,7 +3,7 @@ import type { StoreId } from "@quorate/synod";
 import type { AnswerBody, ControlBody, FencedBody } from "../api/frame.ts";
 import type { AcceptorStore, Clock, StorePage, StoreSnapshot } from "../api/ports.ts";
 import { listedPart } from "../ranges/store-part.ts";
-import { startOf } from "./answering.ts";
+import { startOf } from "./store-requests.ts";
 import type { Vote } from "./vote.ts";
 
 export interface KeptCutsOptions {

@@ -2,7 +2,7 @@ import { type Configuration, memberWith } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { type MetaEntry, seenMeta } from "../content/durable-state.ts";
 import type { Sighting } from "../api/frame.ts";
-import { mayShareStart, startsMax } from "./opening.ts";
+import { mayShareStart, startsMax } from "./start-history.ts";
 import type { Clock } from "../api/ports.ts";
 
 /** How often, at most, the numbers are written along with a batch. */

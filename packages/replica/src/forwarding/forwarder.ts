@@ -13,7 +13,7 @@ import { batchMax } from "../operations/batch.ts";
 import type { Applied } from "../api/change.ts";
 import type { Exchange } from "../rounds/exchange.ts";
 import type { AnswerBody, ForwardReply } from "../api/frame.ts";
-import { Hearings } from "./hearings.ts";
+import { Hearings } from "./reply-barrier.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import { type KeyQueue, type Operation, isDoubted } from "../operations/key-queue.ts";
 import { carried } from "../operations/operation.ts";

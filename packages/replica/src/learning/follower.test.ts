@@ -1,6 +1,6 @@
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { Part } from "../listing/asking.ts";
+import type { Part } from "../listing/page-requests.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { Follower } from "./follower.ts";
 import { Gate } from "./gate.ts";

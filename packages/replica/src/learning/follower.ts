@@ -5,7 +5,7 @@ import { compareKeys } from "../content/keys.ts";
 import { isInRange, textBefore } from "../content/ranges.ts";
 import type { Lister } from "../listing/lister.ts";
 import type { Passed } from "../listing/pass.ts";
-import { Alarm } from "./alarm.ts";
+import { Alarm } from "./wakeup.ts";
 import { contentOf, isHeld } from "./contents.ts";
 import type { Gate } from "./gate.ts";
 import type { Payloads } from "./payloads.ts";

@@ -6,7 +6,7 @@ import type { Clock } from "../api/ports.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import type { Exchange, OpenAttempt } from "../rounds/exchange.ts";
 import type { Peers } from "../rounds/peers.ts";
-import { Row } from "./row.ts";
+import { Row } from "./gap-detector.ts";
 
 export interface StreamsOptions {
   readonly exchange: Pick<Exchange, "open">;

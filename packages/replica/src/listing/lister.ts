@@ -6,7 +6,7 @@ import { compareKeys } from "../content/keys.ts";
 import { textBefore } from "../content/ranges.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import { decoded } from "../proposer/reader.ts";
-import { type AskingOptions, type Part, askPages } from "./asking.ts";
+import { type AskingOptions, type Part, askPages } from "./page-requests.ts";
 import { FillingPage, type Held, bytesOf } from "./page.ts";
 import { type Found, type Passed, judged } from "./pass.ts";
 

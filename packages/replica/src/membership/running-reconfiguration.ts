@@ -21,7 +21,7 @@ import { Attempts } from "./attempts.ts";
 import { endInWords } from "./reconfiguration-failures.ts";
 import { type IdentityRounds, CopyRounds } from "./copy-rounds.ts";
 import type { Exchange } from "../rounds/exchange.ts";
-import { Stride } from "../rounds/stride.ts";
+import { Stride } from "../rounds/copy-throttle.ts";
 import type { AnswerBody, ControlBody, FencedBody } from "../api/frame.ts";
 import type { ConfigurationInForce } from "./configuration-in-force.ts";
 import type { Clock, Failpoint } from "../api/ports.ts";

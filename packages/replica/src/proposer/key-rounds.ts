@@ -7,7 +7,7 @@ import { type Batch, batchesFor, isOwnWork } from "../operations/batch.ts";
 import { type Chain, type Ground, chainOf, isBlocked, needsRound } from "../operations/chain.ts";
 import { type Delays, tellStep } from "../api/delays.ts";
 import { decodeEnvelope, encodeEnvelope } from "../content/envelope.ts";
-import { foresee } from "./foresight.ts";
+import { foresee } from "./speculative-execution.ts";
 import type { Forwarder } from "../forwarding/forwarder.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import {

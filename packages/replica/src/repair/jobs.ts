@@ -4,7 +4,7 @@ import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Context } from "../rounds/exchange.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Proposer } from "../proposer/proposer.ts";
-import type { Asking } from "./asking.ts";
+import type { Asking } from "./requests.ts";
 import type { Lack } from "./difference.ts";
 
 export interface JobsOptions {

@@ -10,11 +10,20 @@ import type { AcceptorStore, Clock, Failpoint } from "../api/ports.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import type { Tempo } from "../api/replica.ts";
 import type { MemberStanding, Standing } from "../api/standing.ts";
-import { Asking } from "./asking.ts";
+import { Asking } from "./requests.ts";
 import { Jobs } from "./jobs.ts";
-import { Standings } from "./standing.ts";
-import { restAfter } from "./tempo.ts";
-import { type Finding, type Range, type Tour, isLastOf, judge, patrolOf, rangeOf, urgentTourOf } from "./tour.ts";
+import { Standings } from "./lag.ts";
+import { restAfter } from "./throttle.ts";
+import {
+  type Finding,
+  type Range,
+  type Tour,
+  isLastOf,
+  judge,
+  patrolOf,
+  rangeOf,
+  urgentTourOf,
+} from "./anti-entropy-pass.ts";
 
 export interface RepairOptions {
   readonly self: StoreId;

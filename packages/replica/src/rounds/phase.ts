@@ -2,7 +2,7 @@ import type { Member } from "@quorate/membership";
 import type { Answer, Observed, Quorum, Refused, StoreId } from "@quorate/synod";
 import type { Context } from "./exchange.ts";
 import type { AnswerBody } from "../api/frame.ts";
-import type { Pace } from "./pace.ts";
+import type { Pace } from "./adaptive-timeout.ts";
 import type { Clock } from "../api/ports.ts";
 
 /** Keeps rounds on data back until all are there which the cut of the epoch names (R25). */

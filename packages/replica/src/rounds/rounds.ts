@@ -19,7 +19,7 @@ import type { Ballots } from "../acceptor/ballots.ts";
 import type { Exchange } from "./exchange.ts";
 import type { Delays, SlowStep } from "../api/delays.ts";
 import type { AnswerBody, FencedBody } from "../api/frame.ts";
-import { Pace } from "./pace.ts";
+import { Pace } from "./adaptive-timeout.ts";
 import { type Electorate, type Gate, type InTime, type Judge, Phase, type PhaseOptions } from "./phase.ts";
 import type { Clock } from "../api/ports.ts";
 

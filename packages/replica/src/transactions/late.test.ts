@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { emptyEnvelope } from "../content/envelope.ts";
 import type { Intervention } from "../operations/operation.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
-import { inTime } from "./in-time.ts";
+import { inTime } from "./with-deadline.ts";
 import { Transactions } from "./transactions.ts";
 
 it("ends at its deadline though nobody answers any more what it gives up", async () => {

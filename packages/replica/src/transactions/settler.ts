@@ -5,7 +5,7 @@ import type { Clock, Failpoint } from "../api/ports.ts";
 import { decodeContent, hasMarks } from "../content/envelope.ts";
 import type { Finish, Hold, Marks, Note } from "../content/marks.ts";
 import type { Proposer } from "../proposer/proposer.ts";
-import { inTime } from "./in-time.ts";
+import { inTime } from "./with-deadline.ts";
 import { dropNote, end, finish } from "./interventions.ts";
 
 /** Told what a key has become by a transaction; undefined where only that it was decided is known. */

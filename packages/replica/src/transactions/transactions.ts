@@ -9,11 +9,11 @@ import type { ConfigurationInForce } from "../membership/configuration-in-force.
 import { outdatedDetail } from "../operations/bounded-change.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { Attempt, type Refusal } from "./attempt.ts";
-import { inTime } from "./in-time.ts";
-import { Leftovers, type LeftoversOptions } from "./leftovers.ts";
+import { inTime } from "./with-deadline.ts";
+import { Leftovers, type LeftoversOptions } from "./recovery.ts";
 import { type ResolutionBounds, checked } from "./resolution.ts";
 import { type OnKey, Settler, type SettlerOptions } from "./settler.ts";
-import { type Turn, Turns } from "./turns.ts";
+import { type Turn, Turns } from "./key-mutex.ts";
 
 export interface TransactionsOptions extends SettlerOptions, Omit<LeftoversOptions, "settler">, ResolutionBounds {
   readonly proposer: Pick<Proposer, "intervene" | "overload">;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { openLevelStore } from "../index.ts";
 import { batchOf, registerAt, scratchDirectory, storeErrorOf, storeOn } from "../level-store.test-support.ts";
-import { noteUnwritten } from "../room/unwritten.ts";
+import { noteUnwritten } from "../disk-space/unwritten.ts";
 import { writeLog } from "./log-file.test-support.ts";
 import { readLogFile } from "./log-file.ts";
 import { checkTable } from "./table.ts";

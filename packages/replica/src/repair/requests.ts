@@ -5,7 +5,7 @@ import type { AnswerBody, FencedBody } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Standing } from "../api/standing.ts";
 import { digestOf } from "../content/digest.ts";
-import type { Finding, Range } from "./tour.ts";
+import type { Finding, Range } from "./anti-entropy-pass.ts";
 
 /**
  * How many times longer to wait while no member has answered. If all are slow, the reason is probably this process or

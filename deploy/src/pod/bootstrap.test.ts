@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Pod, type Stage, beginningOf, isLeaving, othersOf } from "./beginning.ts";
+import { type Pod, type Stage, beginningOf, isLeaving, othersOf } from "./bootstrap.ts";
 
 const pod = (ordinal: number): Pod => ({
   name: `quorate-${ordinal}`,

@@ -1,14 +1,14 @@
 import type { StoreId } from "@quorate/synod";
 import type { AcceptorHost } from "./acceptor/acceptor-host.ts";
 import type { Ballots } from "./acceptor/ballots.ts";
-import type { Opening } from "./acceptor/opening.ts";
+import type { Opening } from "./acceptor/start-history.ts";
 import { LostDataError } from "./api/error.ts";
 import type { AnswerBody, Frame, FrameHeader } from "./api/frame.ts";
 import type { Clock, Link } from "./api/ports.ts";
 import { peerProtocol } from "./api/protocol.ts";
 import type { Collection } from "./collection/collection.ts";
 import type { ConfigurationInForce } from "./membership/configuration-in-force.ts";
-import type { Reception } from "./reception.ts";
+import type { Reception } from "./forward-receiver.ts";
 import type { Repair } from "./repair/repair.ts";
 import type { Exchange } from "./rounds/exchange.ts";
 import type { Outbox } from "./rounds/outbox.ts";

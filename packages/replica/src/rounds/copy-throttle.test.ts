@@ -1,6 +1,6 @@
 import type { StoreId } from "@quorate/synod";
 import { expect, it } from "vitest";
-import { Stride } from "./stride.ts";
+import { Stride } from "./copy-throttle.ts";
 
 const [near, far] = ["near", "far"] as StoreId[] as [StoreId, StoreId];
 

@@ -3,7 +3,7 @@ import { type Ballot, type ProposerId, type StoreId, quorumOf } from "@quorate/s
 import { describe, expect, it } from "vitest";
 import type { AnswerBody, FencedBody } from "../api/frame.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
-import { type AskingOptions, askPages } from "./asking.ts";
+import { type AskingOptions, askPages } from "./page-requests.ts";
 
 const [a, b, c] = ["a", "b", "c"] as StoreId[] as [StoreId, StoreId, StoreId];
 const members = [a, b, c].map((store) => ({ store }) as Member);

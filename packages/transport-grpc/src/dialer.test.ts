@@ -1,6 +1,6 @@
 import type { ProposerId, StoreId } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
-import { Approach, type Way } from "./approach.ts";
+import { Approach, type Way } from "./dialer.ts";
 import type { TransportLimits } from "./options.ts";
 import type { End, PeerStream, StreamHooks } from "./peer-stream.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { restAfter, usualTempo } from "./tempo.ts";
+import { restAfter, usualTempo } from "./throttle.ts";
 
 const { everyMs, hurryMs } = usualTempo;
 

@@ -3,7 +3,7 @@ import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import type { FencedBody } from "../api/frame.ts";
 import type { Context } from "../rounds/exchange.ts";
-import { Asking } from "./asking.ts";
+import { Asking } from "./requests.ts";
 
 const member: Member = { node: "n2" as NodeId, store: "s2" as StoreId, address: "http://n2" };
 const range = {

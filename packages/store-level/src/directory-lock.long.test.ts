@@ -85,10 +85,10 @@ describe("a store that this process has open", () => {
   it("is refused to another copy of this module, as hot reload makes them, with what to do", async () => {
     const directory = await scratchDirectory();
     await mkdir(directory);
-    const { claimDirectory } = await import("./claim.ts");
+    const { claimDirectory } = await import("./directory-lock.ts");
     const claim = await claimDirectory(directory, directory);
     vi.resetModules();
-    const { claimDirectory: claimAnew } = await import("./claim.ts");
+    const { claimDirectory: claimAnew } = await import("./directory-lock.ts");
     expect(claimAnew).not.toBe(claimDirectory);
     await expect(claimAnew(directory, directory)).rejects.toThrow(
       /^The store is already open in this process\..*\nNext: use the open store, or close it first\.$/s,

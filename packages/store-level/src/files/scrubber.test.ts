@@ -2,7 +2,7 @@ import { readFile, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { batchOf, present, registerAt, scratchDirectory, storeOn } from "../level-store.test-support.ts";
-import { Patrol } from "./patrol.ts";
+import { Patrol } from "./scrubber.ts";
 
 /** A closed store with two tables. */
 async function storeOfTables(): Promise<{ readonly directory: string; readonly tables: readonly [string, string] }> {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Row } from "./row.ts";
+import { Row } from "./gap-detector.ts";
 
 function rowOf() {
   let runs = 0;

@@ -2,7 +2,7 @@ import type { ProposerId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { seededRandom } from "../test-support/cluster.test-support.ts";
 import { newId } from "../content/ids.ts";
-import { Opening } from "./opening.ts";
+import { Opening } from "./start-history.ts";
 import type { MetaName } from "../api/ports.ts";
 import { decodeText } from "../content/text.ts";
 

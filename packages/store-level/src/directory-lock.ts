@@ -4,7 +4,7 @@ import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { StoreError } from "./error.ts";
-import { lookEveryMs } from "./presence.ts";
+import { lookEveryMs } from "./directory-monitor.ts";
 
 /** A directory that this store alone works on. */
 export interface Claim {

@@ -1,5 +1,5 @@
 import { backoffMs } from "./backoff.ts";
-import { type Visitor, knock } from "./knock.ts";
+import { type Visitor, knock } from "./connection-probe.ts";
 import type { GrpcTransportOptions } from "./options.ts";
 import { type End, PeerStream, type StreamHooks } from "./peer-stream.ts";
 import { reasonOf } from "./codec/split.ts";
