@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Pod, type Stage, beginningOf, isLeaving, othersOf } from "./bootstrap.ts";
+import { type Pod, type Stage, bootstrapActionOf, isLeaving, othersOf } from "./bootstrap.ts";
 
 const pod = (ordinal: number): Pod => ({
   name: `quorate-${ordinal}`,
@@ -17,22 +17,25 @@ describe("a pod without a membership", () => {
   });
 
   it("makes the cluster only as the first one, and when every other one belongs to none", () => {
-    expect(beginningOf(pod(0), set, stages("blank", "blank"))).toEqual({ kind: "form" });
-    expect(beginningOf(pod(0), { ...set, replicas: 1 }, new Map())).toEqual({ kind: "form" });
-    expect(beginningOf(pod(1), set, stages("blank", "blank"))).toEqual({ kind: "join" });
+    expect(bootstrapActionOf(pod(0), set, stages("blank", "blank"))).toEqual({ kind: "form" });
+    expect(bootstrapActionOf(pod(0), { ...set, replicas: 1 }, new Map())).toEqual({ kind: "form" });
+    expect(bootstrapActionOf(pod(1), set, stages("blank", "blank"))).toEqual({ kind: "join" });
   });
 
   it("waits where another one may belong to a cluster, whose data would be out of reach", () => {
-    expect(beginningOf(pod(0), set, stages("blank", undefined))).toMatchObject({
+    expect(bootstrapActionOf(pod(0), set, stages("blank", undefined))).toMatchObject({
       kind: "wait",
       because: expect.stringContaining(url(2)),
     });
-    expect(beginningOf(pod(0), set, stages("blank", "joining")).kind).toBe("wait");
+    expect(bootstrapActionOf(pod(0), set, stages("blank", "joining")).kind).toBe("wait");
   });
 
   it("asks a member, whatever its number: its own volume may have been lost", () => {
     for (const ordinal of [0, 2]) {
-      expect(beginningOf(pod(ordinal), set, stages(undefined, "member"))).toEqual({ kind: "ask", member: url(2) });
+      expect(bootstrapActionOf(pod(ordinal), set, stages(undefined, "member"))).toEqual({
+        kind: "ask",
+        member: url(2),
+      });
     }
   });
 });

@@ -19,7 +19,7 @@ export interface StatefulSet {
 export type Stage = "blank" | "forming" | "joining" | "member" | "retired" | undefined;
 
 /** The bootstrap action of a pod that is not a member. */
-export type Beginning =
+export type BootstrapAction =
   | { readonly kind: "form" }
   | { readonly kind: "join" }
   /** A cluster exists. Ask `member` whether it lists this pod, which means that the pod's volume was lost. */
@@ -47,7 +47,7 @@ export function othersOf(pod: Pod, { first, replicas }: StatefulSet): readonly s
  * The first pod bootstraps the cluster, but only after every other pod has reported that it belongs to none. Otherwise
  * a lost volume could create a second cluster behind the same Service. All other pods join.
  */
-export function beginningOf(pod: Pod, set: StatefulSet, stages: ReadonlyMap<string, Stage>): Beginning {
+export function bootstrapActionOf(pod: Pod, set: StatefulSet, stages: ReadonlyMap<string, Stage>): BootstrapAction {
   const [member] = [...stages].find(([, stage]) => stage === "member") ?? [];
   if (member !== undefined) return { kind: "ask", member };
   if (ordinalOf(pod) !== set.first) return { kind: "join" };

@@ -1,6 +1,6 @@
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { type Stage, beginningOf, setOf } from "./bootstrap.ts";
+import { type Stage, bootstrapActionOf, setOf } from "./bootstrap.ts";
 import { type Cli, isDenied, listMembers, removeMember } from "./command.ts";
 import { type Context, retry } from "./context.ts";
 
@@ -18,7 +18,7 @@ export async function prepareStart(context: Context): Promise<readonly string[]>
     // During a scale-down to one pod, the surplus pods may hold the only copies of the data.
     const others = context.othersIn({ ...set, replicas: Math.max(set.replicas, set.pods ?? 0) });
     const stages = await Promise.all(others.map(async (url) => [url, await stageOf(quorate, url)] as const));
-    const found = beginningOf(pod, set, new Map(stages));
+    const found = bootstrapActionOf(pod, set, new Map(stages));
     if (found.kind === "wait") throw new Error(found.because);
     if (found.kind === "form") return ["--form"];
     if (found.kind === "ask") await removeLostStore(context, found.member);

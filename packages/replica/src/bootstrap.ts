@@ -14,7 +14,7 @@ import type { InitialCluster, ReconfigureRequest, ReplicaOptions } from "./api/r
 /** How long until it tries again to reserve the listed nodes, or to make its one change (Birth). */
 const retryMs = 500;
 
-export interface FounderOptions
+export interface BootstrapOptions
   extends Pick<ReplicaOptions, "node" | "address" | "clock" | "random" | "observe" | "firstLevel"> {
   readonly core: () => Core;
   readonly change: (request: ReconfigureRequest) => Promise<Link>;
@@ -22,11 +22,11 @@ export interface FounderOptions
 }
 
 /** Makes clusters: of one, or of a list whose least named node this is (Birth). */
-export class Founder {
-  readonly #options: FounderOptions;
+export class Bootstrap {
+  readonly #options: BootstrapOptions;
   #committing: Promise<void> | undefined;
 
-  constructor(options: FounderOptions) {
+  constructor(options: BootstrapOptions) {
     this.#options = options;
   }
 

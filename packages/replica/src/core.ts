@@ -27,26 +27,26 @@ import { Exchange } from "./rounds/exchange.ts";
 import { Forwarder } from "./forwarding/forwarder.ts";
 import type { Frame, FrameHeader } from "./api/frame.ts";
 import { ConfigurationInForce } from "./membership/configuration-in-force.ts";
-import { Opening } from "./acceptor/start-history.ts";
+import { StartHistory } from "./acceptor/start-history.ts";
 import { Outbox } from "./rounds/outbox.ts";
 import { Peers } from "./rounds/peers.ts";
 import type { Link, StoreHead } from "./api/ports.ts";
 import { PromiseCache } from "./proposer/promise-cache.ts";
 import { Proposer } from "./proposer/proposer.ts";
 import { Learner } from "./learning/learner.ts";
-import { Teller } from "./learning/accept-publisher.ts";
+import { AcceptPublisher } from "./learning/accept-publisher.ts";
 import { Lister } from "./listing/lister.ts";
 import { Snapshots } from "./listing/snapshots.ts";
 import { beginningOfLast as lastPartOf } from "./ranges/last-part.ts";
 import type { KeyRange } from "./api/listing.ts";
 import { Reader } from "./proposer/reader.ts";
 import { receive } from "./frame-dispatch.ts";
-import { Reception } from "./forward-receiver.ts";
+import { ForwardReceiver } from "./forward-receiver.ts";
 import { ConfigurationRegister } from "./membership/register.ts";
 import { Repair } from "./repair/repair.ts";
 import { usualTempo } from "./repair/throttle.ts";
 import type { ReplicaOptions } from "./api/replica.ts";
-import { heedWith } from "./learning/local-write-subscription.ts";
+import { subscribeToLocalWrites } from "./learning/local-write-subscription.ts";
 import { hasQuorumWithRoom } from "./acceptor/disk-space.ts";
 import { Rounds } from "./rounds/rounds.ts";
 import { WallClocks } from "./rounds/wall-clocks.ts";
@@ -59,9 +59,9 @@ import { Transactions } from "./transactions/transactions.ts";
 interface VotingParts {
   readonly self: StoreId;
   readonly ballots: Ballots;
-  readonly opening: Opening;
+  readonly startHistory: StartHistory;
   /** Shows a register to whoever wants to hear of it. */
-  readonly heed: (key: string, register: Register | undefined) => void;
+  readonly onLocalWrite: (key: string, register: Register | undefined) => void;
   readonly host: AcceptorHost;
   readonly exchange: Exchange;
   readonly peers: Peers;
@@ -76,7 +76,7 @@ interface ServingParts {
   readonly promises: PromiseCache;
   readonly rounds: Rounds;
   readonly proposer: Proposer;
-  readonly reception: Reception;
+  readonly forwardReceiver: ForwardReceiver;
   readonly reader: Reader;
   readonly lister: Lister;
   readonly snapshots: Snapshots;
@@ -105,7 +105,7 @@ export interface Core extends VotingParts, DrivingParts {
 export interface OpenedStore {
   readonly state: DurableState;
   readonly head: StoreHead;
-  readonly opening: Opening;
+  readonly startHistory: StartHistory;
   /** Whether it was blank and formatted just now. */
   readonly isNew: boolean;
 }
@@ -120,11 +120,11 @@ export async function readStore(
 ): Promise<OpenedStore> {
   const found = readDurableState(head);
   const state = found ?? blankState(newId(random) as StoreId);
-  const opening = new Opening(head, newId(random));
-  const meta = found === undefined ? [identityMeta(state.identity), opening.meta] : [opening.meta];
+  const startHistory = new StartHistory(head, newId(random));
+  const meta = found === undefined ? [identityMeta(state.identity), startHistory.meta] : [startHistory.meta];
   const batch = { registers: [], meta, counter: head.counter, registersTotal: head.registers };
   const sequence = await store.write(batch);
-  return { state, head: { ...head, sequence }, opening, isNew: found === undefined };
+  return { state, head: { ...head, sequence }, startHistory, isNew: found === undefined };
 }
 
 /** The commands of one forwarded batch take no more than this share of a frame. */
@@ -168,16 +168,16 @@ export function createCore(options: ReplicaOptions, opened: OpenedStore, onFatal
 /** Builds the acceptor, the exchange with other stores, and the configuration in force. */
 function createVoting(
   options: ReplicaOptions,
-  { state, head, opening, isNew }: OpenedStore,
+  { state, head, startHistory, isNew }: OpenedStore,
   onFatal: (error: Error) => void,
   driving: () => DrivingParts,
 ): VotingParts & { readonly outbox: Outbox } {
   const { clock, limits, observe, node, store } = options;
   const self = state.identity.store;
   // A fresh id at every start: no ballot of an earlier process can be drawn again (R1).
-  const ballots = new Ballots(opening.process, head.counter, observe);
-  const heed = heedWith(options.attention, ballots.proposer);
-  const teller = new Teller({ clock, durable: () => host.durable });
+  const ballots = new Ballots(startHistory.process, head.counter, observe);
+  const onLocalWrite = subscribeToLocalWrites(options.attention, ballots.proposer);
+  const publisher = new AcceptPublisher({ clock, durable: () => host.durable });
   const host: AcceptorHost = new AcceptorHost({
     ...limits,
     node,
@@ -185,12 +185,12 @@ function createVoting(
     head,
     state,
     ballots,
-    opening,
+    startHistory,
     clock,
     observe,
     onAdopted: (link) => {
       observe({ kind: "adopted", epoch: link.configuration.epoch, joint: link.configuration.kind === "joint" });
-      teller.forget();
+      publisher.forget();
       inForce.advance(link);
       restartCheck.hear(link.configuration, inForce.context());
       const stage = stageOf(host.state);
@@ -199,14 +199,14 @@ function createVoting(
     onFatal,
     mayVote: (configuration) => restartCheck.mayVoteIn(configuration),
     onWritten: (key, register) => {
-      heed(key, register);
+      onLocalWrite(key, register);
       const { promises, collection, transactions } = driving();
       if (register !== undefined) promises.promised(key, register.promised);
       collection.written(key, register);
       transactions.written(key, register);
-      teller.written(key, register);
+      publisher.written(key, register);
     },
-    onFollow: (body, from, answer) => teller.follow(body, from, answer),
+    onFollow: (body, from, answer) => publisher.follow(body, from, answer),
     standing: () => driving().repair.standing,
     mayBegin: () => inForce.gate?.isOpen ?? true,
     onAnnounce: ({ progress }) => driving().watcher.hear(progress),
@@ -229,11 +229,11 @@ function createVoting(
     exchange,
     clock,
     roundMs: limits.roundMs,
-    onHeard: () => opening.heard(),
+    onHeard: () => startHistory.heard(),
   });
   const { configuration } = inForce;
   if (configuration !== undefined) restartCheck.hear(configuration, inForce.context());
-  return { self, ballots, opening, heed, host, outbox, exchange, peers, walls, inForce, restartCheck };
+  return { self, ballots, startHistory, onLocalWrite, host, outbox, exchange, peers, walls, inForce, restartCheck };
 }
 
 /** Builds the frames that go out, and whom they go to. */
@@ -295,9 +295,9 @@ function createDriving(
   const cutter = new Cutter({ ...gating, failpoint, registers: () => host.registers });
   const watcher: Watcher = new Watcher({ ...shared, reconfigurations, random, watchMs: limits.watchMs });
   const background = { self, host, inForce, proposer, clock, store: options.store, onFatal };
-  const { heed } = voting;
+  const { onLocalWrite } = voting;
   const onFound = (key: string, register: Register) => {
-    heed(key, register);
+    onLocalWrite(key, register);
     serving.transactions.found(key, register);
   };
   const collection = new Collection({ ...background, rounds, ballots, limits, onFound });
@@ -337,7 +337,16 @@ function createServing(options: ReplicaOptions, voting: VotingParts): ServingPar
   const hasRoom = () => !isRoomShort() || hasQuorumWithRoom(inForce.dataElectorate(), isFull);
   const mayTag = () => inForce.configuration === undefined || levelOf(inForce.configuration) >= transactionsLevel;
   const bounds = { payloadBytesMax, hasRoom, mayTag };
-  const reception = new Reception({ self, host, inForce, ballots, proposer, commands, keyBytesMax, bounds });
+  const forwardReceiver = new ForwardReceiver({
+    self,
+    host,
+    inForce,
+    ballots,
+    proposer,
+    commands,
+    keyBytesMax,
+    bounds,
+  });
   const pendingMax = limits.pendingOperationsMax;
   const transactions = new Transactions({
     proposer,
@@ -372,7 +381,7 @@ function createServing(options: ReplicaOptions, voting: VotingParts): ServingPar
     lister,
     checkServing: mayServe,
   });
-  return { bounds, promises, rounds, proposer, reception, reader, lister, snapshots, transactions, learner };
+  return { bounds, promises, rounds, proposer, forwardReceiver, reader, lister, snapshots, transactions, learner };
 }
 
 /** Progress as this node knows it: of its own change, or as announced by another coordinator. */

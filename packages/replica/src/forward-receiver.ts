@@ -12,7 +12,7 @@ import type { ConfigurationInForce } from "./membership/configuration-in-force.t
 import { checkKey } from "./content/keys.ts";
 import type { Proposer } from "./proposer/proposer.ts";
 
-export interface ReceptionOptions {
+export interface ForwardReceiverOptions {
   readonly self: StoreId;
   readonly host: AcceptorHost;
   readonly inForce: ConfigurationInForce;
@@ -25,10 +25,10 @@ export interface ReceptionOptions {
 }
 
 /** Receives forwarded operations: accepts those that this node may and can apply, and declines the rest at once. */
-export class Reception {
-  readonly #options: ReceptionOptions;
+export class ForwardReceiver {
+  readonly #options: ForwardReceiverOptions;
 
-  constructor(options: ReceptionOptions) {
+  constructor(options: ForwardReceiverOptions) {
     this.#options = options;
   }
 

@@ -1,14 +1,14 @@
 import type { StoreId } from "@quorate/synod";
 import type { AcceptorHost } from "./acceptor/acceptor-host.ts";
 import type { Ballots } from "./acceptor/ballots.ts";
-import type { Opening } from "./acceptor/start-history.ts";
+import type { StartHistory } from "./acceptor/start-history.ts";
 import { LostDataError } from "./api/error.ts";
 import type { AnswerBody, Frame, FrameHeader } from "./api/frame.ts";
 import type { Clock, Link } from "./api/ports.ts";
 import { peerProtocol } from "./api/protocol.ts";
 import type { Collection } from "./collection/collection.ts";
 import type { ConfigurationInForce } from "./membership/configuration-in-force.ts";
-import type { Reception } from "./forward-receiver.ts";
+import type { ForwardReceiver } from "./forward-receiver.ts";
 import type { Repair } from "./repair/repair.ts";
 import type { Exchange } from "./rounds/exchange.ts";
 import type { Outbox } from "./rounds/outbox.ts";
@@ -24,10 +24,10 @@ export interface ReceivingParts {
   readonly walls: WallClocks;
   readonly inForce: ConfigurationInForce;
   readonly ballots: Ballots;
-  readonly opening: Opening;
+  readonly startHistory: StartHistory;
   readonly collection: Collection;
   readonly repair: Repair;
-  readonly reception: Reception;
+  readonly forwardReceiver: ForwardReceiver;
   readonly outbox: Outbox;
   readonly clock: Clock;
   readonly onFatal: (error: Error) => void;
@@ -37,13 +37,13 @@ const unknownMessage = `unsupported message: this node supports peer protocol ve
 
 /** Hands a frame's messages to the acceptor and to the questions that wait for answers. */
 export function receive(parts: ReceivingParts, frame: Frame, link: Link): void {
-  const { host, exchange, inForce, ballots, collection, repair, outbox, self, opening, onFatal } = parts;
+  const { host, exchange, inForce, ballots, collection, repair, outbox, self, startHistory, onFatal } = parts;
   // R19: a peer saw a batch of an earlier process that a later one did not find on the disk. The store must not vote.
   // Batches written since have used the lost numbers again, so the number seen is compared with where the next process
   // began.
-  const lost = frame.to === self && frame.seen.find(({ process, durable }) => durable > opening.limitOf(process));
+  const lost = frame.to === self && frame.seen.find(({ process, durable }) => durable > startHistory.limitOf(process));
   if (lost) {
-    const limit = opening.limitOf(lost.process);
+    const limit = startHistory.limitOf(lost.process);
     const detail = `${frame.from.node} saw batch ${lost.durable} of this store reported as durable, but the store's last batch at startup was ${limit}`;
     onFatal(new LostDataError(detail));
     return;
@@ -77,7 +77,7 @@ export function receive(parts: ReceivingParts, frame: Frame, link: Link): void {
     const member = inForce.memberOf(frame.from.store);
     // Sent by the link that accepts take, so that the order is kept.
     const way = member === undefined ? link : exchange.wayTo(member);
-    parts.reception.receive(header, process, body, answerBy(way));
+    parts.forwardReceiver.receive(header, process, body, answerBy(way));
   }
   for (const attempt of frame.unread ?? []) {
     const body = { kind: "refused", why: "unknown-message", detail: unknownMessage } as const;

@@ -17,11 +17,11 @@ import type { ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } fro
 import { type Core, createCore, progressKnown, readStore } from "./core.ts";
 import { stageOf } from "./content/durable-state.ts";
 import { OperationError } from "./api/error.ts";
-import { Founder } from "./bootstrap.ts";
+import { Bootstrap } from "./bootstrap.ts";
 import { checkQuery, describePage, readPage } from "./inspection.ts";
 import { travelOf } from "./operations/key-queue.ts";
 import { checkKey, compareKeys } from "./content/keys.ts";
-import { inTime } from "./transactions/with-deadline.ts";
+import { withDeadline } from "./transactions/with-deadline.ts";
 import type { OnKey } from "./transactions/settler.ts";
 import { changeOf, transformed } from "./transactions/one-key.ts";
 import type {
@@ -60,7 +60,7 @@ export async function openReplica(options: ReplicaOptions): Promise<Replica> {
 
 class OpenReplica implements Replica {
   readonly #options: ReplicaOptions;
-  readonly #former: Founder;
+  readonly #former: Bootstrap;
   #core: Core;
   #draining = false;
   #reformatting = false;
@@ -70,7 +70,7 @@ class OpenReplica implements Replica {
   constructor(options: ReplicaOptions, opened: Awaited<ReturnType<typeof readStore>>) {
     this.#options = options;
     this.#core = createCore(options, opened, (error) => this.#fail(error));
-    this.#former = new Founder({
+    this.#former = new Bootstrap({
       ...options,
       core: () => this.#core,
       change: (request) => this.#change(request, () => {}, Number.POSITIVE_INFINITY),
@@ -249,7 +249,7 @@ class OpenReplica implements Replica {
   async abort(deadline: number): Promise<Link> {
     this.#checkRunning();
     this.#checkTime(deadline, "the abort");
-    return inTime(this.#options.clock, deadline, this.#abort(), goesOn);
+    return withDeadline(this.#options.clock, deadline, this.#abort(), goesOn);
   }
 
   async #abort(): Promise<Link> {
@@ -346,7 +346,7 @@ class OpenReplica implements Replica {
     const result = reconfigurations.begin(request, adopted, inForce.context().cluster, onProgress);
     // A change goes on after the deadline (R9, R16).
     const late = request.dryRun ? changesNothing : goesOn;
-    return inTime(this.#options.clock, deadline, this.#known(result).then(linkInForce), late);
+    return withDeadline(this.#options.clock, deadline, this.#known(result).then(linkInForce), late);
   }
 
   /**
@@ -362,11 +362,11 @@ class OpenReplica implements Replica {
     return result;
   }
 
-  /** Waits for a task, but no longer than `patienceMs`. */
-  async #within(task: Promise<unknown> | undefined, patienceMs: number): Promise<void> {
+  /** Waits for a task, but no longer than `timeoutMs`. */
+  async #within(task: Promise<unknown> | undefined, timeoutMs: number): Promise<void> {
     if (task === undefined) return;
     await new Promise<void>((resolve) => {
-      const cancel = this.#options.clock.after(Math.max(0, patienceMs), resolve);
+      const cancel = this.#options.clock.after(Math.max(0, timeoutMs), resolve);
       const end = () => {
         cancel();
         resolve();

@@ -37,8 +37,8 @@ it.each([3, 1])("a newcomer behind a link of %d MB/s is caught up, and most copi
   // A majority of two members is both, so the change cannot end without the newcomer.
   const request = { target: targets([a, b]), replace: [], expectedEpoch: undefined, dryRun: false };
   const bytes = keys.length * payload.length;
-  const patienceMs = (4_000 * bytes) / (rate * 1_000_000);
-  const { configuration } = await a.replica.reconfigure(request, () => {}, cluster.now() + patienceMs);
+  const timeoutMs = (4_000 * bytes) / (rate * 1_000_000);
+  const { configuration } = await a.replica.reconfigure(request, () => {}, cluster.now() + timeoutMs);
   expect(configuration).toMatchObject({ kind: "stable", members: [{ node: "a" }, { node: "b" }] });
   // The configuration has a register, too.
   expect(b.replica.status().registers).toBe(keys.length + 1);

@@ -1,6 +1,6 @@
 import { mkdir, readdir, rename } from "node:fs/promises";
 import { join } from "node:path";
-import { claimDirectory } from "./directory-lock.ts";
+import { lockDirectory } from "./directory-lock.ts";
 import { createDirectory, isLocked, lockedError, syncDirectory } from "./directory.ts";
 import { StoreError } from "./error.ts";
 
@@ -17,9 +17,9 @@ const ours = /^(CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d{6,}|\d{6,}\.(log|ldb|sst|d
  */
 export async function setAsideStore(directory: string, folder: string): Promise<void> {
   if (!folder.startsWith(asidePrefix)) throw new TypeError(`folder name must start with ${asidePrefix}, got ${folder}`);
-  const claim = await claimDirectory(directory, await createDirectory(directory));
+  const directoryLock = await lockDirectory(directory, await createDirectory(directory));
   try {
-    const { path } = claim;
+    const { path } = directoryLock;
     if ((await readdir(path)).includes("CURRENT") && (await isLocked(path))) throw lockedError(directory, undefined);
     const names = (await readdir(path)).filter((name) => ours.test(name));
     await mkdir(join(path, folder), { recursive: true });
@@ -31,6 +31,6 @@ export async function setAsideStore(directory: string, folder: string): Promise<
     const what = `Cannot move the store aside: ${error instanceof Error ? error.message : String(error)}`;
     throw new StoreError(directory, { code: "FAILED", what, cause: error });
   } finally {
-    claim.release();
+    directoryLock.release();
   }
 }

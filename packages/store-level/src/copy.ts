@@ -2,7 +2,7 @@ import { copyFile, mkdir, readFile, readdir, realpath, rm, stat, symlink } from 
 import { join } from "node:path";
 import type { Register, StoreHead, StorePage } from "@quorate/replica";
 import { Level } from "level";
-import { claimDirectory } from "./directory-lock.ts";
+import { lockDirectory } from "./directory-lock.ts";
 import { isLocked, lockedError, unsoundError } from "./directory.ts";
 import { Engine } from "./engine.ts";
 import { StoreError } from "./error.ts";
@@ -60,16 +60,20 @@ export async function openStoreCopy(directory: string, scratch: string): Promise
     const what = found === undefined ? "The directory does not exist" : "The path is a file, not a directory";
     throw new StoreError(directory, { code: "FOREIGN", what });
   }
-  const claim = await claimDirectory(directory, await realpath(directory));
+  const directoryLock = await lockDirectory(directory, await realpath(directory));
   const clear = async (): Promise<void> => {
     await rm(scratch, { recursive: true, force: true });
   };
   try {
-    if (await isOpen(claim.path)) throw lockedError(directory, undefined);
-    if (!(await readdir(claim.path)).some((name) => /^(CURRENT|MANIFEST-\d{6,}|\d{6,}\.(log|ldb|sst))$/.test(name))) {
+    if (await isOpen(directoryLock.path)) throw lockedError(directory, undefined);
+    if (
+      !(await readdir(directoryLock.path)).some((name) =>
+        /^(CURRENT|MANIFEST-\d{6,}|\d{6,}\.(log|ldb|sst))$/.test(name),
+      )
+    ) {
       throw new StoreError(directory, { code: "FOREIGN", what: "The directory does not contain a store" });
     }
-    const source = { directory, path: claim.path, scratch };
+    const source = { directory, path: directoryLock.path, scratch };
     const opened = await openWhole(source).catch(async (error: unknown) => {
       if (!(error instanceof StoreError) || !["CORRUPT", "INCOMPLETE"].includes(error.code)) throw error;
       await clear();
@@ -78,11 +82,11 @@ export async function openStoreCopy(directory: string, scratch: string): Promise
     return copyIn(directory, opened, async () => {
       await opened.close();
       await clear();
-      claim.release();
+      directoryLock.release();
     });
   } catch (error) {
     await clear().catch(() => undefined);
-    claim.release();
+    directoryLock.release();
     throw error instanceof StoreError ? error : failedError(directory, error);
   }
 }

@@ -85,15 +85,15 @@ describe("a store that this process has open", () => {
   it("is refused to another copy of this module, as hot reload makes them, with what to do", async () => {
     const directory = await scratchDirectory();
     await mkdir(directory);
-    const { claimDirectory } = await import("./directory-lock.ts");
-    const claim = await claimDirectory(directory, directory);
+    const { lockDirectory } = await import("./directory-lock.ts");
+    const directoryLock = await lockDirectory(directory, directory);
     vi.resetModules();
-    const { claimDirectory: claimAnew } = await import("./directory-lock.ts");
-    expect(claimAnew).not.toBe(claimDirectory);
+    const { lockDirectory: claimAnew } = await import("./directory-lock.ts");
+    expect(claimAnew).not.toBe(lockDirectory);
     await expect(claimAnew(directory, directory)).rejects.toThrow(
       /^The store is already open in this process\..*\nNext: use the open store, or close it first\.$/s,
     );
-    claim.release();
+    directoryLock.release();
     (await claimAnew(directory, directory)).release();
   });
 });

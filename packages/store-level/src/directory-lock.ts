@@ -7,7 +7,7 @@ import { StoreError } from "./error.ts";
 import { lookEveryMs } from "./directory-monitor.ts";
 
 /** A directory that this store alone works on. */
-export interface Claim {
+export interface DirectoryLock {
   /** The real path. */
   readonly path: string;
   release(): void;
@@ -29,7 +29,7 @@ const openDirectories = (shared[registry] ??= new Set());
  * it, by whatever path, from whatever container. Where the system has no `flock`, a process that finds the file gone
  * gives a store that is open the time to notice the same and to stop.
  */
-export async function claimDirectory(directory: string, path: string): Promise<Claim> {
+export async function lockDirectory(directory: string, path: string): Promise<DirectoryLock> {
   const { dev, ino } = statSync(path, { bigint: true });
   const identity = `${dev}:${ino}`;
   if (openDirectories.has(identity)) {

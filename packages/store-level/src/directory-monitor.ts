@@ -13,7 +13,7 @@ const fixedFiles = ["LOCK", "CURRENT"] as const;
  * Compares what a store has open with what is there. A process may go on writing to files that were deleted, moved or
  * covered by a mount, and syncing them succeeds: what it acknowledges then, nobody finds again.
  */
-export class Presence {
+export class DirectoryMonitor {
   readonly #directory: string;
   readonly #path: string;
   readonly #lock: string;
@@ -31,10 +31,10 @@ export class Presence {
   }
 
   /** Notes what is there now; to be called while LevelDB has the directory open and locked. */
-  static async of(directory: string, path: string): Promise<Presence> {
+  static async of(directory: string, path: string): Promise<DirectoryMonitor> {
     const found = new Map<string, string>();
     for (const place of placesIn(directory, path)) found.set(place, (await identityOf(place)) ?? "");
-    return new Presence(directory, path, found, await readFile(join(path, "CURRENT"), "latin1"));
+    return new DirectoryMonitor(directory, path, found, await readFile(join(path, "CURRENT"), "latin1"));
   }
 
   /**

@@ -4,7 +4,7 @@ import type { StoreHead } from "@quorate/replica";
 import { Level } from "level";
 import { lockedError, saysLocked, syncDirectory } from "./directory.ts";
 import { type Database, readHead } from "./records/head.ts";
-import { Presence } from "./directory-monitor.ts";
+import { DirectoryMonitor } from "./directory-monitor.ts";
 import type { RecordCodec } from "./records/record.ts";
 import type { DiskPlan } from "./disk-space/reserve.ts";
 import { forgetUnwritten, noteUnwritten } from "./disk-space/unwritten.ts";
@@ -27,7 +27,7 @@ const openFilesMax = 256;
 /** LevelDB on the files of a store, from when it opens them until it closes them. */
 export class Engine {
   readonly database: Database;
-  readonly presence: Presence;
+  readonly monitor: DirectoryMonitor;
   readonly head: StoreHead;
   readonly codec: RecordCodec;
   readonly #path: string;
@@ -39,12 +39,12 @@ export class Engine {
 
   private constructor(
     path: string,
-    parts: Pick<Engine, "database" | "presence" | "head" | "codec">,
+    parts: Pick<Engine, "database" | "monitor" | "head" | "codec">,
     drive: FileHandle | undefined,
   ) {
     this.#path = path;
     this.database = parts.database;
-    this.presence = parts.presence;
+    this.monitor = parts.monitor;
     this.head = parts.head;
     this.codec = parts.codec;
     this.#drive = drive;
@@ -67,10 +67,10 @@ export class Engine {
       await forgetUnwritten(path);
       // LevelDB renames CURRENT into place without syncing the directory.
       await syncDirectory(path);
-      const presence = await Presence.of(directory, path);
+      const monitor = await DirectoryMonitor.of(directory, path);
       const { head, codec } = await readHead(database, directory);
       const drive = process.platform === "darwin" ? await open(join(path, "CURRENT"), "r") : undefined;
-      return new Engine(path, { database, presence, head, codec }, drive);
+      return new Engine(path, { database, monitor, head, codec }, drive);
     } catch (error) {
       await database.close();
       throw saysLocked(error) ? lockedError(directory, error) : error;
@@ -87,7 +87,7 @@ export class Engine {
     }
     await this.noted(changes.length, () => chained.write({ sync: true }));
     await this.#drive?.sync();
-    this.presence.checkLock();
+    this.monitor.checkLock();
   }
 
   /** Runs what writes at most so many operations at a time, and notes it if that fails. */

@@ -1,13 +1,13 @@
 import { resolve } from "node:path";
 import type { AcceptorStore, Register, Room, StoreBatch, StoreHead, StorePage, StoreSnapshot } from "@quorate/replica";
-import { type Claim, claimDirectory } from "./directory-lock.ts";
+import { type DirectoryLock, lockDirectory } from "./directory-lock.ts";
 import { createDirectory, damagedError, inspectDirectory } from "./directory.ts";
 import { assertCount, encodeBatch } from "./records/batch.ts";
 import { type Change, Engine } from "./engine.ts";
 import { StoreError } from "./error.ts";
 import { failedError, fullError, saysFull, withDescriptors } from "./failure.ts";
 import { FileDamage } from "./files/damage.ts";
-import { Patrol } from "./files/scrubber.ts";
+import { Scrubber } from "./files/scrubber.ts";
 import { decoded, drawBinding, eraseAll, eraseBatchMax } from "./records/head.ts";
 import { type PageLimits, type PageRange, rangeAbove, readLastKeys, readPage } from "./records/page.ts";
 import { lookEveryMs } from "./directory-monitor.ts";
@@ -43,12 +43,12 @@ export function openLevelStore({ directory, ...options }: LevelStoreOptions): Ac
 }
 
 interface Opened {
-  readonly claim: Claim;
+  readonly directoryLock: DirectoryLock;
   readonly reserve: Reserve;
   readonly reclaim: Reclaim;
   /** Another one when LevelDB had to be opened anew. */
   engine: Engine;
-  patrol: Patrol;
+  scrubber: Scrubber;
   codec: RecordCodec;
   /** The number of the last batch that was asked for, and of the last one that was written. */
   sequence: number;
@@ -150,7 +150,7 @@ class LevelStore implements AcceptorStore {
       [behindAll, undefined],
     ]);
     // Whatever went wrong, the next batch hears of it.
-    await mergeWritten(opened.engine.database, opened.claim.path).catch(() => undefined);
+    await mergeWritten(opened.engine.database, opened.directoryLock.path).catch(() => undefined);
   }
 
   async #put(opened: Opened, changes: readonly Change[]): Promise<void> {
@@ -187,24 +187,24 @@ class LevelStore implements AcceptorStore {
   }
 
   async #openOnce(): Promise<StoreHead> {
-    let claim: Claim | undefined;
+    let directoryLock: DirectoryLock | undefined;
     try {
-      claim = await claimDirectory(this.#directory, await createDirectory(this.#directory));
-      const tables = await inspectDirectory(claim.path);
-      const reserve = new Reserve(claim.path);
+      directoryLock = await lockDirectory(this.#directory, await createDirectory(this.#directory));
+      const tables = await inspectDirectory(directoryLock.path);
+      const reserve = new Reserve(directoryLock.path);
       // Opening writes. What needs no room can be served only by a store that is open, so its ballast is for this, too.
       if (!(await reserve.recover(0, false))) throw fullError(this.#directory, undefined);
-      const engine = await this.#openEngine(claim, reserve);
+      const engine = await this.#openEngine(directoryLock, reserve);
       reserve.unshut();
       const { codec, head } = engine;
-      const patrol = new Patrol(claim.path, tables);
+      const scrubber = new Scrubber(directoryLock.path, tables);
       const reclaim = new Reclaim();
       this.#opened = {
-        claim,
+        directoryLock,
         reserve,
         reclaim,
         engine,
-        patrol,
+        scrubber,
         codec,
         sequence: head.sequence,
         written: head.sequence,
@@ -212,12 +212,12 @@ class LevelStore implements AcceptorStore {
       this.#lookLater(this.#opened);
       return head;
     } catch (error) {
-      claim?.release();
+      directoryLock?.release();
       throw this.#fail(error);
     }
   }
 
-  #openEngine({ path }: Claim, { plan }: Reserve): Promise<Engine> {
+  #openEngine({ path }: DirectoryLock, { plan }: Reserve): Promise<Engine> {
     const { writeBufferBytesMax } = this.#options;
     return Engine.open({ directory: this.#directory, path, plan, writeBufferBytesMax });
   }
@@ -228,12 +228,12 @@ class LevelStore implements AcceptorStore {
    * failed (R18). Reads wait meanwhile.
    */
   async #openAnew(opened: Opened, isAgain: boolean): Promise<void> {
-    const { claim, reserve, engine, patrol, written } = opened;
+    const { directoryLock, reserve, engine, scrubber, written } = opened;
     const opening = async (): Promise<void> => {
       await engine.close();
-      opened.patrol = new Patrol(claim.path, await inspectDirectory(claim.path, patrol.whole));
+      opened.scrubber = new Scrubber(directoryLock.path, await inspectDirectory(directoryLock.path, scrubber.whole));
       if (!(await reserve.recover(recoveryMs, isAgain))) throw fullError(this.#directory, undefined);
-      opened.engine = await this.#openEngine(claim, reserve);
+      opened.engine = await this.#openEngine(directoryLock, reserve);
       const found = opened.engine.head.sequence;
       if (found >= written) return;
       const what = `Write batch ${written} was synced but is missing: the last batch on disk is ${found}`;
@@ -254,15 +254,15 @@ class LevelStore implements AcceptorStore {
     const everyMs = opened.reserve.room === "none" ? roomEveryMs : lookEveryMs;
     const timer = setTimeout(() => {
       if (this.#closing !== undefined || this.#failure !== undefined) return;
-      const { engine, patrol, reserve } = opened;
+      const { engine, scrubber, reserve } = opened;
       const look = async (): Promise<void> => {
-        await engine.presence.check();
+        await engine.monitor.check();
         reserve.look();
         if (reserve.room === "none" && reserve.isReady) await this.#tryRoom(opened);
         this.#tellRoom(reserve.room);
         this.#reclaimLater(opened);
         reserve.fill();
-        await patrol.goOn().catch((error: unknown) => {
+        await scrubber.goOn().catch((error: unknown) => {
           throw error instanceof FileDamage
             ? damagedError(this.#directory, error)
             : failedError(this.#directory, error);
@@ -300,14 +300,14 @@ class LevelStore implements AcceptorStore {
     this.#options.onRoom?.(room);
   }
 
-  #reclaimLater({ claim, engine, reserve, reclaim }: Opened): void {
+  #reclaimLater({ directoryLock, engine, reserve, reclaim }: Opened): void {
     if (reserve.room !== "low") return;
     const isWanted = (): boolean =>
       this.#closing === undefined && this.#failure === undefined && reserve.room === "low";
     // Whatever went wrong, the next batch hears of it.
     reclaim
       .run(engine.database, isWanted)
-      .then(() => reclaim.sweep(engine.database, claim.path))
+      .then(() => reclaim.sweep(engine.database, directoryLock.path))
       .catch(() => undefined);
   }
 
@@ -321,7 +321,7 @@ class LevelStore implements AcceptorStore {
     } catch (error) {
       throw this.#fail(error);
     } finally {
-      opened.claim.release();
+      opened.directoryLock.release();
     }
   }
 
@@ -373,7 +373,7 @@ class LevelStore implements AcceptorStore {
   /** Where all files were taken away, that one is missing says too little. */
   #displacement(): unknown {
     try {
-      this.#opened?.engine.presence.checkLock();
+      this.#opened?.engine.monitor.checkLock();
       return undefined;
     } catch (displaced) {
       return displaced;

@@ -6,13 +6,13 @@ import type { Place } from "./target.ts";
 const everyMs = 200;
 
 /** Each gets the time of a long way; more of them than one, as the network waits ever longer to repeat a lost first word. */
-const patienceMs = 3_000;
+const timeoutMs = 3_000;
 
 /** A resolver that is slow keeps a thread busy, which the store needs too: it gets no more than this share of time. */
 const lookupShare = 4;
 
 /** Whoever knocks. */
-export interface Visitor {
+export interface ProbeListener {
   /** Asked before each attempt; false ends it. */
   readonly goesOn: () => boolean;
   /** A connection came about, after so long. */
@@ -20,10 +20,10 @@ export interface Visitor {
 }
 
 /** Tries again and again whether an address takes connections, without a word. The returned function ends it. */
-export function knock(
+export function probe(
   { host, port }: Pick<Place, "host" | "port">,
   clock: Clock,
-  { goesOn, opened }: Visitor,
+  { goesOn, opened }: ProbeListener,
 ): () => void {
   const sockets = new Set<Socket>();
   let cancel = (): void => undefined;
@@ -42,7 +42,7 @@ export function knock(
       lookingUp = undefined;
       quietUntilMs = clock.now() + lookupShare * (clock.now() - startedAtMs);
     };
-    const forget = clock.after(patienceMs, () => socket.destroy());
+    const forget = clock.after(timeoutMs, () => socket.destroy());
     socket.once("lookup", lookedUp);
     socket.on("error", () => undefined);
     socket.once("close", () => {

@@ -1,6 +1,6 @@
 import type { ProposerId, StoreId } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
-import { Approach, type Way } from "./dialer.ts";
+import { Dialer, type Endpoint } from "./dialer.ts";
 import type { TransportLimits } from "./options.ts";
 import type { End, PeerStream, StreamHooks } from "./peer-stream.ts";
 
@@ -28,9 +28,9 @@ function reach({ connectMs, greetMs, wholeAtMs, isProxied = false }: Place, isDo
   };
   // The network repeats what it lost so late that nobody waits for it.
   const passes = (): boolean => nowMs >= wholeAtMs;
-  const way: Way = {
-    open(patienceMs, hooks: StreamHooks) {
-      const cancels = [after(patienceMs, () => stream.end({ kind: "peer-down", reason: "silence" }))];
+  const endpoint: Endpoint = {
+    open(timeoutMs, hooks: StreamHooks) {
+      const cancels = [after(timeoutMs, () => stream.end({ kind: "peer-down", reason: "silence" }))];
       const stream = {
         startedAtMs: nowMs,
         hasConnected: false,
@@ -52,7 +52,7 @@ function reach({ connectMs, greetMs, wholeAtMs, isProxied = false }: Place, isDo
       }
       return stream as unknown as PeerStream;
     },
-    knock({ goesOn, opened }) {
+    probe({ goesOn, opened }) {
       const cancels = new Set<() => void>();
       const once = () => {
         if (!goesOn()) return;
@@ -66,8 +66,8 @@ function reach({ connectMs, greetMs, wholeAtMs, isProxied = false }: Place, isDo
     },
   };
   let reachedAtMs: number | undefined;
-  const approach = new Approach(
-    way,
+  const dialer = new Dialer(
+    endpoint,
     { clock: { now: () => nowMs, after, defer: () => undefined }, random: { uint32: () => 0 }, limits },
     {
       isWanted: () => true,
@@ -78,7 +78,7 @@ function reach({ connectMs, greetMs, wholeAtMs, isProxied = false }: Place, isDo
       turned: () => undefined,
     },
   );
-  approach.begin(isDoubtful);
+  dialer.begin(isDoubtful);
   while (reachedAtMs === undefined) {
     const next = [...timers].toSorted((one, other) => one.atMs - other.atMs)[0];
     if (next === undefined || next.atMs > longestMs) return Number.POSITIVE_INFINITY;
@@ -94,8 +94,8 @@ describe("an approach", () => {
     for (const connectMs of [1, 150, 300, 2_500]) {
       for (const greetMs of [1, 999, 1_500, 2_900, 20_000]) {
         for (const isDoubtful of [false, true]) {
-          const way = { connectMs, greetMs, wholeAtMs: 0 };
-          expect(reach(way, isDoubtful), JSON.stringify({ ...way, isDoubtful })).toBeLessThan(60_000);
+          const endpoint = { connectMs, greetMs, wholeAtMs: 0 };
+          expect(reach(endpoint, isDoubtful), JSON.stringify({ ...endpoint, isDoubtful })).toBeLessThan(60_000);
         }
       }
     }

@@ -1,49 +1,49 @@
 import { backoffMs } from "./backoff.ts";
-import { type Visitor, knock } from "./connection-probe.ts";
+import { type ProbeListener, probe } from "./connection-probe.ts";
 import type { GrpcTransportOptions } from "./options.ts";
 import { type End, PeerStream, type StreamHooks } from "./peer-stream.ts";
 import { reasonOf } from "./codec/split.ts";
 import { placeOf } from "./target.ts";
 
 /** What there is to reach an address with. Both throw if the address is none. */
-export interface Way {
-  /** Begins a stream, whose other end is to greet within `patienceMs`. */
-  open(patienceMs: number, hooks: StreamHooks): PeerStream;
-  /** See {@link knock}. */
-  knock(visitor: Visitor): () => void;
+export interface Endpoint {
+  /** Begins a stream, whose other end is to greet within `timeoutMs`. */
+  open(timeoutMs: number, hooks: StreamHooks): PeerStream;
+  /** See {@link probe}. */
+  probe(listener: ProbeListener): () => void;
 }
 
 /** What a stream without encryption ends with where TLS is spoken: the answer there is none of HTTP/2. */
-const strange = /Protocol error/;
+const tlsMismatch = /Protocol error/;
 
 /**
  * The way to a peer's URL. A peer may have been started anew with TLS before the others hear of its new address, and may
  * never tell them if nobody finds it: it is tried with TLS then. The other way round nothing is ever tried.
  */
-export function wayTo(address: string, options: GrpcTransportOptions): Way {
+export function endpointOf(address: string, options: GrpcTransportOptions): Endpoint {
   const secureAddress = address.replace(/^http:/i, "https:");
   let isSecure = false;
   return {
-    open(patienceMs, hooks) {
+    open(timeoutMs, hooks) {
       let isKnown = false;
-      return new PeerStream(isSecure ? secureAddress : address, options, patienceMs, {
+      return new PeerStream(isSecure ? secureAddress : address, options, timeoutMs, {
         greeted(stream, hello) {
           isKnown = true;
           hooks.greeted(stream, hello);
         },
         received: (stream, bytes) => hooks.received(stream, bytes),
         ended(stream, end) {
-          if (!isKnown) isSecure = !isSecure && options.encrypt !== undefined && strange.test(end.reason);
+          if (!isKnown) isSecure = !isSecure && options.encrypt !== undefined && tlsMismatch.test(end.reason);
           hooks.ended(stream, end);
         },
       });
     },
-    knock: (visitor) => knock(placeOf(address), options.clock, visitor),
+    probe: (listener) => probe(placeOf(address), options.clock, listener),
   };
 }
 
 /** What an approach asks and tells its link, beside what the streams tell that it hands over. */
-export interface ApproachHooks extends StreamHooks {
+export interface DialerHooks extends StreamHooks {
   /** Whether anybody waits for a stream. */
   isWanted(): boolean;
   /** An attempt came to nothing. */
@@ -72,22 +72,26 @@ const doublingsMax = 3;
  * The new one is made beside the eldest, which goes on: where a busy machine takes connections at once and greets late,
  * attempts that give way to one another would keep two healthy nodes apart for ever.
  */
-export class Approach {
-  readonly #way: Way;
+export class Dialer {
+  readonly #endpoint: Endpoint;
   readonly #options: Pick<GrpcTransportOptions, "clock" | "random" | "limits">;
-  readonly #hooks: ApproachHooks;
+  readonly #hooks: DialerHooks;
   #isOn = false;
   /** The streams that were not greeted yet, the eldest first; two at most. */
   #attempts: readonly PeerStream[] = [];
   #cancelPause: (() => void) | undefined;
-  #stopKnocking: (() => void) | undefined;
+  #stopProbing: (() => void) | undefined;
   #failures = 0;
   /** Attempts in a row that met with silence. */
   #silences = 0;
   #quietUntilMs = 0;
 
-  constructor(way: Way, options: Pick<GrpcTransportOptions, "clock" | "random" | "limits">, hooks: ApproachHooks) {
-    this.#way = way;
+  constructor(
+    endpoint: Endpoint,
+    options: Pick<GrpcTransportOptions, "clock" | "random" | "limits">,
+    hooks: DialerHooks,
+  ) {
+    this.#endpoint = endpoint;
     this.#options = options;
     this.#hooks = hooks;
   }
@@ -101,8 +105,8 @@ export class Approach {
     if (this.#isSeeking) return;
     this.#turn(true);
     const pauseMs = this.#quietUntilMs - this.#options.clock.now();
-    if (pauseMs > 0) this.#after(pauseMs, () => this.#knock());
-    else if (isDoubtful || this.#attempts.length > 0) this.#knock();
+    if (pauseMs > 0) this.#after(pauseMs, () => this.#probe());
+    else if (isDoubtful || this.#attempts.length > 0) this.#probe();
     else this.#open();
   }
 
@@ -122,7 +126,7 @@ export class Approach {
 
   /** Whether it begins new attempts, when it is time. */
   get #isSeeking(): boolean {
-    return this.#cancelPause !== undefined || this.#stopKnocking !== undefined;
+    return this.#cancelPause !== undefined || this.#stopProbing !== undefined;
   }
 
   #endAttempts(reason: string): void {
@@ -140,8 +144,8 @@ export class Approach {
   #rest(): void {
     this.#cancelPause?.();
     this.#cancelPause = undefined;
-    this.#stopKnocking?.();
-    this.#stopKnocking = undefined;
+    this.#stopProbing?.();
+    this.#stopProbing = undefined;
   }
 
   #after(delayMs: number, task: () => void): void {
@@ -151,10 +155,10 @@ export class Approach {
     });
   }
 
-  #knock(): void {
-    if (this.#stopKnocking !== undefined || !this.#isOn) return;
+  #probe(): void {
+    if (this.#stopProbing !== undefined || !this.#isOn) return;
     try {
-      this.#stopKnocking = this.#way.knock({
+      this.#stopProbing = this.#endpoint.probe({
         goesOn: () => this.#goesOn(),
         opened: (tookMs) => this.#tryAgain(tookMs),
       });
@@ -175,21 +179,21 @@ export class Approach {
   #tryAgain(tookMs: number): void {
     const nowMs = this.#options.clock.now();
     if (nowMs < this.#quietUntilMs || !this.#goesOn()) return;
-    const [eldest, other] = this.#attempts;
-    const last = other ?? eldest;
+    const [oldest, other] = this.#attempts;
+    const last = other ?? oldest;
     if (last !== undefined) {
       const ageMs = nowMs - last.startedAtMs;
-      const patienceMs = Math.max(greetingMs, greetingFactor * tookMs);
-      if (last.hasConnected && ageMs < patienceMs) {
+      const timeoutMs = Math.max(greetingMs, greetingFactor * tookMs);
+      if (last.hasConnected && ageMs < timeoutMs) {
         // The way is whole. Until the last attempt is late, more connections would only keep the peer busy.
         this.#rest();
-        return this.#after(patienceMs - ageMs, () => this.#knock());
+        return this.#after(timeoutMs - ageMs, () => this.#probe());
       }
       // One that is not connected yet is late as soon as a connection begun after it came about.
       if (!last.hasConnected && ageMs <= tookMs) return;
     }
-    if (eldest !== undefined && other !== undefined) {
-      this.#attempts = [eldest];
+    if (oldest !== undefined && other !== undefined) {
+      this.#attempts = [oldest];
       other.end({ kind: "peer-down", reason: "the connection attempt was replaced by a new one" });
     }
     this.#open();
@@ -197,9 +201,9 @@ export class Approach {
 
   #open(): void {
     const hooks = this.#hooks;
-    const patienceMs = this.#options.limits.handshakeMs * 2 ** Math.min(this.#silences, doublingsMax);
+    const timeoutMs = this.#options.limits.handshakeMs * 2 ** Math.min(this.#silences, doublingsMax);
     try {
-      const attempt = this.#way.open(patienceMs, {
+      const attempt = this.#endpoint.open(timeoutMs, {
         greeted: (stream, hello) => {
           this.#attempts = this.#attempts.filter((other) => other !== stream);
           this.#failures = 0;
@@ -212,12 +216,12 @@ export class Approach {
         received: (stream, bytes) => hooks.received(stream, bytes),
         ended: (stream, end) => {
           if (!this.#attempts.includes(stream)) return hooks.ended(stream, end);
-          if (2 * (this.#options.clock.now() - stream.startedAtMs) > patienceMs) this.#silences++;
+          if (2 * (this.#options.clock.now() - stream.startedAtMs) > timeoutMs) this.#silences++;
           this.#failed(stream, end);
         },
       });
       this.#attempts = [...this.#attempts, attempt];
-      if (!this.#isSeeking) this.#after(aloneMs, () => this.#knock());
+      if (!this.#isSeeking) this.#after(aloneMs, () => this.#probe());
     } catch (error) {
       this.#giveUp(error);
     }
@@ -230,9 +234,9 @@ export class Approach {
     const pauseMs = backoffMs(this.#failures, limits, random);
     this.#quietUntilMs = clock.now() + (end.kind === "refused" ? pauseMs : Math.min(pauseMostMs, pauseMs));
     this.#hooks.failed(end);
-    if (!this.#goesOn() || this.#stopKnocking !== undefined) return;
+    if (!this.#goesOn() || this.#stopProbing !== undefined) return;
     this.#cancelPause?.();
-    this.#after(this.#quietUntilMs - clock.now(), () => this.#knock());
+    this.#after(this.#quietUntilMs - clock.now(), () => this.#probe());
   }
 
   /** The address is none. */

@@ -1,10 +1,10 @@
 import type { Frame, Link, Message, StoreId } from "@quorate/replica";
-import { Approach, wayTo } from "./dialer.ts";
+import { Dialer, endpointOf } from "./dialer.ts";
 import { type Hello, spokenBy, storeIn } from "./hello.ts";
 import type { GrpcTransportOptions } from "./options.ts";
 import type { End, PeerStream } from "./peer-stream.ts";
 import { SendQueue } from "./send-queue.ts";
-import { Silence } from "./stall-detector.ts";
+import { StallDetector } from "./stall-detector.ts";
 import { encodeWithin } from "./codec/split.ts";
 
 /** What a link tells its transport. */
@@ -35,8 +35,8 @@ export class OutgoingLink implements Link {
   readonly #options: GrpcTransportOptions;
   readonly #hooks: LinkHooks;
   readonly #queue: SendQueue;
-  readonly #silence: Silence;
-  readonly #approach: Approach;
+  readonly #stallDetector: StallDetector;
+  readonly #dialer: Dialer;
   /** The one that frames go to. */
   #stream: PeerStream | undefined;
   /** While the stream is doubted. */
@@ -58,8 +58,8 @@ export class OutgoingLink implements Link {
     const { clock, limits } = options;
     const onDropped = (frames: number): void => this.#dropped(frames, "the peer is unreachable or reads too slowly");
     this.#queue = new SendQueue({ bytesMax: limits.queueBytesMax, clock, onDropped, repeats: true });
-    this.#silence = new Silence(clock, () => this.#doubt());
-    this.#approach = new Approach(wayTo(address, options), options, {
+    this.#stallDetector = new StallDetector(clock, () => this.#doubt());
+    this.#dialer = new Dialer(endpointOf(address, options), options, {
       isWanted: () => this.#isWanted(),
       greeted: (stream, hello) => this.#greeted(stream, hello),
       received: (stream, bytes) => this.#received(stream, bytes),
@@ -74,9 +74,9 @@ export class OutgoingLink implements Link {
     const encoded = encodeWithin(frame, this.#options.limits.frameBytesMax, (reason) => this.#dropped(1, reason));
     for (const bytes of encoded) {
       this.#queue.push(bytes);
-      if (this.#stream !== undefined && frame.messages.some(isAnswered)) this.#silence.asked(bytes.length);
+      if (this.#stream !== undefined && frame.messages.some(isAnswered)) this.#stallDetector.asked(bytes.length);
     }
-    if (this.#stream === undefined && !this.#queue.isEmpty) this.#approach.begin();
+    if (this.#stream === undefined && !this.#queue.isEmpty) this.#dialer.begin();
   }
 
   /** Whether nothing would be lost by forgetting this link. */
@@ -88,7 +88,7 @@ export class OutgoingLink implements Link {
   heardOf(hello: Hello): void {
     const isSame = hello.store !== "" && hello.store === this.#peer?.store;
     if (this.#isClosed || !isSame) return;
-    if (this.#stream === undefined) this.#approach.hurry();
+    if (this.#stream === undefined) this.#dialer.hurry();
     // The process that the stream leads to is gone.
     else if (hello.process !== this.#peer?.process) this.#doubt();
   }
@@ -97,7 +97,7 @@ export class OutgoingLink implements Link {
   reopen(): void {
     if (this.#isClosed) return;
     this.#calm();
-    this.#approach.hurry();
+    this.#dialer.hurry();
     for (const stream of [...this.#replaced, this.#stream]) stream?.end(outdated);
   }
 
@@ -107,7 +107,7 @@ export class OutgoingLink implements Link {
     this.#calm();
     for (const stream of this.#replaced) stream.end(leaving);
     const stream = this.#stream;
-    if (stream === undefined) return this.#approach.stop(leaving.reason);
+    if (stream === undefined) return this.#dialer.stop(leaving.reason);
     await new Promise<void>((resolve) => {
       this.#onEnded = resolve;
       stream.finish();
@@ -119,11 +119,11 @@ export class OutgoingLink implements Link {
     this.#isClosed = true;
     this.#calm();
     for (const stream of [...this.#replaced, this.#stream]) stream?.end({ kind: "peer-down", reason });
-    this.#approach.stop(reason);
+    this.#dialer.stop(reason);
   }
 
   get #isBusy(): boolean {
-    return this.#stream !== undefined || this.#approach.isOn || this.#replaced.size > 0;
+    return this.#stream !== undefined || this.#dialer.isOn || this.#replaced.size > 0;
   }
 
   #isWanted(): boolean {
@@ -165,7 +165,7 @@ export class OutgoingLink implements Link {
     this.#rival = undefined;
     rival.cancel();
     this.#calm();
-    this.#silence.stop();
+    this.#stallDetector.stop();
     if (old !== undefined) {
       this.#replaced.add(old);
       this.#options.clock.after(lingerMs, () => old.end(leaving));
@@ -175,7 +175,7 @@ export class OutgoingLink implements Link {
 
   #received(stream: PeerStream, bytes: Buffer): void {
     if (stream === this.#stream) {
-      this.#silence.heard();
+      this.#stallDetector.heard();
       this.#queue.answered();
       if (this.#cancelDoubt !== undefined) this.#calm();
     }
@@ -192,10 +192,10 @@ export class OutgoingLink implements Link {
     });
     stream.askForLife(() => {
       if (stream !== this.#stream || this.#cancelDoubt === undefined) return;
-      this.#silence.heard();
+      this.#stallDetector.heard();
       this.#calm();
     });
-    this.#approach.begin(true);
+    this.#dialer.begin(true);
   }
 
   /** The stream is good, or there is none any more. */
@@ -206,7 +206,7 @@ export class OutgoingLink implements Link {
     this.#rival = undefined;
     rival?.cancel();
     rival?.stream.end(leaving);
-    if (this.#stream !== undefined) this.#approach.stop("the existing stream is still working");
+    if (this.#stream !== undefined) this.#dialer.stop("the existing stream is still working");
   }
 
   #ended(stream: PeerStream, end: End): void {
@@ -218,11 +218,11 @@ export class OutgoingLink implements Link {
       this.store = null;
       this.#cancelDoubt?.();
       this.#cancelDoubt = undefined;
-      this.#silence.stop();
+      this.#stallDetector.stop();
       this.#queue.detach();
       if (this.#rival !== undefined) return this.#replace();
       this.#report(end);
-      if (this.#isWanted()) this.#approach.begin(true);
+      if (this.#isWanted()) this.#dialer.begin(true);
     } else this.#replaced.delete(stream);
     this.#settle();
   }

@@ -39,11 +39,11 @@ export class PeerStream implements FrameSink {
   #hasGreeted = false;
   #isOver = false;
 
-  /** Throws on an address that is none. The peer is to greet within `patienceMs`. */
+  /** Throws on an address that is none. The peer is to greet within `timeoutMs`. */
   constructor(
     address: string,
     { identity, clock, limits, encrypt, authentication }: GrpcTransportOptions,
-    patienceMs: number,
+    timeoutMs: number,
     hooks: StreamHooks,
   ) {
     this.startedAtMs = clock.now();
@@ -54,8 +54,8 @@ export class PeerStream implements FrameSink {
     const hello = withCredential(greetingOf(identity()), authentication?.credential());
     const stream = this.#client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, hello);
     this.#stream = stream;
-    this.#cancelHandshake = clock.after(patienceMs, () => {
-      this.end({ kind: "peer-down", reason: `no answer within ${patienceMs} ms` });
+    this.#cancelHandshake = clock.after(timeoutMs, () => {
+      this.end({ kind: "peer-down", reason: `no answer within ${timeoutMs} ms` });
     });
     // Without this listener an error of the stream ends the process.
     stream.on("error", (error: ServiceError) => {

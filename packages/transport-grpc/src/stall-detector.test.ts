@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { Silence } from "./stall-detector.ts";
+import { StallDetector } from "./stall-detector.ts";
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -19,21 +19,21 @@ function listen() {
     },
     defer: (task: () => void) => setImmediate(task),
   };
-  const silence = new Silence(clock, () => noticed++);
+  const stallDetector = new StallDetector(clock, () => noticed++);
   /** The clock goes on while the timers of this process do not. */
   const pause = (ms: number): void => {
     pausedMs += ms;
   };
-  return { silence, pause, noticed: () => noticed };
+  return { stallDetector, pause, noticed: () => noticed };
 }
 
 describe("a question without an answer", () => {
   it("is noticed once, and not while nothing is asked", () => {
-    const { silence, noticed } = listen();
+    const { stallDetector, noticed } = listen();
     vi.advanceTimersByTime(10_000);
     expect(noticed()).toBe(0);
-    silence.asked(100);
-    silence.asked(100);
+    stallDetector.asked(100);
+    stallDetector.asked(100);
     vi.advanceTimersByTime(400);
     expect(noticed()).toBe(1);
     vi.advanceTimersByTime(10_000);
@@ -41,11 +41,11 @@ describe("a question without an answer", () => {
   });
 
   it("is given the time that the peer took of late", () => {
-    const { silence, noticed } = listen();
-    silence.asked(100);
+    const { stallDetector, noticed } = listen();
+    stallDetector.asked(100);
     vi.advanceTimersByTime(200);
-    silence.heard();
-    silence.asked(100);
+    stallDetector.heard();
+    stallDetector.asked(100);
     vi.advanceTimersByTime(500);
     expect(noticed()).toBe(0);
     vi.advanceTimersByTime(500);
@@ -53,13 +53,13 @@ describe("a question without an answer", () => {
   });
 
   it("is not counted while this process stood still itself", () => {
-    const { silence, pause, noticed } = listen();
-    silence.asked(100);
+    const { stallDetector, pause, noticed } = listen();
+    stallDetector.asked(100);
     pause(5_000);
     // The timer runs late, before what arrived meanwhile is read.
     vi.advanceTimersByTime(260);
     expect(noticed()).toBe(0);
-    silence.heard();
+    stallDetector.heard();
     vi.advanceTimersByTime(10_000);
     expect(noticed()).toBe(0);
   });

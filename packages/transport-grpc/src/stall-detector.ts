@@ -11,7 +11,7 @@ const memory = 0.9;
 const bytesPerMs = 1024;
 
 /** Notices that what was asked on a stream stays unanswered for longer than this peer takes. */
-export class Silence {
+export class StallDetector {
   readonly #clock: Clock;
   readonly #onSilent: () => void;
   #askedAtMs: number | undefined;
@@ -31,7 +31,7 @@ export class Silence {
     if (bytes > this.#largest) this.#largest = bytes;
     if (this.#askedAtMs !== undefined) return;
     this.#askedAtMs = this.#clock.now();
-    if (this.#cancel === undefined) this.#look(this.#patienceMs);
+    if (this.#cancel === undefined) this.#look(this.#timeoutMs);
   }
 
   /** The peer said anything, or its connection is alive and it is busy: what is asked next gets more time. */
@@ -47,7 +47,7 @@ export class Silence {
     this.#askedAtMs = undefined;
   }
 
-  get #patienceMs(): number {
+  get #timeoutMs(): number {
     return Math.min(mostMs, Math.max(leastMs, factor * this.#typicalMs)) + this.#largest / bytesPerMs;
   }
 
@@ -67,7 +67,7 @@ export class Silence {
     const nowMs = this.#clock.now();
     // This process stood still itself: what was answered meanwhile is still to be read.
     if (nowMs - this.#dueMs > leastMs / 5) this.#askedAtMs = nowMs;
-    const leftMs = this.#askedAtMs + this.#patienceMs - nowMs;
+    const leftMs = this.#askedAtMs + this.#timeoutMs - nowMs;
     this.#largest /= 2;
     if (leftMs > 0) this.#look(leftMs);
     else this.#onSilent();

@@ -39,13 +39,13 @@ export const ballots: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/core.ts",
-        from: "new Opening(head, newId(random))",
-        to: "new Opening(head, `process-of-${state.identity.store}`)",
+        from: "new StartHistory(head, newId(random))",
+        to: "new StartHistory(head, `process-of-${state.identity.store}`)",
       },
       {
         file: "packages/replica/src/core.ts",
-        from: "new Ballots(opening.process, head.counter, observe)",
-        to: "new Ballots(opening.process, 0, observe)",
+        from: "new Ballots(startHistory.process, head.counter, observe)",
+        to: "new Ballots(startHistory.process, 0, observe)",
       },
     ],
     killer: simulated(100),

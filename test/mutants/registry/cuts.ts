@@ -70,7 +70,7 @@ export const cuts: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/cuts/gatekeeper.ts",
-        from: "    this.#cancelLeave = clock.after(patienceMs, () => this.#leave(adopted));\n",
+        from: "    this.#cancelLeave = clock.after(timeoutMs, () => this.#leave(adopted));\n",
         to: "",
       },
     ],

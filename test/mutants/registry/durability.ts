@@ -61,8 +61,8 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/frame-dispatch.ts",
-        from: "durable > opening.limitOf(process)",
-        to: "durable > opening.limitOf(process) + 1e9",
+        from: "durable > startHistory.limitOf(process)",
+        to: "durable > startHistory.limitOf(process) + 1e9",
       },
     ],
     killer: simulated(1000),
@@ -75,7 +75,7 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/frame-dispatch.ts",
-        from: "durable > opening.limitOf(process)",
+        from: "durable > startHistory.limitOf(process)",
         to: "process !== ballots.proposer && durable > host.durable",
       },
     ],
@@ -156,7 +156,7 @@ export const durability: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/store-level/src/engine.ts",
-        from: "    this.presence.checkLock();\n",
+        from: "    this.monitor.checkLock();\n",
         to: "",
       },
     ],

@@ -142,8 +142,8 @@ export const forwarding: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/forwarding/forwarder.ts",
-        from: "        return this.#attempted(errand, reply);\n",
-        to: '        this.#attempted(errand, reply);\n        return errand.end({ kind: "chosen", answers: answersAt(errand, reply.ballot) ?? [] });\n',
+        from: "        return this.#attempted(forwarded, reply);\n",
+        to: '        this.#attempted(forwarded, reply);\n        return forwarded.end({ kind: "chosen", answers: answersAt(forwarded, reply.ballot) ?? [] });\n',
       },
     ],
     killer: simulated(100),

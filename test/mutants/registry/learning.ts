@@ -117,7 +117,7 @@ export const learning: readonly Mutant[] = [
     name: "told-in-a-later-epoch",
     rule: "R22, R2",
     breaks: "a member goes on telling in a configuration that it has left",
-    rewrites: [{ file: "packages/replica/src/core.ts", from: "      teller.forget();\n", to: "" }],
+    rewrites: [{ file: "packages/replica/src/core.ts", from: "      publisher.forget();\n", to: "" }],
     killer: simulated(400),
   },
   {

@@ -89,8 +89,8 @@ export const repair: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/repair/repair.ts",
-        from: "const tour = this.#urgent ?? this.#patrol;",
-        to: "const tour = this.#urgent;\n    if (tour === undefined) return tempo.everyMs;",
+        from: "const pass = this.#urgent ?? this.#background;",
+        to: "const pass = this.#urgent;\n    if (pass === undefined) return tempo.everyMs;",
       },
     ],
     killer: simulated(100),

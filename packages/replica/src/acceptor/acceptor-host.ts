@@ -10,7 +10,7 @@ import type { AnswerBody, ControlBody, FencedBody, FrameHeader, Sighting } from 
 import { isReserved } from "../content/keys.ts";
 import { Deletions } from "../ranges/deletions.ts";
 import { RangeCache } from "../ranges/range-cache.ts";
-import type { Opening } from "./start-history.ts";
+import type { StartHistory } from "./start-history.ts";
 import type { AcceptorStore, Clock, Observer, StoreHead } from "../api/ports.ts";
 import { answerFromStore } from "./store-requests.ts";
 import { KeptCuts, type KeptCutsOptions } from "./kept-cuts.ts";
@@ -28,7 +28,7 @@ export interface AcceptorHostOptions extends Pick<KeptCutsOptions, "mayBegin"> {
   readonly head: StoreHead;
   readonly state: DurableState;
   readonly ballots: Ballots;
-  readonly opening: Opening;
+  readonly startHistory: StartHistory;
   readonly clock: Clock;
   readonly observe: Observer;
   readonly cachedRegistersBytesMax: number;
@@ -300,14 +300,14 @@ export class AcceptorHost {
   }
 
   async #commit(transaction: Transaction, operations: number): Promise<void> {
-    const { clock, store, ballots, opening, observe, onWritten } = this.#options;
+    const { clock, store, ballots, startHistory, observe, onWritten } = this.#options;
     if (transaction.isEmpty) {
       transaction.settle();
       return transaction.tell();
     }
     const startedAt = clock.now();
     // These two records are only written along with other changes, never in a batch of their own (R19).
-    for (const due of [this.#seen.takeDue(), opening.takeDue()]) if (due !== undefined) transaction.putMeta(due);
+    for (const due of [this.#seen.takeDue(), startHistory.takeDue()]) if (due !== undefined) transaction.putMeta(due);
     this.#registers += transaction.growth;
     if (transaction.floor !== this.#state.floor) this.#state = { ...this.#state, floor: transaction.floor };
     const batch = { ...transaction.batch(), counter: ballots.counter, registersTotal: this.#registers };

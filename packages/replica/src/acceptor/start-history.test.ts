@@ -2,7 +2,7 @@ import type { ProposerId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import { seededRandom } from "../test-support/cluster.test-support.ts";
 import { newId } from "../content/ids.ts";
-import { Opening } from "./start-history.ts";
+import { StartHistory } from "./start-history.ts";
 import type { MetaName } from "../api/ports.ts";
 import { decodeText } from "../content/text.ts";
 
@@ -18,16 +18,16 @@ class Disk {
   meta: ReadonlyMap<MetaName, Uint8Array> = new Map();
 
   /** Opens the store as a replica does: the record is durable before the process tells anything. */
-  open(): Opening {
-    const opening = new Opening(this, newId(random));
-    this.meta = new Map([opening.meta]);
+  open(): StartHistory {
+    const startHistory = new StartHistory(this, newId(random));
+    this.meta = new Map([startHistory.meta]);
     this.sequence++;
-    return opening;
+    return startHistory;
   }
 
-  write(opening: Opening, batches: number): void {
+  write(startHistory: StartHistory, batches: number): void {
     this.sequence += batches;
-    if (opening.takeDue() !== undefined) this.meta = new Map();
+    if (startHistory.takeDue() !== undefined) this.meta = new Map();
   }
 
   clone(): Disk {
@@ -42,16 +42,17 @@ class Disk {
 }
 
 /** Whether an opening shows that batches were lost, when a peer has heard of this one from a process. */
-const isLost = (opening: Opening, process: ProposerId, durable: number) => durable > opening.limitOf(process);
+const isLost = (startHistory: StartHistory, process: ProposerId, durable: number) =>
+  durable > startHistory.limitOf(process);
 
 describe("R19: the first opening since all were heard", () => {
   it("is compared with what any earlier process told, whatever was written since", () => {
     const disk = new Disk();
-    const opening = disk.open();
-    disk.write(opening, 20);
-    expect(isLost(opening, foreign, 10)).toBe(false);
-    expect(isLost(opening, foreign, 11)).toBe(true);
-    expect(isLost(opening, opening.process, disk.sequence)).toBe(false);
+    const startHistory = disk.open();
+    disk.write(startHistory, 20);
+    expect(isLost(startHistory, foreign, 10)).toBe(false);
+    expect(isLost(startHistory, foreign, 11)).toBe(true);
+    expect(isLost(startHistory, startHistory.process, disk.sequence)).toBe(false);
   });
 
   it("is remembered by the next process, which found more on the disk", () => {
@@ -96,9 +97,9 @@ describe("R19: a process that was opened again", () => {
     const behind = disk.clone();
     const lost = disk.open();
     for (let later = 0; later < 20; later++) {
-      const opening = behind.open();
-      behind.write(opening, 10);
-      expect(isLost(opening, lost.process, disk.sequence)).toBe(true);
+      const startHistory = behind.open();
+      behind.write(startHistory, 10);
+      expect(isLost(startHistory, lost.process, disk.sequence)).toBe(true);
     }
   });
 });
@@ -121,10 +122,10 @@ describe("R19: when all were heard", () => {
 
   it("what they may say later is still compared with where this process began", () => {
     const disk = new Disk();
-    const opening = disk.open();
-    opening.heard();
-    disk.write(opening, 5);
-    expect(isLost(opening, foreign, 11)).toBe(true);
+    const startHistory = disk.open();
+    startHistory.heard();
+    disk.write(startHistory, 5);
+    expect(isLost(startHistory, foreign, 11)).toBe(true);
   });
 });
 
@@ -132,9 +133,9 @@ describe("R19: opened very often while a member is away", () => {
   /** Opens a disk `times` times, and mostly writes to it. */
   function openedOften(disk: Disk, times: number): readonly { readonly process: ProposerId; readonly told: number }[] {
     return Array.from({ length: times }, () => {
-      const opening = disk.open();
-      disk.write(opening, random.uint32() % 4);
-      return { process: opening.process, told: disk.sequence };
+      const startHistory = disk.open();
+      disk.write(startHistory, random.uint32() % 4);
+      return { process: startHistory.process, told: disk.sequence };
     });
   }
 
@@ -144,17 +145,17 @@ describe("R19: opened very often while a member is away", () => {
     expect(disk.starts).toHaveLength(8);
     expect(new Set(all.map(({ process }) => process)).size).toBe(50);
     expect(new Set(all.map(({ process }) => process.length))).toEqual(new Set([24]));
-    const opening = disk.open();
-    expect(isLost(opening, foreign, 10)).toBe(false);
-    expect(isLost(opening, foreign, 11)).toBe(true);
+    const startHistory = disk.open();
+    expect(isLost(startHistory, foreign, 10)).toBe(false);
+    expect(isLost(startHistory, foreign, 11)).toBe(true);
   });
 
   it("takes nothing that any of its processes told for a betrayal", () => {
     for (let times = 1; times < 40; times++) {
       const disk = new Disk();
       const before = openedOften(disk, times);
-      const opening = disk.open();
-      expect(before.filter(({ process, told }) => isLost(opening, process, told))).toEqual([]);
+      const startHistory = disk.open();
+      expect(before.filter(({ process, told }) => isLost(startHistory, process, told))).toEqual([]);
     }
   });
 

@@ -37,7 +37,7 @@ export function mayShareStart(one: ProposerId, other: ProposerId): boolean {
  * The store may be opened any number of times while a member is away. The oldest openings are kept. Once all places are
  * taken, further processes begin their ids with a common prefix, so that none is taken for an earlier one.
  */
-export class Opening {
+export class StartHistory {
   /** The id of this process, fresh at every start (R1). */
   readonly process: ProposerId;
   readonly #at: number;

@@ -8,7 +8,7 @@ import { type ScriptedMember, type Sent, startScriptedMember } from "../test-sup
 export const settleMs = 1_000;
 
 /** A round. */
-export const patienceMs = 300;
+export const timeoutMs = 300;
 
 /** A ballot of another member's. */
 export const rival = (counter: number): Ballot => ({ epoch: 3, counter, proposer: "rival" as ProposerId });

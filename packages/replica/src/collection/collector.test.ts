@@ -6,7 +6,7 @@ import {
   ballotIn,
   collected,
   deleted,
-  patienceMs,
+  timeoutMs,
   promised,
   rival,
   settleMs,
@@ -85,7 +85,7 @@ describe("R14a: a member that does not answer", () => {
     await node.stored(node.keyOfRank(0), deleted(9));
     const [toB] = await node.next("prepare");
     node.answer(toB, promised(deleted(9)));
-    await node.clock.advance(patienceMs);
+    await node.clock.advance(timeoutMs);
     expect(await node.take("accept", "collect")).toEqual([]);
     expect(node.collection()).toEqual({ waiting: 1, blockedBy: [node.c.node], collected: 0 });
   });
@@ -96,7 +96,7 @@ describe("R14a: a member that does not answer", () => {
     await node.answered("prepare", promised(deleted(9)));
     const [toB] = await node.take("accept");
     node.answer(toB, accepted);
-    await node.clock.advance(patienceMs);
+    await node.clock.advance(timeoutMs);
     expect(node.collection()).toMatchObject({ waiting: 1, blockedBy: [node.c.node] });
     await node.clock.advance(3 * settleMs);
     expect(await node.take("collect")).toEqual([]);
@@ -110,7 +110,7 @@ describe("R14a: a member that does not answer", () => {
     // These tries were under way together when the member fell silent.
     expect(await node.answered("prepare", promised(deleted(9)))).not.toEqual([]);
     await node.take("accept");
-    await node.clock.advance(patienceMs + 1);
+    await node.clock.advance(timeoutMs + 1);
     await node.take("prepare");
     const tries: number[] = [];
     for (let second = 0; second < 30; second++) {

@@ -40,13 +40,13 @@ export async function settleTombstone(
   const electorate = inForce.unanimousElectorate();
   if (electorate === undefined) return { kind: "suspended" };
   const ballot = ballots.draw(electorate.context.epoch);
-  const promises = new Hearing(arrival);
+  const promises = new Waiter(arrival);
   const prepared = await rounds.prepare(electorate, key, ballot, promises);
   if (prepared.kind !== "won") return unsettled(prepared, promises, electorate.members);
   if (promises.isWanted) return { kind: "contested" };
   const { value } = prepared.found;
   if (value === undefined || !isTombstone(value)) return { kind: "no-tombstone" };
-  const acceptances = new Hearing(arrival);
+  const acceptances = new Waiter(arrival);
   const accepted = await rounds.accept(electorate, key, { ballot, value, next: undefined }, acceptances);
   if (accepted.kind !== "won") return unsettled(accepted, acceptances, electorate.members);
   return { kind: "settled", ballot, electorate };
@@ -55,7 +55,7 @@ export async function settleTombstone(
 /**
  * Who answered in a phase, and whether with more than a refusal. The phase ends early when an operation wants the key.
  */
-class Hearing implements PhaseOptions {
+class Waiter implements PhaseOptions {
   readonly until: Promise<void>;
   readonly stores = new Map<StoreId, boolean>();
   isWanted = false;
@@ -69,7 +69,7 @@ class Hearing implements PhaseOptions {
 
 function unsettled(
   verdict: { readonly kind: "lost"; readonly highest: Ballot } | { readonly kind: "late" },
-  { stores, isWanted }: Hearing,
+  { stores, isWanted }: Waiter,
   members: readonly Member[],
 ): Settling {
   if (isWanted || (verdict.kind === "lost" && verdict.highest.counter > 0)) return { kind: "contested" };

@@ -24,12 +24,12 @@ export interface GatekeeperOptions {
 const askShare = 1 / 20;
 
 /** They are waited for as long as this share of it, or so many times as long as a phase takes, but no longer than that. */
-const patienceShare = 1 / 2;
+const timeoutShare = 1 / 2;
 const phases = 8;
-const patienceMax = 2;
+const timeoutFactorMax = 2;
 
 /** The last questions are kept as long as an answer may take. A member may be down for days. */
-const questionsMax = (2 * patienceMax) / askShare;
+const questionsMax = (2 * timeoutFactorMax) / askShare;
 
 /**
  * Lets rounds on data begin in the epoch of a cut: asks whether all stores are there which the cut names, and if one is
@@ -73,9 +73,9 @@ export class Gatekeeper {
     if (rank < 0) return;
     this.#ask();
     // Members lose patience one after the other, so that usually only one goes on.
-    const usualMs = Math.min(patienceMax * roundMs, Math.max(patienceShare * roundMs, phases * phaseMs()));
-    const patienceMs = usualMs * (1 + rank / 4 + random.uint32() / 2 ** 34);
-    this.#cancelLeave = clock.after(patienceMs, () => this.#leave(adopted));
+    const usualMs = Math.min(timeoutFactorMax * roundMs, Math.max(timeoutShare * roundMs, phases * phaseMs()));
+    const timeoutMs = usualMs * (1 + rank / 4 + random.uint32() / 2 ** 34);
+    this.#cancelLeave = clock.after(timeoutMs, () => this.#leave(adopted));
   }
 
   get #isOpen(): boolean {
@@ -106,7 +106,7 @@ export class Gatekeeper {
     this.#decide(configuration).then(
       () => {
         if (this.#isStopped || inForce.adopted !== from) return;
-        this.#cancelLeave = clock.after(roundMs * patienceShare, () => this.#leave(from));
+        this.#cancelLeave = clock.after(roundMs * timeoutShare, () => this.#leave(from));
       },
       (error: unknown) => onFatal(error instanceof Error ? error : new Error(String(error))),
     );

@@ -13,14 +13,14 @@ import { batchMax } from "../operations/batch.ts";
 import type { Applied } from "../api/change.ts";
 import type { Exchange } from "../rounds/exchange.ts";
 import type { AnswerBody, ForwardReply } from "../api/frame.ts";
-import { Hearings } from "./reply-barrier.ts";
+import { ReplyBarrier } from "./reply-barrier.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import { type KeyQueue, type Operation, isDoubted } from "../operations/key-queue.ts";
 import { carried } from "../operations/operation.ts";
 import type { Peers } from "../rounds/peers.ts";
 import type { Clock } from "../api/ports.ts";
 import { Sharing } from "./sharing.ts";
-import { type Patience, isNear, isWorthForwarding, patienceOf, quorumDistance } from "./preference.ts";
+import { type ForwardTimeouts, isNear, isWorthForwarding, forwardTimeoutsOf, quorumDistance } from "./preference.ts";
 
 /** Whoever should apply a key's operations, and what is known of the promise of its next round. */
 export interface Owner {
@@ -52,7 +52,7 @@ export interface ForwarderOptions {
 }
 
 /** One batch on its way, and what its owner said of it. */
-interface Errand {
+interface OpenForward {
   readonly owner: Owner;
   readonly operations: readonly Operation[];
   readonly sentAtMs: number;
@@ -67,7 +67,7 @@ interface Errand {
 interface Wait {
   readonly owner: StoreId;
   readonly sentAtMs: number;
-  readonly patience: Patience;
+  readonly timeouts: ForwardTimeouts;
   end: (end: ForwardEnd) => void;
 }
 
@@ -95,11 +95,11 @@ export class Forwarder {
   #cancelLook: () => void = () => {};
   /** Whether the last look was put off to read messages that had arrived during a stall. */
   #hasHeardOut = false;
-  readonly #hearings: Hearings;
+  readonly #replyBarrier: ReplyBarrier;
 
   constructor(options: ForwarderOptions) {
     this.#options = options;
-    this.#hearings = new Hearings(options);
+    this.#replyBarrier = new ReplyBarrier(options);
     this.#sharing = new Sharing(options.self.store, options.peers, options.clock);
   }
 
@@ -157,13 +157,13 @@ export class Forwarder {
         wait.end = over;
         resolve(result);
       };
-      const [sentAtMs, patience] = [clock.now(), this.#patienceWith(owner)];
-      const errand: Errand = { owner, operations, sentAtMs, attempts: [], end: finish };
-      const wait: Wait = { owner: owner.member.store, sentAtMs, patience, end: finish };
+      const [sentAtMs, timeouts] = [clock.now(), this.#timeoutFor(owner)];
+      const forwarded: OpenForward = { owner, operations, sentAtMs, attempts: [], end: finish };
+      const wait: Wait = { owner: owner.member.store, sentAtMs, timeouts, end: finish };
       this.#waiting.add(wait);
-      this.#lookAt(sentAtMs + patience.silentMs);
+      this.#lookAt(sentAtMs + timeouts.silentMs);
       const body = { kind: "forward", key, birth, operations: sent } as const;
-      forget = exchange.forward(owner.member, inForce.context(), body, (_, reply) => this.#hear(errand, key, reply));
+      forget = exchange.forward(owner.member, inForce.context(), body, (_, reply) => this.#hear(forwarded, key, reply));
     });
     return { end, forget };
   }
@@ -172,8 +172,8 @@ export class Forwarder {
    * Resolves when everything that the process of this ballot told of a key before now has arrived, or when it stays
    * silent.
    */
-  hearOut(key: string, ballot: Ballot): Promise<void> {
-    return this.#hearings.hearOut(key, ballot);
+  awaitReplies(key: string, ballot: Ballot): Promise<void> {
+    return this.#replyBarrier.awaitReplies(key, ballot);
   }
 
   /** A round with changes of this node was chosen; whether it followed another one of this node. */
@@ -183,31 +183,31 @@ export class Forwarder {
 
   /** Ends every wait. */
   stop(): void {
-    this.#hearings.stop();
+    this.#replyBarrier.stop();
     this.#cancelLook();
     for (const { end } of this.#waiting) end({ kind: "late" });
   }
 
-  #hear(errand: Errand, key: string, reply: AnswerBody): void {
+  #hear(forwarded: OpenForward, key: string, reply: AnswerBody): void {
     switch (reply.kind) {
       case "attempted":
-        return this.#attempted(errand, reply);
+        return this.#attempted(forwarded, reply);
       case "chosen": {
         const { peers, clock } = this.#options;
-        const answers = answersAt(errand, reply.ballot);
+        const answers = answersAt(forwarded, reply.ballot);
         // The operations are chosen, but their answers are not known here: R17's test has to find out the rest.
-        if (answers === undefined) return errand.end({ kind: "late" });
-        peers.applied(errand.owner.member.store, errand.sentAtMs, clock.now());
-        if (errand.owner.isNew === true) this.#sharing.answered(errand.owner.member.store, true);
-        if (errand.operations.some(({ kind }) => kind === "change")) this.#sharing.note(reply.alone);
+        if (answers === undefined) return forwarded.end({ kind: "late" });
+        peers.applied(forwarded.owner.member.store, forwarded.sentAtMs, clock.now());
+        if (forwarded.owner.isNew === true) this.#sharing.answered(forwarded.owner.member.store, true);
+        if (forwarded.operations.some(({ kind }) => kind === "change")) this.#sharing.note(reply.alone);
         this.#count(key, reply.alone);
-        return errand.end({ kind: "chosen", answers });
+        return forwarded.end({ kind: "chosen", answers });
       }
       default:
         // Declined, or refused by a build that does not know forwarding.
         this.#streaks.delete(key);
-        if (errand.owner.isNew === true) this.#sharing.answered(errand.owner.member.store, false);
-        return errand.end({ kind: "declined" });
+        if (forwarded.owner.isNew === true) this.#sharing.answered(forwarded.owner.member.store, false);
+        return forwarded.end({ kind: "declined" });
     }
   }
 
@@ -215,13 +215,16 @@ export class Forwarder {
    * From here on the owner may apply the operations with these answers: the same doubt as after an accept of this node
    * (R17).
    */
-  #attempted({ operations, attempts }: Errand, reply: Extract<ForwardReply, { readonly kind: "attempted" }>): void {
+  #attempted(
+    { operations, attempts }: OpenForward,
+    reply: Extract<ForwardReply, { readonly kind: "attempted" }>,
+  ): void {
     if (reply.answers.length !== operations.length || attempts.length >= attemptsMax) return;
     const { ballot } = reply;
     const answers = readAnswers(operations, reply);
     if (answers === undefined) return;
     attempts.push({ ballot, answers });
-    this.#hearings.told(ballot);
+    this.#replyBarrier.told(ballot);
     for (const [index, operation] of operations.entries()) {
       const answer = answers[index];
       if (operation.doubt === undefined || answer === undefined) continue;
@@ -229,10 +232,10 @@ export class Forwarder {
     }
   }
 
-  #patienceWith({ member }: Owner): Patience {
+  #timeoutFor({ member }: Owner): ForwardTimeouts {
     const { peers } = this.#options;
     const { leastMs, typicalMs } = peers.forwardingTo(member.store);
-    return patienceOf(typicalMs, leastMs ?? 2 * (peers.distanceOf(member.store) ?? 0));
+    return forwardTimeoutsOf(typicalMs, leastMs ?? 2 * (peers.distanceOf(member.store) ?? 0));
   }
 
   #lookAt(atMs: number): void {
@@ -254,9 +257,9 @@ export class Forwarder {
     this.#looksAtMs = nextMs;
     this.#hasHeardOut = isStalled;
     if (isStalled) return this.#lookAt(nowMs + 1);
-    for (const { owner: store, sentAtMs, patience, end } of this.#waiting) {
+    for (const { owner: store, sentAtMs, timeouts, end } of this.#waiting) {
       const silentSinceMs = Math.max(sentAtMs, peers.heardAtMs(store) ?? sentAtMs);
-      const endMs = Math.min(silentSinceMs + patience.silentMs, sentAtMs + patience.longestMs);
+      const endMs = Math.min(silentSinceMs + timeouts.silentMs, sentAtMs + timeouts.longestMs);
       if (nowMs < endMs) {
         nextMs = Math.min(nextMs, endMs);
         continue;
@@ -303,7 +306,7 @@ function over(): void {}
  * missing.
  */
 function answersAt(
-  { operations, attempts }: Errand,
+  { operations, attempts }: OpenForward,
   ballot: Ballot,
 ): readonly (Applied<unknown> | undefined)[] | undefined {
   const told = attempts.find((attempt) => sameBallot(attempt.ballot, ballot))?.answers;

@@ -131,7 +131,7 @@ describe("Forwarding: a takeover", () => {
   it.each([
     ["has nothing more to say", (read: Sent | undefined) => node.reply(read, { kind: "declined" })],
     ["is silent", () => node.clock.advance(4 * 130)],
-  ])("says unknown where it is in by an attempt that nobody told of, once its owner %s", async (_, heardOut) => {
+  ])("says unknown where it is in by an attempt that nobody told of, once its owner %s", async (_, awaitedBallot) => {
     const change = node.started("a");
     const sent = await node.forwarded();
     await node.reply(sent, { kind: "declined" });
@@ -141,7 +141,7 @@ describe("Forwarding: a takeover", () => {
     const asked = await node.take("forward", "prepare");
     expect(asked.map(({ question }) => question.body.kind)).toEqual(["forward"]);
     expect(change.result()).toBe("pending");
-    await heardOut(asked[0]);
+    await awaitedBallot(asked[0]);
     await node.clock.advance(4 * testLimits.backoffMinMs);
     await node.promise(found);
     expect(change.result()).toMatchObject({ outcome: "unknown" });

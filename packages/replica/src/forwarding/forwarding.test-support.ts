@@ -48,7 +48,7 @@ export interface Forwarding extends ScriptedMember {
   /** A ballot of b's process. */
   readonly ballotOfB: (counter: number) => Ballot;
   /** Starts the change that appends a letter, with its command, to "k" if no other key is named. */
-  readonly started: (letter: string, patienceMs?: number, key?: string) => Started;
+  readonly started: (letter: string, timeoutMs?: number, key?: string) => Started;
   /** The only batch that this node forwarded since this was asked last. */
   readonly forwarded: () => Promise<Sent>;
   /** Lets b reply to a forwarded batch. */
@@ -89,9 +89,9 @@ export async function startForwarding(limits: Partial<ReplicaLimits> = {}): Prom
     made: () => made,
     ballotOfB,
     say,
-    started: (letter, patienceMs = 10_000, key = "k") => {
+    started: (letter, timeoutMs = 10_000, key = "k") => {
       let result: ReturnType<Started["result"]> = "pending";
-      replica.change(key, appendOpen(letter), clock.now() + patienceMs, appendCommand(letter)).then(
+      replica.change(key, appendOpen(letter), clock.now() + timeoutMs, appendCommand(letter)).then(
         (applied) => (result = applied),
         (error: unknown) => (result = error as OperationError),
       );

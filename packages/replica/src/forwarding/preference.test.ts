@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isNear, isWorthForwarding, patienceOf, quorumDistance } from "./preference.ts";
+import { isNear, isWorthForwarding, forwardTimeoutsOf, quorumDistance } from "./preference.ts";
 
 /** Round trips between three regions, in milliseconds. */
 const [ab, ac, bc] = [21.8, 169, 189.2];
@@ -49,19 +49,19 @@ describe("the distance of a quorum", () => {
 
 describe("patience with an owner", () => {
   it("is four times what forwarding takes of late, from 30 to 80 ms where it is near", () => {
-    expect(patienceOf(undefined, 0).silentMs).toBe(30);
-    expect(patienceOf(2, 1).silentMs).toBe(30);
-    expect(patienceOf(12, 1).silentMs).toBe(48);
-    expect(patienceOf(30, 1).silentMs).toBe(80);
+    expect(forwardTimeoutsOf(undefined, 0).silentMs).toBe(30);
+    expect(forwardTimeoutsOf(2, 1).silentMs).toBe(30);
+    expect(forwardTimeoutsOf(12, 1).silentMs).toBe(48);
+    expect(forwardTimeoutsOf(30, 1).silentMs).toBe(80);
   });
 
   it("never ends before an answer can be there", () => {
-    expect(patienceOf(undefined, 200).silentMs).toBeGreaterThanOrEqual(300);
-    expect(patienceOf(210, 200).silentMs).toBeLessThan(500);
-    expect(patienceOf(60, 1).silentMs).toBe(120);
+    expect(forwardTimeoutsOf(undefined, 200).silentMs).toBeGreaterThanOrEqual(300);
+    expect(forwardTimeoutsOf(210, 200).silentMs).toBeLessThan(500);
+    expect(forwardTimeoutsOf(60, 1).silentMs).toBe(120);
   });
 
   it("is longer with one that is heard", () => {
-    expect(patienceOf(2, 1).longestMs).toBe(120);
+    expect(forwardTimeoutsOf(2, 1).longestMs).toBe(120);
   });
 });

@@ -20,8 +20,8 @@ export interface Distances {
 const nearMs = 10;
 
 /** The least patience with an owner that is silent, and the most with one that is near. */
-const patienceMsMin = 30;
-const patienceMsMax = 80;
+const timeoutMsMin = 30;
+const timeoutMsMax = 80;
 
 /** How many times longer to wait for an owner that sends other messages, but no answer to this one. */
 const aliveFactor = 4;
@@ -50,7 +50,7 @@ export function quorumDistance<Store>(
   return Math.max(...distances);
 }
 
-export interface Patience {
+export interface ForwardTimeouts {
   /** After this long without an answer, an owner from which nothing is heard meanwhile is taken for gone. */
   readonly silentMs: number;
   /** After this long without an answer, nobody waits for it any more. */
@@ -58,9 +58,9 @@ export interface Patience {
 }
 
 /** How long to wait for the owner; `typicalMs` is what forwarding took of late, `leastMs` the least it can take. */
-export function patienceOf(typicalMs: number | undefined, leastMs: number): Patience {
+export function forwardTimeoutsOf(typicalMs: number | undefined, leastMs: number): ForwardTimeouts {
   const typical = Math.max(leastMs, typicalMs ?? leastMs);
-  const most = Math.max(patienceMsMax, 1.5 * leastMs + patienceMsMin, 2 * typical);
-  const silentMs = Math.min(most, Math.max(patienceMsMin, 1.5 * leastMs, 4 * typical));
+  const most = Math.max(timeoutMsMax, 1.5 * leastMs + timeoutMsMin, 2 * typical);
+  const silentMs = Math.min(most, Math.max(timeoutMsMin, 1.5 * leastMs, 4 * typical));
   return { silentMs, longestMs: aliveFactor * silentMs };
 }

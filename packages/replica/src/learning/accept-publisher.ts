@@ -22,7 +22,7 @@ interface Follower {
 }
 
 /** Whoever does not ask again within this time has no watchers any more, or is gone. */
-const patienceMs = 5_000;
+const timeoutMs = 5_000;
 
 /** Keys that wait for the end of a tick; beyond them a follower looks through the range by itself. */
 const writtenMax = 10_000;
@@ -34,7 +34,7 @@ const toldMax = 10_000;
 const followersMax = 64;
 
 /** Tells the nodes that serve watchers what this store accepted, after the sync (R18, R22). */
-export class Teller {
+export class AcceptPublisher {
   readonly #clock: Clock;
   /** The store's last durable batch. */
   readonly #durable: () => number;
@@ -89,7 +89,7 @@ export class Teller {
     this.#isDue = true;
     this.#clock.defer(() => {
       this.#isDue = false;
-      const sinceMs = this.#clock.now() - patienceMs;
+      const sinceMs = this.#clock.now() - timeoutMs;
       for (const [node, follower] of this.#followers) {
         if (follower.heardAtMs < sinceMs) this.#followers.delete(node);
         else if (follower.written.size > 0) this.#tell(follower);

@@ -39,7 +39,7 @@ interface Open {
 }
 
 /** A ballot that no quorum has told within this time is read. */
-const patienceMs = 100;
+const timeoutMs = 100;
 /** One that a read did not show is settled by a round after this time. */
 const doubtMs = 1_000;
 const lookMs = 50;
@@ -79,7 +79,7 @@ export class Finder {
     // A store may go on to other members while it tells: what it accepts then is looked through in that epoch.
     if (ballot.epoch < since || ballot.epoch > context.epoch) return;
     if (!isNews(key, ballot) || !ballots.meet(ballot)) return;
-    const open = this.#opened(key, clock.now() + patienceMs);
+    const open = this.#opened(key, clock.now() + timeoutMs);
     const order = compareBallots(ballot, open.ballot);
     if (order < 0) return;
     if (order > 0) {
@@ -200,7 +200,7 @@ export class Finder {
       if (isShown) this.#close(key, open);
       else {
         open.isInDoubt = isLearned && isSame;
-        open.dueMs = clock.now() + (isLearned ? (isSame ? doubtMs : patienceMs) : pauseMs);
+        open.dueMs = clock.now() + (isLearned ? (isSame ? doubtMs : timeoutMs) : pauseMs);
         this.#conclude(key, open);
       }
     }

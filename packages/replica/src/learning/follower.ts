@@ -5,7 +5,7 @@ import { compareKeys } from "../content/keys.ts";
 import { isInRange, textBefore } from "../content/ranges.ts";
 import type { Lister } from "../listing/lister.ts";
 import type { Passed } from "../listing/pass.ts";
-import { Alarm } from "./wakeup.ts";
+import { Wakeup } from "./wakeup.ts";
 import { contentOf, isHeld } from "./contents.ts";
 import type { Gate } from "./gate.ts";
 import type { Payloads } from "./payloads.ts";
@@ -44,7 +44,7 @@ const partMs = 2_000;
 const nothing: Chosen = { accepted: zeroBallot, content: undefined };
 
 /** How long the members may take to answer the first question, before the range is looked through without them. */
-const patienceMs = 300;
+const timeoutMs = 300;
 
 /** From one pass to the next where nothing tells of changes: at least, and without anybody who waits for it. */
 const pauseMs = 50;
@@ -55,7 +55,7 @@ export class Follower {
   readonly range: KeyRange;
   readonly view: View;
   readonly #options: FollowerOptions;
-  readonly #alarm: Alarm;
+  readonly #wakeup: Wakeup;
   /** Those whose pages the view is made of, each since when nothing that it told was missed. */
   #cover: ReadonlyMap<StoreId, number> | undefined;
   /** Told when everything was learned that had been acknowledged before, if that is still wanted. */
@@ -66,7 +66,7 @@ export class Follower {
     this.#options = options;
     this.range = options.range;
     this.view = new View(options.nextPosition);
-    this.#alarm = new Alarm(options.clock);
+    this.#wakeup = new Wakeup(options.clock);
   }
 
   /** Begins, and goes on until it is stopped. */
@@ -76,18 +76,18 @@ export class Follower {
 
   stop(): void {
     this.#isOver = true;
-    this.#alarm.ring();
+    this.#wakeup.wake();
   }
 
   /** Calls back once, when everything that was acknowledged before this is in the view. */
   mark(grant: () => void, isWanted: () => boolean): void {
     this.#marks.set(grant, isWanted);
-    this.#alarm.ring();
+    this.#wakeup.wake();
   }
 
   /** The members have told something that may matter. */
   look(): void {
-    this.#alarm.ring();
+    this.#wakeup.wake();
   }
 
   /** See {@link View.learn}. */
@@ -125,14 +125,14 @@ export class Follower {
     const [endedAtMs, leastMs] = [clock.now(), Math.min(pollMs, Math.max(pauseMs, tookMs))];
     while (!this.#isOver) {
       if (this.#isCovered && this.#marks.size === 0) {
-        await this.#alarm.wait();
+        await this.#wakeup.wait();
         continue;
       }
       if (this.#isCovered) return;
       const isAwaited = this.#marks.size > 0 || this.#options.streams.isPossible;
       const restMs = endedAtMs + (isAwaited ? leastMs : pollMs) - clock.now();
       if (restMs <= 0) return;
-      await this.#alarm.wait(restMs);
+      await this.#wakeup.wait(restMs);
     }
   }
 
@@ -157,7 +157,7 @@ export class Follower {
     const number = streams.echo();
     while (!this.#isOver && this.#isCovered) {
       if (this.#hasAnswered(number)) return true;
-      await this.#alarm.wait();
+      await this.#wakeup.wait();
     }
     return false;
   }
@@ -165,9 +165,9 @@ export class Follower {
   /** Looks through the whole range, as soon as the members tell what they accept, if they know how to. */
   async #pass(): Promise<boolean> {
     const { streams, clock, number, passes } = this.#options;
-    const endMs = clock.now() + patienceMs;
+    const endMs = clock.now() + timeoutMs;
     while (streams.isPossible && !streams.hasQuorum(number) && clock.now() < endMs && !this.#isOver) {
-      await this.#alarm.wait(endMs - clock.now());
+      await this.#wakeup.wait(endMs - clock.now());
     }
     return passes.run(() => this.#lookThrough());
   }
@@ -195,7 +195,7 @@ export class Follower {
         return true;
       }
       after = passed.upTo;
-      while (finder.size > openMax && !this.#isOver) await this.#alarm.wait(pauseMs);
+      while (finder.size > openMax && !this.#isOver) await this.#wakeup.wait(pauseMs);
     }
     return false;
   }

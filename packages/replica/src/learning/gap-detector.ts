@@ -9,7 +9,7 @@ const overtakenMs = 200;
 const aheadMax = 64;
 
 /** Whether what one store tells has everything in it: its durable batches, in a row (R22). */
-export class Row {
+export class GapDetector {
   readonly #nextRun: () => number;
   #upTo: number | undefined;
   #number = 0;

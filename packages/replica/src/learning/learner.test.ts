@@ -170,15 +170,15 @@ describe("a watcher", () => {
     await Promise.all(["x01", "x02"].map((key) => cluster.put(a, key, "before")));
     const seen = await synced(b);
     const write = (text: string) => new Map(["x01", "x02"].map((key) => [key, encodeText(text)]));
-    const inTime = () => cluster.now() + 5_000;
-    await a.replica.transact(["x01", "x02"], () => ({ writes: write("after"), output: undefined }), inTime());
+    const withDeadline = () => cluster.now() + 5_000;
+    await a.replica.transact(["x01", "x02"], () => ({ writes: write("after"), output: undefined }), withDeadline());
     seen.watch.progress();
     await cluster.until("progress", () => seen.told.includes("progress"));
     expect(seen.told.slice(3).toSorted()).toEqual(["progress", "x01=after", "x02=after"]);
     const refuse = () => {
       throw new Error("no");
     };
-    await expect(a.replica.transact(["x01", "x02"], refuse, inTime())).rejects.toThrow("no");
+    await expect(a.replica.transact(["x01", "x02"], refuse, withDeadline())).rejects.toThrow("no");
     await cluster.put(a, "x03", "last");
     await cluster.until("the last change", () => seen.told.includes("x03=last"));
     expect(seen.told.slice(6)).toEqual(["x03=last"]);

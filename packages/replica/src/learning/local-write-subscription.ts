@@ -4,14 +4,14 @@ import { currentOf, hasTag } from "../content/envelope.ts";
 import { contentOf, isHeld } from "./contents.ts";
 
 /** Shows registers to whoever wants to hear of them; one that a transaction holds is shown when it is free again. */
-export function heedWith(
+export function subscribeToLocalWrites(
   attention: Attention | undefined,
   process: ProposerId,
 ): (key: string, register: Register | undefined) => void {
   if (attention === undefined) return () => {};
   const { prefix, key: one, taggedPrefix } = attention;
   const tagged = new Set<string>();
-  const isHeeded = (key: string, value: Uint8Array | undefined): boolean => {
+  const isSubscribed = (key: string, value: Uint8Array | undefined): boolean => {
     if (key.startsWith(prefix) || key === one) return true;
     if (taggedPrefix === undefined || !key.startsWith(taggedPrefix)) return false;
     if (value !== undefined && hasTag(value)) tagged.add(key);
@@ -19,7 +19,7 @@ export function heedWith(
     return true;
   };
   return (key, register) => {
-    if (!isHeeded(key, register?.value)) return;
+    if (!isSubscribed(key, register?.value)) return;
     const content = register?.value && contentOf(register.value);
     if (isHeld(content)) return;
     attention.stored(key, content && currentOf(content), register?.accepted.proposer === process);

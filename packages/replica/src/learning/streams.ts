@@ -6,7 +6,7 @@ import type { Clock } from "../api/ports.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import type { Exchange, OpenAttempt } from "../rounds/exchange.ts";
 import type { Peers } from "../rounds/peers.ts";
-import { Row } from "./gap-detector.ts";
+import { GapDetector } from "./gap-detector.ts";
 
 export interface StreamsOptions {
   readonly exchange: Pick<Exchange, "open">;
@@ -23,7 +23,7 @@ export interface StreamsOptions {
 interface Stream {
   readonly member: Member;
   readonly attempt: OpenAttempt;
-  readonly row: Row;
+  readonly gaps: GapDetector;
   askedAtMs: number;
   heardAtMs: number;
 }
@@ -84,14 +84,14 @@ export class Streams {
   /** The run of each member that has answered a question; see {@link isHeard}. */
   runs(number: number): ReadonlyMap<StoreId, number> {
     const runs = new Map<StoreId, number>();
-    for (const [store, { row }] of this.#streams) if (row.number >= number) runs.set(store, row.run);
+    for (const [store, { gaps }] of this.#streams) if (gaps.number >= number) runs.set(store, gaps.run);
     return runs;
   }
 
   /** Whether a member has answered a question, in a run: as long as that lasts, nothing that it accepts is missed. */
   isHeard(store: StoreId, run: number, number: number): boolean {
-    const row = this.#streams.get(store)?.row;
-    return row !== undefined && row.run === run && row.number >= number;
+    const gaps = this.#streams.get(store)?.gaps;
+    return gaps !== undefined && gaps.run === run && gaps.number >= number;
   }
 
   /** Whether a quorum has answered a question. */
@@ -131,13 +131,13 @@ export class Streams {
     for (const member of inForce.dataElectorate().members) {
       if (!peers.understands(member.store, "follow")) {
         // A release may be taken back, and an earlier one tells nothing (R26).
-        isMissing = this.#streams.get(member.store)?.row.restart() === true || isMissing;
+        isMissing = this.#streams.get(member.store)?.gaps.restart() === true || isMissing;
         continue;
       }
       const stream = this.#streams.get(member.store) ?? this.#open(member);
-      if (now - stream.heardAtMs > silentMs) isMissing = stream.row.restart() || isMissing;
-      isMissing = stream.row.look(now) || isMissing;
-      if (!asksAll && stream.row.number === this.#number && now - stream.askedAtMs < renewMs) continue;
+      if (now - stream.heardAtMs > silentMs) isMissing = stream.gaps.restart() || isMissing;
+      isMissing = stream.gaps.look(now) || isMissing;
+      if (!asksAll && stream.gaps.number === this.#number && now - stream.askedAtMs < renewMs) continue;
       stream.askedAtMs = now;
       stream.attempt.ask(question);
     }
@@ -150,7 +150,7 @@ export class Streams {
     const { exchange, inForce, clock } = this.#options;
     const { context } = inForce.dataElectorate();
     const attempt = exchange.open(member, context, (store, body) => this.#hear(store, body));
-    const stream = { member, attempt, row: new Row(() => ++this.#runs), askedAtMs: 0, heardAtMs: clock.now() };
+    const stream = { member, attempt, gaps: new GapDetector(() => ++this.#runs), askedAtMs: 0, heardAtMs: clock.now() };
     this.#streams.set(member.store, stream);
     return stream;
   }
@@ -162,6 +162,6 @@ export class Streams {
     stream.heardAtMs = clock.now();
     // Before it counts as heard: whoever waits for an answer relies on all that was told before it.
     for (const [index, key] of body.keys.entries()) onTold(store, key, body.ballots[index] as Ballot);
-    if (stream.row.take(body, stream.heardAtMs)) onChange();
+    if (stream.gaps.take(body, stream.heardAtMs)) onChange();
   }
 }

@@ -1,33 +1,33 @@
 import type { Clock } from "../api/ports.ts";
 
 /** Wakes one that waits for something to happen, or for a time. */
-export class Alarm {
+export class Wakeup {
   readonly #clock: Clock;
-  #isRung = false;
-  #wake: (() => void) | undefined;
+  #isPending = false;
+  #resolve: (() => void) | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   /** Wakes whoever waits, or the next one at once. */
-  ring(): void {
-    this.#isRung = true;
-    this.#wake?.();
+  wake(): void {
+    this.#isPending = true;
+    this.#resolve?.();
   }
 
-  /** Waits until it is rung; no longer than `patienceMs`, if that is given. */
-  async wait(patienceMs?: number): Promise<void> {
-    if (!this.#isRung) {
+  /** Waits until it is rung; no longer than `timeoutMs`, if that is given. */
+  async wait(timeoutMs?: number): Promise<void> {
+    if (!this.#isPending) {
       await new Promise<void>((resolve) => {
-        const cancel = patienceMs === undefined ? undefined : this.#clock.after(patienceMs, resolve);
-        this.#wake = () => {
+        const cancel = timeoutMs === undefined ? undefined : this.#clock.after(timeoutMs, resolve);
+        this.#resolve = () => {
           cancel?.();
           resolve();
         };
       });
     }
-    this.#wake = undefined;
-    this.#isRung = false;
+    this.#resolve = undefined;
+    this.#isPending = false;
   }
 }

@@ -129,12 +129,12 @@ describe("T5: the upgrade from level 3", () => {
   });
 
   it("keeps a member that noted the level and died before it adopted the new epoch", async () => {
-    const { n1: founder, n2, n3 } = await start({ firstLevel: 3, limits: { retainedLinks: 2 } });
+    const { n1: bootstrap, n2, n3 } = await start({ firstLevel: 3, limits: { retainedLinks: 2 } });
     const n1 = await cluster.add("coordinator", (step) => {
       if (step === "upgrade-decide") n3.crash();
       return Promise.resolve();
     });
-    await reconfigure(founder, [n1, n2, n3]);
+    await reconfigure(bootstrap, [n1, n2, n3]);
     await upgrade(n1, [n1, n2, n3]);
     expect(n3.replica.status()).toMatchObject({ level: newestLevel, configuration: { level: 3 } });
     await backUp(n1, 5);

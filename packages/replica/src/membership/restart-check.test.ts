@@ -32,11 +32,11 @@ async function asked(link: Link = before.last) {
 }
 
 /** The questions by which the reopened member hears the others. */
-const hearing = () => reopened.take("read");
+const waiter = () => reopened.take("read");
 
 describe("R19: a member that was just opened", () => {
   it("hears every other member before it votes", async () => {
-    const [toB, toC] = await hearing();
+    const [toB, toC] = await waiter();
     expect([toB?.frame.to, toC?.frame.to]).toEqual([before.b.store, before.c.store]);
     expect(await asked()).toMatchObject([{ kind: "refused", why: "not-voting" }]);
     reopened.answer(toB, observed);
@@ -46,19 +46,19 @@ describe("R19: a member that was just opened", () => {
   });
 
   it("asks the silent ones again, and waits for them no longer than two rounds", async () => {
-    const [toB] = await hearing();
+    const [toB] = await waiter();
     reopened.answer(toB, observed);
     await reopened.clock.advance(testLimits.roundMs);
-    expect(new Set((await hearing()).map(({ frame }) => frame.to))).toEqual(new Set([before.c.store]));
+    expect(new Set((await waiter()).map(({ frame }) => frame.to))).toEqual(new Set([before.c.store]));
     expect(await asked()).toMatchObject([{ kind: "refused", why: "not-voting" }]);
     await reopened.clock.advance(testLimits.roundMs + 100);
     expect(await asked()).toMatchObject([{ kind: "observed" }]);
   });
 
   it("counts an answer that comes long after it has asked again", async () => {
-    const [toB, toC] = await hearing();
+    const [toB, toC] = await waiter();
     await reopened.clock.advance(500);
-    expect(await hearing()).not.toEqual([]);
+    expect(await waiter()).not.toEqual([]);
     reopened.answer(toB, observed);
     reopened.answer(toC, observed);
     expect(await asked()).toMatchObject([{ kind: "observed" }]);
@@ -67,7 +67,7 @@ describe("R19: a member that was just opened", () => {
   it("has not heard a member that is ahead before it has caught up with it", async () => {
     const { joint, last } = changeTo(before.last, [reopened.self, before.b, before.c]);
     const links = [joint, last];
-    const [toB, toC] = await hearing();
+    const [toB, toC] = await waiter();
     reopened.answer(toC, observed);
     const release = reopened.store.hold("write");
     reopened.answer(toB, { kind: "refused", why: "stale", links });
@@ -76,7 +76,7 @@ describe("R19: a member that was just opened", () => {
     release();
     await reopened.clock.settle();
     expect(early).toMatchObject([{ kind: "refused", why: "not-voting" }]);
-    const again = await hearing();
+    const again = await waiter();
     expect(again.map(({ frame }) => [frame.to, frame.epoch])).toEqual([[before.b.store, last.configuration.epoch]]);
     reopened.answer(again[0], observed);
     expect(await asked(last)).toMatchObject([{ kind: "observed" }]);
@@ -87,18 +87,18 @@ describe("R19: a member that was just opened", () => {
     const { joint, last } = changeTo(before.last, [reopened.self, before.b, d]);
     await reopened.clock.advance(2 * testLimits.roundMs);
     expect(await asked()).toMatchObject([{ kind: "observed" }]);
-    await hearing();
+    await waiter();
     // In one tick: no vote may come between the adoption and the question to the new member.
     reopened.ask(before.b, last, { kind: "adopt", links: [joint, last] });
     expect(await asked(last)).toMatchObject([{ kind: "refused", why: "not-voting" }]);
-    const toD = (await hearing()).find(({ frame }) => frame.to === d.store);
+    const toD = (await waiter()).find(({ frame }) => frame.to === d.store);
     reopened.answer(toD, observed);
     expect(await asked(last)).toMatchObject([{ kind: "observed" }]);
   });
 
   it("hears them too if the last one of before answers while the adoption is being written", async () => {
     const { joint, last } = changeTo(before.last, [reopened.self, before.b, memberOf("d")]);
-    const [toB, toC] = await hearing();
+    const [toB, toC] = await waiter();
     reopened.answer(toB, observed);
     const release = reopened.store.hold("write");
     reopened.ask(before.b, last, { kind: "adopt", links: [joint, last] });
@@ -111,7 +111,7 @@ describe("R19: a member that was just opened", () => {
 
   it("waits for a dead member that an adoption brings no longer than two rounds", async () => {
     const { joint, last } = changeTo(before.last, [reopened.self, before.b, memberOf("d")]);
-    const [toB] = await hearing();
+    const [toB] = await waiter();
     reopened.answer(toB, observed);
     reopened.ask(before.b, last, { kind: "adopt", links: [joint, last] });
     await reopened.clock.settle();
@@ -123,7 +123,7 @@ describe("R19: a member that was just opened", () => {
 
   it("never votes if one of them saw more than the disk holds", async () => {
     const { durableSequence } = reopened.replica.status();
-    const [toB] = await hearing();
+    const [toB] = await waiter();
     reopened.answer(toB, observed, {
       seen: [{ process: "an earlier process" as ProposerId, durable: durableSequence + 1 }],
     });

@@ -8,7 +8,7 @@ import type { Clock } from "../api/ports.ts";
 const askEveryMs = 100;
 
 /** Patience in rounds: enough for a connection to be made and one answer. */
-const patienceRounds = 2;
+const timeoutRounds = 2;
 
 export interface RestartCheckOptions {
   readonly self: StoreId;
@@ -65,7 +65,7 @@ export class RestartCheck {
     this.stop();
     this.#forgetOthersThan(membersOf(configuration));
     const { clock, roundMs } = this.#options;
-    const endMs = clock.now() + patienceRounds * roundMs;
+    const endMs = clock.now() + timeoutRounds * roundMs;
     for (const { store } of this.#silentIn(configuration)) {
       if (!this.#waitedUntilMs.has(store)) this.#waitedUntilMs.set(store, endMs);
     }

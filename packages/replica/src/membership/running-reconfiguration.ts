@@ -21,7 +21,7 @@ import { Attempts } from "./attempts.ts";
 import { endInWords } from "./reconfiguration-failures.ts";
 import { type IdentityRounds, CopyRounds } from "./copy-rounds.ts";
 import type { Exchange } from "../rounds/exchange.ts";
-import { Stride } from "../rounds/copy-throttle.ts";
+import { CopyThrottle } from "../rounds/copy-throttle.ts";
 import type { AnswerBody, ControlBody, FencedBody } from "../api/frame.ts";
 import type { ConfigurationInForce } from "./configuration-in-force.ts";
 import type { Clock, Failpoint } from "../api/ports.ts";
@@ -59,7 +59,7 @@ export class RunningReconfiguration {
   readonly #rounds = new Set<string>();
   #stepping = false;
   #finished = false;
-  readonly #stride: Stride;
+  readonly #throttle: CopyThrottle;
   #cancelTick: () => void = () => {};
   #cancelWake: () => void = () => {};
 
@@ -68,7 +68,7 @@ export class RunningReconfiguration {
     this.#onProgress = onProgress;
     this.#state = state;
     // After the longest rest a store still has time to answer before it is taken for slow.
-    this.#stride = new Stride(options.limits.retryMs / 4);
+    this.#throttle = new CopyThrottle(options.limits.retryMs / 4);
     let settle: (result: ChangeResult) => void = () => {};
     this.result = new Promise((resolve) => {
       settle = resolve;
@@ -244,10 +244,10 @@ export class RunningReconfiguration {
     const { store } = member;
     const { clock } = this.#options;
     const askedAtMs = clock.now();
-    const { entriesMax } = this.#stride;
+    const { entriesMax } = this.#throttle;
     this.#ask(member, { kind: "scan", after, values, entriesMax, isPassing: true }, (body) => {
       if (body.kind !== "scanned") return undefined;
-      this.#stride.answered(store, clock.now() - askedAtMs);
+      this.#throttle.answered(store, clock.now() - askedAtMs);
       return { kind: "scanned", store, after, page: body.page };
     });
   }
@@ -271,7 +271,7 @@ export class RunningReconfiguration {
 
   /** Delays a copy while the stores that it is made of are busy; otherwise it runs at once. */
   #politely(epoch: number, task: () => void): void {
-    const { restMs } = this.#stride;
+    const { restMs } = this.#throttle;
     if (restMs === 0) return task();
     const { clock, inForce } = this.#options;
     clock.after(restMs, () => {

@@ -96,8 +96,8 @@ export class Watcher {
   async #watchJoint(joint: Link, rank: number): Promise<void> {
     const { reconfigurations, clock, watchMs, narrate } = this.#options;
     // Members lose patience one after the other, so that usually only one takes over.
-    const patienceMs = watchMs * (silentPeriods + rank);
-    if (clock.now() - this.#heard.atMs < patienceMs) return;
+    const timeoutMs = watchMs * (silentPeriods + rank);
+    if (clock.now() - this.#heard.atMs < timeoutMs) return;
     narrate(
       `taking over the membership change of epoch ${joint.configuration.epoch}: its coordinator is not responding`,
     );

@@ -33,7 +33,7 @@ export interface Operation {
 }
 
 /** The most errands whose late replies are still heard, after their operations were taken over. */
-const errandsMax = 4;
+const openForwardsMax = 4;
 
 /** The operations of one key, in the order they will be applied. */
 export interface KeyQueue {
@@ -52,12 +52,12 @@ export interface KeyQueue {
   /** The rival's ballot to which this node lost its last round. */
   rival: Ballot | undefined;
   /** Functions that end listening to the nodes to which operations were forwarded, oldest first. */
-  errands: (() => void)[];
+  openForwards: (() => void)[];
   /**
    * The ballot of another node's round for whose answers this queue has waited already. It waits only once: that node
    * may never have sent any.
    */
-  heardOut: Ballot | undefined;
+  awaitedBallot: Ballot | undefined;
   /** Rounds in a row that were not chosen, for whatever reason, and those of them lost to a rival's ballot. */
   failures: number;
   losses: number;
@@ -76,8 +76,8 @@ export function queueOf(key: string, operations: Operation[], batches: Batch[]):
     isHeldUp: false,
     isSlow: false,
     rival: undefined,
-    errands: [],
-    heardOut: undefined,
+    openForwards: [],
+    awaitedBallot: undefined,
     failures: 0,
     losses: 0,
     onArrival: undefined,
@@ -117,16 +117,16 @@ export function hasWork({ operations, batches }: KeyQueue): boolean {
   return operations.length > 0 || batches.length > 0;
 }
 
-/** Listens to one more node that operations were forwarded to; beyond `errandsMax`, the oldest is forgotten. */
-export function addErrand(queue: KeyQueue, forget: () => void): void {
-  queue.errands.push(forget);
-  if (queue.errands.length > errandsMax) queue.errands.shift()?.();
+/** Listens to one more node that operations were forwarded to; beyond `openForwardsMax`, the oldest is forgotten. */
+export function addOpenForward(queue: KeyQueue, forget: () => void): void {
+  queue.openForwards.push(forget);
+  if (queue.openForwards.length > openForwardsMax) queue.openForwards.shift()?.();
 }
 
 /** Listens to nobody any more: nothing that was forwarded waits. */
-export function forgetErrands(queue: KeyQueue): void {
-  for (const forget of queue.errands) forget();
-  queue.errands = [];
+export function forgetOpenForwards(queue: KeyQueue): void {
+  for (const forget of queue.openForwards) forget();
+  queue.openForwards = [];
 }
 
 /** Takes operations out of a queue, which no round to come then carries. */

@@ -7,7 +7,7 @@ import { type Batch, batchesFor, isOwnWork } from "../operations/batch.ts";
 import { type Chain, type Ground, chainOf, isBlocked, needsRound } from "../operations/chain.ts";
 import { type Delays, tellStep } from "../api/delays.ts";
 import { decodeEnvelope, encodeEnvelope } from "../content/envelope.ts";
-import { foresee } from "./speculative-execution.ts";
+import { speculate } from "./speculative-execution.ts";
 import type { Forwarder } from "../forwarding/forwarder.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import {
@@ -38,7 +38,7 @@ export interface KeyRoundsOptions {
   readonly ballots: Ballots;
   readonly promises: PromiseCache;
   readonly settlement: Settlement;
-  readonly forwarder: Pick<Forwarder, "hearOut" | "applied">;
+  readonly forwarder: Pick<Forwarder, "awaitReplies" | "applied">;
   readonly numbers: Numbers;
   readonly clock: Clock;
   readonly observe: Observer;
@@ -143,8 +143,8 @@ export class KeyRounds {
     }
     for (const operation of operations) operation.rounds++;
     const untold = untoldIn(chain);
-    if (untold !== undefined && !(queue.heardOut && sameBallot(queue.heardOut, untold))) {
-      return this.#hearOut(queue, untold);
+    if (untold !== undefined && !(queue.awaitedBallot && sameBallot(queue.awaitedBallot, untold))) {
+      return this.#awaitReplies(queue, untold);
     }
     this.#options.numbers.last = chain.own.lastNumber;
     this.#answerUnknown(queue, chain);
@@ -156,12 +156,12 @@ export class KeyRounds {
    * Waits for the answers from the node that applied a forwarded operation. It sent them before any store heard of the
    * round, but they may be read later than the stores' answers.
    */
-  async #hearOut(queue: KeyQueue, ballot: Ballot): Promise<RoundEnd> {
+  async #awaitReplies(queue: KeyQueue, ballot: Ballot): Promise<RoundEnd> {
     this.#options.settlement.decline(queue, () => true);
     queue.isForwarding = true;
-    await this.#options.forwarder.hearOut(queue.key, ballot);
+    await this.#options.forwarder.awaitReplies(queue.key, ballot);
     queue.isForwarding = false;
-    queue.heardOut = ballot;
+    queue.awaitedBallot = ballot;
     return "refused";
   }
 
@@ -246,7 +246,7 @@ export class KeyRounds {
     const next = ballots.draw(electorate.context.epoch);
     const proposal = { ballot, value: encodeEnvelope(chain.envelope), next };
     const decided = rounds.accept(electorate, queue.key, proposal);
-    if (queue.isSlow) foresee(queue, chain, this.#options.clock);
+    if (queue.isSlow) speculate(queue, chain, this.#options.clock);
     return decided.then((verdict) => {
       queue.onArrival = undefined;
       return this.#decided(queue, { electorate, ground, chain, proposal }, verdict);

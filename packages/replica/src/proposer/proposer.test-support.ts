@@ -62,7 +62,7 @@ export function proposalIn(sent: Sent | undefined): Proposal {
 /** A member whose proposer the test drives on the key "k". */
 export interface Driven extends ScriptedMember {
   /** Starts the change that appends a letter. */
-  readonly started: (letter: string, patienceMs?: number) => Started;
+  readonly started: (letter: string, timeoutMs?: number) => Started;
   /** Writes a letter with a prepare, with the help of b alone; resolves with what was proposed. */
   readonly write: (letter: string) => Promise<Proposal>;
   /** Takes the prepares of the next round and answers them all. */
@@ -71,9 +71,9 @@ export interface Driven extends ScriptedMember {
 
 export async function startDriven(limits: Partial<ReplicaLimits> = {}): Promise<Driven> {
   const node = await startScriptedMember({ pendingOperationsMax: 300, ...limits });
-  const started: Driven["started"] = (letter, patienceMs = 10_000) => {
+  const started: Driven["started"] = (letter, timeoutMs = 10_000) => {
     let result: Result = "pending";
-    node.replica.change("k", append(letter), node.clock.now() + patienceMs).then(
+    node.replica.change("k", append(letter), node.clock.now() + timeoutMs).then(
       (applied) => (result = applied),
       (error: unknown) => (result = error as OperationError),
     );

@@ -10,8 +10,8 @@ import {
   type KeyQueue,
   type Operation,
   type Travel,
-  addErrand,
-  forgetErrands,
+  addOpenForward,
+  forgetOpenForwards,
   givenUp,
   hasWork,
   outcomeOf,
@@ -250,7 +250,7 @@ export class Proposer {
       }
       const end = await this.#rounds.run(queue);
       if (end === "chosen") {
-        [queue.failures, queue.losses, queue.rival, queue.heardOut] = [0, 0, undefined, undefined];
+        [queue.failures, queue.losses, queue.rival, queue.awaitedBallot] = [0, 0, undefined, undefined];
         queue.isLeft = false;
         continue;
       }
@@ -261,7 +261,7 @@ export class Proposer {
       // After a lost round the operations can go to the rival at once. If they cannot, this node has to pause.
       if (end === "refused" || this.#transferOf(queue) === undefined) await this.#backoff(queue.failures, end);
     }
-    forgetErrands(queue);
+    forgetOpenForwards(queue);
     this.#queues.delete(queue.key);
   }
 
@@ -293,10 +293,10 @@ export class Proposer {
       const before = operation.doubt ?? { number: ++this.#numbers.last, attempts: [] };
       operation.doubt = { ...before, birth, hasTravelled: true };
     }
-    const errand = forwarder.forward(owner, queue.key, parcel);
-    addErrand(queue, errand.forget);
+    const forwarded = forwarder.forward(owner, queue.key, parcel);
+    addOpenForward(queue, forwarded.forget);
     queue.isForwarding = true;
-    const end = await errand.end;
+    const end = await forwarded.end;
     queue.isForwarding = false;
     const durationMs = clock.now() - startedAt;
     observe({ kind: "forwarded", end: end.kind, operations: operations.length, durationMs });
@@ -344,7 +344,7 @@ export class Proposer {
   #broken(queue: KeyQueue, error: unknown): void {
     this.#queues.delete(queue.key);
     this.#options.promises.drop(queue.key);
-    forgetErrands(queue);
+    forgetOpenForwards(queue);
     this.#settlement.decline(queue, () => true);
     const why = error instanceof Error ? error.message : String(error);
     const message = `cannot process the stored value of this key: ${why}`;

@@ -29,7 +29,7 @@ const promised = (envelope: Envelope): AnswerBody => ({
   value: encodeEnvelope(envelope),
   floor: zeroBallot,
 });
-const read = (patienceMs = 10_000) => node.replica.read("k", node.clock.now() + patienceMs);
+const read = (timeoutMs = 10_000) => node.replica.read("k", node.clock.now() + timeoutMs);
 
 /** Puts a value into this node's own store. */
 async function store(envelope: Envelope, link = node.last): Promise<void> {

@@ -9,7 +9,7 @@ import type { KeyQueue } from "../operations/key-queue.ts";
  * chosen, so that slow ones are worked on meanwhile. Changes that arrive are asked as well, until `onArrival` is
  * cleared.
  */
-export function foresee(queue: KeyQueue, { operations, envelope }: Chain, clock: Pick<Clock, "defer">): void {
+export function speculate(queue: KeyQueue, { operations, envelope }: Chain, clock: Pick<Clock, "defer">): void {
   // What follows is answered that the key is held (R23).
   if (envelope.marks?.hold !== undefined) return;
   let last = operations.at(-1);

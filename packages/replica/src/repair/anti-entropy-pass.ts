@@ -5,7 +5,7 @@ import type { StorePage } from "../api/ports.ts";
 import { type Lack, differenceOf } from "./difference.ts";
 
 /** One comparison of this store with others, from the first key on. */
-export interface Tour {
+export interface AntiEntropyPass {
   readonly isUrgent: boolean;
   /** The stores compared, without those that fell silent. */
   readonly stores: Set<StoreId>;
@@ -16,19 +16,19 @@ export interface Tour {
 }
 
 /** The slow comparison, with all other members. */
-export function patrolOf(stores: Iterable<StoreId>): Tour {
+export function backgroundPassOf(stores: Iterable<StoreId>): AntiEntropyPass {
   return { isUrgent: false, stores: new Set(stores), after: undefined, until: undefined };
 }
 
 /** An urgent comparison with these stores, each needed up to some key; undefined stands for the last one. */
-export function urgentTourOf(wanted: ReadonlyMap<StoreId, string | undefined>): Tour {
+export function urgentPassOf(wanted: ReadonlyMap<StoreId, string | undefined>): AntiEntropyPass {
   const ends = [...wanted.values()];
   const until = ends.reduce((a, b) => (a === undefined || b === undefined ? undefined : isWithin(a, b) ? b : a));
   return { isUrgent: true, stores: new Set(wanted.keys()), after: undefined, until };
 }
 
 /** Whether a tour ends with this range. */
-export function isLastOf({ until }: Tour, { end }: Range): boolean {
+export function isLastOf({ until }: AntiEntropyPass, { end }: Range): boolean {
   return end === undefined || (until !== undefined && isWithin(until, end));
 }
 

@@ -4,14 +4,14 @@ import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Context } from "../rounds/exchange.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Proposer } from "../proposer/proposer.ts";
-import type { Asking } from "./requests.ts";
+import type { RepairRequests } from "./requests.ts";
 import type { Lack } from "./difference.ts";
 
 export interface JobsOptions {
   readonly self: StoreId;
   readonly host: Pick<AcceptorHost, "heldOf" | "mend" | "isFull">;
   readonly proposer: Pick<Proposer, "identity">;
-  readonly asking: Pick<Asking, "fetch">;
+  readonly requests: Pick<RepairRequests, "fetch">;
   readonly clock: Clock;
 }
 
@@ -101,10 +101,10 @@ export class Jobs {
   }
 
   async #copy(member: Member, context: Context, keys: readonly string[], done: (count: number) => void): Promise<void> {
-    const { asking, host, self } = this.#options;
+    const { requests, host, self } = this.#options;
     // A full disk takes no copies; the rest counts as missing until there is room.
     for (let rest = keys; rest.length > 0 && !host.isFull; ) {
-      const fetched = await asking.fetch(member, context, rest);
+      const fetched = await requests.fetch(member, context, rest);
       // The member is silent: identity rounds need only a quorum.
       if (fetched === undefined) return this.#refresh(rest, done);
       const mended = await host.mend({ ...context, to: self }, fetched.copies);

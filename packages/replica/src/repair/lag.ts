@@ -7,7 +7,7 @@ import type { MemberStanding, Standing } from "../api/standing.ts";
 const unheard: Standing = { isBehind: false, missing: 0, comparedMs: undefined };
 
 /** The standings that other members last told, and whether they answer. */
-export class Standings {
+export class LagTracker {
   readonly #clock: Pick<Clock, "now">;
   readonly #told = new Map<StoreId, { readonly standing: Standing; readonly atMs: number }>();
   readonly #heard = new Map<StoreId, { process: ProposerId; atMs: number }>();

@@ -10,19 +10,19 @@ import type { AcceptorStore, Clock, Failpoint } from "../api/ports.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import type { Tempo } from "../api/replica.ts";
 import type { MemberStanding, Standing } from "../api/standing.ts";
-import { Asking } from "./requests.ts";
+import { RepairRequests } from "./requests.ts";
 import { Jobs } from "./jobs.ts";
-import { Standings } from "./lag.ts";
+import { LagTracker } from "./lag.ts";
 import { restAfter } from "./throttle.ts";
 import {
   type Finding,
   type Range,
-  type Tour,
+  type AntiEntropyPass,
   isLastOf,
   judge,
-  patrolOf,
+  backgroundPassOf,
   rangeOf,
-  urgentTourOf,
+  urgentPassOf,
 } from "./anti-entropy-pass.ts";
 
 export interface RepairOptions {
@@ -64,9 +64,9 @@ const rangesMax = 4;
  */
 export class Repair {
   readonly #options: RepairOptions;
-  readonly #asking: Asking;
+  readonly #requests: RepairRequests;
   readonly #jobs: Jobs;
-  readonly #standings: Standings;
+  readonly #standings: LagTracker;
   readonly #endListening: () => void;
   /** The stores to compare with urgently, and up to which key; undefined stands for the last one. */
   readonly #wanted = new Map<StoreId, string | undefined>();
@@ -79,9 +79,9 @@ export class Repair {
   /** The processes of other stores that have asked this one anything. */
   readonly #askers = new Map<StoreId, ProposerId>();
   readonly #ranges = new Set<Promise<void>>();
-  #urgent: Tour | undefined;
+  #urgent: AntiEntropyPass | undefined;
   /** The slow comparison, which an urgent one only interrupts. */
-  #patrol: Tour | undefined;
+  #background: AntiEntropyPass | undefined;
   #isBehind: boolean;
   #comparedAtMs: number | undefined;
   /** The shortest time in which others answered about a range, and how much longer they took for the last one. */
@@ -96,14 +96,14 @@ export class Repair {
   constructor(options: RepairOptions) {
     const { clock, roundMs, inForce, isNew, tempo } = options;
     this.#options = options;
-    this.#standings = new Standings(clock);
-    this.#asking = new Asking({
+    this.#standings = new LagTracker(clock);
+    this.#requests = new RepairRequests({
       ...options,
-      patienceMs: roundMs,
+      timeoutMs: roundMs,
       hasHeard: (store, sinceMs) => this.#standings.hasHeard(store, sinceMs),
       onLate: (store) => this.#doubted.add(store),
     });
-    this.#jobs = new Jobs({ ...options, asking: this.#asking });
+    this.#jobs = new Jobs({ ...options, requests: this.#requests });
     this.#isBehind = !isNew;
     this.#adoptedEpoch = inForce.context().epoch;
     this.#endListening = inForce.onAdopted(({ configuration }) => this.#adopted(configuration.epoch));
@@ -153,7 +153,7 @@ export class Repair {
     this.#stopped = true;
     this.#cancel();
     this.#endListening();
-    this.#asking.stop();
+    this.#requests.stop();
   }
 
   /**
@@ -171,7 +171,7 @@ export class Repair {
   /** The store was opened, or other members are in force: it is compared with all of them, from the beginning. */
   #begin(): void {
     const electorate = this.#options.inForce.unanimousElectorate();
-    [this.#urgent, this.#patrol] = [undefined, undefined];
+    [this.#urgent, this.#background] = [undefined, undefined];
     // Others may be farther away.
     this.#quickestMs = Number.POSITIVE_INFINITY;
     this.#wantAll(electorate);
@@ -227,20 +227,20 @@ export class Repair {
     // Nothing is urgent while the disk is full: nothing could be copied.
     const isUrgent = this.#urgent === undefined && this.#wanted.size > 0 && !host.isFull;
     if (isUrgent && !(await this.#hurry(electorate))) return soonMs;
-    this.#patrol ??= patrolOf(storesOf(this.#others(electorate)));
-    const tour = this.#urgent ?? this.#patrol;
-    const page = await store.list(tour.after ?? reservedEnd, tempo.entriesMax, pageBytesMax);
-    const range = rangeOf(tour.after, page);
-    const isLast = isLastOf(tour, range);
-    tour.after = range.end;
-    this.#begun(this.#compare(electorate, tour, range));
+    this.#background ??= backgroundPassOf(storesOf(this.#others(electorate)));
+    const pass = this.#urgent ?? this.#background;
+    const page = await store.list(pass.after ?? reservedEnd, tempo.entriesMax, pageBytesMax);
+    const range = rangeOf(pass.after, page);
+    const isLast = isLastOf(pass, range);
+    pass.after = range.end;
+    this.#begun(this.#compare(electorate, pass, range));
     while (this.#ranges.size >= (isLast ? 1 : rangesMax)) await Promise.race(this.#ranges);
     // Over too if all members fell silent: they are compared when they answer again.
-    const isOver = isLast || (tour.isUrgent && tour.stores.size === 0);
-    const isDone = !isOver || (await this.#finish(electorate, tour));
+    const isOver = isLast || (pass.isUrgent && pass.stores.size === 0);
+    const isDone = !isOver || (await this.#finish(electorate, pass));
     // Clients may keep the others busier than this process.
     const busyMs = Math.max(lateMs, this.#answersLateMs);
-    return restAfter(tempo, { isUrgent: tour.isUrgent && isDone, isBehind: this.#isBehind, lateMs: busyMs });
+    return restAfter(tempo, { isUrgent: pass.isUrgent && isDone, isBehind: this.#isBehind, lateMs: busyMs });
   }
 
   /** Begins an urgent comparison, if this store may vote by now: else it could take nothing over. */
@@ -250,7 +250,7 @@ export class Repair {
     const mended = await host.mend({ ...electorate.context, to: self }, { keys: [], ballots: [], values: [] });
     if (mended === undefined || this.#isOver(electorate)) return false;
     this.#spareSome(electorate);
-    this.#urgent = urgentTourOf(this.#wanted);
+    this.#urgent = urgentPassOf(this.#wanted);
     this.#wanted.clear();
     this.#doubted.clear();
     this.#jobs.forgetFailed();
@@ -289,14 +289,14 @@ export class Repair {
   }
 
   /** Compares a range with other members, part by part, and begins to copy what is missing. */
-  async #compare(electorate: Electorate, tour: Tour, whole: Range): Promise<void> {
+  async #compare(electorate: Electorate, pass: AntiEntropyPass, whole: Range): Promise<void> {
     const { tempo, clock } = this.#options;
     for (let range: Range | undefined = whole; range !== undefined; ) {
       // The slow comparison asks silent members too, and so notices when they are back.
-      const asked = this.#others(electorate).filter(({ store }) => !tour.isUrgent || tour.stores.has(store));
+      const asked = this.#others(electorate).filter(({ store }) => !pass.isUrgent || pass.stores.has(store));
       const findings = await this.#ask(electorate, asked, range);
       if (this.#isOver(electorate)) return;
-      for (const [store, finding] of findings) if (finding === "silent") tour.stores.delete(store);
+      for (const [store, finding] of findings) if (finding === "silent") pass.stores.delete(store);
       const { lacking, ahead, rest } = judge(range, findings);
       await this.#jobs.room();
       for (const member of asked) {
@@ -304,7 +304,7 @@ export class Repair {
         if (lacks !== undefined) this.#jobs.copy(member, electorate.context, lacks);
         if (!this.#options.knowsDigests(member)) this.#help(electorate, member, ahead.get(member.store));
       }
-      if (tour.isUrgent && lacking.size > 0 && this.#jobs.missing > 0) this.#isBehind = true;
+      if (pass.isUrgent && lacking.size > 0 && this.#jobs.missing > 0) this.#isBehind = true;
       range = rest;
       if (rest === undefined) return;
       await new Promise<void>((resolve) => {
@@ -317,7 +317,7 @@ export class Repair {
     const { clock } = this.#options;
     const question = { ...range, standing: this.standing };
     const askedAtMs = clock.now();
-    const heard = await this.#asking.compare(asked, context, question);
+    const heard = await this.#requests.compare(asked, context, question);
     const tookMs = clock.now() - askedAtMs;
     this.#quickestMs = Math.min(this.#quickestMs, tookMs);
     this.#answersLateMs = tookMs - this.#quickestMs;
@@ -352,12 +352,12 @@ export class Repair {
   }
 
   /** A comparison is over. False if something could not be copied. */
-  async #finish(electorate: Electorate, tour: Tour): Promise<boolean> {
+  async #finish(electorate: Electorate, pass: AntiEntropyPass): Promise<boolean> {
     await this.#jobs.idle();
     if (this.#isOver(electorate)) return true;
-    if (tour.isUrgent) this.#urgent = undefined;
-    else this.#patrol = undefined;
-    for (const store of tour.stores) this.#compared.add(store);
+    if (pass.isUrgent) this.#urgent = undefined;
+    else this.#background = undefined;
+    for (const store of pass.stores) this.#compared.add(store);
     // Some members were silent, so those that were left out are needed after all.
     if (!this.#isMajority(electorate, this.#compared))
       for (const store of this.#spare) this.#wanted.set(store, undefined);

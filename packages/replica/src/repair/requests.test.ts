@@ -3,7 +3,7 @@ import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
 import type { FencedBody } from "../api/frame.ts";
 import type { Context } from "../rounds/exchange.ts";
-import { Asking } from "./requests.ts";
+import { RepairRequests } from "./requests.ts";
 
 const member: Member = { node: "n2" as NodeId, store: "s2" as StoreId, address: "http://n2" };
 const range = {
@@ -12,7 +12,7 @@ const range = {
   entries: [],
   standing: { isBehind: false, missing: 0, comparedMs: 0 },
 };
-const patienceMs = 100;
+const timeoutMs = 100;
 
 /** A member that is alive and answers nothing, asked by a clock that is moved by hand. */
 function silentMember() {
@@ -20,7 +20,7 @@ function silentMember() {
   let timers: { readonly atMs: number; readonly act: () => void }[] = [];
   const asked: FencedBody["kind"][] = [];
   const member = { knowsDigests: true };
-  const asking = new Asking({
+  const requests = new RepairRequests({
     exchange: {
       ask: (_members, _context, body) => {
         asked.push(body.kind as FencedBody["kind"]);
@@ -39,30 +39,30 @@ function silentMember() {
         };
       },
     },
-    patienceMs,
+    timeoutMs,
     hasHeard: () => true,
     onLate: () => undefined,
   });
   const wait = (): void => {
-    nowMs += 5 * patienceMs;
+    nowMs += 5 * timeoutMs;
     const due = timers.filter(({ atMs }) => atMs <= nowMs);
     timers = timers.filter(({ atMs }) => atMs > nowMs);
     for (const { act } of due) act();
   };
-  return { asking, asked, member, wait };
+  return { requests, asked, member, wait };
 }
 
 describe("a question that a member leaves open", () => {
   it("is repeated to one that sends other messages", () => {
-    const { asking, asked, wait } = silentMember();
-    void asking.compare([member], {} as Context, range);
+    const { requests, asked, wait } = silentMember();
+    void requests.compare([member], {} as Context, range);
     wait();
     expect(asked).toEqual(["compare", "compare"]);
   });
 
   it("is not repeated once the member runs an earlier release, which would drop the accepts in its frame", async () => {
-    const { asking, asked, member: state, wait } = silentMember();
-    const found = asking.compare([member], {} as Context, range);
+    const { requests, asked, member: state, wait } = silentMember();
+    const found = requests.compare([member], {} as Context, range);
     state.knowsDigests = false;
     wait();
     expect(await found).toEqual([{ finding: "silent", standing: undefined }]);

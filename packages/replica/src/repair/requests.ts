@@ -19,13 +19,13 @@ const repetitionsMax = 5;
 /** The most values to ask for at once from a member that does not know digests: they may be large. */
 const readsMax = 16;
 
-export interface AskingOptions {
+export interface RepairRequestsOptions {
   readonly exchange: Pick<Exchange, "ask">;
   /** Whether a member compares itself by digests, and says how far it is behind: those of release 0.1.0 do not. */
   readonly knowsDigests: (member: Member) => boolean;
   readonly clock: Clock;
   /** How long to wait for an answer once another member has answered. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   /** Whether anything came from a store after some moment. */
   readonly hasHeard: (store: StoreId, sinceMs: number) => boolean;
   /** Called when a question to a store is repeated: accepts may have been lost as well. */
@@ -48,11 +48,11 @@ export interface Heard {
  * Asks other members what they hold. Members that do not know digests yet are asked for pages without values and for
  * single registers, which every version understands.
  */
-export class Asking {
-  readonly #options: AskingOptions;
+export class RepairRequests {
+  readonly #options: RepairRequestsOptions;
   readonly #waiting = new Set<() => void>();
 
-  constructor(options: AskingOptions) {
+  constructor(options: RepairRequestsOptions) {
     this.#options = options;
   }
 
@@ -125,7 +125,7 @@ export class Asking {
     body: FencedBody,
     others: Set<() => void> = new Set(),
   ): Promise<AnswerBody | undefined> {
-    const { exchange, knowsDigests, clock, patienceMs, hasHeard, onLate } = this.#options;
+    const { exchange, knowsDigests, clock, timeoutMs, hasHeard, onLate } = this.#options;
     const needsDigests = body.kind === "compare" || body.kind === "fetch";
     return new Promise((resolve) => {
       let askedAtMs = clock.now();
@@ -141,7 +141,7 @@ export class Asking {
       const giveUp = () => settle(undefined);
       const hurry = () => {
         cancel();
-        cancel = clock.after(patienceMs, askAgain);
+        cancel = clock.after(timeoutMs, askAgain);
       };
       const askAgain = () => {
         if (questions.length > repetitionsMax || !hasHeard(member.store, askedAtMs)) return giveUp();
@@ -149,11 +149,11 @@ export class Asking {
         if (needsDigests && !knowsDigests(member)) return giveUp();
         onLate(member.store);
         askedAtMs = clock.now();
-        cancel = clock.after(patienceForAll * patienceMs, askAgain);
+        cancel = clock.after(patienceForAll * timeoutMs, askAgain);
         ask();
       };
       const ask = () => questions.push(exchange.ask([member], context, body, (_, answer) => settle(answer)));
-      let cancel = clock.after(patienceForAll * patienceMs, askAgain);
+      let cancel = clock.after(patienceForAll * timeoutMs, askAgain);
       others.add(hurry);
       this.#waiting.add(giveUp);
       ask();

@@ -9,13 +9,13 @@ const aliveShare = 50;
 const aliveFactor = 4;
 
 /** The longest patience with slow phases, in rounds' patience. */
-const patienceMax = 2;
+const timeoutFactorMax = 2;
 
 /** The weight of a new sample in the typical duration. */
 const weight = 0.1;
 
 /** How long the phases of a node take, and how long they wait for those that have not answered. */
-export class Pace {
+export class AdaptiveTimeout {
   readonly roundMs: number;
   #dissentMs: number;
   #typicalMs = 0;
@@ -29,8 +29,8 @@ export class Pace {
    * How long a phase waits for a verdict. It grows with the typical duration: an overloaded cluster would have even
    * more to do if rounds were given up, and made again, while their answers are on the way.
    */
-  get patienceMs(): number {
-    return Math.min(patienceMax * this.roundMs, Math.max(this.roundMs, aliveFactor * this.#typicalMs));
+  get timeoutMs(): number {
+    return Math.min(timeoutFactorMax * this.roundMs, Math.max(this.roundMs, aliveFactor * this.#typicalMs));
   }
 
   /** How long phases take, smoothed. */
@@ -57,8 +57,8 @@ export class Pace {
   }
 
   /** A phase was given up after this patience, without any refusal. */
-  missed(patienceMs: number): void {
-    this.#took(patienceMs);
+  missed(timeoutMs: number): void {
+    this.#took(timeoutMs);
   }
 
   #took(tookMs: number): void {

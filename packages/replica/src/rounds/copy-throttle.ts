@@ -21,7 +21,7 @@ const shrinkage = 0.5;
  * what clients wait for just now. So pages are short and rare while stores are busy, and long where they answer at once. A
  * long way to a store is part of its quickest page, and slows nothing.
  */
-export class Stride {
+export class CopyThrottle {
   readonly #restMaxMs: number;
   readonly #quickestMs = new Map<StoreId, number>();
   #entries = entriesMin;

@@ -2,7 +2,7 @@ import type { Member } from "@quorate/membership";
 import type { Answer, Observed, Quorum, Refused, StoreId } from "@quorate/synod";
 import type { Context } from "./exchange.ts";
 import type { AnswerBody } from "../api/frame.ts";
-import type { Pace } from "./adaptive-timeout.ts";
+import type { AdaptiveTimeout } from "./adaptive-timeout.ts";
 import type { Clock } from "../api/ports.ts";
 
 /** Keeps rounds on data back until all are there which the cut of the epoch names (R25). */
@@ -29,7 +29,7 @@ export type InTime<Verdict> = Exclude<Verdict, { readonly kind: "pending" }> | {
 /** How a phase differs from the phases of client operations. */
 export interface PhaseOptions {
   /** The patience of the phase; that of a round unless given, or more while phases take long. */
-  readonly patienceMs?: number;
+  readonly timeoutMs?: number;
   /** Ends the phase without a verdict, unless it has one by then. */
   readonly until?: Promise<void>;
   /** Stands in for the answer of a store that confirms the value which the asker holds. */
@@ -60,15 +60,15 @@ export class Phase<Reply extends AnswerBody, Verdict extends { readonly kind: st
   /** How long after the question each answer came, where somebody wants to know. */
   answeredAfterMs: number[] | undefined;
   readonly #judge: Judge<Reply, Verdict>;
-  readonly #pace: Pace;
+  readonly #timeouts: AdaptiveTimeout;
   readonly #clock: Pick<Clock, "now">;
   readonly #startedAtMs: number;
-  readonly #patienceMs: number;
+  readonly #timeoutMs: number;
   /**
    * Whether the phase serves clients. Only such phases are measured for the pace: others may wait for every single
    * member.
    */
-  readonly #isPaced: boolean;
+  readonly #isMeasured: boolean;
   readonly #confirmed: PhaseOptions["confirmed"];
   readonly #heard: PhaseOptions["heard"];
   readonly #answers: Answer<Reply | Refused>[] = [];
@@ -82,19 +82,19 @@ export class Phase<Reply extends AnswerBody, Verdict extends { readonly kind: st
   constructor(
     electorate: Electorate,
     judge: Judge<Reply, Verdict>,
-    pace: Pace,
+    timeouts: AdaptiveTimeout,
     clock: Pick<Clock, "now">,
-    { patienceMs, until, confirmed, heard }: PhaseOptions,
+    { timeoutMs, until, confirmed, heard }: PhaseOptions,
     end: (phase: Phase<Reply, Verdict>, verdict: InTime<Verdict>) => void,
   ) {
-    const isPaced = patienceMs === undefined && until === undefined && heard === undefined;
+    const isMeasured = timeoutMs === undefined && until === undefined && heard === undefined;
     this.electorate = electorate;
-    this.#isPaced = isPaced;
-    this.#patienceMs = patienceMs ?? (isPaced ? pace.patienceMs : pace.roundMs);
+    this.#isMeasured = isMeasured;
+    this.#timeoutMs = timeoutMs ?? (isMeasured ? timeouts.timeoutMs : timeouts.roundMs);
     this.#startedAtMs = clock.now();
-    this.dueMs = this.#startedAtMs + this.#patienceMs;
+    this.dueMs = this.#startedAtMs + this.#timeoutMs;
     this.#judge = judge;
-    this.#pace = pace;
+    this.#timeouts = timeouts;
     this.#clock = clock;
     this.#confirmed = confirmed;
     this.#heard = heard;
@@ -121,7 +121,7 @@ export class Phase<Reply extends AnswerBody, Verdict extends { readonly kind: st
     if (verdict.kind !== "pending") {
       const now = this.#clock.now();
       this.tookMs = now - this.#startedAtMs;
-      this.#pace.ended(this.#startedAtMs, this.#dissent?.atMs, now);
+      this.#timeouts.ended(this.#startedAtMs, this.#dissent?.atMs, now);
       this.#finish(verdict as InTime<Verdict>);
       return false;
     }
@@ -132,7 +132,7 @@ export class Phase<Reply extends AnswerBody, Verdict extends { readonly kind: st
     // After a conflict the same store will promise a higher ballot, so the phase can end as lost without the others.
     const lost = isConflict ? ({ kind: "lost", highest: body.highest } as unknown as Verdict) : undefined;
     this.#dissent = { atMs, verdict: lost };
-    this.dueMs = atMs + Math.min(this.#patienceMs, isConflict ? this.#pace.conflictMs : this.#pace.dissentMs);
+    this.dueMs = atMs + Math.min(this.#timeoutMs, isConflict ? this.#timeouts.conflictMs : this.#timeouts.dissentMs);
     return true;
   }
 
@@ -140,8 +140,8 @@ export class Phase<Reply extends AnswerBody, Verdict extends { readonly kind: st
   giveUp(): void {
     this.tookMs = this.#clock.now() - this.#startedAtMs;
     if (this.#dissent?.verdict !== undefined) return this.#finish(this.#dissent.verdict as InTime<Verdict>);
-    if (this.#dissent !== undefined) this.#pace.lengthen();
-    else if (this.#isPaced) this.#pace.missed(this.#patienceMs);
+    if (this.#dissent !== undefined) this.#timeouts.lengthen();
+    else if (this.#isMeasured) this.#timeouts.missed(this.#timeoutMs);
     this.end();
   }
 

@@ -19,7 +19,7 @@ import type { Ballots } from "../acceptor/ballots.ts";
 import type { Exchange } from "./exchange.ts";
 import type { Delays, SlowStep } from "../api/delays.ts";
 import type { AnswerBody, FencedBody } from "../api/frame.ts";
-import { Pace } from "./adaptive-timeout.ts";
+import { AdaptiveTimeout } from "./adaptive-timeout.ts";
 import { type Electorate, type Gate, type InTime, type Judge, Phase, type PhaseOptions } from "./phase.ts";
 import type { Clock } from "../api/ports.ts";
 
@@ -37,7 +37,7 @@ const late = { kind: "late" } as const;
 export class Rounds {
   readonly #exchange: Pick<Exchange, "ask">;
   readonly #clock: Clock;
-  readonly #pace: Pace;
+  readonly #timeouts: AdaptiveTimeout;
   readonly #judges: Judges;
   readonly #delays: Delays | undefined;
   readonly #open = new Set<Pick<Phase<never, never>, "dueMs" | "electorate" | "giveUp" | "end">>();
@@ -55,13 +55,13 @@ export class Rounds {
     this.#delays = options.delays;
     this.#exchange = options.exchange;
     this.#clock = options.clock;
-    this.#pace = new Pace(options.roundMs);
+    this.#timeouts = new AdaptiveTimeout(options.roundMs);
     this.#judges = judgesWith(options.ballots);
   }
 
   /** How long a phase takes, smoothed. */
   get phaseMs(): number {
-    return this.#pace.typicalMs;
+    return this.#timeouts.typicalMs;
   }
 
   prepare(
@@ -86,7 +86,7 @@ export class Rounds {
 
   /** Asks for step (b) of R14 and waits for every answer, whichever it is: what each store did concerns that store. */
   collect(electorate: Electorate, key: string, ballot: Ballot): Promise<InTime<CollectVerdict>> {
-    const options = { patienceMs: this.#pace.roundMs };
+    const options = { timeoutMs: this.#timeouts.roundMs };
     return this.#phase(electorate, { kind: "collect", key, ballot }, this.#judges.collect, options);
   }
 
@@ -98,9 +98,9 @@ export class Rounds {
     const { deadline, held, isThorough, heard } = asked;
     const { gate } = electorate;
     if (gate?.isOpen === false) return this.#behind(gate, deadline, () => this.read(electorate, key, asked));
-    const patienceMs = Math.min(this.#pace.patienceMs, Math.max(0, deadline - this.#clock.now()));
+    const timeoutMs = Math.min(this.#timeouts.timeoutMs, Math.max(0, deadline - this.#clock.now()));
     const judge = isThorough === true ? this.#judges.thoroughRead : this.#judges.read;
-    const options: { -readonly [Name in keyof PhaseOptions]: PhaseOptions[Name] } = { patienceMs };
+    const options: { -readonly [Name in keyof PhaseOptions]: PhaseOptions[Name] } = { timeoutMs };
     if (heard !== undefined) options.heard = heard;
     if (held?.value === undefined) return this.#phase(electorate, { kind: "read", key }, judge, options);
     const { accepted, value } = held;
@@ -136,7 +136,7 @@ export class Rounds {
     }
     return new Promise((resolve) => {
       let forget = nothingAsked;
-      const phase = new Phase(electorate, judge, this.#pace, this.#clock, options, (ended, verdict) => {
+      const phase = new Phase(electorate, judge, this.#timeouts, this.#clock, options, (ended, verdict) => {
         forget();
         this.#open.delete(ended);
         if (this.#delays !== undefined && ended.tookMs >= this.#delays.stepMs) this.#tellSlow(ended, body);
@@ -160,7 +160,7 @@ export class Rounds {
     deadline: number,
     begin: () => Promise<InTime<Verdict>>,
   ): Promise<InTime<Verdict>> {
-    const isOpen = await gate.opened(Math.min(deadline, this.#clock.now() + this.#pace.roundMs));
+    const isOpen = await gate.opened(Math.min(deadline, this.#clock.now() + this.#timeouts.roundMs));
     return isOpen ? begin() : late;
   }
 

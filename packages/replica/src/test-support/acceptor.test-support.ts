@@ -14,7 +14,7 @@ import { AcceptorHost, type AcceptorHostOptions } from "../acceptor/acceptor-hos
 import { Ballots } from "../acceptor/ballots.ts";
 import { readStore } from "../core.ts";
 import type { AnswerBody, ControlBody, FencedBody } from "../api/frame.ts";
-import { Teller } from "../learning/accept-publisher.ts";
+import { AcceptPublisher } from "../learning/accept-publisher.ts";
 import { type ManualClock, createManualClock } from "./manual-clock.test-support.ts";
 import { type MemoryDisk, createMemoryDisk, createMemoryStore } from "../memory/index.ts";
 import type { AcceptorStore, ReplicaEvent, StoreBatch } from "../api/ports.ts";
@@ -128,7 +128,7 @@ async function startHost(limits: PageLimits): Promise<TestHost> {
   const events: ReplicaEvent[] = [];
   const fatal: Error[] = [];
   const adopted: number[] = [];
-  const teller = new Teller({ clock, durable: () => host.durable });
+  const publisher = new AcceptPublisher({ clock, durable: () => host.durable });
   const host: AcceptorHost = new AcceptorHost({
     ...opened,
     node: "self",
@@ -142,10 +142,10 @@ async function startHost(limits: PageLimits): Promise<TestHost> {
     onFatal: (error) => fatal.push(error),
     mayVote: () => true,
     mayBegin: () => true,
-    onWritten: (key, register) => teller.written(key, register),
+    onWritten: (key, register) => publisher.written(key, register),
     standing: () => ({ isBehind: false, missing: 0, comparedMs: undefined }),
     onAnnounce: () => {},
-    onFollow: (body, from, answer) => teller.follow(body, from, answer),
+    onFollow: (body, from, answer) => publisher.follow(body, from, answer),
   });
   const self: Member = { ...memberOf("self"), store: opened.state.identity.store };
   const ask: TestHost["ask"] = (body, link) => {

@@ -9,7 +9,7 @@ export interface VirtualCluster extends TestCluster {
     node: TestNode,
     key: string,
     change: Change<Output>,
-    patienceMs?: number,
+    timeoutMs?: number,
   ) => Promise<Applied<Output>>;
   /** The time of the cluster's clock. */
   readonly now: () => number;
@@ -39,8 +39,8 @@ export async function startVirtualCluster(
   };
   const flowing = flow();
   const cluster = await startTestCluster(names, seed, { ...options, clock });
-  const change: VirtualCluster["change"] = (node, key, change, patienceMs = patientMs) =>
-    node.replica.change(key, change, clock.now() + patienceMs);
+  const change: VirtualCluster["change"] = (node, key, change, timeoutMs = patientMs) =>
+    node.replica.change(key, change, clock.now() + timeoutMs);
   return {
     ...cluster,
     change,

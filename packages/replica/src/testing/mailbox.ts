@@ -2,7 +2,7 @@ import type { Frame } from "../api/frame.ts";
 import type { Clock, FrameReceiver, Link } from "../api/ports.ts";
 
 /** How long a frame may take before a test fails instead of hanging. */
-const patienceMs = 5_000;
+const timeoutMs = 5_000;
 
 export interface Arrival {
   readonly frame: Frame;
@@ -31,8 +31,8 @@ export class Mailbox {
     const arrival = this.#arrived.shift();
     if (arrival !== undefined) return Promise.resolve(arrival);
     return new Promise((resolve, reject) => {
-      const cancel = this.#clock.after(patienceMs, () => {
-        reject(new Error(`no frame arrived within ${patienceMs} ms`));
+      const cancel = this.#clock.after(timeoutMs, () => {
+        reject(new Error(`no frame arrived within ${timeoutMs} ms`));
       });
       this.#waiting = (next) => {
         cancel();

@@ -12,7 +12,7 @@ export interface Turn {
  * Lets the transactions of this node that share keys run one after the other, in the order in which they came: they would
  * refuse each other otherwise, and begin again.
  */
-export class Turns {
+export class KeyMutex {
   /** By key: settles when the last one that asked for it has given its turn back. */
   readonly #last = new Map<string, Promise<void>>();
   readonly #overtaken = new Map<string, Set<() => void>>();

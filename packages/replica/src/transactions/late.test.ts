@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { emptyEnvelope } from "../content/envelope.ts";
 import type { Intervention } from "../operations/operation.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
-import { inTime } from "./with-deadline.ts";
+import { withDeadline } from "./with-deadline.ts";
 import { Transactions } from "./transactions.ts";
 
 it("ends at its deadline though nobody answers any more what it gives up", async () => {
@@ -47,6 +47,6 @@ it("sets no timer for a task without a deadline", async () => {
   const delays: number[] = [];
   const clock = { ...createManualClock(), after: (delayMs: number) => (delays.push(delayMs), () => undefined) };
   const late = () => new Error("late");
-  expect(await inTime(clock, Number.POSITIVE_INFINITY, Promise.resolve("done"), late)).toBe("done");
+  expect(await withDeadline(clock, Number.POSITIVE_INFINITY, Promise.resolve("done"), late)).toBe("done");
   expect(delays).toEqual([]);
 });

@@ -3,7 +3,7 @@ import type { Clock, Random } from "../api/ports.ts";
 import type { Marks } from "../content/marks.ts";
 import { type Settler, marksIn } from "./settler.ts";
 
-export interface LeftoversOptions {
+export interface TransactionRecoveryOptions {
   readonly settler: Pick<Settler, "end" | "finishAll">;
   /** What this node's store has of a key. */
   readonly registerOf: (key: string) => Promise<Register | undefined>;
@@ -34,13 +34,13 @@ interface Marked {
 }
 
 /** Ends transactions that nobody meets: holds and notes that have been in this node's store for long (R23). */
-export class Leftovers {
-  readonly #options: LeftoversOptions;
+export class TransactionRecovery {
+  readonly #options: TransactionRecoveryOptions;
   readonly #marked = new Map<string, Marked>();
   #cancel: (() => void) | undefined;
   #isStopped = false;
 
-  constructor(options: LeftoversOptions) {
+  constructor(options: TransactionRecoveryOptions) {
     this.#options = options;
   }
 

@@ -5,7 +5,7 @@ import type { Clock, Failpoint } from "../api/ports.ts";
 import { decodeContent, hasMarks } from "../content/envelope.ts";
 import type { Finish, Hold, Marks, Note } from "../content/marks.ts";
 import type { Proposer } from "../proposer/proposer.ts";
-import { inTime } from "./with-deadline.ts";
+import { withDeadline } from "./with-deadline.ts";
 import { dropNote, end, finish } from "./interventions.ts";
 
 /** Told what a key has become by a transaction; undefined where only that it was decided is known. */
@@ -29,9 +29,9 @@ export type TransactionFailpoint = (typeof transactionFailpoints)[number];
  * How long a transaction is left alone by whoever meets its hold, at least, and in phases of a round, of which it needs a
  * few. Each further attempt has twice as long.
  */
-const patienceMs = 100;
+const timeoutMs = 100;
 const phases = 12;
-const patienceMsMax = 4_000;
+const timeoutMsMax = 4_000;
 const doublingsMax = 5;
 
 /** How long the end of a transaction is tried for; what is left then somebody else meets. */
@@ -44,9 +44,9 @@ const knownMax = 4_096;
 const lagShare = 4;
 
 /** How long a transaction is waited for, and since when. */
-interface Patience {
+interface LockWait {
   readonly metAtMs: number;
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   readonly deadline: number;
 }
 
@@ -89,24 +89,24 @@ export class Settler {
    */
   async released(key: string, hold: Hold, deadline: number): Promise<void> {
     const isFree = (marks: Marks | undefined) => marks?.hold?.transaction !== hold.transaction;
-    const patience = { metAtMs: this.#metAt(hold.transaction), patienceMs: this.#patienceWith(hold), deadline };
-    await this.#freed(key, isFree, patience, () => this.end(key, hold));
+    const wait = { metAtMs: this.#metAt(hold.transaction), timeoutMs: this.#timeoutFor(hold), deadline };
+    await this.#freed(key, isFree, wait, () => this.end(key, hold));
   }
 
   /** The same for a note on a home. */
   async unnoted(home: string, note: Note, deadline: number): Promise<void> {
     const isFree = (marks: Marks | undefined) => marks?.note?.transaction !== note.transaction;
-    const patienceMs = this.#patienceWith({ attempt: 0 });
-    const patience = { metAtMs: this.#metAt(note.transaction), patienceMs, deadline };
-    await this.#freed(home, isFree, patience, () => this.finishAll(home, note));
+    const timeoutMs = this.#timeoutFor({ attempt: 0 });
+    const wait = { metAtMs: this.#metAt(note.transaction), timeoutMs, deadline };
+    await this.#freed(home, isFree, wait, () => this.finishAll(home, note));
   }
 
-  async #freed(key: string, isFree: Waiting["isFree"], patience: Patience, end: () => Promise<void>): Promise<void> {
+  async #freed(key: string, isFree: Waiting["isFree"], wait: LockWait, end: () => Promise<void>): Promise<void> {
     const { clock } = this.#options;
-    const { deadline } = patience;
-    if (await this.#isSeenFree(key, isFree, patience)) return;
+    const { deadline } = wait;
+    if (await this.#isSeenFree(key, isFree, wait)) return;
     // Whatever went wrong, whoever looks again hears of it.
-    await inTime(
+    await withDeadline(
       clock,
       deadline,
       end().catch(() => undefined),
@@ -155,9 +155,9 @@ export class Settler {
   }
 
   /** How long a transaction may hold its keys before others end it. */
-  #patienceWith({ attempt }: Pick<Hold, "attempt">): number {
-    const shortest = Math.max(patienceMs, phases * this.#options.phaseMs());
-    return Math.min(patienceMsMax, shortest * 2 ** Math.min(attempt, doublingsMax));
+  #timeoutFor({ attempt }: Pick<Hold, "attempt">): number {
+    const shortest = Math.max(timeoutMs, phases * this.#options.phaseMs());
+    return Math.min(timeoutMsMax, shortest * 2 ** Math.min(attempt, doublingsMax));
   }
 
   #metAt(transaction: string): number {
@@ -171,11 +171,11 @@ export class Settler {
   }
 
   /** Whether this node's store shows the key free before the patience with the transaction ends. */
-  #isSeenFree(key: string, isFree: Waiting["isFree"], { metAtMs, patienceMs, deadline }: Patience): Promise<boolean> {
+  #isSeenFree(key: string, isFree: Waiting["isFree"], { metAtMs, timeoutMs, deadline }: LockWait): Promise<boolean> {
     if (this.#isStopped) return Promise.resolve(true);
     const { clock, heldOf } = this.#options;
     const nowMs = clock.now();
-    const untilMs = Math.min(metAtMs + patienceMs, deadline);
+    const untilMs = Math.min(metAtMs + timeoutMs, deadline);
     if (untilMs <= nowMs) return Promise.resolve(false);
     const seen = heldOf(key);
     // It may have been freed since it was met. Or this store is slow, and has not heard of the hold yet: then every look

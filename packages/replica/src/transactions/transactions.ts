@@ -9,13 +9,16 @@ import type { ConfigurationInForce } from "../membership/configuration-in-force.
 import { outdatedDetail } from "../operations/bounded-change.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { Attempt, type Refusal } from "./attempt.ts";
-import { inTime } from "./with-deadline.ts";
-import { Leftovers, type LeftoversOptions } from "./recovery.ts";
+import { withDeadline } from "./with-deadline.ts";
+import { TransactionRecovery, type TransactionRecoveryOptions } from "./recovery.ts";
 import { type ResolutionBounds, checked } from "./resolution.ts";
 import { type OnKey, Settler, type SettlerOptions } from "./settler.ts";
-import { type Turn, Turns } from "./key-mutex.ts";
+import { type Turn, KeyMutex } from "./key-mutex.ts";
 
-export interface TransactionsOptions extends SettlerOptions, Omit<LeftoversOptions, "settler">, ResolutionBounds {
+export interface TransactionsOptions
+  extends SettlerOptions,
+    Omit<TransactionRecoveryOptions, "settler">,
+    ResolutionBounds {
   readonly proposer: Pick<Proposer, "intervene" | "overload">;
   readonly inForce: Pick<ConfigurationInForce, "configuration">;
   readonly read: (key: string, deadline: number) => Promise<Current | undefined>;
@@ -39,15 +42,15 @@ type Tried<Output> =
 export class Transactions {
   readonly #options: TransactionsOptions;
   readonly #settler: Settler;
-  readonly #leftovers: Leftovers;
-  readonly #turns = new Turns();
+  readonly #recovery: TransactionRecovery;
+  readonly #mutex = new KeyMutex();
   #lastNumber = 0;
   #pending = 0;
 
   constructor(options: TransactionsOptions) {
     this.#options = options;
     this.#settler = new Settler(options);
-    this.#leftovers = new Leftovers({ ...options, settler: this.#settler });
+    this.#recovery = new TransactionRecovery({ ...options, settler: this.#settler });
   }
 
   /** Transactions that have not ended, and changes that wait for one. */
@@ -76,7 +79,7 @@ export class Transactions {
     onKey: OnKey,
   ): Promise<Output> {
     const { clock, process } = this.#options;
-    const turn = this.#turns.take(keys);
+    const turn = this.#mutex.take(keys);
     let rest = Promise.resolve();
     try {
       const vain = await this.#wait(turn, keys, resolve, deadline);
@@ -84,14 +87,18 @@ export class Transactions {
       for (let attempt = 0; clock.now() < deadline; attempt++) {
         const name = { transaction: `${process}.${++this.#lastNumber}`, attempt, deadline };
         const one = new Attempt({ ...this.#options, settler: this.#settler }, keys, name);
-        const tried = await this.#try(one, (contents) => inTime(clock, deadline, resolve(contents), tooLate), onKey);
+        const tried = await this.#try(
+          one,
+          (contents) => withDeadline(clock, deadline, resolve(contents), tooLate),
+          onKey,
+        );
         rest = tried.rest.catch(() => undefined);
         if (tried.kind === "done") {
-          this.#turns.changed(tried.changed);
+          this.#mutex.changed(tried.changed);
           return tried.output;
         }
         // Whatever is given up too late, others free.
-        await inTime(clock, deadline, rest, () => contended(keys));
+        await withDeadline(clock, deadline, rest, () => contended(keys));
         // Nothing is held while it waits, so that nobody waits in a circle.
         if (tried.refusal !== undefined) await this.#ended(tried.refusal, deadline);
       }
@@ -115,9 +122,9 @@ export class Transactions {
     const { clock } = this.#options;
     for (;;) {
       const next = Promise.race([turn.given.then(() => true), turn.overtaken().then(() => false)]);
-      if (await inTime(clock, deadline, next, () => contended(keys))) return undefined;
+      if (await withDeadline(clock, deadline, next, () => contended(keys))) return undefined;
       const contents = await this.#look(keys, deadline);
-      const resolution = contents && (await inTime(clock, deadline, resolve(contents), tooLate));
+      const resolution = contents && (await withDeadline(clock, deadline, resolve(contents), tooLate));
       if (resolution?.writes.size === 0) return resolution;
     }
   }
@@ -153,21 +160,21 @@ export class Transactions {
   /** This node's store wrote a register, durably. */
   written(key: string, register: Register | undefined): void {
     this.#settler.written(key, register);
-    this.#leftovers.has(key, register);
+    this.#recovery.has(key, register);
   }
 
   /** A register was found in this node's store. */
   found(key: string, register: Register): void {
-    this.#leftovers.has(key, register);
+    this.#recovery.has(key, register);
   }
 
   /** How many registers of this node's store are part of a transaction that has not ended. */
   get held(): number {
-    return this.#leftovers.size;
+    return this.#recovery.size;
   }
 
   stop(): void {
-    this.#leftovers.stop();
+    this.#recovery.stop();
     this.#settler.stop();
   }
 

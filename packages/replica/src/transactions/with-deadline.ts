@@ -1,7 +1,7 @@
 import type { Clock } from "../api/ports.ts";
 
 /** The end of a task, unless the deadline comes first: then the task goes on for nobody. */
-export function inTime<Result>(
+export function withDeadline<Result>(
   clock: Clock,
   deadline: number,
   task: Promise<Result>,

@@ -158,13 +158,13 @@ export class Reserve {
   }
 
   /** Waits for room where there is none, and for a ballast that is too small, but no longer than that. */
-  async wait(patienceMs: number): Promise<void> {
-    const [filling, endMs] = [this.#filling, performance.now() + patienceMs];
+  async wait(timeoutMs: number): Promise<void> {
+    const [filling, endMs] = [this.#filling, performance.now() + timeoutMs];
     // The last measurement may predate the batches that made the ballast grow.
     if (filling !== undefined) this.#measure();
     if (filling !== undefined && this.#isExposed) {
       await new Promise<void>((resolve) => {
-        const timer = setTimeout(resolve, patienceMs);
+        const timer = setTimeout(resolve, timeoutMs);
         void filling.then(() => {
           clearTimeout(timer);
           resolve();
@@ -179,12 +179,12 @@ export class Reserve {
 
   /**
    * Sees to the room that opening LevelDB takes, and finishing what it had begun. Waits until nobody fills the disk any more,
-   * but no longer than `patienceMs`, and gives the ballast back if the rest is too little, or was. False if there is no room
+   * but no longer than `timeoutMs`, and gives the ballast back if the rest is too little, or was. False if there is no room
    * all the same.
    */
-  async recover(patienceMs: number, wasTooLittle: boolean): Promise<boolean> {
+  async recover(timeoutMs: number, wasTooLittle: boolean): Promise<boolean> {
     this.look();
-    for (let waitedMs = 0; waitedMs < patienceMs && !this.#isCalm && this.#isTight; waitedMs += roomEveryMs) {
+    for (let waitedMs = 0; waitedMs < timeoutMs && !this.#isCalm && this.#isTight; waitedMs += roomEveryMs) {
       await sleep(roomEveryMs);
       this.look();
     }

@@ -2,7 +2,7 @@ import { readFile, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { batchOf, present, registerAt, scratchDirectory, storeOn } from "../level-store.test-support.ts";
-import { Patrol } from "./scrubber.ts";
+import { Scrubber } from "./scrubber.ts";
 
 /** A closed store with two tables. */
 async function storeOfTables(): Promise<{ readonly directory: string; readonly tables: readonly [string, string] }> {
@@ -26,11 +26,11 @@ async function flip(file: string): Promise<void> {
 describe("a table of an open store", () => {
   it("is found damaged though nobody reads it, whichever it is", async () => {
     const { directory, tables } = await storeOfTables();
-    const patrol = new Patrol(directory, tables);
-    for (let turn = 0; turn < 5; turn++) await patrol.checkNext();
+    const scrubber = new Scrubber(directory, tables);
+    for (let turn = 0; turn < 5; turn++) await scrubber.checkNext();
     await flip(join(directory, tables[1]));
     const turns = async () => {
-      for (let turn = 0; turn < 3; turn++) await patrol.checkNext();
+      for (let turn = 0; turn < 3; turn++) await scrubber.checkNext();
     };
     await expect(turns()).rejects.toMatchObject({ name: "FileDamage", file: tables[1] });
   });
@@ -39,11 +39,11 @@ describe("a table of an open store", () => {
     const { directory, tables } = await storeOfTables();
     const whole = await readFile(join(directory, tables[1]));
     await writeFile(join(directory, tables[1]), whole.subarray(0, 1000));
-    const patrol = new Patrol(directory, [tables[0]]);
-    for (let turn = 0; turn < 3; turn++) await patrol.checkNext();
+    const scrubber = new Scrubber(directory, [tables[0]]);
+    for (let turn = 0; turn < 3; turn++) await scrubber.checkNext();
     await writeFile(join(directory, tables[1]), whole);
-    for (let turn = 0; turn < 3; turn++) await patrol.checkNext();
+    for (let turn = 0; turn < 3; turn++) await scrubber.checkNext();
     await flip(join(directory, tables[1]));
-    await expect(patrol.checkNext().then(() => patrol.checkNext())).rejects.toMatchObject({ file: tables[1] });
+    await expect(scrubber.checkNext().then(() => scrubber.checkNext())).rejects.toMatchObject({ file: tables[1] });
   });
 });

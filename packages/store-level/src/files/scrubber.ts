@@ -9,7 +9,7 @@ const everyMs = 60_000;
  * Reads the tables of an open store again, one after the other and for ever. LevelDB verifies none, and where a key is
  * damaged it may leave that out of a listing in silence.
  */
-export class Patrol {
+export class Scrubber {
   readonly #path: string;
   /** Tables that were whole once. Any other may be one that LevelDB is still writing. */
   readonly #whole: Set<string>;
