@@ -96,7 +96,7 @@ export interface ProbeAnswer {
   readonly stage: "blank" | "member" | "retired";
   /** The cluster the store belongs to, if any. */
   readonly cluster: string | undefined;
-  /** The node's peer protocol version. */
+  /** The base version of the node's frames and records. */
   readonly version: number;
   /** The newest format level that the node's release supports (R26). Default: 1. */
   readonly level?: number;

@@ -64,7 +64,7 @@ export function judgeProbe(
   if (answer.version !== version) {
     return refused(
       "STORE_MISMATCH",
-      `${who} uses peer protocol version ${answer.version}, but this cluster uses version ${version}`,
+      `${who} uses wire and storage format version ${answer.version}, but this cluster uses version ${version}`,
     );
   }
   const { level: known = 1 } = answer;

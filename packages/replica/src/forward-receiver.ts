@@ -18,7 +18,7 @@ export interface ForwardReceiverOptions {
   readonly inForce: ConfigurationInForce;
   readonly ballots: Ballots;
   readonly proposer: Pick<Proposer, "join" | "mayJoin">;
-  /** Undefined on a node that knows no commands: it declines everything. */
+  /** Decodes forwarded changes. Without it, every batch is declined. */
   readonly commands: Commands | undefined;
   readonly keyBytesMax: number;
   readonly bounds: Bounds;
@@ -32,17 +32,17 @@ export class ForwardReceiver {
     this.#options = options;
   }
 
-  /** Takes operations of `origin`, the process that sent the frame; `reply` is called with their fate. */
+  /** Handles a batch from `origin`, the process that sent the frame. `reply` reports its progress and result. */
   receive(header: FrameHeader, origin: ProposerId, body: ForwardBody, reply: (reply: ForwardReply) => void): void {
     const { proposer } = this.#options;
     const isIn = this.#isForUs(header) && this.#isSound(header, body);
-    // Asked before the changes are made: declined operations need none.
+    // Check this before decoding the commands, which a declined batch does not need.
     const mayJoin = isIn && proposer.mayJoin(body.key, body.operations.length);
     const batch = mayJoin ? this.#batchOf(header, origin, body, reply) : undefined;
     if (batch === undefined || !proposer.join(body.key, batch)) reply({ kind: "declined" });
   }
 
-  /** Whether the frame names this store, and the cluster and configuration in force here (R2, R12). */
+  /** Whether the frame addresses this store, in its cluster and current configuration (R2, R12). */
   #isForUs({ cluster, to, epoch, configuration }: FrameHeader): boolean {
     const { self, host, inForce, commands } = this.#options;
     if (commands === undefined) return false;
@@ -59,7 +59,7 @@ export class ForwardReceiver {
     } catch {
       return false;
     }
-    // Meeting the birth makes every ballot drawn from here on higher (R17); an absurd counter is refused (R20).
+    // Observing the birth ballot makes all later ballots higher (R17). An implausible counter is rejected (R20).
     return birth.epoch === epoch && this.#options.ballots.meet(birth);
   }
 
@@ -88,7 +88,7 @@ export class ForwardReceiver {
   }
 }
 
-/** Whether each change has a number, above that of the change before it. */
+/** Whether the changes have strictly increasing, positive numbers. */
 function areAscending(operations: readonly ForwardedOperation[]): boolean {
   let last = 0;
   return operations.every(({ number, command }) => {

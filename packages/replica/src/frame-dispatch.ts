@@ -15,7 +15,7 @@ import type { Outbox } from "./rounds/outbox.ts";
 import type { Peers } from "./rounds/peers.ts";
 import type { WallClocks } from "./rounds/wall-clocks.ts";
 
-/** The parts of a replica that hear something of a frame. */
+/** The components of a replica that process incoming frames. */
 export interface ReceivingParts {
   readonly self: StoreId;
   readonly host: AcceptorHost;
@@ -35,12 +35,12 @@ export interface ReceivingParts {
 
 const unknownMessage = `unsupported message: this node supports peer protocol versions up to ${peerProtocol}`;
 
-/** Hands a frame's messages to the acceptor and to the questions that wait for answers. */
+/** Dispatches a frame: requests to the acceptor, and replies to the attempts that wait for them. */
 export function receive(parts: ReceivingParts, frame: Frame, link: Link): void {
   const { host, exchange, inForce, ballots, collection, repair, outbox, self, startHistory, onFatal } = parts;
-  // R19: a peer saw a batch of an earlier process that a later one did not find on the disk. The store must not vote.
-  // Batches written since have used the lost numbers again, so the number seen is compared with where the next process
-  // began.
+  // If a peer saw a durable batch that the next process did not find on disk, the store lost data and must not vote
+  // (R19). Later batches have reused the lost sequence numbers, so compare with the number at which that next process
+  // started.
   const lost = frame.to === self && frame.seen.find(({ process, durable }) => durable > startHistory.limitOf(process));
   if (lost) {
     const limit = startHistory.limitOf(lost.process);
@@ -75,7 +75,7 @@ export function receive(parts: ReceivingParts, frame: Frame, link: Link): void {
       continue;
     }
     const member = inForce.memberOf(frame.from.store);
-    // Sent by the link that accepts take, so that the order is kept.
+    // Reply on the link that accepts use, to preserve their order.
     const way = member === undefined ? link : exchange.wayTo(member);
     parts.forwardReceiver.receive(header, process, body, answerBy(way));
   }

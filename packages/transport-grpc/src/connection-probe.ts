@@ -2,24 +2,33 @@ import { type Socket, connect, isIP } from "node:net";
 import type { Clock } from "@quorate/replica";
 import type { Place } from "./target.ts";
 
-/** How soon it is noticed that an address takes connections again. */
+/** The interval between probes. */
 const everyMs = 200;
 
-/** Each gets the time of a long way; more of them than one, as the network waits ever longer to repeat a lost first word. */
+/**
+ * The timeout of one probe, long enough for a slow link. Probes overlap, because TCP retransmits a lost SYN with
+ * exponential backoff.
+ */
 const timeoutMs = 3_000;
 
-/** A resolver that is slow keeps a thread busy, which the store needs too: it gets no more than this share of time. */
+/**
+ * After a DNS lookup, wait this many times its duration: a slow resolver occupies a pool thread that the store also
+ * needs.
+ */
 const lookupShare = 4;
 
-/** Whoever knocks. */
+/** The callbacks of a connection probe. */
 export interface ProbeListener {
-  /** Asked before each attempt; false ends it. */
+  /** Called before each probe. Returning false stops probing. */
   readonly goesOn: () => boolean;
-  /** A connection came about, after so long. */
+  /** Called when a probe connects, with its latency. */
   readonly opened: (tookMs: number) => void;
 }
 
-/** Tries again and again whether an address takes connections, without a word. The returned function ends it. */
+/**
+ * Repeatedly tests whether an address accepts TCP connections, without sending data. Returns a function that stops
+ * probing.
+ */
 export function probe(
   { host, port }: Pick<Place, "host" | "port">,
   clock: Clock,

@@ -5,7 +5,7 @@ import { type End, PeerStream, type StreamHooks } from "./peer-stream.ts";
 import { reasonOf } from "./codec/split.ts";
 import { placeOf } from "./target.ts";
 
-/** What there is to reach an address with. Both throw if the address is none. */
+/** The operations for connecting to one address. Both throw if the address is invalid. */
 export interface Endpoint {
   /** Begins a stream, whose other end is to greet within `timeoutMs`. */
   open(timeoutMs: number, hooks: StreamHooks): PeerStream;
@@ -13,12 +13,13 @@ export interface Endpoint {
   probe(listener: ProbeListener): () => void;
 }
 
-/** What a stream without encryption ends with where TLS is spoken: the answer there is none of HTTP/2. */
+/** The error of a plaintext stream to a TLS port, whose response is not valid HTTP/2. */
 const tlsMismatch = /Protocol error/;
 
 /**
- * The way to a peer's URL. A peer may have been started anew with TLS before the others hear of its new address, and may
- * never tell them if nobody finds it: it is tried with TLS then. The other way round nothing is ever tried.
+ * Returns the endpoint for a peer's URL. A peer may restart with TLS before the others learn its new address, and
+ * cannot tell them unless they reach it, so a plaintext URL is retried with TLS after a protocol error. A TLS URL is
+ * never downgraded.
  */
 export function endpointOf(address: string, options: GrpcTransportOptions): Endpoint {
   const secureAddress = address.replace(/^http:/i, "https:");
@@ -42,47 +43,50 @@ export function endpointOf(address: string, options: GrpcTransportOptions): Endp
   };
 }
 
-/** What an approach asks and tells its link, beside what the streams tell that it hands over. */
+/** The dialer's callbacks to its link, in addition to those of the streams that it hands over. */
 export interface DialerHooks extends StreamHooks {
-  /** Whether anybody waits for a stream. */
+  /** Whether a stream is still needed. */
   isWanted(): boolean;
-  /** An attempt came to nothing. */
+  /** Called when a connection attempt fails. */
   failed(end: End): void;
-  /** There is an attempt, or will be, or no more. */
+  /** Called when dialing starts or stops. */
   turned(isOn: boolean): void;
 }
 
-/** A first attempt goes by itself for so long before it is looked whether a new one would get further. */
+/** How long the first attempt runs before probing starts. */
 const aloneMs = 250;
 
-/** The pause after a failure of the network; who refuses this node is left alone for longer and longer. */
+/** The maximum pause after a network failure. After a rejection by the peer, the full backoff applies. */
 const pauseMostMs = 200;
 
-/** An attempt that was connected and not greeted is alone for this long, or so many times what a connection takes. */
+/**
+ * A connected attempt gets this long for its handshake, or `greetingFactor` times the connect latency, before another
+ * attempt starts.
+ */
 const greetingMs = 1_000;
 const greetingFactor = 6;
 
-/** After silence the next attempt is waited for twice as long, so many times. */
+/** The handshake timeout doubles after each consecutive timeout, at most this many times. */
 const doublingsMax = 3;
 
 /**
- * Gets a stream to an address as soon as one can be had. The network repeats what it lost after ever longer pauses, so
- * that an attempt begun during a cut goes on sleeping when the cut is over: many small ones tell when to make it anew.
+ * Opens a stream to an address as soon as it is reachable. TCP retransmits with exponential backoff, so an attempt made
+ * during a partition can stay idle long after it heals. Frequent connection probes detect when to start a new attempt.
  *
- * The new one is made beside the eldest, which goes on: where a busy machine takes connections at once and greets late,
- * attempts that give way to one another would keep two healthy nodes apart for ever.
+ * The oldest attempt continues alongside the new one. A busy peer may accept connections at once but answer the
+ * handshake late, and would never be reached if each attempt replaced the previous one.
  */
 export class Dialer {
   readonly #endpoint: Endpoint;
   readonly #options: Pick<GrpcTransportOptions, "clock" | "random" | "limits">;
   readonly #hooks: DialerHooks;
   #isOn = false;
-  /** The streams that were not greeted yet, the eldest first; two at most. */
+  /** The streams still waiting for their handshake, oldest first. At most two. */
   #attempts: readonly PeerStream[] = [];
   #cancelPause: (() => void) | undefined;
   #stopProbing: (() => void) | undefined;
   #failures = 0;
-  /** Attempts in a row that met with silence. */
+  /** The number of consecutive attempts that timed out. */
   #silences = 0;
   #quietUntilMs = 0;
 
@@ -100,7 +104,7 @@ export class Dialer {
     return this.#isOn;
   }
 
-  /** Begins, unless it has begun. With `isDoubtful` the address may be out of reach, though no attempt failed. */
+  /** Starts dialing, unless it is already under way. With `isDoubtful`, the address is probed first. */
   begin(isDoubtful: boolean = this.#failures > 0): void {
     if (this.#isSeeking) return;
     this.#turn(true);
@@ -110,21 +114,21 @@ export class Dialer {
     else this.#open();
   }
 
-  /** The peer is there: what was waited for has come. */
+  /** Resets the backoff and retries now, because the peer is known to be up. */
   hurry(): void {
     this.#failures = 0;
     this.#quietUntilMs = 0;
     if (this.#isSeeking) this.#tryAgain(0);
   }
 
-  /** Ends it, and whatever it has begun. */
+  /** Stops dialing, and ends all attempts. */
   stop(reason: string): void {
     this.#rest();
     this.#endAttempts(reason);
     this.#turn(false);
   }
 
-  /** Whether it begins new attempts, when it is time. */
+  /** Whether a new attempt is scheduled or being probed for. */
   get #isSeeking(): boolean {
     return this.#cancelPause !== undefined || this.#stopProbing !== undefined;
   }
@@ -167,7 +171,7 @@ export class Dialer {
     }
   }
 
-  /** Whether anybody waits for a stream. If not, what is under way comes to its end, and nothing new is begun. */
+  /** Returns whether a stream is still needed. If not, running attempts may finish, but no new one starts. */
   #goesOn(): boolean {
     if (this.#hooks.isWanted()) return true;
     this.#rest();
@@ -175,7 +179,7 @@ export class Dialer {
     return false;
   }
 
-  /** The address takes connections, the last one after so long. */
+  /** Called when the address accepts connections. `tookMs` is the latest connect latency. */
   #tryAgain(tookMs: number): void {
     const nowMs = this.#options.clock.now();
     if (nowMs < this.#quietUntilMs || !this.#goesOn()) return;
@@ -185,11 +189,11 @@ export class Dialer {
       const ageMs = nowMs - last.startedAtMs;
       const timeoutMs = Math.max(greetingMs, greetingFactor * tookMs);
       if (last.hasConnected && ageMs < timeoutMs) {
-        // The way is whole. Until the last attempt is late, more connections would only keep the peer busy.
+        // The network path works. Until the last attempt is overdue, more connections would only load the peer.
         this.#rest();
         return this.#after(timeoutMs - ageMs, () => this.#probe());
       }
-      // One that is not connected yet is late as soon as a connection begun after it came about.
+      // An unconnected attempt is overdue once a probe that started after it has connected.
       if (!last.hasConnected && ageMs <= tookMs) return;
     }
     if (oldest !== undefined && other !== undefined) {
@@ -239,7 +243,7 @@ export class Dialer {
     this.#after(this.#quietUntilMs - clock.now(), () => this.#probe());
   }
 
-  /** The address is none. */
+  /** Stops dialing because the address is invalid. */
   #giveUp(error: unknown): void {
     this.#hooks.failed({ kind: "peer-down", reason: reasonOf(error) });
     this.stop("the peer address is invalid");

@@ -1,16 +1,16 @@
 import type { Clock } from "@quorate/replica";
 
-/** What is asked is answered within this, unless peers were slower before. */
+/** The bounds of the reply timeout. */
 const leastMs = 250;
 const mostMs = 1_500;
-/** A peer may take so many times as long as it took of late. */
+/** The timeout is this many times the peer's recent latency. */
 const factor = 3;
-/** How much of what was slow once is remembered at the next answer. */
+/** The factor by which the peak latency decays with each reply. */
 const memory = 0.9;
-/** A frame of this many bytes is given a millisecond more. */
+/** The timeout grows by one millisecond per this many bytes of the largest recent frame. */
 const bytesPerMs = 1024;
 
-/** Notices that what was asked on a stream stays unanswered for longer than this peer takes. */
+/** Detects that requests on a stream have gone unanswered for longer than the peer usually takes. */
 export class StallDetector {
   readonly #clock: Clock;
   readonly #onSilent: () => void;
@@ -20,13 +20,13 @@ export class StallDetector {
   #dueMs = 0;
   #cancel: (() => void) | undefined;
 
-  /** `onSilent` is called once for a silence. */
+  /** `onSilent` is called once per stall. */
   constructor(clock: Clock, onSilent: () => void) {
     this.#clock = clock;
     this.#onSilent = onSilent;
   }
 
-  /** A frame of so many bytes was sent that will be answered. */
+  /** Records that a frame that expects a reply was sent. */
   asked(bytes: number): void {
     if (bytes > this.#largest) this.#largest = bytes;
     if (this.#askedAtMs !== undefined) return;
@@ -34,7 +34,7 @@ export class StallDetector {
     if (this.#cancel === undefined) this.#look(this.#timeoutMs);
   }
 
-  /** The peer said anything, or its connection is alive and it is busy: what is asked next gets more time. */
+  /** Records that the peer sent something, or is alive but busy. A slow response lengthens the next timeout. */
   heard(): void {
     if (this.#askedAtMs === undefined) return;
     this.#typicalMs = Math.max(this.#clock.now() - this.#askedAtMs, memory * this.#typicalMs);
@@ -65,7 +65,7 @@ export class StallDetector {
       return;
     }
     const nowMs = this.#clock.now();
-    // This process stood still itself: what was answered meanwhile is still to be read.
+    // This process was paused, so replies may be waiting unread.
     if (nowMs - this.#dueMs > leastMs / 5) this.#askedAtMs = nowMs;
     const leftMs = this.#askedAtMs + this.#timeoutMs - nowMs;
     this.#largest /= 2;

@@ -31,7 +31,7 @@ export interface Probing {
   readonly entries: readonly PlanEntry[];
   /** The cluster's id. */
   readonly cluster: string;
-  /** The peer protocol version that new members must use. */
+  /** The base version of frames and records that new members must use. */
   readonly version: number;
   /** Whether the change ends after the probe, because it is a dry run or the members are already as requested. */
   readonly probesOnly: boolean;

@@ -31,10 +31,10 @@ export interface ChangeStep {
   readonly effects: readonly Effect[];
 }
 
-/** A catch-up by copies asks for further identity rounds each time that this many have ended. */
+/** A catch-up by copying requests more identity rounds each time this many have finished. */
 const roundsPart = copyKeysMax / 4;
 
-/** The first pause of a new batch, as a share of the longest one among the batches on their way. */
+/** A new batch's first retry interval, as a fraction of the longest one among the batches in flight. */
 const nextPauseShare = 0.75;
 
 /** The options shared by {@link beginChange} and {@link resumeChange}. */
@@ -59,7 +59,7 @@ export interface BeginChange extends Coordinator {
   readonly request: ChangeRequest;
   /** The cluster's id. */
   readonly cluster: string;
-  /** The peer protocol version that new members must use. */
+  /** The base version of frames and records that new members must use. */
   readonly version: number;
 }
 
@@ -195,7 +195,7 @@ function advancedOnce(state: ChangeState): ChangeStage {
   }
 }
 
-/** Emits progress first, then the wanted effects that are due, then the end. */
+/** Emits a progress report if it changed, then the effects that are due, then the result if the change has finished. */
 function emitted(state: ChangeState): ChangeStep {
   const { stage, nowMs } = state;
   const effects: Effect[] = [];
@@ -219,9 +219,9 @@ function emitted(state: ChangeState): ChangeStep {
 }
 
 /**
- * How long to wait for an answer before the effect is emitted again. Copies can take long on a slow link, and repeating
- * them would delay all that follows: each repetition doubles the pause, and the next batch for that store begins with a
- * little less than the pauses before it came to. So most batches are sent once, and a link that got faster is noticed.
+ * Returns an effect's retry interval. Resending copies on a slow link would delay everything behind them, so their
+ * interval doubles on each retry, and the next batch starts with a slightly shorter one. Most batches are then sent
+ * once, and the interval recovers when the link does.
  */
 function pauseMs(state: ChangeState, effect: Effect, last: Asked | undefined): number {
   const { retryMs, reachMs } = state.limits;
@@ -253,14 +253,14 @@ function wanted(state: ChangeState): readonly Effect[] {
   }
 }
 
-/** Effects with the same identity ask the same question: the second one waits until the pause of the first is over. */
+/** Returns the key that identifies repeats of an effect. A repeat is emitted only after the retry interval. */
 function identityOf(state: ChangeState, effect: Effect): string {
   switch (effect.kind) {
     case "probe":
       return `probe ${effect.target.address}`;
     case "announce":
-      // New progress is announced at once, a mere sign of life when it is due. Filling makes progress many times a
-      // second, so that its progress waits too.
+      // New progress is announced immediately, and a plain heartbeat only when it is due. Copying advances many times
+      // per second, so its progress waits for the heartbeat.
       return `announce ${effect.member.store} ${effect.member.address} ${effect.progress.phase} ${isFilling(state) ? "" : effect.progress.keysDone}`;
     case "consult":
       return `consult ${effect.epoch}`;
@@ -289,9 +289,9 @@ function identityOf(state: ChangeState, effect: Effect): string {
 }
 
 /**
- * The identity of a `copy` effect. It stays the same while the keys of a batch get fewer. While filling, it changes
- * when rounds are added, and each time that `roundsPart` of them have ended: the next keys need not wait for the last
- * of these.
+ * Returns the identity of a `copy` effect, which stays the same as a batch's keys complete. During a catch-up by
+ * copying, it changes when rounds are added and after every `roundsPart` completions, so that new keys need not wait
+ * for stragglers.
  */
 function copiesAsked(state: ChangeState): string {
   const { stage } = state;

@@ -4,11 +4,11 @@ import { type Link, configurationProblem } from "../configuration.ts";
 import { beginJoint } from "./in-joint.ts";
 import { beginLeaving, successorOf } from "./leaving.ts";
 
-/** Takes one event while the joint configuration is being decided. */
+/** Handles one event while the joint configuration is being proposed. */
 export function stepEntering(state: ChangeState, stage: Entering, event: ChangeEvent): ChangeStage {
   switch (event.kind) {
     case "abort":
-      // A round that carries the joint configuration may have been sent: only the register knows.
+      // The proposal may already have been accepted, so the register must be consulted.
       return { ...stage, aborting: true };
     case "decided":
       return decided(state, stage, event.link);
@@ -18,8 +18,8 @@ export function stepEntering(state: ChangeState, stage: Entering, event: ChangeE
 }
 
 /**
- * Gives up when the time is over. The outcome is unknown then (R16); if the joint configuration was chosen, a watcher
- * finishes or aborts the change (R9).
+ * Ends with an unknown outcome on a timeout (R16). If the joint configuration was chosen, another member finishes or
+ * aborts the change (R9).
  */
 export function advanceEntering(state: ChangeState, stage: Entering): ChangeStage {
   if (state.nowMs - stage.sinceMs < state.limits.reachMs) return stage;
@@ -29,7 +29,7 @@ export function advanceEntering(state: ChangeState, stage: Entering): ChangeStag
   return end(state, { kind: "unknown", detail });
 }
 
-/** Asks the register to decide the joint configuration; while aborting, asks only what was chosen. */
+/** Proposes the joint configuration or, after an abort request, only reads what was chosen. */
 export function enteringEffects(stage: Entering): readonly Effect[] {
   const { epoch, id } = stage.current.configuration;
   return [stage.aborting ? { kind: "consult", epoch } : { kind: "decide", from: id, to: stage.joint }];
@@ -42,7 +42,7 @@ function decided(state: ChangeState, stage: Entering, { configuration, ballot }:
   const { current, joint, aborting } = stage;
   if (configuration.epoch < current.configuration.epoch) return stage;
   if (configuration.id === current.configuration.id) {
-    // The consultation's ballot outranks whatever the earlier rounds left behind: ours cannot be chosen any more.
+    // The consultation's ballot is higher than those of the earlier rounds, so the proposal can no longer be chosen.
     const detail = "aborted on request; nothing was changed";
     return aborting ? end(state, { kind: "aborted", link: current, detail }) : stage;
   }
@@ -59,7 +59,7 @@ function decided(state: ChangeState, stage: Entering, { configuration, ballot }:
   return refuse(state, lostTo(configuration));
 }
 
-/** The refusal of a change that came second. */
+/** Returns the refusal for a change that lost to a concurrent one. */
 export function lostTo(configuration: Link["configuration"]): Refusal {
   if (configuration.kind === "joint") {
     const target = configuration.new.map(({ node }) => node).join(", ");

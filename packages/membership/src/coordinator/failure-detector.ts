@@ -3,30 +3,30 @@ import { type ChangeStage, type ChangeState, type InJoint, owedIn } from "./chan
 import { awaitedForCommit } from "../commit-rule.ts";
 import { type Member, memberWith, storesIn } from "../configuration.ts";
 
-/** A newcomer that lives, but has not taken a copy over for so many times `reachMs`, never will. */
+/** A new member that responds but stores no copies for this many times `reachMs` is considered stuck. */
 const stalledPeriods = 6;
 
-/** A member gave a sign of life. */
+/** Records that a member responded. */
 export function heard({ nowMs }: ChangeState, stage: InJoint, store: StoreId): InJoint {
   if (memberWith(stage.link.configuration, store) === undefined) return stage;
   return { ...stage, heardMs: new Map(stage.heardMs).set(store, nowMs) };
 }
 
-/** Does not count the time that the coordinator itself was away as silence of others: it asked nobody meanwhile. */
+/** Discounts a pause of the coordinator itself from the members' silence, because it sent no requests meanwhile. */
 export function excused(stage: ChangeStage, awayMs: number, { reachMs }: ChangeState["limits"]): ChangeStage {
   if (stage.kind !== "joint" || awayMs < reachMs / 2) return stage;
   const heardMs = new Map([...stage.heardMs].map(([store, atMs]) => [store, atMs + awayMs]));
   return { ...stage, sinceMs: stage.sinceMs + awayMs, heardMs };
 }
 
-/** Who the commit still waits for; nobody where a majority is enough (R31). */
+/** Returns the members that the commit still waits for. None if a majority is sufficient (R31). */
 export function awaited(state: ChangeState, { link, task }: InJoint): readonly Member[] {
   if (task.kind !== "commit" || state.allowDegraded) return [];
   const isOver = state.nowMs - task.sinceMs >= state.limits.graceMs;
   return awaitedForCommit(link.configuration, { answered: task.answered, isOver });
 }
 
-/** Why a joint phase is to be given up (R10, R31); undefined as long as there is hope. */
+/** Returns the reason to abort the change (R10, R31), or undefined if it can continue. */
 export function reasonToAbandon(state: ChangeState, stage: InJoint): string | undefined {
   const { reachMs } = state.limits;
   const members = stage.link.configuration.new;
@@ -41,7 +41,7 @@ export function reasonToAbandon(state: ChangeState, stage: InJoint): string | un
   return stalled(state, stage, owed) ?? thinned(state, stage);
 }
 
-/** The reason to abort if a newcomer answers and yet takes no copies over, for example because its disk is full. */
+/** Returns the reason to abort if a new member responds but stores no copies, for example because its disk is full. */
 function stalled({ nowMs, limits }: ChangeState, { task }: InJoint, owed: readonly Member[]): string | undefined {
   if (task.kind !== "fill") return undefined;
   const waitMs = stalledPeriods * limits.reachMs;
@@ -60,14 +60,14 @@ function thinned(state: ChangeState, stage: InJoint): string | undefined {
   return missing.length === 0 ? undefined : `because ${named(missing)} did not answer, and ${lastSpare}`;
 }
 
-/** What a change must not do unasked (R31), in words. */
+/** Describes the condition that requires `allowDegraded` (R31). */
 export const lastSpare = "after the change, one more failure would cost the cluster its quorum";
 
 function named(members: readonly Member[]): string {
   return members.map(({ node, address }) => `${node} at ${address}`).join(", ");
 }
 
-/** The latest time since which a majority of the new set has been heard. */
+/** Returns the latest time since which a majority of the new members has responded. */
 function majorityHeardMs(stage: InJoint): number {
   const stores = storesIn(stage.link.configuration.new);
   const times = stores.map((store) => heardAtMs(stage, store)).toSorted((a, b) => b - a);

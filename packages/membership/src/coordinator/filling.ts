@@ -5,15 +5,15 @@ import { type Batch, type ChangeState, type Filling, type InJoint, beginCommitti
 import { type Joint, type Member, memberWith, registerQuorum, storesIn } from "../configuration.ts";
 import { isSoundScan, merge } from "./merge.ts";
 
-/** Batches on their way at a time: while one is made durable the next ones gather, to be made durable together. */
+/** The maximum number of batches in flight. Those that arrive during a sync are committed together. */
 const batchesMax = 4;
 
-/** Nothing more is scanned while this many keys wait for an identity round. */
+/** Scanning pauses while this many keys wait for an identity round. */
 const roundsMax = 4 * copyKeysMax;
 
 /**
- * The catch-up of an epoch by copies, from its beginning (R9). What a majority of the old set accepted is merged (R6)
- * and taken over by the new set (R7); what cannot be copied so takes an identity round, as in the reference path.
+ * Starts a catch-up by copying, from the first key (R9). Values from a majority of the old members are merged (R6) and
+ * written to the new members (R7). Keys that cannot be copied get an identity round.
  */
 export function beginFilling({ nowMs }: ChangeState, stage: InJoint): InJoint {
   const task: Filling = {
@@ -31,7 +31,7 @@ export function beginFilling({ nowMs }: ChangeState, stage: InJoint): InJoint {
   return { ...stage, keysDone: 0, bytesDone: 0, task };
 }
 
-/** Takes a page, an acknowledgement or the end of a round; those of other ranges and batches change nothing (R5). */
+/** Handles a page, an acknowledgement or a finished round. Events for other ranges and batches are ignored (R5). */
 export function stepFilling(
   stage: InJoint,
   event: ChangeEvent & { readonly kind: "scanned" | "filled" | "copied" },
@@ -48,7 +48,7 @@ export function stepFilling(
   }
 }
 
-/** Ends a batch or a range that is complete, and begins the next scan if there is room for it. */
+/** Finishes a completed batch or range, and starts the next scan if the limits allow. */
 export function advanceFilling(state: ChangeState, stage: InJoint, task: Filling): InJoint {
   const done = task.batches.find((batch) => isDone(state, stage, batch));
   if (done !== undefined) {
@@ -63,7 +63,7 @@ export function advanceFilling(state: ChangeState, stage: InJoint, task: Filling
   return { ...stage, task: { ...task, pages: new Map(), pagesSinceMs: state.nowMs } };
 }
 
-/** Pages from the old set, copies to the new one, and rounds for what cannot be copied. */
+/** Returns the scans of old members, the copies to new members, and the identity rounds. */
 export function fillingEffects(state: ChangeState, stage: InJoint, task: Filling): readonly Effect[] {
   const { epoch } = stage.link.configuration;
   const effects: Effect[] = [];
@@ -89,9 +89,7 @@ function scanned(stage: InJoint, task: Filling, event: ChangeEvent & { readonly 
   return { ...stage, keysTotal, task: { ...task, slow, pages: new Map(task.pages).set(store, page) } };
 }
 
-/**
- * Keys that a store refused take an identity round (R7): the store may have overwritten the only copy that was scanned.
- */
+/** Keys that a store rejected need an identity round, because it may have overwritten the only scanned copy (R7). */
 function filled(task: Filling, store: StoreId, number: number, refused: readonly string[]): Filling {
   const batch = task.batches.find((each) => each.number === number);
   if (batch === undefined || batch.holders.has(store)) return task;
@@ -114,7 +112,7 @@ function withRounds(task: Filling, keys: readonly string[]): Filling {
   return { ...task, rounds: new Set([...task.rounds, ...keys]), roundsTotal: task.roundsTotal + keys.length };
 }
 
-/** A majority of the old set showed the range (R5), one of them with its values. */
+/** Whether a majority of the old members has returned the range (R5), at least one of them with values. */
 function isListed({ link }: InJoint, task: Filling): boolean {
   const pages = task.pages ?? new Map();
   const hasValues = [...pages.values()].some(({ values }) => values !== undefined);
@@ -143,9 +141,9 @@ function merged(state: ChangeState, stage: InJoint, task: Filling): InJoint {
 }
 
 /**
- * A store of both sets that showed exactly what is copied has it durably: it adopted this epoch before it answered (R5),
- * it answered after its last sync (R18), and what it accepted is never replaced by anything lower. Its page is the
- * acknowledgement that R6 asks of it, and to write the same again would add nothing.
+ * Builds a batch. A store in both sets whose page already has all the copies counts as having acknowledged them (R6):
+ * it adopted this epoch before replying (R5), replied after its last sync (R18), and never replaces a value with a
+ * lower ballot's.
  */
 function batchOf(
   { new: members }: Joint,
@@ -164,8 +162,8 @@ function batchOf(
 }
 
 /**
- * A batch is done once a majority of the new set (R6) and every newcomer (R31) hold all of it. Other stores that were
- * asked to take it over are waited for as long as they live.
+ * A batch is done once a majority of the new set (R6) and every added member (R31) have it. Other stores that it was
+ * sent to are awaited while they respond.
  */
 function isDone(state: ChangeState, stage: InJoint, batch: Batch): boolean {
   const { configuration } = stage.link;
@@ -183,8 +181,8 @@ function fills(state: ChangeState, stage: InJoint, batch: Batch): readonly Effec
 }
 
 /**
- * Who is asked to take over a batch: newcomers until they hold it (R31), and stores whose page lacked a part of it, as
- * long as they live. Members of both sets that were not scanned are asked only if there is no majority without them.
+ * Returns the recipients of a batch: added members until they have it (R31), and responsive stores whose page was
+ * missing part of it. Unscanned members of both sets are included only if they are needed for a majority.
  */
 function whomToFill(state: ChangeState, stage: InJoint, batch: Batch): readonly Member[] {
   const { nowMs, limits } = state;
@@ -214,11 +212,11 @@ function scans(state: ChangeState, stage: InJoint, task: Filling): readonly Effe
   const isLate = state.nowMs - task.pagesSinceMs >= state.limits.retryMs;
   const whom = isLate ? storesIn(configuration.old) : asked;
   return whom.flatMap((store): Effect[] => {
-    // One page with values is enough; if its store is silent any other one will do.
+    // One page with values is enough. If its store does not answer, ask the others.
     const values = !hasValues && (isLate || store === asked[0]);
     const has = pages.get(store);
     if (has !== undefined && !(values && has.values === undefined)) return [];
-    // A member that moves is reached at its new address already.
+    // A member whose address is changing is already at its new address.
     const member = memberWith(configuration, store);
     return member === undefined
       ? []
@@ -226,7 +224,10 @@ function scans(state: ChangeState, stage: InJoint, task: Filling): readonly Effe
   });
 }
 
-/** A smallest majority of the old set: this node's own store, then those that stay, then the rest; slow ones last. */
+/**
+ * Selects a minimal majority of the old members to scan, preferring the local store, then those that stay. Slow stores
+ * come last.
+ */
 function whomToScan({ self }: ChangeState, { link }: InJoint, task: Filling): readonly StoreId[] {
   const { old, new: members } = link.configuration;
   const staying = new Set(storesIn(members));

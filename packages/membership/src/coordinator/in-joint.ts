@@ -18,7 +18,7 @@ import { type Link, abortJoint, dataQuorum, leaveJoint, memberWith, membersOf } 
 import { beginLeaving, successorOf } from "./leaving.ts";
 import { awaited, heard, reasonToAbandon } from "./failure-detector.ts";
 
-/** The joint configuration was chosen: from here on only its successor ends the change. */
+/** Enters the joint stage. Once the joint configuration is chosen, only a successor can end the change. */
 export function beginJoint(nowMs: number, link: JointLink, task: JointTask): InJoint {
   return {
     kind: "joint",
@@ -32,7 +32,7 @@ export function beginJoint(nowMs: number, link: JointLink, task: JointTask): InJ
   };
 }
 
-/** Takes one event while joint. */
+/** Handles one event in the joint stage. */
 export function stepJoint(state: ChangeState, stage: InJoint, event: ChangeEvent): ChangeStage {
   switch (event.kind) {
     case "abort":
@@ -55,7 +55,7 @@ export function stepJoint(state: ChangeState, stage: InJoint, event: ChangeEvent
   }
 }
 
-/** Goes on when a step is complete, and gives the change up when those it needs are silent for too long (R10, R31). */
+/** Advances when a step is complete, and aborts if required members are unresponsive for too long (R10, R31). */
 export function advanceJoint(state: ChangeState, stage: InJoint): InJoint {
   const { task } = stage;
   if (task.kind === "abort" || task.kind === "consult") return stage;
@@ -69,7 +69,10 @@ export function advanceJoint(state: ChangeState, stage: InJoint): InJoint {
   return task.kind === "commit" ? stage : advanceCatchUp(state, stage);
 }
 
-/** Has members adopt the joint configuration, asks those that did for signs of life, and does the work of the task. */
+/**
+ * Returns the current task's effects, plus a heartbeat for each member that has adopted the joint configuration and an
+ * `adopt` for the others.
+ */
 export function jointEffects(state: ChangeState, stage: InJoint): readonly Effect[] {
   const progress = progressOf(state);
   const { link } = stage;
@@ -102,7 +105,7 @@ function taskEffects(state: ChangeState, stage: InJoint): readonly Effect[] {
   }
 }
 
-/** Commit and abort are arbitrated by the register, so an abort may be asked for while a commit is under way. */
+/** An abort may be requested during a commit, because the configuration register decides between them. */
 function abandoned(task: JointTask, reason: string): JointTask {
   const abort = abortReason(task) ?? reason;
   return task.kind === "consult" ? { kind: "consult", abort } : { kind: "abort", reason: abort };
@@ -133,15 +136,14 @@ function adopted(stage: InJoint, store: StoreId, epoch: number): InJoint {
   const { configuration } = stage.link;
   if (memberWith(configuration, store) === undefined || epoch < configuration.epoch) return stage;
   if (epoch > configuration.epoch) {
-    // Somebody decided the successor: find out which, and trust no page any more (R5, R9).
+    // Another coordinator chose the successor. Find out which one, and discard the pages read so far (R5, R9).
     return { ...stage, task: { kind: "consult", abort: abortReason(stage.task) } };
   }
   return { ...stage, adopted: new Set(stage.adopted).add(store) };
 }
 
 /**
- * Counts a member as alive for the commit only if it answers an announcement made since the catch-up was complete
- * (R31).
+ * For the commit, a member counts as healthy only if it answers a heartbeat sent after the catch-up completed (R31).
  */
 function answered(stage: InJoint, { store, phase }: ChangeEvent & { readonly kind: "reached" }): InJoint {
   const { task } = stage;
@@ -149,7 +151,7 @@ function answered(stage: InJoint, { store, phase }: ChangeEvent & { readonly kin
   return { ...stage, task: { ...task, answered: new Set(task.answered).add(store) } };
 }
 
-/** A majority of both sets, and the coordinator itself: its own rounds run in the joint configuration next. */
+/** Requires a majority of both sets, and the coordinator itself, whose next rounds run in the joint configuration. */
 function isAdopted({ self }: ChangeState, { link, adopted }: InJoint): boolean {
   const { configuration } = link;
   const includesSelf = adopted.has(self) || memberWith(configuration, self) === undefined;

@@ -14,14 +14,14 @@ import {
 } from "./change-state.ts";
 import { type Joint, type Link, memberWith, membersOf, storesIn } from "../configuration.ts";
 
-/** The link, if it is a legal successor of this joint configuration: its commit or its abort. */
+/** Returns the link if it commits or aborts this joint configuration. */
 export function successorOf(joint: Joint, { configuration, ballot }: Link): StableLink | undefined {
   return configuration.kind === "stable" && follows(joint, configuration) ? { configuration, ballot } : undefined;
 }
 
 /**
- * The successor was chosen, by this coordinator or another one. A commit is first installed in the new set, whose
- * majority decides the configuration register from then on (R10).
+ * Enters the leaving stage after any coordinator chose the successor. A commit is first installed on the new members,
+ * whose majority controls the configuration register from then on (R10).
  */
 export function beginLeaving(
   joint: Joint,
@@ -45,7 +45,7 @@ export function beginLeaving(
   };
 }
 
-/** Takes one event while the successor is put in force. */
+/** Handles one event in the leaving stage. */
 export function stepLeaving(stage: Leaving, event: ChangeEvent): Leaving {
   if (event.kind !== "installed" && event.kind !== "adopted") return stage;
   if (memberWith(stage.joint, event.store) === undefined) return stage;
@@ -60,8 +60,8 @@ export function stepLeaving(stage: Leaving, event: ChangeEvent): Leaving {
 }
 
 /**
- * Waits for a majority to install the successor and then to adopt it; then, for a limited time, for the other members
- * to adopt it, and for the leaving ones.
+ * Waits for a majority to install and then adopt the successor. Then waits, for a limited time, for the remaining
+ * members and for the leaving ones.
  */
 export function advanceLeaving(state: ChangeState, stage: Leaving): ChangeStage {
   const stores = storesIn(stage.link.configuration.members);
@@ -81,7 +81,7 @@ export function advanceLeaving(state: ChangeState, stage: Leaving): ChangeStage 
   }
 }
 
-/** The effects of the present step, for the members that have not answered it. */
+/** Returns the current step's effects for the members that have not answered. */
 export function leavingEffects(state: ChangeState, stage: Leaving): readonly Effect[] {
   const { link } = stage;
   const adopt = (member: (typeof link.configuration.members)[number]): Effect => ({ kind: "adopt", link, member });
@@ -91,7 +91,7 @@ export function leavingEffects(state: ChangeState, stage: Leaving): readonly Eff
       const installs = link.configuration.members
         .filter(({ store }) => !stage.installed.has(store))
         .map((member): Effect => ({ kind: "install", link, member }));
-      // Whoever watches the joint phase sees that somebody still works on it.
+      // The heartbeats keep other members from taking over the change.
       return [...installs, ...membersOf(stage.joint).map((member): Effect => ({ kind: "announce", member, progress }))];
     }
     case "adopt":

@@ -2,7 +2,7 @@ import { type Ballot, type StoreId, compareBallots, sameBallot, zeroBallot } fro
 import type { Copies, ScanPage } from "../change.ts";
 import { compareByCodePoint } from "../keys.ts";
 
-/** The merged pages of a majority of the old set, up to the first end of any of them (R5). */
+/** The merged pages of a majority of the old members, up to the lowest end of any page (R5). */
 export interface Merged {
   /** Where the next range begins; undefined after the last one. */
   readonly bound: string | undefined;
@@ -10,7 +10,7 @@ export interface Merged {
   readonly copies: Copies;
   /** Those of the copies that each scanned store lacks. */
   readonly lacking: ReadonlyMap<StoreId, Copies>;
-  /** Keys whose highest ballot was shown by digests only, without a value. */
+  /** The keys whose highest ballot appeared only in digests. They need an identity round. */
   readonly rounds: readonly string[];
   /** The size of the keys and values in `copies`, about. */
   readonly bytes: number;
@@ -22,7 +22,7 @@ interface Columns {
   readonly values: Uint8Array[];
 }
 
-/** A page that is being gone through, and what its store was found to lack. */
+/** A position in a store's page, and the copies that the store is missing. */
 interface Cursor {
   readonly page: ScanPage;
   readonly lacks: Columns;
@@ -30,8 +30,8 @@ interface Cursor {
 }
 
 /**
- * Merges pages that begin at the same key by highest ballot, tombstones included (R6). It stops at the first end of any
- * page: a page says nothing of keys beyond its end, so that the range would lack its majority there (R5).
+ * Merges pages that start at the same key, taking the highest ballot for each key, including tombstones (R6). It stops
+ * at the lowest end of any page, because the keys beyond it are not covered by a majority (R5).
  */
 export function merge(pages: ReadonlyMap<StoreId, ScanPage>): Merged {
   const bound = boundOf(pages);
@@ -59,7 +59,7 @@ export function merge(pages: ReadonlyMap<StoreId, ScanPage>): Merged {
   return { bound, copies, lacking: new Map([...byStore].map(([store, { lacks }]) => [store, lacks])), rounds, bytes };
 }
 
-/** Whether a page is in order, covers what it shows and nothing below `after`, and shows nothing of a later epoch. */
+/** Validates a page: its keys must be sorted and within its range, and no ballot may be from a later epoch. */
 export function isSoundScan(page: ScanPage, after: string | undefined, epoch: number): boolean {
   const { keys, ballots, values, end, total } = page;
   const isWhole = ballots.length === keys.length && (values === undefined || values.length === keys.length);
@@ -69,7 +69,7 @@ export function isSoundScan(page: ScanPage, after: string | undefined, epoch: nu
     if (!isAbove(key, below)) return false;
     below = key;
   }
-  // A page that ends where it begins would be asked for again and again.
+  // A page that makes no progress would be requested forever.
   if (end !== undefined && !(keys.length === 0 ? isAbove(end, after) : isWithin(below ?? "", end))) return false;
   return ballots.every((ballot) => ballot.epoch > 0 && ballot.epoch <= epoch);
 }

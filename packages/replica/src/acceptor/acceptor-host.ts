@@ -37,18 +37,18 @@ export interface AcceptorHostOptions extends Pick<KeptCutsOptions, "mayBegin"> {
   readonly retainedLinks?: number;
   readonly pageEntriesMax: number;
   readonly pageBytesMax: number;
-  /** Whether questions under the fence of a configuration are stepped yet (R19). */
+  /** Whether the store may vote in this configuration yet (R19). */
   readonly mayVote: (configuration: Configuration) => boolean;
-  /** Adoption became durable: the configuration in force changed. */
+  /** Called when a new configuration has been durably adopted. */
   readonly onAdopted: (link: Link) => void;
-  /** Stops the process: storage failed, or safety cannot be kept (R18, R3). */
+  /** Must stop the process: storage has failed, or safety is at risk (R18, R3). */
   readonly onFatal: (error: Error) => void;
-  /** A register was written or removed, durably. Not called for reserved keys. */
+  /** Called when a register has been durably written or removed. Not called for reserved keys. */
   readonly onWritten: (key: string, register: Register | undefined) => void;
-  /** How far this store is behind the others (R29). */
+  /** Returns this store's replication lag (R29). */
   readonly standing: () => Standing;
   readonly onAnnounce: (body: Extract<FencedBody, { readonly kind: "announce" }>, from: string) => void;
-  /** A node asks to be told what is written; `answer` may be called again and again (R22). */
+  /** Called when a node subscribes to this store's accepts. `answer` may be called repeatedly (R22). */
   readonly onFollow: (
     body: Extract<FencedBody, { readonly kind: "follow" }>,
     from: string,
@@ -56,18 +56,19 @@ export interface AcceptorHostOptions extends Pick<KeptCutsOptions, "mayBegin"> {
   ) => void;
 }
 
-/** Lists may use this part of the memory for registers. */
+/** The range cache may use 1/`rangesShare` of the register cache's memory. */
 const rangesShare = 4;
 
 /**
- * Hosts the acceptor of one store: an ordered pipeline that steps all waiting entries against memory, writes one
- * durable batch, and only then answers all of them (R18). While a batch is being synced the next one gathers; a read is
- * answered at once if nothing is being synced and nothing waits. Adoption is a step like any other, which makes it a
- * barrier: entries stepped before it are in an earlier batch or in its own, and nothing of an older epoch is stepped
- * after it (R4).
+ * Runs the acceptor of one store with group commit. It applies all queued requests in memory, writes them as one
+ * durable batch, and only then replies (R18). The next batch accumulates during the sync. A read is answered
+ * immediately if the pipeline is idle.
+ *
+ * Adopting a configuration goes through the same queue, which makes it a barrier: earlier requests are in the same or
+ * an earlier batch, and no request from an older epoch is applied after it (R4).
  */
 export class AcceptorHost {
-  /** What was deleted lately in this store. */
+  /** The recent deletions in this store. */
   readonly deletions: Deletions = new Deletions();
   readonly #options: AcceptorHostOptions;
   readonly #cache: RegisterCache;
@@ -97,7 +98,7 @@ export class AcceptorHost {
     this.#registers = options.head.registers;
     const bytesMax = options.cachedRegistersBytesMax;
     this.#cache = new RegisterCache(bytesMax, options.packedRegistersBytesMax);
-    // What lists take is not there for single registers meanwhile.
+    // Memory used by the range cache is subtracted from the register cache.
     this.#ranges = new RangeCache(bytesMax / rangesShare, (bytes) => this.#cache.limit(bytesMax - bytes));
     this.#waiting = new Waiting(options.waitingBytesMax);
     const epoch = () => adoptedIn(this.#state)?.epoch ?? 0;
@@ -106,7 +107,7 @@ export class AcceptorHost {
     this.#fence = new Fence(() => this.#state, options.mayVote);
   }
 
-  /** The state after all steps so far. The part of it that is not durable yet has not been told to anyone. */
+  /** The state after all steps so far. Parts that are not durable yet have not been sent to anyone. */
   get state(): DurableState {
     return this.#state;
   }
@@ -116,7 +117,7 @@ export class AcceptorHost {
     return this.#durable;
   }
 
-  /** Whether the disk is short of room, so that the store refuses new data. */
+  /** Whether disk space is so low that the store rejects new data. */
   get isFull(): boolean {
     return (this.#options.store.room?.() ?? "ample") !== "ample";
   }
@@ -132,9 +133,8 @@ export class AcceptorHost {
   }
 
   /**
-   * A promise of this store for a key that is above the ballot it accepted there, if the register is in memory. It is
-   * only a hint, so the disk is not read for it. A promise without an accepted value is left out: it may be swept at
-   * any time (R14).
+   * Returns the key's promise if it is above the accepted ballot and the register is cached. This is only a hint, so
+   * the disk is not read. A promise without a value is ignored, because it may be removed at any time (R14).
    */
   promisedOf(key: string): Ballot | undefined {
     const register = this.#cache.get(key);
@@ -143,44 +143,44 @@ export class AcceptorHost {
     return compareBallots(promised, accepted) > 0 ? promised : undefined;
   }
 
-  /** The durable register of a key, if it is in memory: its value, and the ballot that carried it (R15). */
+  /** Returns a key's durable register, if it is cached. */
   heldOf(key: string): Register | undefined {
     return this.#cache.get(key);
   }
 
-  /** Bytes of what this store holds for a key, if that is in memory; 0 for nothing. */
+  /** Returns the size of a key's stored value, 0 if it is absent, or undefined if it is not cached. */
   sizeAtHand(key: string): number | undefined {
     return this.#cache.has(key) ? (this.#cache.get(key)?.value?.length ?? 0) : undefined;
   }
 
   /**
-   * The register of a key, read from disk in its turn if it is not in memory. Undefined if there is none, and when the
-   * host stops.
+   * Returns a key's register, loading it through the queue if it is not cached. Undefined if it is absent or the host
+   * stops.
    */
   registerOf(key: string): Promise<Register | undefined> {
     if (this.#cache.has(key)) return Promise.resolve(this.#cache.get(key));
     return new Promise((resolve) => {
-      // Resolved before other steps of the batch are durable. They can only be a rival's, and make a recalled promise
-      // invalid.
+      // This resolves before the batch is durable. Other steps on this key can only come from a competing proposer, and
+      // invalidate a recalled promise.
       const step = (transaction: Transaction) => resolve(transaction.get(key));
       const abandon = () => resolve(undefined);
       this.#enqueue({ kind: "local", keys: [key], step, bytes: 0, abandon, isPassing: false });
     });
   }
 
-  /** The highest durable batches seen of a store. */
+  /** Returns the highest durable batches that a store was seen to report. */
   seenOf(store: StoreId): readonly Sighting[] {
     return this.#seen.of(store);
   }
 
-  /** Remembers a store's durable batch from its frames (R19). */
+  /** Records the durable batch that a store reported in a frame (R19). */
   sees(store: StoreId, sighting: Sighting): void {
     this.#seen.note(store, sighting, adoptedIn(this.#state));
   }
 
   /**
-   * Steps a question in its turn; `answer` is called after everything stepped before it is durable, which may be at
-   * once. It may never be called: the question is lost when too many wait, and when the host stops.
+   * Queues a request. `answer` is called once all earlier steps are durable, possibly synchronously. It is never called
+   * if the queue is full or the host stops.
    */
   ask(header: FrameHeader, body: FencedBody | ControlBody, from: string, answer: (body: AnswerBody) => void): void {
     const seen = this.#running || this.#stopped ? undefined : this.#look(header, body);
@@ -202,7 +202,7 @@ export class AcceptorHost {
     return this.#local([], (transaction) => this.#adopt(transaction, cluster, links));
   }
 
-  /** The birth of a cluster: its id, first configuration, register record and adoption in one batch (Birth). */
+  /** Creates a cluster: writes its id and first configuration, and adopts that, in one batch. */
   form(cluster: string, link: Link, forming: Identity["forming"]): Promise<AnswerBody> {
     return this.#local([], (transaction) => {
       const { identity, chain } = this.#state;
@@ -218,14 +218,14 @@ export class AcceptorHost {
     });
   }
 
-  /** Drops registers that hold nothing but still the promise they are named with, all in one batch (R14). */
+  /** Removes, in one batch, the registers that still hold only the given promise (R14). */
   dropPromises(promises: ReadonlyMap<string, Ballot>): Promise<void> {
     return this.#local([...promises.keys()], (transaction) => dropIn(transaction, promises));
   }
 
   /**
-   * Takes over what another member accepted, in the configuration that `header` names (R29). Undefined if that is not in
-   * force any more, and while this store does not vote.
+   * Stores values that repair copied from another member (R29). Resolves with undefined if the configuration in
+   * `header` is no longer current, or if this store is not voting.
    */
   mend(header: FrameHeader, copies: Copies): Promise<Mended | undefined> {
     const run = (transaction: Transaction) => {
@@ -236,7 +236,7 @@ export class AcceptorHost {
     return this.#local(copies.keys, run, true);
   }
 
-  /** Takes no more steps and answers nothing more; a batch that was not handed to the store yet never is. */
+  /** Stops processing and replying. A batch that has not been handed to the store is discarded. */
   stop(): void {
     this.#stopped = true;
     this.#cuts.stop();
@@ -244,8 +244,8 @@ export class AcceptorHost {
   }
 
   /**
-   * Answers a read of a register that is in memory, without waiting for a turn (R18). Call it only while nothing waits
-   * and no batch is being synced: then everything stepped is durable.
+   * Answers a read of a cached register without queueing it. Call it only while the pipeline is idle, when all applied
+   * state is durable (R18).
    */
   #look(header: FrameHeader, body: FencedBody | ControlBody): AnswerBody | undefined {
     if (!isLook(body)) return undefined;
@@ -320,14 +320,14 @@ export class AcceptorHost {
       this.deletions.written(key, register);
       onWritten(key, register);
     }
-    // Behind what was written: whoever asks to be told hears that the whole batch was (R22).
+    // Run the callbacks after `onWritten`, so that a new subscriber's acknowledgement covers the whole batch (R22).
     transaction.tell();
     observe({ kind: "batch-synced", operations, durationMs: clock.now() - startedAt });
   }
 
   #step(transaction: Transaction, { header, body, from, answer }: Asked): Vote {
     const refusal = this.#fence.check(header, body);
-    // The fatal alarm of R3.
+    // Two configurations have the same epoch, which is fatal (R3).
     if (refusal instanceof Error) throw refusal;
     if (refusal !== undefined) return refusal;
     const lack = lackOfRoom(this.#options.store.room?.() ?? "ample", body, transaction);
@@ -341,7 +341,7 @@ export class AcceptorHost {
         this.#options.onAnnounce(body, from);
         return { kind: "announced" };
       case "follow":
-        // In the order of the steps: an adoption that comes later ends it (R4).
+        // Keep the step order, so that a later adoption cancels the subscription (R4).
         transaction.whenDurable(() => this.#options.onFollow(body, from, answer));
         return () => {};
       case "reserve":
@@ -382,7 +382,7 @@ export class AcceptorHost {
     this.#state = state;
     if (link === undefined) return answer;
     this.#seen.keepMembers(link.configuration);
-    // Told only once the batch is durable: this runs inside a step, whose effects follow the commit.
+    // Notify only once the adoption is durable.
     transaction.whenDurable(() => {
       this.#cuts.keep(state.identity.store, link.configuration, this.#keys);
       this.#options.onAdopted(link);
@@ -390,12 +390,12 @@ export class AcceptorHost {
     return answer;
   }
 
-  /** How many registers there are beside the configuration's. */
+  /** The number of registers, excluding the configuration register. */
   get #keys(): number {
     return Math.max(0, this.#registers - 1);
   }
 
-  /** Answers with what is read from the store; a record that cannot be read ends everything (R19). */
+  /** Replies with the result of a store read. An unreadable record is fatal (R19). */
   #answerBy(body: Promise<AnswerBody>, answer: (body: AnswerBody) => void): void {
     body.then(
       (read) => {
@@ -405,7 +405,7 @@ export class AcceptorHost {
     );
   }
 
-  /** Fail-stop: nothing is served from memory after a storage error, nothing after a fork (R18, R3). */
+  /** Fail-stop: nothing is served after a storage error or a configuration fork (R18, R3). */
   #fail(error: unknown): void {
     if (this.#stopped) return;
     this.stop();

@@ -68,8 +68,8 @@ export function adopt(
   const link = added.at(-1);
   if (link === undefined) return { state, answer: answerIn(state), link: undefined };
 
-  // No member that keeps to the rules offers such a link (R26): all members have noted the level before, and newcomers
-  // are asked whether they know it.
+  // A correct member never sends such a link: all members record a level before it is used, and new members are checked
+  // for it (R26).
   if (levelOf(link.configuration) > newestLevel) {
     const detail = `configuration ${link.configuration.id} uses format level ${levelOf(link.configuration)}; ${knownLevels}`;
     return { state, answer: { kind: "refused", why: "not-voting", detail }, link: undefined };
@@ -105,7 +105,7 @@ function retirementAfter(state: DurableState, chain: Chain): Retirement | undefi
   const wasMember = before.kind === "member" || before.kind === "forming";
   const [adopted, first] = [adoptedIn(state), chain[0]?.configuration];
   if (adopted !== undefined && first !== undefined && first.epoch > adopted.epoch) {
-    // A jump: one of the skipped configurations may have left the store out (T3).
+    // After a jump, the store may have been removed by one of the skipped configurations (T3).
     const isNamed = memberWith(first, identity.store) !== undefined;
     if (!isNamed || rejoinedAfter(first, identity.store, adopted.epoch)) return { removed: wasMember };
   }
@@ -115,7 +115,7 @@ function retirementAfter(state: DurableState, chain: Chain): Retirement | undefi
 
 const knownLevels = `this release supports levels up to ${newestLevel}`;
 
-/** Steps the question for a level of formats (R26): from then on no build that does not know it opens the store. */
+/** Handles a `note` request (R26). Releases that do not support the recorded level can no longer open the store. */
 export function note(
   transaction: Transaction,
   state: DurableState,
@@ -128,7 +128,7 @@ export function note(
   return { state: after, answer: { kind: "noted", level: after.level } };
 }
 
-/** The level of a store never falls: what was written at it stays. */
+/** A store's format level never decreases, because data written at that level remains. */
 function noteLevel(transaction: Transaction, state: DurableState, level: number): DurableState {
   if (level <= state.level) return state;
   transaction.putLevel(level);
@@ -136,8 +136,8 @@ function noteLevel(transaction: Transaction, state: DurableState, level: number)
 }
 
 /**
- * A retired store refuses even if a later configuration names it again: it never votes, so that it must not be counted
- * among those that adopted (R10, R11, R12).
+ * A retired store refuses even if a later configuration includes it again. It never votes, so it must not count as
+ * having adopted (R10, R11, R12).
  */
 function answerIn(state: DurableState): AnswerBody {
   const configuration = adoptedIn(state);
@@ -151,8 +151,8 @@ function answerIn(state: DurableState): AnswerBody {
 }
 
 /**
- * The link a store without a configuration starts from. One of the links has to name the store, and the store that
- * reserved it, if one did (R3, Birth). Earlier links are kept too, to bring other stores forward later.
+ * Returns the first link for a store without a configuration. One offered link must include this store, and the store
+ * that reserved it, if any (R3). Earlier links are kept so that lagging stores can be updated.
  */
 function firstLinks({ identity }: DurableState, links: readonly Link[]): Chain | undefined {
   const former = identity.reservation?.former;
@@ -164,9 +164,9 @@ function firstLinks({ identity }: DurableState, links: readonly Link[]): Chain |
 }
 
 /**
- * The links that a store keeps when it adopts for the first time. A change that named it, and was aborted before it
- * heard of it, must not retire it (R12): it never voted. So if the last link names the store, the links of such earlier
- * changes, and those before them, are left out.
+ * Selects the links that a store keeps on its first adoption. An earlier attempt to add it, aborted before it heard of
+ * that, must not retire it, because it never voted (R12). So if the last link includes the store, such attempts and all
+ * links before them are dropped.
  */
 function ownHistory({ identity }: DurableState, links: Chain): Chain {
   const names = (link: Link): boolean => memberWith(link.configuration, identity.store) !== undefined;
@@ -175,7 +175,7 @@ function ownHistory({ identity }: DurableState, links: Chain): Chain {
   return links.slice(links.slice(0, leftOut + 1).findLastIndex(names) + 1);
 }
 
-/** Steps a reservation: a blank store promises a former that it forms nothing itself (Birth). */
+/** Handles a `reserve` request: a blank store promises the bootstrapping node not to form a cluster itself. */
 export function reserve(
   transaction: Transaction,
   state: DurableState,

@@ -7,8 +7,8 @@ import { type Reporters, absurdity } from "./reporters.ts";
 import type { Transaction } from "./transaction.ts";
 
 /**
- * Takes over copies of what other stores accepted, tombstones included, while the joint configuration is adopted (R7).
- * They are written in the present batch, so that the answer means that they are durable (R18).
+ * Stores the values copied during a catch-up, including tombstones. Requires a joint configuration (R7). They are
+ * written in the current batch, so the reply implies that they are durable (R18).
  */
 export function fillIn(
   transaction: Transaction,
@@ -24,7 +24,7 @@ export function fillIn(
   const refused: string[] = [];
   for (const [index, key] of keys.entries()) {
     const [ballot, value] = [ballots[index], values[index]];
-    // Reserved keys are no data; the configuration register has rules of its own (R3).
+    // Reserved keys are not copied; the configuration register has its own rules (R3).
     if (ballot === undefined || value === undefined || isReserved(key)) {
       refused.push(key);
       continue;
@@ -38,27 +38,30 @@ export function fillIn(
   return { kind: "filled", refused };
 }
 
-/** Nothing was accepted in an epoch that is yet to come (R1), or at a counter that is poison (R20). */
+/** Rejects a ballot from a future epoch (R1) or with an implausible counter (R20). */
 function objection(reporters: Reporters, epoch: number, ballot: Ballot): AnswerBody | undefined {
   if (ballot.epoch <= epoch) return absurdity(reporters, ballot);
   const detail = `a copied ballot has epoch ${ballot.epoch}, which is later than the message's epoch ${epoch}`;
   return { kind: "refused", why: "wrong-epoch", detail };
 }
 
-/** What became of copies that were offered to this store. */
+/** The result of {@link mendIn}. */
 export interface Mended {
-  /** How many copies were news to this store, and are written now. */
+  /** The number of copies that were newer than the stored value, and were written. */
   readonly taken: number;
-  /** Keys whose copy a promise or the floor forbids: each gets an identity round. */
+  /** The keys whose copy a promise or the floor rejected. Each needs an identity round. */
   readonly refused: readonly string[];
 }
 
 /**
- * Takes over what another member accepted and this one missed, each as an accept at its own ballot (R29). Since the members
- * last changed a copy is the accept of its round, come late, and may make a majority for it (R8). An older one is what a
- * prepare would find at the other member: it never counts as chosen, and all ballots since are above it. Unlike a catch-up
- * (R7), this never goes past a promise or the floor: a majority that promised more may have chosen without seeing the copy,
- * and keys are deleted and collected meanwhile.
+ * Stores values that another member accepted and this one missed, each as an accept at its original ballot (R29).
+ *
+ * A copy from after the last membership change acts as a delayed accept, and may complete its round's majority (R8). An
+ * older copy is what a prepare would find on the other member: it never counts as chosen, and all later ballots are
+ * higher.
+ *
+ * Unlike a catch-up (R7), repair never bypasses a promise or the floor. A majority with higher promises may have chosen
+ * a value without seeing the copy, and keys may be deleted and garbage-collected concurrently.
  */
 export function mendIn(
   transaction: Transaction,
@@ -70,7 +73,7 @@ export function mendIn(
   let taken = 0;
   for (const [index, key] of keys.entries()) {
     const [ballot, value] = [ballots[index] as Ballot, values[index] as Uint8Array];
-    // Nobody accepts anything of an epoch that is yet to come (R1), or at a counter that is poison (R20).
+    // Skip a ballot from a future epoch (R1) or with an implausible counter (R20).
     if (isReserved(key) || ballot.epoch > epoch || absurdity(reporters, ballot) !== undefined) continue;
     const slot = transaction.slot(key);
     if (compareBallots(ballot, slot.register?.accepted ?? zeroBallot) <= 0) continue;

@@ -2,10 +2,10 @@ import { type Configuration, type Link, linksFrom, newestLevel } from "@quorate/
 import { type DurableState, adoptedIn, stageOf } from "../content/durable-state.ts";
 import type { AnswerBody, ControlBody, FencedBody, FrameHeader, Refusal } from "../api/frame.ts";
 
-/** The version of frames and records; nodes of different versions do not form one cluster. */
+/** The base version of frames and records. Nodes with different versions cannot be in one cluster. */
 export const formatVersion = 2;
 
-/** Links in one answer; whoever lacks more asks again. */
+/** The maximum number of links in one reply. A node that needs more asks again. */
 const linksMax = 64;
 
 /**
@@ -31,7 +31,7 @@ export class Fence {
     const state = this.#state();
     const { identity } = state;
     const toAnyone = body.kind === "probe" || body.kind === "reserve";
-    // A former reserves stores before it has a cluster to name; everybody else names one.
+    // A bootstrapping node probes and reserves stores before it has a cluster id. All other requests must have one.
     const named = header.cluster !== "" || toAnyone;
     const ours = identity.cluster === undefined || header.cluster === "" || header.cluster === identity.cluster;
     if (!named || !ours) {
@@ -44,7 +44,7 @@ export class Fence {
       );
     }
     if (body.kind === "probe" || body.kind === "adopt") return undefined;
-    // What a store keeps of a cut outlives its epoch (R25).
+    // A backup snapshot outlives its epoch (R25).
     if (body.kind === "cut" || body.kind === "release") return undefined;
     if (body.kind === "reserve") return this.#reservable(state);
     return this.#fenced(state, header);
@@ -96,7 +96,7 @@ export class Fence {
   }
 }
 
-/** The links from `epoch` on that a fenced asker lacks, its own epoch's first (R2). */
+/** Returns the links for a sender that is still at `epoch`, starting with that epoch's (R2). */
 export function missingLinks({ chain }: DurableState, epoch: number): readonly Link[] {
   return linksFrom(chain, epoch, linksMax);
 }

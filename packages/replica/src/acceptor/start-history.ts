@@ -3,39 +3,40 @@ import type { MetaEntry } from "../content/durable-state.ts";
 import type { MetaName, StoreHead } from "../api/ports.ts";
 import { decodeText, encodeText } from "../content/text.ts";
 
-/** One opening of the store: the id of its process, or how it begins, and the number of the last batch found. */
+/** One start of the store: the process id or its prefix, and the last batch found on disk. */
 interface Start {
   readonly name: string;
   readonly at: number;
 }
 
-/** The openings since every other member was last heard, oldest first. */
+/** The starts since all other members last confirmed this store's state, oldest first. */
 type Starts = readonly [Start, ...Start[]];
 
 const openingName: MetaName = "opening";
 
-/** How many openings are told apart; all later ones share the last place. */
+/** The number of starts that are recorded separately. All later ones share the last slot. */
 export const startsMax = 8;
 
-/** The length of the prefix that ids of processes in the shared place have in common: 32 of their 96 random bits. */
+/** The length of the id prefix common to the processes in the shared slot: 32 of their 96 random bits. */
 const sharedLength = 8;
 
 /**
- * Whether two processes of a store may be in the same place. Then only the higher batch that they told of is worth
- * keeping.
+ * Whether two processes of a store may share a slot. If so, only the higher of their reported batches needs to be kept.
  */
 export function mayShareStart(one: ProposerId, other: ProposerId): boolean {
   return one.slice(0, sharedLength) === other.slice(0, sharedLength);
 }
 
 /**
- * Records at which batch, and by which process, the store was opened since every other member was last heard (R19). The
- * record outlives a process: if the disk lost batches, and the next process writes new ones before any peer reports the
- * loss, the process after it can still tell. It is durable before its process sends anything. So a process that is not
- * in it, and yet told of batches, ran before the first opening recorded, or its record was lost with the tail.
+ * Records the process id and last batch of each start since all other members last confirmed this store's state (R19).
+ * If the disk loses batches, and the next process writes new ones before a peer reports the loss, a later process can
+ * still detect it.
  *
- * The store may be opened any number of times while a member is away. The oldest openings are kept. Once all places are
- * taken, further processes begin their ids with a common prefix, so that none is taken for an earlier one.
+ * The record is durable before its process sends anything. So an unlisted process that reported batches either ran
+ * before the first recorded start, or had its record lost with the end of the log.
+ *
+ * A store may restart any number of times while a member is down. The oldest starts are kept. Once all slots are used,
+ * new processes share an id prefix, so that none is mistaken for an earlier one.
  */
 export class StartHistory {
   /** The id of this process, fresh at every start (R1). */
@@ -58,23 +59,21 @@ export class StartHistory {
     assert(this.#starts.length <= startsMax, `at most ${startsMax} process starts may be recorded`);
   }
 
-  /** The record to write before this process tells anybody anything. */
+  /** The record that must be durable before this process sends anything. */
   get meta(): MetaEntry {
     return [openingName, encodeText(JSON.stringify(this.#starts))];
   }
 
-  /** The highest batch of this store that `process` can have told of, unless batches were lost since. */
+  /** Returns the highest batch that `process` can have reported, unless batches have been lost since. */
   limitOf(process: ProposerId): number {
     if (process === this.process) return Number.POSITIVE_INFINITY;
     const index = this.#starts.findIndex(({ name }) => process.startsWith(name));
     if (index < 0) return this.#starts[0].at;
-    // Processes in the last place are not told apart: the limit is where this process, the latest of them, began.
+    // Processes in the shared slot are indistinguishable, so use the start of this process, the latest of them.
     return this.#starts[index + 1]?.at ?? this.#at;
   }
 
-  /**
-   * Every other member was heard, and none had seen a batch that is missing here: the record is not needed any more.
-   */
+  /** Called once all other members have responded and none saw a missing batch. The record is then obsolete. */
   heard(): void {
     this.#isDue = true;
   }

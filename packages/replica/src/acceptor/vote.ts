@@ -20,7 +20,7 @@ import { configurationKey, isReserved } from "../content/keys.ts";
 import { type Reporters, absurdity, unfitLink } from "./reporters.ts";
 import type { Transaction } from "./transaction.ts";
 
-/** An answer, or one that takes a while and starts only once the batch is durable. */
+/** A reply, or a function that produces one asynchronously and is called once the batch is durable. */
 export type Vote = AnswerBody | ((answer: (body: AnswerBody) => void) => void);
 
 /** The requests that read or write registers. */
@@ -65,35 +65,35 @@ export function vote(
   }
 }
 
-/** The questions that only look at a register. */
+/** The read-only register requests. */
 export type Look = Extract<RegisterBody, { readonly kind: "read" | "confirm" }>;
 
 export function isLook(body: FencedBody | ControlBody): body is Look {
   return body.kind === "read" || body.kind === "confirm";
 }
 
-/** Answers a question that only looks at a register. */
+/** Answers a read-only register request. */
 export function look(register: Register | undefined, body: Look): AnswerBody {
   const accepted = register?.accepted ?? zeroBallot;
   if (body.kind === "confirm" && sameBallot(accepted, body.ballot)) return { kind: "confirmed" };
   return { kind: "observed", accepted, value: register?.value };
 }
 
-/** The registers a question needs in memory. */
+/** Returns the keys whose registers must be loaded for a request. */
 export function keysOf(body: FencedBody | ControlBody): readonly string[] {
   if (body.kind === "fill") return body.copies.keys;
   return "key" in body ? [body.key] : [];
 }
 
-/** The bytes a question holds while it waits, about. */
+/** Estimates the memory that a queued request occupies. */
 export function bytesOf(body: FencedBody | ControlBody): number {
   if (body.kind === "accept") return body.value.length;
   return body.kind === "fill" ? body.copies.values.reduce((sum, value) => sum + value.length, 0) : 0;
 }
 
 /**
- * Steps an install (R10): of the configuration in force, or of its successor. The ballot may be of an earlier epoch
- * than the adopted one: a configuration is chosen in the epoch before its own.
+ * Handles an `install` of the current configuration or its successor (R10). The ballot may be from an earlier epoch,
+ * because a configuration is chosen in the epoch before its own.
  */
 function install(
   transaction: Transaction,
@@ -124,8 +124,8 @@ export function installLink(
 }
 
 /**
- * Step (b) of R14, after the checks that synod cannot make: whether the configuration is joint, and the value a
- * tombstone.
+ * Removes a tombstone (R14, step b), after the checks that synod cannot make: the configuration must be stable, and the
+ * value must be a tombstone.
  */
 function collectIn(
   transaction: Transaction,
@@ -145,7 +145,7 @@ function collectIn(
   return step.reply;
 }
 
-/** Drops registers that hold nothing but the promise they are named with (R14). */
+/** Removes the registers that still hold only the given promise (R14). */
 export function dropIn(transaction: Transaction, promises: ReadonlyMap<string, Ballot>): void {
   for (const [key, promised] of promises) {
     const slot = transaction.slot(key);
@@ -160,10 +160,7 @@ function apply<Reply extends AnswerBody>(transaction: Transaction, key: string, 
   return step.reply;
 }
 
-/**
- * Refuses ballots of another epoch than the message, which the fence has found to be the adopted one (R1), and absurd
- * counters (R20).
- */
+/** Rejects a ballot that is not from the current epoch (R1) or has an implausible counter (R20). */
 function objection(reporters: Reporters, epoch: number, asked: readonly Ballot[]): Refusal | undefined {
   for (const ballot of asked) {
     if (ballot.epoch !== epoch) {

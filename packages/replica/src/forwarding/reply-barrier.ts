@@ -13,16 +13,16 @@ export interface ReplyBarrierOptions {
   readonly clock: Clock;
 }
 
-/** A wait for the answers of the round of this ballot. */
+/** A wait for the results of the round with this ballot. */
 interface Waiter {
   readonly ballot: Ballot;
   readonly end: () => void;
 }
 
 /**
- * Waits for answers that other nodes have sent already. A node that applies an operation tells its origin before any
- * store hears of the round; yet the stores' answers may be read first if that node, or the link from it, is slow. Its
- * reply to a later question comes after everything it sent before.
+ * Waits for results that another node has already sent. A node that applies a forwarded operation sends the result
+ * before its accepts, but the stores' replies may still be read first if its link is slow. The link is ordered, so the
+ * reply to a new request arrives after everything sent earlier.
  */
 export class ReplyBarrier {
   readonly #options: ReplyBarrierOptions;
@@ -32,10 +32,7 @@ export class ReplyBarrier {
     this.#options = options;
   }
 
-  /**
-   * Resolves when everything that the process of this ballot told before now has arrived, or when it is silent for
-   * long.
-   */
+  /** Resolves when all earlier messages from the ballot's proposer have arrived, or after a timeout. */
   awaitReplies(key: string, ballot: Ballot): Promise<void> {
     const { exchange, inForce, peers, clock } = this.#options;
     const store = peers.storeOf(ballot.proposer);
@@ -43,8 +40,8 @@ export class ReplyBarrier {
     const member = store && configuration && memberWith(configuration, store);
     if (member === undefined) return Promise.resolve();
     const { leastMs, typicalMs } = peers.forwardingTo(member.store);
-    // The longest patience: nothing else is left to wait for, and an unknown outcome costs the client more than a
-    // moment.
+    // Use the longest timeout: there is no alternative to waiting, and an unknown outcome is worse for the client than
+    // a delay.
     const { longestMs } = forwardTimeoutsOf(typicalMs, leastMs ?? 2 * (peers.distanceOf(member.store) ?? 0));
     return new Promise((resolve) => {
       const waiter: Waiter = {
@@ -58,13 +55,13 @@ export class ReplyBarrier {
       };
       this.#waiting.add(waiter);
       const cancel = clock.after(longestMs, waiter.end);
-      // Any reply will do, even a refusal: a read changes nothing if it is applied.
+      // Any reply will do, even a refusal. The request is a read, so applying it is harmless.
       const body = { kind: "forward", key, birth: ballot, operations: [{ number: 0, command: undefined }] } as const;
       const forget = exchange.forward(member, inForce.context(), body, waiter.end);
     });
   }
 
-  /** The answers of the round of this ballot have arrived. */
+  /** Called when the results of the round with this ballot arrive. */
   told(ballot: Ballot): void {
     if (this.#waiting.size === 0) return;
     for (const waiter of this.#waiting) if (sameBallot(waiter.ballot, ballot)) waiter.end();

@@ -7,39 +7,39 @@ import { hullOf } from "./range-index.ts";
 
 type FollowBody = Extract<FencedBody, { readonly kind: "follow" }>;
 
-/** A node that is told what this store accepts. */
+/** A node that has subscribed to this store's accepts. */
 interface Follower {
   readonly answer: (body: AnswerBody) => void;
   readonly range: KeyRange;
   readonly number: number;
   readonly heardAtMs: number;
-  /** What was written since it was told the last time: of each key the last ballot. */
+  /** The last ballot of each key written since the previous notification. */
   written: Map<string, Ballot>;
-  /** It was told of everything up to this batch. */
+  /** The last batch that a notification covered. */
   after: number;
-  /** Whether there was more than `written` takes. */
+  /** Whether `written` overflowed. */
   isOverfull: boolean;
 }
 
-/** Whoever does not ask again within this time has no watchers any more, or is gone. */
+/** A subscription that is not renewed within this time expires. */
 const timeoutMs = 5_000;
 
-/** Keys that wait for the end of a tick; beyond them a follower looks through the range by itself. */
+/** The maximum number of keys buffered per tick. After an overflow, the follower rescans its range. */
 const writtenMax = 10_000;
 
-/** Keys of which it is remembered what was written last. */
+/** The maximum number of keys whose last published ballot is remembered. */
 const toldMax = 10_000;
 
-/** Nodes that may follow; a cluster has far fewer. */
+/** The maximum number of subscribers. A cluster has far fewer nodes. */
 const followersMax = 64;
 
-/** Tells the nodes that serve watchers what this store accepted, after the sync (R18, R22). */
+/** Publishes this store's accepts, once they are durable, to the nodes that serve watches (R18, R22). */
 export class AcceptPublisher {
   readonly #clock: Clock;
   /** The store's last durable batch. */
   readonly #durable: () => number;
   readonly #followers = new Map<string, Follower>();
-  /** What was written last of some keys. */
+  /** The last published ballot of recently written keys. */
   readonly #told = new Map<string, Ballot>();
   #isDue = false;
 
@@ -48,30 +48,30 @@ export class AcceptPublisher {
     this.#durable = options.durable;
   }
 
-  /** A node asks to be told, or asks again. It hears at once that it will be, so that it may begin to look around. */
+  /** Starts or renews a subscription. It is acknowledged immediately, so that the subscriber can start its scan. */
   follow({ from, end, number }: FollowBody, node: string, answer: (body: AnswerBody) => void): void {
     const known = this.#followers.get(node);
     if (known === undefined && this.#followers.size >= followersMax) return;
     const { written, after, isOverfull } = known ?? { written: new Map(), after: this.#durable(), isOverfull: false };
     const heardAtMs = this.#clock.now();
-    // A question that was overtaken by a later one asks for less, perhaps, than its node has relied on since.
+    // A reordered, older request may have a narrower range than the subscriber now relies on.
     const range = known !== undefined && number < known.number ? hullOf(known.range, { from, end }) : { from, end };
     const follower = { answer, range, number, heardAtMs, written, after, isOverfull };
     this.#followers.set(node, follower);
     this.#tell(follower);
   }
 
-  /** Another configuration is in force: whoever still wants to be told asks in that one (R2). */
+  /** Drops all subscriptions after a configuration change. Subscribers renew them in the new epoch (R2). */
   forget(): void {
     this.#followers.clear();
     this.#told.clear();
   }
 
-  /** The store wrote a register, durably, or removed it. */
+  /** Called when the store has durably written or removed a register. */
   written(key: string, register: Register | undefined): void {
-    // All that it costs where nobody watches.
+    // Without watches, this check is the only cost.
     if (this.#followers.size === 0 || register?.value === undefined) return;
-    // A promise is no news.
+    // Skip writes that changed only the promise.
     const last = this.#told.get(key);
     if (last !== undefined && sameBallot(last, register.accepted)) return;
     if (this.#told.size >= toldMax) this.#told.clear();
@@ -100,7 +100,7 @@ export class AcceptPublisher {
   #tell(follower: Follower): void {
     const { answer, number, written, isOverfull } = follower;
     const upTo = this.#durable();
-    // The hole in the row of batches says that something is missing.
+    // After an overflow, leave a gap in the batch sequence, so that the follower knows it missed updates.
     const after = isOverfull ? upTo : follower.after;
     follower.after = upTo;
     follower.written = new Map();

@@ -2,42 +2,42 @@ import type { Told } from "../api/frame.ts";
 
 type Batches = Pick<Told, "after" | "upTo" | "number">;
 
-/** What is missing for so long was lost, and not only overtaken. */
+/** A notification that is missing for this long is considered lost rather than reordered. */
 const overtakenMs = 200;
 
-/** Answers behind a hole that are remembered; beyond them it counts as lost at once. */
+/** The maximum number of notifications buffered after a gap. Beyond it, the missing ones are considered lost. */
 const aheadMax = 64;
 
-/** Whether what one store tells has everything in it: its durable batches, in a row (R22). */
+/** Detects gaps in the sequence of durable batches that one store's notifications cover (R22). */
 export class GapDetector {
   readonly #nextRun: () => number;
   #upTo: number | undefined;
   #number = 0;
   #run: number;
-  /** Behind a hole. */
+  /** The notifications received after a gap. */
   #ahead: Batches[] = [];
   #holeSinceMs = 0;
 
-  /** `nextRun` draws numbers that no other run has. */
+  /** `nextRun` returns a unique id for each gap-free run of notifications. */
   constructor(nextRun: () => number) {
     this.#nextRun = nextRun;
     this.#run = nextRun();
   }
 
-  /** Of the last question that was answered with nothing missing before it; 0 before the first. */
+  /** The number of the latest subscription request acknowledged without a gap, or 0 if there is none. */
   get number(): number {
     return this.#number;
   }
 
-  /** Changes when anything was missed. */
+  /** The id of the current gap-free run. It changes whenever a notification is lost. */
   get run(): number {
     return this.#run;
   }
 
-  /** Takes an answer; true if the number or the run has changed. */
+  /** Processes a notification. Returns true if `number` or `run` changed. */
   take(told: Batches, nowMs: number): boolean {
     const [number, run] = [this.#number, this.#run];
-    // One that came too late to be of use: a range that counts no more may have lacked something since.
+    // Newer batches under an outdated subscription may omit keys of the current range.
     if (told.number < number && told.upTo > (this.#upTo ?? 0)) this.restart();
     if (this.#upTo === undefined || told.after <= this.#upTo) {
       this.#extend(told);
@@ -50,14 +50,14 @@ export class GapDetector {
     return this.#number !== number || this.#run !== run;
   }
 
-  /** Gives up on what has been missing for too long; true if there was any. */
+  /** Skips a gap that has been open for too long. Returns true if there was one. */
   look(nowMs: number): boolean {
     if (this.#ahead.length === 0 || nowMs - this.#holeSinceMs < overtakenMs) return false;
     this.#skip();
     return true;
   }
 
-  /** Forgets what was told, for nobody knows what comes next; true if anything was. */
+  /** Starts a new run. Returns false if the current one has received nothing. */
   restart(): boolean {
     if (this.#upTo === undefined) return false;
     this.#upTo = undefined;
@@ -72,7 +72,7 @@ export class GapDetector {
     this.#number = Math.max(this.#number, number);
   }
 
-  /** Takes what a hole has kept back, as far as it is closed. */
+  /** Applies the buffered notifications that are now contiguous. */
   #close(): void {
     for (let next = this.#next(); next !== undefined; next = this.#next()) this.#extend(next);
   }
@@ -82,7 +82,7 @@ export class GapDetector {
     return index < 0 ? undefined : this.#ahead.splice(index, 1)[0];
   }
 
-  /** Goes on behind the last hole. */
+  /** Starts a new run after the last gap. */
   #skip(): void {
     const last = this.#ahead.reduce((a, b) => (a.upTo > b.upTo ? a : b));
     this.restart();

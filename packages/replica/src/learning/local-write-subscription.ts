@@ -3,7 +3,10 @@ import type { Attention } from "../api/replica.ts";
 import { currentOf, hasTag } from "../content/envelope.ts";
 import { contentOf, isHeld } from "./contents.ts";
 
-/** Shows registers to whoever wants to hear of them; one that a transaction holds is shown when it is free again. */
+/**
+ * Returns a listener that passes the subscribed local writes to `attention`. A register locked by a transaction is
+ * reported once it is unlocked.
+ */
 export function subscribeToLocalWrites(
   attention: Attention | undefined,
   process: ProposerId,

@@ -1,6 +1,6 @@
 import type { Clock } from "../api/ports.ts";
 
-/** Wakes one that waits for something to happen, or for a time. */
+/** An auto-reset event for a single waiter, with an optional timeout. */
 export class Wakeup {
   readonly #clock: Clock;
   #isPending = false;
@@ -10,7 +10,7 @@ export class Wakeup {
     this.#clock = clock;
   }
 
-  /** Wakes whoever waits, or the next one at once. */
+  /** Wakes the waiter, or makes the next wait return immediately. */
   wake(): void {
     this.#isPending = true;
     this.#resolve?.();

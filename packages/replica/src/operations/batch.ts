@@ -7,35 +7,32 @@ import type { ForwardReply, ForwardedAnswer, ForwardedOutput } from "../api/fram
 import { answerOf, changedBy } from "./operation.ts";
 import { Unready } from "../api/unready.ts";
 
-/** How many operations one batch has at most. A round takes at least one of every node that forwards to it. */
+/** The maximum number of operations in a forwarded batch. A round always takes at least one batch. */
 export const batchMax = 512;
 
-/** Operations that another node forwarded: one unit, applied in order in one round or not at all (Forwarding). */
+/** Operations forwarded by another node. They are applied in order in one round, or not at all. */
 export interface Batch {
   readonly origin: ProposerId;
-  /** Below every round that may carry them (R17). */
+  /** A ballot lower than that of every round that may carry the operations (R17). */
   readonly birth: Ballot;
-  /** In order. */
+  /** The operations, in the order in which to apply them. */
   readonly operations: readonly BatchOperation[];
-  /** The configuration it was forwarded in; it joins no round of another. */
+  /** The configuration in which the batch was forwarded. It may not join a round in any other. */
   readonly configuration: ConfigurationId;
   readonly reply: (reply: ForwardReply) => void;
 }
 
 export interface BatchOperation {
-  /** The origin's number, 0 for a read. */
+  /** The operation number that the origin assigned, or 0 for a read. */
   readonly number: number;
   /** Undefined for a read. */
   readonly change: Change<Bounded<Uint8Array>> | undefined;
 }
 
-/** What a round would do with a batch, if it is chosen. */
+/** The result of a batch, if its round is chosen. */
 export type BatchStep =
   | { readonly kind: "applied"; readonly batch: Batch; readonly answers: readonly ForwardedAnswer[] }
-  /**
-   * The whole batch was applied before, at that ballot: its origin has the answers of that attempt, if anybody has
-   * (R17).
-   */
+  /** The whole batch was already applied at `ballot`. That attempt's results were sent to the origin (R17). */
   | { readonly kind: "covered"; readonly batch: Batch; readonly ballot: Ballot }
   | { readonly kind: "declined"; readonly batch: Batch };
 
@@ -52,14 +49,13 @@ export interface BatchesInput {
   readonly ballot: Ballot;
   /** How many operations the round applies before the batches. */
   readonly index: number;
-  /** The most bytes for the answers to one batch; a batch with larger answers is declined. */
+  /** The size limit for one batch's results. A batch that exceeds it is declined. */
   readonly answersBytesMax: number;
 }
 
 /**
- * Applies forwarded batches one after the other to the content that the chain before them left. Each is tested against
- * that content first (R17), so that a second copy in the same round is covered by the first. Pure: nothing happened
- * until the round is chosen.
+ * Applies forwarded batches in order to the content left by the local operations. Each is first checked for duplicates
+ * (R17), which also catches a second copy in the same round. Pure: nothing takes effect until the round is chosen.
  */
 export function applyBatches(batches: readonly Batch[], input: BatchesInput): BatchesResult {
   const { ballot, answersBytesMax } = input;
@@ -86,7 +82,10 @@ export function applyBatches(batches: readonly Batch[], input: BatchesInput): Ba
   return { envelope, steps, unready: undefined };
 }
 
-/** The batches that a round of this ballot may carry: it is above their birth (R17). At least one, and not too many. */
+/**
+ * Selects the batches for a round: those whose birth ballot is below `ballot` (R17), up to `batchMax` operations but at
+ * least one batch.
+ */
 export function batchesFor(ballot: Ballot, batches: readonly Batch[]): readonly Batch[] {
   const taken: Batch[] = [];
   let operations = 0;
@@ -106,18 +105,18 @@ export function isOwnWork({ origin }: Pick<Batch, "origin">, found: Envelope | u
   return entries.every((entry) => entry.origin === origin || compareBallots(entry.ballot, newest) < 0);
 }
 
-/** About how many bytes an answer takes on the wire. */
+/** Estimates the encoded size of a result, in bytes. */
 export function answerWeight({ output, tag = "" }: ForwardedAnswer): number {
   const fixed = 128 + 3 * tag.length;
   if (output.kind === "threw") return fixed + 4 * output.error.length;
   return output.kind === "output" ? fixed + (output.output?.length ?? 0) : fixed;
 }
 
-/** R17's test of a whole batch: "in" only if every change of it is, "not in" only if none is. */
+/** Duplicate detection for a batch (R17): "in" only if all its changes were applied, "not-in" only if none was. */
 function presenceIn(envelope: Envelope, { origin, birth, operations }: Batch): Presence {
   const numbers = operations.flatMap(({ number, change }) => (change === undefined ? [] : [number]));
   const [first, last] = [numbers[0], numbers.at(-1)];
-  // Reads have no number: another copy of them does no harm.
+  // Reads have no number, because repeating them is harmless.
   if (first === undefined || last === undefined) return { kind: "not-in" };
   const presence = presenceOf({ origin, number: first, birth }, envelope);
   return presence.kind === "in" ? presenceAsWhole(presenceOf({ origin, number: last, birth }, envelope)) : presence;
@@ -145,7 +144,7 @@ function applyBatch(
   before: Envelope,
   { ballot, index }: { readonly ballot: Ballot; readonly index: number },
 ): AppliedBatch | UnreadyBatch | undefined {
-  // The origin meets the transaction by itself, and knows what to do (R23).
+  // The key is locked. Decline, so that the origin handles the transaction itself (R23).
   if (before.marks?.hold !== undefined) return undefined;
   let envelope = before;
   let bytes = 0;
@@ -159,8 +158,8 @@ function applyBatch(
     if (decision !== undefined && decision.kind !== "keep") {
       envelope = changedBy(envelope, decision.kind === "write" ? decision : undefined, ballot, index + position);
     }
-    // Declined, so that the origin finds out by itself: it may know of more room by then, and older builds do not know
-    // these answers.
+    // Decline, so that the origin evaluates this itself: space may be free by then, and older releases cannot decode
+    // these results.
     if (decision?.output.kind === "no-space" || decision?.output.kind === "outdated") return undefined;
     const output =
       decision === undefined ? ({ kind: "output", output: envelope.payload } as const) : sent(decision.output);
@@ -172,7 +171,7 @@ function applyBatch(
   }
   const last = batch.operations.findLast(({ change }) => change !== undefined);
   if (last === undefined) return { kind: "applied", envelope, answers, bytes };
-  // Recorded even if nothing was written: a late copy would find another content, and might write (R17).
+  // Record the batch even if it wrote nothing: a delayed duplicate could see different content and write (R17).
   const noted = recorded(envelope, { origin: batch.origin, number: last.number, ballot });
   return { kind: "applied", envelope: noted, answers, bytes };
 }

@@ -5,7 +5,7 @@ import type { Operation } from "./key-queue.ts";
 import { type ChainResult, applyChain } from "./operation.ts";
 import { type Unready, askAhead } from "../api/unready.ts";
 
-/** What a round starts from: found by a prepare, or remembered from the round before. */
+/** The state from which a round starts: found by a prepare phase, or cached from the previous round. */
 export interface Ground {
   readonly ballot: Ballot;
   readonly envelope: Envelope | undefined;
@@ -13,8 +13,8 @@ export interface Ground {
 }
 
 /**
- * What one round does with the waiting work of its key, if it is chosen: this node's own operations, then forwarded
- * batches. It ends before the first change that is not ready.
+ * The effect of one round if it is chosen: the local operations, then the forwarded batches, up to the first change
+ * that is not ready.
  */
 export interface Chain {
   readonly operations: readonly Operation[];
@@ -25,7 +25,7 @@ export interface Chain {
   readonly unready: Unready | undefined;
 }
 
-/** Chains operations and batches onto a ground. Pure. */
+/** Applies operations and batches to a round's starting state. Pure. */
 export function chainOf(
   ground: Ground,
   work: { readonly operations: readonly Operation[]; readonly batches: readonly Batch[] },
@@ -47,7 +47,7 @@ export function chainOf(
   return { operations, own, batches: steps, envelope, changed, unready: unready?.change };
 }
 
-/** The changes behind a position in a node's own operations, with those that were forwarded; undefined for a read. */
+/** Yields the local changes from index `from` on, then the forwarded ones. A read yields undefined. */
 function* following(operations: readonly Operation[], from: number, batches: readonly Batch[]) {
   for (const { kind, change } of operations.slice(from)) yield kind === "read" ? undefined : change;
   for (const batch of batches) yield* changesOf(batch.operations);
@@ -62,7 +62,7 @@ export function isBlocked({ own, batches, unready }: Chain): boolean {
   return unready !== undefined && own.steps.length === 0 && batches.length === 0;
 }
 
-/** Whether the chain needs a round: operations given up and batches declined do not. */
+/** Whether the chain needs an accept phase. Abandoned operations and declined batches do not. */
 export function needsRound({ own, batches }: Chain): boolean {
   return own.steps.some(({ kind }) => kind === "answer") || batches.some(({ kind }) => kind !== "declined");
 }

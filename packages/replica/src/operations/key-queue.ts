@@ -7,15 +7,15 @@ import { OperationError } from "../api/error.ts";
 import type { ForwardedOutput } from "../api/frame.ts";
 import type { Doubt, Intervention } from "./operation.ts";
 
-/** How an operation goes to another node and its answer comes back (Forwarding). */
+/** The codec with which an operation is forwarded to another node. */
 export interface Travel {
-  /** The bytes from which the other node's `commands` make the same change; undefined for a read. */
+  /** Returns the encoded command, or undefined for a read. */
   encode(): Uint8Array | undefined;
-  /** The operation's answer; throws if the output does not belong to such an operation. */
+  /** Decodes the operation's result. Throws if the output is invalid for this operation. */
   decode(output: ForwardedOutput, revision: string | undefined, version: number, tag: string | undefined): unknown;
 }
 
-/** One operation on its way through a proposer; `doubt` follows R17. */
+/** An operation in a proposer's queue. `doubt` tracks the rounds that may have applied it (R17). */
 export interface Operation {
   readonly kind: "read" | "change";
   readonly change: Change<unknown>;
@@ -24,7 +24,7 @@ export interface Operation {
   readonly travel: Travel | undefined;
   readonly deadline: number;
   readonly startedAt: number;
-  /** Whether every member has to be heard before the answer is that there is no value. */
+  /** Whether all members must reply before the key is reported as absent. */
   readonly isThorough: boolean;
   settle(result: Applied<unknown> | OperationError): void;
   doubt: Doubt;
@@ -32,40 +32,40 @@ export interface Operation {
   settled: boolean;
 }
 
-/** The most errands whose late replies are still heard, after their operations were taken over. */
+/** The maximum number of timed-out forwards per key whose late replies are still accepted. */
 const openForwardsMax = 4;
 
 /** The operations of one key, in the order they will be applied. */
 export interface KeyQueue {
   readonly key: string;
   operations: Operation[];
-  /** Batches from other nodes, in the order of arrival; a round that is not chosen ends them all. */
+  /** Batches forwarded by other nodes, in arrival order. A failed round declines all of them. */
   batches: Batch[];
-  /** Whether operations of this queue were forwarded: no newer ones run before they are answered (R17). */
+  /** Whether forwarded operations are outstanding. Newer operations must wait for them (R17). */
   isForwarding: boolean;
-  /** Whether the node that should gather the key declined to, so that it stays where it is. */
+  /** Whether the node that should gather this key declined it, so that the key stays with its current owner. */
   isLeft: boolean;
   /** Whether a change that is not ready blocks the queue, so that forwarded batches are declined. */
   isHeldUp: boolean;
-  /** Whether a change was not ready before, so that later ones are asked early. */
+  /** Whether a change has been unready before, which enables speculative execution of later ones. */
   isSlow: boolean;
-  /** The rival's ballot to which this node lost its last round. */
+  /** The competing ballot that preempted this node's last round. */
   rival: Ballot | undefined;
-  /** Functions that end listening to the nodes to which operations were forwarded, oldest first. */
+  /** The functions that stop listening for replies to earlier forwards, oldest first. */
   openForwards: (() => void)[];
   /**
-   * The ballot of another node's round for whose answers this queue has waited already. It waits only once: that node
-   * may never have sent any.
+   * The ballot of another node's round whose results this queue has already waited for. It waits only once, because
+   * that node may never have sent them.
    */
   awaitedBallot: Ballot | undefined;
-  /** Rounds in a row that were not chosen, for whatever reason, and those of them lost to a rival's ballot. */
+  /** The number of consecutive failed rounds. `losses` counts those that failed because of a conflict. */
   failures: number;
   losses: number;
   /** Called when an operation or a batch arrives while a task or a round runs. */
   onArrival: (() => void) | undefined;
 }
 
-/** A new queue with these operations and batches. */
+/** Creates a queue with the given operations and batches. */
 export function queueOf(key: string, operations: Operation[], batches: Batch[]): KeyQueue {
   return {
     key,
@@ -84,7 +84,7 @@ export function queueOf(key: string, operations: Operation[], batches: Batch[]):
   };
 }
 
-/** How a read goes to another node: without a command, and back with what it found. */
+/** The forwarding codec for reads: no command, and the value as the result. */
 export const readTravel: Travel = {
   encode: () => undefined,
   decode: (output, revision, version, tag) => {
@@ -100,12 +100,14 @@ export function isDoubted({ doubt }: Operation): boolean {
   return doubt !== undefined;
 }
 
-/** What is known of an operation that is not answered: only one that no accept ever carried is surely not applied (R16). */
+/**
+ * Returns the outcome of an unfinished operation. It is `not-applied` only if it was never proposed or forwarded (R16).
+ */
 export function outcomeOf({ doubt }: Operation): "not-applied" | "unknown" {
   return doubt === undefined ? "not-applied" : "unknown";
 }
 
-/** The answer of an operation that is given up, with its outcome and what to do. */
+/** Returns the error for an abandoned operation, with its outcome and the next step. */
 export function givenUp(operation: Operation, why: string): OperationError {
   return outcomeOf(operation) === "unknown"
     ? new OperationError("OUTCOME_UNKNOWN", "unknown", `${why}; read the key to see whether it was applied`)
@@ -123,13 +125,13 @@ export function addOpenForward(queue: KeyQueue, forget: () => void): void {
   if (queue.openForwards.length > openForwardsMax) queue.openForwards.shift()?.();
 }
 
-/** Listens to nobody any more: nothing that was forwarded waits. */
+/** Stops listening for replies to all earlier forwards. */
 export function forgetOpenForwards(queue: KeyQueue): void {
   for (const forget of queue.openForwards) forget();
   queue.openForwards = [];
 }
 
-/** Takes operations out of a queue, which no round to come then carries. */
+/** Removes operations from a queue, so that no later round carries them. */
 export function withdraw(queue: KeyQueue, isOver: (operation: Operation) => boolean): readonly Operation[] {
   const withdrawn = queue.operations.filter(isOver);
   if (withdrawn.length > 0) queue.operations = queue.operations.filter((operation) => !isOver(operation));
@@ -146,7 +148,10 @@ export function withdrawAll(queue: KeyQueue, operations: readonly Operation[]): 
   withdraw(queue, (operation) => done.has(operation));
 }
 
-/** Puts doubted operations first, by number: nothing newer of this origin may run before them (R17). */
+/**
+ * Moves operations in doubt to the front, ordered by number: no newer operation from this origin may run before them
+ * (R17).
+ */
 export function putDoubtedFirst(queue: KeyQueue): void {
   const numbered = queue.operations.flatMap((operation) =>
     operation.doubt === undefined ? [] : [{ operation, number: operation.doubt.number }],
@@ -155,7 +160,7 @@ export function putDoubtedFirst(queue: KeyQueue): void {
   queue.operations = [...doubted, ...queue.operations.filter(({ doubt }) => doubt === undefined)];
 }
 
-/** How a bounded change travels: the other node bounds it by the same limits. */
+/** Returns the forwarding codec for a size-checked change. The other node applies the same limits. */
 export function travelOf<Output>(command: Command<Output>): Travel {
   return {
     encode: () => command.encode(),

@@ -48,7 +48,7 @@ interface Kept<Output> {
   readonly output: Output;
 }
 
-/** Answered to any other operation of a register that a transaction holds: nothing was shown or changed. */
+/** The result of an operation on a register that a transaction has locked. Nothing was read or changed. */
 export class HeldBy {
   readonly hold: Hold;
 
@@ -121,7 +121,7 @@ export function applyChain(operations: readonly Pending[], input: ChainInput): C
       if (presence.kind === "unknown") return { kind: "unknown" };
       if (presence.kind === "in") {
         const attempt = doubt.attempts.find((each) => sameBallot(each.ballot, presence.ballot));
-        // Applied, but by a round whose answer this process does not have: only the result is unknown.
+        // The operation was applied, but this process does not have that round's result.
         if (attempt === undefined) return { kind: "unknown", appliedAt: presence.ballot };
         return { kind: "answer", answer: attempt.answer, doubt: carried(doubt, ballot, attempt.answer) };
       }
@@ -129,11 +129,10 @@ export function applyChain(operations: readonly Pending[], input: ChainInput): C
     const decision = decide(operation, envelope);
     if (decision instanceof Unready) return decision;
     if (decision.kind === "keep") {
-      // A late copy of a forwarded operation must find its number covered, or it might change the register now.
+      // Record the number, or a delayed duplicate of the forwarded operation could still change the register.
       if (doubt?.hasTravelled === true) envelope = recorded(envelope, { origin, number: doubt.number, ballot });
       const answer = answerOf(envelope, decision.output);
-      // An operation in doubt that changes nothing stays in doubt: a later one of the chain may cover its number at
-      // this ballot.
+      // A no-op stays in doubt, because a later operation in this round may record a number that covers it.
       return { kind: "answer", answer, doubt: doubt && carried(doubt, ballot, answer) };
     }
     const number = doubt?.number ?? ++lastNumber;
@@ -165,13 +164,13 @@ function decide({ change, intervention }: Pending, envelope: Envelope): Decision
   return hold === undefined ? change(currentOf(envelope)) : { kind: "keep", output: new HeldBy(hold) };
 }
 
-/** The register after a transaction has changed its marks. */
+/** Applies a transaction's update of the lock and commit record, and its write if there is one. */
 function marked(envelope: Envelope, { marks, write }: Marking<unknown>, ballot: Ballot, index: number): Envelope {
   const { marks: _, ...bare } = write === undefined ? envelope : changedBy(envelope, write, ballot, index);
   return marks === undefined ? bare : { ...bare, marks };
 }
 
-/** The register after one operation that writes, or deletes where there is no payload. */
+/** Applies one write, or a delete if there is no payload. */
 export function changedBy(envelope: Envelope, write: Write | undefined, ballot: Ballot, index: number): Envelope {
   const payload = write?.payload;
   const tag = payload && write?.tag;
@@ -181,13 +180,13 @@ export function changedBy(envelope: Envelope, write: Write | undefined, ballot: 
   return tag === undefined ? bare : { ...bare, tag };
 }
 
-/** The answer of an operation that leaves the register with this content. */
+/** Builds the result of an operation that leaves the register with this content. */
 export function answerOf<Output>(envelope: Envelope, output: Output): Applied<Output> {
   const present = envelope.payload !== undefined;
   return { output, revision: present ? revisionOf(envelope) : undefined, version: envelope.version };
 }
 
-/** The doubt after one more attempt. */
+/** Adds an attempt to the history of an operation in doubt. */
 export function carried(doubt: NonNullable<Doubt>, ballot: Ballot, answer: Applied<unknown>): NonNullable<Doubt> {
   return { ...doubt, attempts: [...doubt.attempts, { ballot, answer }] };
 }

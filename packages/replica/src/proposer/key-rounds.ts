@@ -25,9 +25,9 @@ import type { Rounds } from "../rounds/rounds.ts";
 import type { Settlement } from "./settlement.ts";
 import type { Unready } from "../api/unready.ts";
 
-/** The numbers of this process's operations, over all keys (R17). */
+/** The counter for this process's operation numbers, shared by all keys (R17). */
 export interface Numbers {
-  /** The highest that was given; no other operation ever gets it. */
+  /** The highest number assigned. Numbers are never reused. */
   last: number;
 }
 
@@ -42,14 +42,14 @@ export interface KeyRoundsOptions {
   readonly numbers: Numbers;
   readonly clock: Clock;
   readonly observe: Observer;
-  /** The answers to one forwarded batch weigh no more than this. */
+  /** The size limit for the results of one forwarded batch. */
   readonly answersBytesMax: number;
   readonly delays?: Delays | undefined;
 }
 
-/** What is known of a round before its chain is made; mostly nothing. */
+/** Constraints on which operations a round may apply. Usually there are none. */
 interface Known {
-  /** The operations and batches that waited before the prepare was sent. */
+  /** The operations and batches that were queued before the prepare was sent. */
   readonly arrived: ReadonlySet<Operation | Batch> | undefined;
   /** The operations and batches to apply, if they are fixed already. */
   readonly asked: { readonly operations: readonly Operation[]; readonly batches: readonly Batch[] } | undefined;
@@ -65,17 +65,17 @@ interface Proposed {
   readonly proposal: { readonly ballot: Ballot; readonly value: Uint8Array; readonly next: Ballot };
 }
 
-/** Operations applied in one round; the rest waits for the next. */
+/** The maximum number of operations in one round. The rest wait for the next. */
 const chainMax = 1024;
 
-/** How long forwarded batches wait for changes that are not ready: after that their origins lose patience. */
+/** How long forwarded batches may wait for a change that is not ready. Their origins would time out soon after. */
 const heldUpMs = 30;
 
 const chosen: Promise<RoundEnd> = Promise.resolve("chosen");
 
 /**
- * Makes the rounds of a key: gets a promise, chains the waiting operations onto the register's content, and proposes
- * the result.
+ * Runs the rounds of a key: obtains a promise, applies the pending operations to the register's value, and proposes the
+ * result.
  */
 export class KeyRounds {
   readonly #options: KeyRoundsOptions;
@@ -84,7 +84,7 @@ export class KeyRounds {
     this.#options = options;
   }
 
-  /** Makes one round of the waiting work of a queue. Chosen operations are answered; others stay in doubt (R16). */
+  /** Runs one round for a queue. If it is chosen, its operations complete; otherwise they remain in doubt (R16). */
   run(queue: KeyQueue): Promise<RoundEnd> {
     const electorate = this.#options.inForce.dataElectorate();
     // Batches forwarded in another configuration are declined (R2).
@@ -93,7 +93,7 @@ export class KeyRounds {
     return promised === undefined ? this.#find(queue, electorate) : this.#continue(queue, electorate, promised);
   }
 
-  /** Finds out what the register holds, and goes on from there. */
+  /** Obtains a promise and the register's value, by recall or by a prepare phase, then continues the round. */
   async #find(queue: KeyQueue, electorate: Electorate): Promise<RoundEnd> {
     const recalled = await this.#recall(queue, electorate);
     if (recalled !== undefined) return this.#continue(queue, electorate, recalled);
@@ -104,10 +104,7 @@ export class KeyRounds {
       : this.#continue(queue, electorate, ground, { arrived, asked: undefined });
   }
 
-  /**
-   * Goes on from the register's content. Not an `async` function: nearly every round runs through it, and each promise
-   * costs.
-   */
+  /** Continues a round from the register's value. Not `async`, to avoid extra promises on the hot path. */
   #continue(
     queue: KeyQueue,
     electorate: Electorate,
@@ -120,19 +117,20 @@ export class KeyRounds {
     const chain = this.#chain(ground, waiting, batches);
     if (chain.unready !== undefined) queue.isSlow = true;
     if (chain.unready !== undefined && (isBlocked(chain) || batches.length > 0)) {
-      // Batches are asked on the content behind this node's own operations. The same operations are kept for the next
-      // try: newer ones would change that content each time, and the batches would never get ready.
+      // Batches run on the content that the local operations produce. Keep the same operations for the next try: new
+      // ones would change that content each time, and the batches would never become ready.
       const next = batches.length > 0 ? { operations: waiting, batches } : undefined;
-      // After a long wait the promise may be out of date: its register may be collected, and an accept would stay in
-      // doubt for ever. So the round begins anew.
+      // After a long wait, restart the round. The register may have been garbage-collected, and an accept under the
+      // stale promise would remain in doubt forever.
       return this.#madeReady(queue, chain.unready).then((soon) =>
         soon ? this.#continue(queue, electorate, ground, { arrived, asked: next }) : chosen,
       );
     }
     const { operations } = chain;
-    // No register, no write, no operation in doubt: the promises alone settle the round, and no trace is left.
+    // If the register is absent, nothing is written and nothing is in doubt, the promises suffice: skip the accept
+    // phase.
     if (ground.envelope === undefined && !chain.changed && !operations.some(isDoubted)) {
-      // Only for operations that arrived before the promises were asked for: these say nothing of any later moment
+      // This holds only for operations that arrived before the prepare; the promises prove nothing about a later time
       // (R16).
       const isEarly = (waiting: Operation | Batch): boolean => arrived?.has(waiting) === true;
       const early = this.#chain(ground, operations.filter(isEarly), batches.filter(isEarly));
@@ -153,8 +151,8 @@ export class KeyRounds {
   }
 
   /**
-   * Waits for the answers from the node that applied a forwarded operation. It sent them before any store heard of the
-   * round, but they may be read later than the stores' answers.
+   * Waits for the results from the node that applied a forwarded operation. It sent them before its accepts, but they
+   * may be read after the stores' replies.
    */
   async #awaitReplies(queue: KeyQueue, ballot: Ballot): Promise<RoundEnd> {
     this.#options.settlement.decline(queue, () => true);
@@ -166,8 +164,8 @@ export class KeyRounds {
   }
 
   /**
-   * Waits until a change is ready; true if that was soon. If it takes longer and forwarded batches wait too, they are
-   * declined, and the wait ends at once.
+   * Waits until a change is ready, and resolves with true if that took less than `heldUpMs`. After that time, any
+   * waiting forwarded batches are declined, which ends the wait.
    */
   #madeReady(queue: KeyQueue, { ready }: Unready): Promise<boolean> {
     const { clock, settlement, delays } = this.#options;
@@ -182,7 +180,7 @@ export class KeyRounds {
         settlement.decline(queue, () => true);
         resolve(false);
       });
-      // Deferred by a turn: a change that says it is ready and is not would otherwise block the event loop.
+      // Defer, so that a change that keeps resolving `ready` without being ready cannot block the event loop.
       void ready.then(() =>
         clock.defer(() => {
           cancel();
@@ -199,13 +197,13 @@ export class KeyRounds {
     return chainOf(ground, { operations, batches }, { lastNumber: this.#options.numbers.last, answersBytesMax });
   }
 
-  /** The cached promise of this round, if it came with the round before. */
+  /** Takes the promise that the previous round piggybacked, if it is cached. */
   #promised(queue: KeyQueue, { context }: Electorate): Ground | undefined {
     const cached = this.#options.promises.take(queue.key, context.configuration as ConfigurationId);
     return cached && groundOf(cached);
   }
 
-  /** The promise as this node's own store holds it, if the cache has dropped it. */
+  /** Recovers an evicted promise from the local store. */
   async #recall({ key }: KeyQueue, { context }: Electorate): Promise<Ground | undefined> {
     const { host, promises } = this.#options;
     if (!promises.isSettled(key)) return undefined;
@@ -213,12 +211,12 @@ export class KeyRounds {
     return recalled && groundOf(recalled);
   }
 
-  /** Asks a quorum for promises, and for the register's content. */
+  /** Runs the prepare phase, which also returns the register's value. */
   async #prepare(queue: KeyQueue, electorate: Electorate): Promise<Ground | "conflict" | "refused"> {
     const { ballots, rounds, promises } = this.#options;
     const { epoch } = electorate.context;
-    // Leaps ahead after lost rounds: a busy rival draws further ballots while this node backs off, and would stay ahead
-    // for ever.
+    // Skip ahead after conflicts. A busy competitor keeps generating ballots while this node backs off, and would
+    // otherwise always win.
     const ballot = ballots.draw(epoch, leapAfter(queue.losses));
     promises.drop(queue.key);
     const isThorough = queue.operations.some((operation) => operation.isThorough);
@@ -231,17 +229,17 @@ export class KeyRounds {
     return "refused";
   }
 
-  /** Like {@link #continue}, not asynchronous by itself. */
+  /** Runs the accept phase. Like `#continue`, it is not `async`. */
   #propose(queue: KeyQueue, electorate: Electorate, ground: Ground, chain: Chain): Promise<RoundEnd> {
     const { ballots, rounds } = this.#options;
     const { ballot } = ground;
     const { operations, own } = chain;
     for (let index = 0; index < operations.length; index++) {
       const [operation, step] = [operations[index], own.steps[index]];
-      // From here on this round may apply it: the doubt must outlive the round (R16, R17).
+      // From here on the round may apply the operation, so it stays in doubt even if the round fails (R16, R17).
       if (operation !== undefined && step?.kind === "answer") operation.doubt = step.doubt;
     }
-    // Told before the accepts leave: if this process dies in between, no store knows more than the origin.
+    // Send the results before the accepts, so that after a crash no store knows more than the origin.
     this.#tellAttempt(ballot, chain);
     const next = ballots.draw(electorate.context.epoch);
     const proposal = { ballot, value: encodeEnvelope(chain.envelope), next };
@@ -271,7 +269,7 @@ export class KeyRounds {
       this.#conclude(queue, ground, chain);
       return "chosen";
     }
-    // The ballot is burnt, and only the doubts of the round are kept (R15).
+    // The ballot must not be reused (R15). The round's operations remain in doubt.
     promises.drop(key);
     putDoubtedFirst(queue);
     if (verdict.kind === "lost" && verdict.highest.counter > 0) return this.#lost(queue, "accept", verdict.highest);
@@ -284,14 +282,14 @@ export class KeyRounds {
     return "conflict";
   }
 
-  /** Tells the origins of batches the answers of this attempt; they count if its ballot is chosen (R17). */
+  /** Sends this attempt's results to the origins of forwarded batches. They are valid if its ballot is chosen (R17). */
   #tellAttempt(ballot: Ballot, { batches }: Chain): void {
     for (const step of batches) {
       if (step.kind === "applied") step.batch.reply({ kind: "attempted", ballot, answers: step.answers });
     }
   }
 
-  /** The round is chosen: its answers leave the node (R16). */
+  /** Delivers the results of a chosen round (R16). */
   #conclude(queue: KeyQueue, { ballot, envelope }: Ground, { operations, own, batches }: Chain): void {
     withdrawAll(queue, operations);
     operations.forEach((operation, index) => {
@@ -314,7 +312,10 @@ export class KeyRounds {
     }
   }
 
-  /** R17's test could not tell: the operation is given up, its number burnt, and it is never carried again. */
+  /**
+   * Fails the operations for which duplicate detection was inconclusive (R17). They are never retried, and their
+   * numbers are never reused.
+   */
   #answerUnknown(queue: KeyQueue, { operations, own }: Chain): void {
     if (!own.steps.some(({ kind }) => kind === "unknown")) return;
     const lost = new Set(operations.filter((_, index) => own.steps[index]?.kind === "unknown"));
@@ -326,8 +327,8 @@ export class KeyRounds {
   }
 
   /**
-   * Declines the batches that R17's test did not find "not in": only their origin knows its own attempts, and finds out
-   * which counted.
+   * Declines the batches that may already have been applied (R17). Only their origin knows its attempts, and can tell
+   * which one took effect.
    */
   #declineUntold(queue: KeyQueue, { batches }: Chain): void {
     if (batches.length === 0) return;
@@ -336,12 +337,14 @@ export class KeyRounds {
   }
 }
 
-/** What a round without a prepare starts from. The floor matters only for absent registers, and this one exists. */
+/**
+ * The starting point of a round that skips the prepare phase. The register exists, so the promise floor is irrelevant.
+ */
 function groundOf({ ballot, value }: Pick<CachedPromise, "ballot" | "value">): Ground {
   return { ballot, envelope: decodeEnvelope(value), floor: zeroBallot };
 }
 
-/** The ballot of another node's round that applied an operation whose answer is missing here. */
+/** Returns the ballot at which another node applied a forwarded operation whose result has not arrived yet. */
 function untoldIn({ operations, own }: Chain): Ballot | undefined {
   for (const [index, step] of own.steps.entries()) {
     if (step.kind === "unknown" && operations[index]?.doubt?.hasTravelled === true) return step.appliedAt;

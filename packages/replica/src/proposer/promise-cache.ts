@@ -3,42 +3,43 @@ import { type Ballot, type ProposerId, type Register, compareBallots, sameBallot
 import type { Ballots } from "../acceptor/ballots.ts";
 import { ClockCache } from "../cache/clock-cache.ts";
 
-/** A promise a quorum confirmed for the next round of a key, and the envelope chosen before it, encoded. */
+/** A promise that a quorum confirmed for a key's next round, with the encoded value chosen in the previous round. */
 export interface CachedPromise {
   readonly configuration: ConfigurationId;
   readonly ballot: Ballot;
   readonly value: Uint8Array;
 }
 
-/** Measured memory of a promise beside its key and value, if no cached register shares the value. */
+/** The measured memory overhead of a promise, excluding its key and value, if no cached register shares the value. */
 const promiseBytes = 600;
 
 /**
- * One unsettled key is remembered for this many bytes of the cache. If there are more, all are forgotten, and no
- * earlier promise is recalled.
+ * One unsettled key is tracked per this many bytes of cache. On overflow the set is cleared, and no earlier promise is
+ * recalled.
  */
 const bytesPerUnsettled = 2048;
-/** So many have room in a small cache, too. */
+/** The number of unsettled keys that even a small cache can track. */
 const unsettledFew = 8;
 const bytesPerFew = 128;
 
 /**
- * Promises for rounds of one round trip, as many as fit. A promise that was evicted can be recalled from this node's
- * own store if its key is *settled*: this process's last round there was chosen with its next ballot promised, and the
- * own store holds both. Dropping a promise is always safe.
+ * Caches the promises that let a round skip the prepare phase. Dropping a promise is always safe.
+ *
+ * An evicted promise can be recalled from the local store if its key is *settled*: this process's last round on the key
+ * was chosen with its next ballot promised, and the local store has both the value and the promise.
  */
 export class PromiseCache {
   readonly #self: ProposerId;
   readonly #ballots: Pick<Ballots, "counter">;
-  /** Undefined for a promise that was taken: its place is kept for the key's next one. */
+  /** Undefined marks a promise that was taken. Its slot is kept for the key's next promise. */
   readonly #promises: ClockCache<CachedPromise | undefined>;
   /**
-   * Keys that are not settled, and the promise that settles them once this node's store holds it too. It mostly comes later
-   * than the quorum, when the promise may have left the cache.
+   * The unsettled keys, each with the promise that settles it once the local store has it. The local write often
+   * finishes after the quorum, when the promise may already have been evicted.
    */
   readonly #unsettled = new Map<string, Ballot | undefined>();
   readonly #unsettledMax: number;
-  /** Promises up to this counter are not recalled: it is not known any more whether their keys were settled. */
+  /** Promises up to this counter are never recalled, because it is no longer known whether their keys were settled. */
   #forgottenCounter = 0;
 
   constructor(bytesMax: number, ballots: Pick<Ballots, "counter" | "proposer">) {
@@ -50,7 +51,7 @@ export class PromiseCache {
     this.#self = ballots.proposer;
   }
 
-  /** Takes a promise out: its ballot is used at most once (R15). */
+  /** Removes and returns a promise, so that its ballot is used at most once (R15). */
   take(key: string, configuration: ConfigurationId): CachedPromise | undefined {
     const promise = this.#promises.get(key);
     if (promise === undefined) return undefined;
@@ -58,7 +59,7 @@ export class PromiseCache {
     return promise.configuration === configuration ? promise : undefined;
   }
 
-  /** Whether there is a promise for the key, of whichever configuration. */
+  /** Whether a promise is cached for the key, in any configuration. */
   has(key: string): boolean {
     return this.#promises.get(key) !== undefined;
   }
@@ -69,9 +70,9 @@ export class PromiseCache {
   }
 
   /**
-   * The promise that a settled key's register tells of: its ballot was drawn with the accept that wrote the value, and
-   * promised together with it by the quorum that chose it. Undefined if a rival came later, or an epoch (R2). The key
-   * is unsettled from here on: no promise is recalled twice (R15).
+   * Recovers the promise from a settled key's register. Its ballot was piggybacked on the accept that wrote the value,
+   * and promised by the quorum that chose it. Returns undefined after a competing proposer or an epoch change (R2). The
+   * key becomes unsettled, so that no promise is recalled twice (R15).
    */
   recall(
     key: string,
@@ -88,8 +89,9 @@ export class PromiseCache {
   }
 
   /**
-   * Drops the key's promise; the key is unsettled until a round of this process is chosen. Call it after drawing the
-   * ballot that makes this necessary: if the unsettled keys are forgotten, only ballots drawn before are ruled out.
+   * Drops the key's promise, and marks the key unsettled until a round of this process is chosen. Call it after
+   * generating the ballot that invalidates the promise: an overflow of the unsettled set rules out only earlier
+   * ballots.
    */
   drop(key: string): void {
     this.#promises.delete(key);
@@ -97,8 +99,9 @@ export class PromiseCache {
   }
 
   /**
-   * This node's store promised `ballot`, so that a lower cached promise is worthless. An accept that relied on it would
-   * be refused, and leave its operations in doubt for nothing; for ever, once the key is collected (R17).
+   * Records that the local store promised `ballot`, which invalidates any lower cached promise. An accept under that
+   * promise would be rejected and leave its operations in doubt, permanently if the key is then garbage-collected
+   * (R17).
    */
   promised(key: string, ballot: Ballot): void {
     const awaited = this.#unsettled.get(key);
@@ -107,7 +110,7 @@ export class PromiseCache {
     if (known !== undefined && compareBallots(known.ballot, ballot) < 0) this.#promises.delete(key);
   }
 
-  /** Keeps a promise; `isHere` tells whether this node's store holds it too, durably. */
+  /** Caches a promise. `isHere` is true if the local store also has it on disk. */
   put(key: string, promise: CachedPromise, isHere: boolean): void {
     const bytes = promiseBytes + 2 * key.length + promise.value.length;
     this.#promises.set(key, promise, bytes);

@@ -38,7 +38,7 @@ export interface ProposerOptions {
   readonly ballots: Ballots;
   readonly promises: PromiseCache;
   readonly forwarder: Forwarder;
-  /** Whether no quorum has room for new data, as its members said just now. */
+  /** Whether the members' latest reports leave no quorum with disk space for new data. */
   readonly lacksRoom?: () => boolean;
   readonly delays?: Delays | undefined;
   readonly clock: Clock;
@@ -47,7 +47,7 @@ export interface ProposerOptions {
   readonly limits: ProposerLimits;
 }
 
-/** How an operation runs. */
+/** The options of a submitted operation. */
 interface Submission {
   readonly deadline: number;
   readonly travel?: Travel | undefined;
@@ -55,23 +55,24 @@ interface Submission {
   readonly intervention?: Intervention<unknown> | undefined;
 }
 
-/** Operations that another node should apply. */
+/** Operations to forward, and the node to forward them to. */
 interface Transfer {
   readonly owner: Owner;
   readonly parcel: Parcel;
 }
 
-/** The answers to one forwarded batch take no more than this share of a frame. */
+/** The results of one forwarded batch may fill at most 1/`answersShare` of a frame. */
 const answersShare = 2;
 
-/** How often deadlines are looked at. */
+/** The interval at which deadlines are checked. */
 const sweepMs = 20;
 
 /**
- * Runs the rounds of client operations: one round of a key at a time, every waiting operation of the key chained into
- * it, one round trip when the promise came with the round before. If another node probably holds that promise, the
- * operations are forwarded there, and taken over at once if that fails. Operations end applied, not applied or unknown
- * (R16); a retry never applies one twice (R17).
+ * Runs the Paxos rounds for client operations. Each key has one round at a time, which applies all its pending
+ * operations. A round takes one round trip if the previous round piggybacked its promise.
+ *
+ * If another node probably holds that promise, the operations are forwarded to it, and run locally if that fails. Every
+ * operation ends as applied, not applied or unknown (R16), and a retry never applies it twice (R17).
  */
 export class Proposer {
   readonly #options: ProposerOptions;
@@ -91,12 +92,12 @@ export class Proposer {
     this.#rounds = new KeyRounds({ ...options, ...shared });
   }
 
-  /** Operations that have not been answered. */
+  /** The number of local operations in progress. */
   get pending(): number {
     return this.#settlement.pending;
   }
 
-  /** Applies a change once; see `Replica.change`. With a `travel` another node may be asked to apply it. */
+  /** Applies a change at most once; see `Replica.change`. With `travel`, it may be forwarded to another node. */
   change<Output>(
     key: string,
     change: Change<Output>,
@@ -107,7 +108,7 @@ export class Proposer {
     return refusal === undefined ? this.#submit("change", key, change, { deadline, travel }) : Promise.reject(refusal);
   }
 
-  /** The refusal of another operation of a client, if there are too many here, or elsewhere in this process. */
+  /** Returns an OVERLOADED error if too many operations are pending, here or `elsewhere` in this process. */
   overload(elsewhere = 0): OperationError | undefined {
     const { pendingOperationsMax } = this.#options.limits;
     const pending = Math.max(this.pending, elsewhere);
@@ -116,28 +117,31 @@ export class Proposer {
     return new OperationError("OVERLOADED", "not-applied", detail);
   }
 
-  /** What a transaction does to a register, once (R23). It is never refused for want of room: others wait for its end. */
+  /**
+   * Applies a transaction's step to a register, at most once (R23). It bypasses the overload check, because other
+   * operations wait for the transaction to end.
+   */
   intervene<Output>(key: string, intervention: Intervention<Output>, deadline: number): Promise<Applied<Output>> {
     return this.#submit("change", key, keep, { deadline, intervention }) as Promise<Applied<Output>>;
   }
 
   /**
-   * Runs a round that changes nothing, and answers with the chosen value. The caller limits how many run: reads have
-   * their own limit, and a catch-up must not starve behind clients. A thorough one also finds a value that only a
-   * single member holds.
+   * Runs an identity round, which changes nothing and returns the chosen value. The caller limits concurrency: reads
+   * have their own limit, and clients must not starve a catch-up. With `isThorough`, it also finds a value that only
+   * one member holds.
    */
   identity(key: string, deadline: number, isThorough = false): Promise<Applied<Current | HeldBy | undefined>> {
     return this.#submit("read", key, keep, { deadline, isThorough });
   }
 
-  /** Like `identity`, for a client's read, which another node may answer. */
+  /** Like `identity`, for a client read, which may be forwarded to another node. */
   read(key: string, deadline: number): Promise<Applied<Current | HeldBy | undefined>> {
     return this.#submit("read", key, keep, { deadline, travel: readTravel });
   }
 
   /**
-   * Whether `size` forwarded operations may join the key's next round. Not if this node lacks the promise of that
-   * round and does not gather keys, or has too much to do.
+   * Returns whether `size` forwarded operations may join the key's next round. They may not if this node is overloaded,
+   * or if it neither holds that round's promise nor gathers keys.
    */
   mayJoin(key: string, size: number): boolean {
     const total = this.#settlement.all + size;
@@ -148,13 +152,13 @@ export class Proposer {
       : !queue.isForwarding && !queue.isHeldUp;
   }
 
-  /** Whether the promise of the key's next round is in memory, or can be recalled. */
+  /** Whether the promise for the key's next round is cached, or can be recalled from the local store. */
   #holds(key: string): boolean {
     const { promises, host, ballots } = this.#options;
     return promises.has(key) || (promises.isSettled(key) && host.promisedOf(key)?.proposer === ballots.proposer);
   }
 
-  /** Takes operations that another node forwarded into the key's next round, all of them, or none if they may not join. */
+  /** Adds a forwarded batch to the key's next round. Returns false, and adds nothing, if the batch may not join. */
   join(key: string, batch: Batch): boolean {
     if (!this.mayJoin(key, batch.operations.length)) return false;
     const queue = this.#queues.get(key);
@@ -166,9 +170,9 @@ export class Proposer {
   }
 
   /**
-   * Runs a task that makes rounds of its own on a key, in the key's turn (R15). Operations that arrive have to wait, so
-   * `arrival` resolves at the first one, and the task should end at once. If the key is busy, the task is not run, and
-   * the result is undefined.
+   * Runs a task that makes its own rounds on a key, with exclusive use of the key (R15). New operations have to wait,
+   * so `arrival` resolves at the first one, and the task should then stop. If the key is busy, resolves with undefined
+   * without running the task.
    */
   async whileIdle<Result>(key: string, task: (arrival: Promise<void>) => Promise<Result>): Promise<Result | undefined> {
     if (this.#stopped || this.#queues.has(key)) return undefined;
@@ -187,12 +191,12 @@ export class Proposer {
     }
   }
 
-  /** Takes no more forwarded operations. */
+  /** Stops accepting forwarded operations. */
   close(): void {
     this.#isClosed = true;
   }
 
-  /** Gives every operation up, each with its outcome. None of them is carried by any round after this. */
+  /** Rejects every pending operation with its outcome. No later round carries any of them. */
   stop(): void {
     this.#stopped = true;
     this.#cancelSweep?.();
@@ -230,7 +234,7 @@ export class Proposer {
 
   #begin(queue: KeyQueue): void {
     this.#queues.set(queue.key, queue);
-    // Whatever arrives in this tick joins the first round.
+    // Defer the start, so that all operations from this tick share the first round.
     this.#options.clock.defer(() => this.#start(queue));
   }
 
@@ -244,7 +248,7 @@ export class Proposer {
       const isDone = transfer !== undefined && (await this.#forward(queue, transfer));
       if (isDone || !hasWork(queue) || this.#stopped) continue;
       if (transfer?.owner.isNew === true && !queue.isLeft) {
-        // Whoever holds the promise may still apply them: a round of this node's own would only take it away.
+        // The node that holds the promise may still apply them. A local round would only invalidate that promise.
         queue.isLeft = true;
         continue;
       }
@@ -254,11 +258,11 @@ export class Proposer {
         queue.isLeft = false;
         continue;
       }
-      // The origins of forwarded batches find out what became of them; this node does not try them again (Forwarding).
+      // Forwarded batches are not retried here. Their origins determine the outcome.
       this.#settlement.decline(queue, () => true);
       queue.failures++;
       if (end === "conflict") queue.losses++;
-      // After a lost round the operations can go to the rival at once. If they cannot, this node has to pause.
+      // After a conflict, forward to the competing proposer immediately if possible, and otherwise back off.
       if (end === "refused" || this.#transferOf(queue) === undefined) await this.#backoff(queue.failures, end);
     }
     forgetOpenForwards(queue);
@@ -266,8 +270,8 @@ export class Proposer {
   }
 
   /**
-   * The operations to forward, and to which node. Undefined if there are none, or if other nodes have forwarded batches
-   * here.
+   * Selects the operations to forward and their destination. Undefined if there are none, or if other nodes have
+   * forwarded batches to this one.
    */
   #transferOf(queue: KeyQueue): Transfer | undefined {
     if (queue.operations.length === 0 || queue.batches.length > 0 || this.#stopped) return undefined;
@@ -278,13 +282,16 @@ export class Proposer {
     return parcel.operations.length === 0 ? undefined : { owner, parcel };
   }
 
-  /** Forwards operations to the owner; true once they are chosen. Otherwise this node takes them over: an R17 retry. */
+  /**
+   * Forwards operations to the key's owner. Resolves with true if they are chosen; otherwise the caller retries them
+   * locally (R17).
+   */
   async #forward(queue: KeyQueue, { owner, parcel }: Transfer): Promise<boolean> {
     const { forwarder, clock, observe, delays } = this.#options;
     const { operations, birth } = parcel;
     const startedAt = clock.now();
-    // Drops this node's own promise: every round that carries the operations from here on needs a ballot above their
-    // birth (R17).
+    // Drop the local promise: any later round that carries the operations needs a ballot above their birth ballot
+    // (R17).
     this.#options.promises.drop(queue.key);
     for (const operation of operations) {
       operation.rounds++;
@@ -329,18 +336,18 @@ export class Proposer {
   }
 
   /**
-   * The error of an operation that is too late. If the disks are full to the last byte, it says so: even a delete needs
-   * a few bytes.
+   * Returns the error for an expired operation. It mentions completely full disks, because even a delete needs some
+   * space.
    */
   #lateness(operation: Operation): OperationError {
     const late = givenUp(operation, "no quorum answered in time");
     if (operation.kind === "read" || this.#options.lacksRoom?.() !== true) return late;
     const detail = `the members' disks are completely full: ${late.message}`;
-    // NOSPACE only if it was surely not applied: users take it to mean that.
+    // NOSPACE implies not-applied, so use it only if that is certain.
     return new OperationError(late.outcome === "not-applied" ? "NOSPACE" : late.reason, late.outcome, detail);
   }
 
-  /** A register that cannot be decoded, or a broken assumption: this key's operations end, the node lives. */
+  /** Handles an undecodable register or a failed assertion: fails this key's operations, but keeps the node running. */
   #broken(queue: KeyQueue, error: unknown): void {
     this.#queues.delete(queue.key);
     this.#options.promises.drop(queue.key);
@@ -353,7 +360,7 @@ export class Proposer {
   }
 }
 
-/** An operation of a client of this node; settles the client's promise. */
+/** An operation submitted on this node. It settles the caller's promise. */
 class Submitted implements Operation {
   readonly kind: Operation["kind"];
   readonly change: Change<unknown>;
@@ -390,7 +397,7 @@ class Submitted implements Operation {
   }
 }
 
-/** The change of a read. */
+/** The identity change, used for reads. */
 function keep(current: Current | undefined): { readonly kind: "keep"; readonly output: Current | undefined } {
   return { kind: "keep", output: current };
 }

@@ -20,15 +20,15 @@ export interface ReaderOptions {
   readonly proposer: Pick<Proposer, "read">;
   readonly clock: Clock;
   readonly observe: Observer;
-  /** Reads waiting in this process; beyond it OVERLOADED. */
+  /** The maximum number of pending reads. Further reads are rejected with OVERLOADED. */
   readonly pendingMax: number;
-  /** Whether the disk of a member is short of room. */
+  /** Whether any member is low on disk space. */
   readonly isRoomShort: () => boolean;
-  /** Resolves when the transaction that holds a key has ended, or was ended (R23). */
+  /** Resolves when the transaction that has locked a key has finished or been aborted (R23). */
   readonly released: (key: string, hold: Hold, deadline: number) => Promise<void>;
 }
 
-/** How often a quorum that does not answer is asked again before a round is made. */
+/** How many times a timed-out quorum read is repeated before falling back to an identity round. */
 const askingsMax = 8;
 
 /** Linearizable reads: one round trip where a quorum agrees, an identity round where it does not (R8). */
@@ -40,12 +40,12 @@ export class Reader {
     this.#options = options;
   }
 
-  /** Reads that have not been answered. */
+  /** The number of reads in progress. */
   get pending(): number {
     return this.#pending;
   }
 
-  /** See `Replica.read`. `delays` hears of a client's own read, and of none that is a part of something else. */
+  /** See `Replica.read`. Pass `delays` only for a client's read, not for one that is part of another operation. */
   async read(key: string, deadline: number, delays?: Delays): Promise<Current | undefined> {
     const { pendingMax, clock } = this.#options;
     if (this.#pending >= pendingMax) {
@@ -71,7 +71,7 @@ export class Reader {
     const verdict = await (this.#options.isRoomShort() ? this.#askAll(key, deadline) : this.#ask(key, deadline));
     if (verdict.kind === "value" || verdict.kind === "absent") {
       const current = verdict.kind === "value" ? shown(decoded(verdict.value)) : undefined;
-      // It is read again when the transaction has ended, and counts once.
+      // The read is repeated after the transaction ends, and is counted only then.
       if (current instanceof HeldBy) return current;
       const durationMs = clock.now() - startedAt;
       observe({ kind: "operation", operation: "read", outcome: "applied", rounds: 1, durationMs });
@@ -90,9 +90,9 @@ export class Reader {
   }
 
   /**
-   * Used while a disk is short of room. An identity round would write the whole value again at every store, and use up
-   * the room left for deletes. So one is made only if the members do disagree, and not because a full store answered
-   * first or because members are slow.
+   * The quorum read used while disk space is low. An identity round would rewrite the value on every store and use up
+   * the space reserved for deletes. So this waits for all members and retries on timeouts, and falls back only if the
+   * members really disagree.
    */
   async #askAll(key: string, deadline: number): Promise<InTime<ReadVerdict>> {
     const { inForce, clock } = this.#options;
@@ -111,7 +111,7 @@ function shown(content: Content): Current | HeldBy | undefined {
   return hold === undefined ? copied(currentOf(content)) : new HeldBy(hold);
 }
 
-/** Copies the payload, because the acceptor or the proposer may go on from the original bytes. */
+/** Copies the payload, because the acceptor or the proposer may still use the original bytes. */
 function copied(current: Current | undefined): Current | undefined {
   // Not a spread, which would lose the getters of a register's content.
   return (
@@ -124,7 +124,7 @@ function copied(current: Current | undefined): Current | undefined {
   );
 }
 
-/** The content of a register; throws INTERNAL if its bytes cannot be decoded. */
+/** Decodes a register's content. Throws INTERNAL if the bytes are invalid. */
 export function decoded(value: Uint8Array): Content {
   try {
     return decodeContent(value);

@@ -4,7 +4,7 @@ import { OperationError } from "../api/error.ts";
 import { type KeyQueue, type Operation, givenUp } from "../operations/key-queue.ts";
 import type { Clock, Observer } from "../api/ports.ts";
 
-/** Answers the operations and batches in a proposer's queues, each once, and counts those that wait. */
+/** Completes each operation and forwarded batch in the proposer's queues exactly once, and counts the pending ones. */
 export class Settlement {
   readonly #clock: Clock;
   readonly #observe: Observer;
@@ -16,22 +16,22 @@ export class Settlement {
     this.#observe = options.observe;
   }
 
-  /** Operations that have not been answered. */
+  /** The number of local operations in progress. */
   get pending(): number {
     return this.#pending;
   }
 
-  /** Operations that have not been answered, including those forwarded by other nodes. */
+  /** The number of operations in progress, including those forwarded by other nodes. */
   get all(): number {
     return this.#pending + this.#forwarded;
   }
 
-  /** One more operation waits. */
+  /** Counts a new local operation. */
   begin(): void {
     this.#pending++;
   }
 
-  /** Answers an operation, unless it is answered already. */
+  /** Completes an operation, unless it is already complete. */
   settle(operation: Operation, result: Applied<unknown> | OperationError): void {
     if (operation.settled) return;
     const outcome = result instanceof OperationError ? result.outcome : "applied";
@@ -43,17 +43,17 @@ export class Settlement {
     operation.settle(result);
   }
 
-  /** Answers an operation that no later round carries. */
+  /** Fails an operation. The caller must ensure that no later round carries it. */
   giveUp(operation: Operation, why: string): void {
     this.settle(operation, givenUp(operation, why));
   }
 
-  /** One more batch waits. */
+  /** Counts the operations of a new forwarded batch. */
   admit({ operations }: Batch): void {
     this.#forwarded += operations.length;
   }
 
-  /** Takes batches out of a queue, which no round to come then carries. */
+  /** Removes batches from a queue, so that no later round carries them. */
   release(queue: KeyQueue, isOver: (batch: Batch) => boolean): readonly Batch[] {
     const released = queue.batches.filter(isOver);
     if (released.length === 0) return released;
@@ -62,7 +62,7 @@ export class Settlement {
     return released;
   }
 
-  /** Takes batches out of a queue, and tells their origins, which then find out what became of them. */
+  /** Removes batches from a queue and notifies their origins, which then determine the outcome. */
   decline(queue: KeyQueue, isDeclined: (batch: Batch) => boolean): void {
     for (const { reply } of this.release(queue, isDeclined)) reply({ kind: "declined" });
   }

@@ -5,24 +5,23 @@ import type { Chain } from "../operations/chain.ts";
 import type { KeyQueue } from "../operations/key-queue.ts";
 
 /**
- * While the accepts of a round travel, asks the changes behind it early, on the content that the round leaves if it is
- * chosen, so that slow ones are worked on meanwhile. Changes that arrive are asked as well, until `onArrival` is
- * cleared.
+ * While a round's accepts are in flight, runs the queued changes speculatively on the content that the round proposes,
+ * so that slow changes start computing early. New changes are included until `onArrival` is cleared.
  */
 export function speculate(queue: KeyQueue, { operations, envelope }: Chain, clock: Pick<Clock, "defer">): void {
-  // What follows is answered that the key is held (R23).
+  // The key is locked, so later changes will not run (R23).
   if (envelope.marks?.hold !== undefined) return;
   let last = operations.at(-1);
   let content = currentOf(envelope);
   const ask = (): void => {
     const at = last === undefined ? -1 : queue.operations.indexOf(last);
-    // The last operation asked was given up meanwhile, so the content behind it is not known any more.
+    // The last operation that ran has been abandoned, so the content after it is unknown.
     if (last !== undefined && at < 0) return;
     for (const operation of queue.operations.slice(at + 1)) {
       last = operation;
       if (operation.kind === "read") continue;
       const decision = operation.change(content);
-      // This change is decided at once: asking ahead ends here, and the next round finds out what it leaves.
+      // Stop at a change that completes synchronously. The next round computes its result.
       if (!(decision instanceof Unready)) return end();
       content = decision;
     }
@@ -33,7 +32,7 @@ export function speculate(queue: KeyQueue, { operations, envelope }: Chain, cloc
     isAsking = true;
     clock.defer(() => {
       isAsking = false;
-      // Otherwise the round is over, and the next one asks on the content that is there now.
+      // Otherwise the round has ended, and the next one runs the changes on the actual content.
       if (queue.onArrival === arrived) ask();
     });
   };

@@ -4,53 +4,55 @@ import { compareKeys, isWithin } from "../content/keys.ts";
 import type { StorePage } from "../api/ports.ts";
 import { type Lack, differenceOf } from "./difference.ts";
 
-/** One comparison of this store with others, from the first key on. */
+/** One anti-entropy pass: a comparison of this store with others, from the first key on. */
 export interface AntiEntropyPass {
   readonly isUrgent: boolean;
-  /** The stores compared, without those that fell silent. */
+  /** The stores being compared, excluding those that stopped responding. */
   readonly stores: Set<StoreId>;
-  /** The comparison of all ranges up to this key has begun. */
+  /** The cursor: comparison has started for all ranges up to this key. */
   after: string | undefined;
   /** The last key to compare; undefined if there is no limit. */
   readonly until: string | undefined;
 }
 
-/** The slow comparison, with all other members. */
+/** Creates the slow background pass, which covers all other members. */
 export function backgroundPassOf(stores: Iterable<StoreId>): AntiEntropyPass {
   return { isUrgent: false, stores: new Set(stores), after: undefined, until: undefined };
 }
 
-/** An urgent comparison with these stores, each needed up to some key; undefined stands for the last one. */
+/**
+ * Creates an urgent pass. `wanted` maps each store to the last key to compare with it, or to undefined for all keys.
+ */
 export function urgentPassOf(wanted: ReadonlyMap<StoreId, string | undefined>): AntiEntropyPass {
   const ends = [...wanted.values()];
   const until = ends.reduce((a, b) => (a === undefined || b === undefined ? undefined : isWithin(a, b) ? b : a));
   return { isUrgent: true, stores: new Set(wanted.keys()), after: undefined, until };
 }
 
-/** Whether a tour ends with this range. */
+/** Whether a pass ends with this range. */
 export function isLastOf({ until }: AntiEntropyPass, { end }: Range): boolean {
   return end === undefined || (until !== undefined && isWithin(until, end));
 }
 
-/** What this store holds of a range of keys. */
+/** This store's registers in a range of keys. */
 export interface Range {
-  /** It begins above this key, or with the first one. */
+  /** The exclusive lower bound, or undefined for none. */
   readonly after: string | undefined;
-  /** The last key that it covers; undefined if it covers all that follow. */
+  /** The inclusive upper bound, or undefined for none. */
   readonly end: string | undefined;
   readonly entries: StorePage["entries"];
 }
 
-/** Another store's answer to a range: none, that it holds the same, or a page of what it holds. */
+/** Another store's reply for a range: none, a matching digest, or a page of its ballots. */
 export type Finding = "silent" | "same" | ScanPage;
 
 /** The result of comparing a range. */
 export interface Judgement {
-  /** The registers that this store lacks, by the store to fetch them from: the one that accepted the highest ballot. */
+  /** The registers that this store is missing, grouped by the store that has their highest ballot. */
   readonly lacking: ReadonlyMap<StoreId, readonly Lack[]>;
-  /** The keys that each other store lacks, as far as its page shows. */
+  /** The keys that each other store is missing, within the part of the range that its page covers. */
   readonly ahead: ReadonlyMap<StoreId, readonly string[]>;
-  /** The part that a store has not shown yet, because it did not fit into the answer. */
+  /** The part of the range that did not fit in a store's reply, and must be compared again. */
   readonly rest: Range | undefined;
 }
 
@@ -59,7 +61,7 @@ export function rangeOf(after: string | undefined, { entries, last }: StorePage)
   return { after, end: last ? undefined : entries.at(-1)?.[0], entries };
 }
 
-/** Judges what other stores say to a range. */
+/** Compares a range with the other stores' replies. */
 export function judge(range: Range, findings: ReadonlyMap<StoreId, Finding>): Judgement {
   const pages = [...findings].flatMap(([store, finding]) =>
     typeof finding === "string" ? [] : ([[store, finding]] as const),
@@ -83,13 +85,13 @@ export function judge(range: Range, findings: ReadonlyMap<StoreId, Finding>): Ju
   return { lacking, ahead, rest: restOf(range, end) };
 }
 
-/** What a range covers behind `end`. */
+/** Returns the part of a range after `end`. */
 function restOf(range: Range, end: string | undefined): Range | undefined {
   if (end === undefined || end === range.end) return undefined;
   return { after: end, end: range.end, entries: range.entries.filter(([key]) => !isWithin(key, end)) };
 }
 
-/** The lower of two ends; undefined is the end of all. */
+/** Returns the lower of two upper bounds. Undefined means unbounded. */
 function lowest(a: string | undefined, b: string | undefined): string | undefined {
   if (a === undefined || b === undefined) return a ?? b;
   return compareKeys(a, b) <= 0 ? a : b;

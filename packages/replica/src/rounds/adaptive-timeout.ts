@@ -1,20 +1,20 @@
-/** After a first refusal a phase waits for this share of its patience, longer where that was too short. */
+/** After the first refusal, a phase waits 1/`dissentShare` of the round timeout, or longer if that proved too short. */
 const dissentShare = 10;
 
 /**
- * The wait after a conflict: at least this share of a round's patience, or this many times the typical duration of a
- * phase.
+ * After a conflict, a phase waits at least 1/`aliveShare` of the round timeout, or `aliveFactor` times the typical
+ * phase latency.
  */
 const aliveShare = 50;
 const aliveFactor = 4;
 
-/** The longest patience with slow phases, in rounds' patience. */
+/** The longest phase timeout, as a multiple of the round timeout. */
 const timeoutFactorMax = 2;
 
-/** The weight of a new sample in the typical duration. */
+/** The weight of a new sample in the moving average. */
 const weight = 0.1;
 
-/** How long the phases of a node take, and how long they wait for those that have not answered. */
+/** Tracks the latency of this node's phases, and derives their timeouts from it. */
 export class AdaptiveTimeout {
   readonly roundMs: number;
   #dissentMs: number;
@@ -26,14 +26,14 @@ export class AdaptiveTimeout {
   }
 
   /**
-   * How long a phase waits for a verdict. It grows with the typical duration: an overloaded cluster would have even
-   * more to do if rounds were given up, and made again, while their answers are on the way.
+   * The phase timeout. It grows with the typical latency, because retrying rounds whose replies are still in flight
+   * would add load to an overloaded cluster.
    */
   get timeoutMs(): number {
     return Math.min(timeoutFactorMax * this.roundMs, Math.max(this.roundMs, aliveFactor * this.#typicalMs));
   }
 
-  /** How long phases take, smoothed. */
+  /** The moving average of the phase latency. */
   get typicalMs(): number {
     return this.#typicalMs;
   }
@@ -43,20 +43,20 @@ export class AdaptiveTimeout {
     return this.#dissentMs;
   }
 
-  /** How long a phase waits after a first conflict: longer than living stores take to answer. */
+  /** How long a phase waits after the first conflict: longer than a healthy store takes to reply. */
   get conflictMs(): number {
     const shortest = this.roundMs / aliveShare;
     return Math.min(this.roundMs / dissentShare, Math.max(shortest, aliveFactor * this.#typicalMs));
   }
 
-  /** A phase came to a verdict, after a dissent or without one. */
+  /** Records a phase that reached a verdict. `dissentAtMs` is the time of its first negative reply, if any. */
   ended(startedAtMs: number, dissentAtMs: number | undefined, nowMs: number): void {
     this.#took(nowMs - startedAtMs);
     if (dissentAtMs === undefined || (nowMs - dissentAtMs) * 2 >= this.#dissentMs) return;
     this.#dissentMs = Math.max(this.roundMs / dissentShare, this.#dissentMs / 2);
   }
 
-  /** A phase was given up after this patience, without any refusal. */
+  /** Records a phase that timed out without any negative reply. */
   missed(timeoutMs: number): void {
     this.#took(timeoutMs);
   }

@@ -1,25 +1,26 @@
 import type { StoreId } from "@quorate/synod";
 
-/** The fewest registers to a page, and the most. */
+/** The minimum and maximum number of registers per page. */
 const entriesMin = 128;
 const entriesMax = 1_024;
 
 /**
- * A page that takes so much longer than the quickest one of its store was late: the store has others to serve. A long way has
- * its own ups and downs, which are a share of it.
+ * A page is late if it exceeds its store's fastest page by `promptMs` plus `promptShare` of that time, which allows for
+ * jitter on high-latency links.
  */
 const promptMs = 10;
 const promptShare = 1 / 4;
 
-/** How much longer a page gets after a prompt one, and how much shorter after a late one. */
+/** The factors by which the page size changes after a timely page and after a late one. */
 const growth = 1.25;
 const shrinkage = 0.5;
 
 /**
- * How whoever copies whole stores goes through them, so that clients notice little of it. A page is read, merged and written
- * in one go each, for which all else at that node waits. It is answered in its turn behind the votes, so that its time tells
- * what clients wait for just now. So pages are short and rare while stores are busy, and long where they answer at once. A
- * long way to a store is part of its quickest page, and slows nothing.
+ * Throttles the copying of whole stores, to limit the impact on clients. Reading, merging and writing a page each block
+ * the node. Page requests queue behind votes, so their latency reflects what clients currently see.
+ *
+ * Pages are therefore small and infrequent while stores are busy, and large when they reply promptly. Network distance
+ * is part of a store's baseline latency, and does not slow the copy.
  */
 export class CopyThrottle {
   readonly #restMaxMs: number;
@@ -31,17 +32,17 @@ export class CopyThrottle {
     this.#restMaxMs = restMaxMs;
   }
 
-  /** How many registers to ask for at once. */
+  /** The number of registers to request in the next page. */
   get entriesMax(): number {
     return Math.floor(this.#entries);
   }
 
-  /** How long to wait before the next page: as long as the last one was late. */
+  /** The pause before the next page, which equals the delay of the last one. */
   get restMs(): number {
     return this.#restMs;
   }
 
-  /** A store has answered a page. */
+  /** Records the latency of a page. */
   answered(store: StoreId, tookMs: number): void {
     const quickestMs = Math.min(tookMs, this.#quickestMs.get(store) ?? tookMs);
     this.#quickestMs.set(store, quickestMs);

@@ -13,13 +13,16 @@ import type {
 import type { Outbox } from "./outbox.ts";
 import type { Clock, Link, Transport } from "../api/ports.ts";
 
-/** The cluster, and the configuration in force for the asker, that a question names. */
+/** The cluster and the sender's current configuration, as named in a request. */
 export type Context = Omit<FrameHeader, "to">;
 
-/** Receives the first answer of each store asked; answers that name anything else than was asked do not count (R12). */
+/** Receives each store's first reply. Replies from another cluster, store or configuration are ignored (R12). */
 export type OnAnswer = (store: StoreId, body: AnswerBody) => void;
 
-/** Called for every answer to an attempt, also a late one, with the time of the question if the attempt is recent. */
+/**
+ * Called for every reply, including late ones. `askedAtMs` is the request's send time, if it is recent enough to be
+ * known.
+ */
 export type OnAnswered = (store: StoreId, attempt: number, askedAtMs: number | undefined) => void;
 
 interface Asked {
@@ -37,18 +40,18 @@ export interface OpenAttempt {
   readonly forget: () => void;
 }
 
-/** How many attempts, counted from the latest, have a known time of asking. */
+/** The number of recent attempts whose send time is kept. */
 const timedMax = 1024;
 
-/** Stores remembered; a cluster has far fewer. */
+/** Bounds the map of links by store. A cluster has far fewer stores. */
 const storesMax = 64;
 
-/** How a question reaches this process's own acceptor, without the network. */
+/** Delivers a request to the local acceptor, without the network. */
 export type AskSelf = (header: FrameHeader, body: FencedBody | ControlBody, answer: (body: AnswerBody) => void) => void;
 
 /**
- * Asks stores and matches their answers. An attempt is one question to some stores; its number is never used
- * again, so an answer to an earlier attempt never counts for a later one.
+ * Sends requests to stores and matches their replies. An attempt is one request to a set of stores. Attempt numbers are
+ * never reused, so a late reply cannot match a later attempt.
  */
 export class Exchange {
   readonly #self: StoreId;
@@ -58,7 +61,7 @@ export class Exchange {
   readonly #askSelf: AskSelf;
   readonly #clock: Clock;
   readonly #onAnswered: OnAnswered;
-  /** The link by which each store was heard last. */
+  /** The link on which each store's last frame arrived. */
   readonly #heardBy = new Map<StoreId, Link>();
   readonly #asked = new Map<number, Asked>();
   readonly #askedAtMs = new Float64Array(timedMax);
@@ -85,19 +88,19 @@ export class Exchange {
     this.#onAnswered = options.onAnswered;
   }
 
-  /** The attempt that was begun last. */
+  /** The number of the most recent attempt. */
   get lastAttempt(): number {
     return this.#lastAttempt;
   }
 
-  /** A frame of the store came by this link. */
+  /** Records the link on which a store's frame arrived. */
   heard(store: StoreId, link: Link): void {
     if (this.#heardBy.get(store) === link) return;
     if (this.#heardBy.size >= storesMax) this.#heardBy.clear();
     this.#heardBy.set(store, link);
   }
 
-  /** The link by which a member is asked. */
+  /** Returns the link on which to send requests to a member. */
   wayTo({ store, address }: Member): Link {
     return this.#wayTo(store, this.#transport.connect(address));
   }
@@ -106,7 +109,7 @@ export class Exchange {
     return leadsTo(store, direct) ? direct : (this.#heardBy.get(store) ?? direct);
   }
 
-  /** Asks members; the returned function forgets the attempt, after which no answer of it counts. */
+  /** Sends a request to members. Returns a function that cancels the attempt, after which its replies are ignored. */
   ask(members: readonly Member[], context: Context, body: FencedBody | ControlBody, onAnswer: OnAnswer): () => void {
     const stores = members.map(({ store }) => store);
     const attempt = this.#register(context, stores, onAnswer);
@@ -114,7 +117,7 @@ export class Exchange {
     for (const member of members) {
       if (member.store !== this.#self) this.#post(member, this.#headerTo(member.store, context), question);
     }
-    // The own store comes last, so that the other stores already work while this process does.
+    // The local store comes last, so that the remote stores work in parallel with it.
     if (stores.includes(this.#self)) {
       const header = this.#headerTo(this.#self, context);
       this.#askSelf(header, body, (answer) => this.#settle(attempt, this.#self, answer));
@@ -122,7 +125,7 @@ export class Exchange {
     return () => this.#forget(attempt);
   }
 
-  /** Tells a member something whose answer does not matter. */
+  /** Sends a request to a member and ignores the reply. */
   tell(member: Member, context: Context, body: FencedBody | ControlBody): void {
     const header = { ...context, to: member.store };
     const question = { kind: "question", attempt: ++this.#lastAttempt, body } as const;
@@ -130,8 +133,8 @@ export class Exchange {
   }
 
   /**
-   * Forwards operations to one member. Every reply counts, also those to copies of the question, until the returned
-   * function is called.
+   * Forwards operations to one member. Every reply is delivered, including duplicates, until the returned function is
+   * called.
    */
   forward(member: Member, context: Context, body: ForwardBody, onAnswer: OnAnswer): () => void {
     const { ask, forget } = this.open(member, context, onAnswer);
@@ -139,13 +142,13 @@ export class Exchange {
     return forget;
   }
 
-  /** An attempt that one member may answer again and again, and be asked again, until it is forgotten. */
+  /** Opens an attempt that can be sent to one member, and answered, any number of times until it is cancelled. */
   open(member: Member, context: Context, onAnswer: OnAnswer): OpenAttempt {
     const attempt = this.#register(context, [member.store], onAnswer, true);
     const header = { ...context, to: member.store };
     return {
       ask: (body) => {
-        // What is asked again is no measure of the time since the first time.
+        // Measure the latency from the latest send.
         if (attempt > this.#lastAttempt - timedMax) this.#askedAtMs[attempt % timedMax] = this.#clock.now();
         if (member.store !== this.#self) this.#post(member, header, { kind: "question", attempt, body });
         else if (body.kind !== "forward") {
@@ -156,14 +159,14 @@ export class Exchange {
     };
   }
 
-  /** Asks whoever is at an address, whose store is not known yet; only probes and reservations may. */
+  /** Sends a request to an address whose store id is unknown. Only probes and reservations may do this. */
   askAddress(address: string, context: Context, body: ControlBody, onAnswer: OnAnswer): () => void {
     const attempt = this.#register(context, [""], onAnswer);
     this.#outbox.post(this.#transport.connect(address), { ...context, to: "" }, { kind: "question", attempt, body });
     return () => this.#forget(attempt);
   }
 
-  /** Takes an answer that arrived in `frame`. */
+  /** Handles a reply that arrived in `frame`. */
   receive(frame: Frame, { attempt, process, body }: Reply): void {
     if (process !== this.#process) return;
     const isRecent = attempt > this.#lastAttempt - timedMax;
@@ -180,9 +183,9 @@ export class Exchange {
   }
 
   /**
-   * Sends a question to a member. If its address does not lead to it, because it moved or has just started, it is asked
-   * by the link that its own frames came by, and at the address too if nobody is there yet. A question that arrives
-   * twice is answered twice, and the answer counts once.
+   * Sends a request to a member. If its address does not reach it, because it moved or has just started, the request
+   * goes over the link that its frames arrive on, and also to the address if that is not connected yet. A duplicate
+   * reply counts only once.
    */
   #post(member: Member, header: FrameHeader, message: Message): void {
     const direct = this.#transport.connect(member.address);
@@ -216,7 +219,7 @@ export class Exchange {
     const place = asked?.waiting.indexOf(slot) ?? -1;
     if (asked === undefined || place < 0) return;
     if (!asked.isOpen) {
-      // A store answers an attempt once; copies of its answer do not count twice.
+      // Each store's reply counts once, even if it is duplicated.
       asked.waiting.splice(place, 1);
     }
     const { onAnswer } = asked;
@@ -228,12 +231,12 @@ export class Exchange {
     const asked = this.#asked.get(attempt);
     if (asked === undefined) return;
     this.#asked.delete(attempt);
-    // Cleared by hand: a Map's old tables keep deleted entries alive until a full collection.
+    // Cleared explicitly: a Map's old tables keep deleted entries alive until a full GC.
     asked.onAnswer = unheard;
   }
 }
 
-/** Whether the other end is the store's node, as far as the transport tells. */
+/** Whether a link reaches the store. Assumed true if the transport does not report store ids. */
 function leadsTo(store: StoreId, link: Link): boolean {
   return link.store === undefined || link.store === store;
 }

@@ -5,59 +5,59 @@ import type { AnswerBody } from "../api/frame.ts";
 import type { AdaptiveTimeout } from "./adaptive-timeout.ts";
 import type { Clock } from "../api/ports.ts";
 
-/** Keeps rounds on data back until all are there which the cut of the epoch names (R25). */
+/** Delays data rounds until every store in the epoch's cut has adopted the epoch (R25). */
 export interface Gate {
   readonly isOpen: boolean;
-  /** Whether it opened by then. Resolves at once if it never will, because a later configuration is in force. */
+  /** Resolves with whether the gate opened by `untilMs`. Resolves early if a later configuration supersedes it. */
   opened(untilMs: number): Promise<boolean>;
 }
 
-/** Whom a phase asks, who must agree, and in which configuration (R2). */
+/** The members that a phase addresses, the quorum that it needs, and its configuration (R2). */
 export interface Electorate {
   readonly context: Context;
   readonly members: readonly Member[];
   readonly quorum: Quorum;
-  /** What was chosen since this epoch counts as chosen in the present one: the members are the same (R8). */
+  /** The first epoch with these members. A value chosen since then counts as chosen in the current epoch (R8). */
   readonly since: number;
-  /** Left out where rounds may begin at once. */
+  /** Absent if rounds may start immediately. */
   readonly gate?: Gate;
 }
 
-/** A verdict, or `late` if there was none within the phase's patience. */
+/** A verdict, or `late` if the phase timed out. */
 export type InTime<Verdict> = Exclude<Verdict, { readonly kind: "pending" }> | { readonly kind: "late" };
 
-/** How a phase differs from the phases of client operations. */
+/** Overrides of the defaults that client operations use. */
 export interface PhaseOptions {
-  /** The patience of the phase; that of a round unless given, or more while phases take long. */
+  /** The phase's timeout. Default: the round timeout, extended while phases are slow. */
   readonly timeoutMs?: number;
-  /** Ends the phase without a verdict, unless it has one by then. */
+  /** Ends the phase without a verdict when it resolves. */
   readonly until?: Promise<void>;
-  /** Stands in for the answer of a store that confirms the value which the asker holds. */
+  /** The reply to substitute when a store confirms the value that this node already has. */
   readonly confirmed?: Observed;
-  /** Told who answered, and whether the answer was more than a refusal. */
+  /** Called for each reply, with whether it counts as a vote. */
   readonly heard?: (store: StoreId, counts: boolean) => void;
 }
 
-/** Which answers to a kind of question count, and the verdict that they lead to. */
+/** Evaluates the replies to one kind of request. */
 export interface Judge<Reply extends AnswerBody, Verdict extends { readonly kind: string }> {
-  /** Whether a body answers the question, in a way that can be believed. */
+  /** Whether a body is a valid reply to the request. */
   readonly counts: (body: AnswerBody) => body is Reply;
   readonly verdict: (electorate: Electorate, answers: readonly Answer<Reply | Refused>[]) => Verdict;
 }
 
-/** Answers after which a phase goes on waiting for the others. */
+/** The positive replies, which do not shorten the phase's timeout. */
 const assents: ReadonlySet<AnswerBody["kind"]> = new Set(["promised", "accepted", "observed", "collected", "kept"]);
 
 const refusal: Refused = { kind: "refused" };
 
-/** One question to some stores, from its asking to the verdict, or until patience is over. */
+/** One request to a set of stores, from sending until a verdict or the timeout. */
 export class Phase<Reply extends AnswerBody, Verdict extends { readonly kind: string }> {
   readonly electorate: Electorate;
-  /** When patience is over: shortly after the first dissent. */
+  /** When the phase times out. The first negative reply brings this forward. */
   dueMs: number;
-  /** How long it took to a verdict, or to the end of patience; 0 until then, and where it was ended for another reason. */
+  /** The time to the verdict or the timeout. It stays 0 if the phase is ended for another reason. */
   tookMs = 0;
-  /** How long after the question each answer came, where somebody wants to know. */
+  /** The latency of each reply, if detailed reporting is enabled. */
   answeredAfterMs: number[] | undefined;
   readonly #judge: Judge<Reply, Verdict>;
   readonly #timeouts: AdaptiveTimeout;
@@ -65,8 +65,8 @@ export class Phase<Reply extends AnswerBody, Verdict extends { readonly kind: st
   readonly #startedAtMs: number;
   readonly #timeoutMs: number;
   /**
-   * Whether the phase serves clients. Only such phases are measured for the pace: others may wait for every single
-   * member.
+   * Whether the phase serves clients. Only such phases lengthen the adaptive timeout when they time out, because other
+   * phases may wait for all members.
    */
   readonly #isMeasured: boolean;
   readonly #confirmed: PhaseOptions["confirmed"];
@@ -74,8 +74,8 @@ export class Phase<Reply extends AnswerBody, Verdict extends { readonly kind: st
   readonly #answers: Answer<Reply | Refused>[] = [];
   #dissent: { readonly atMs: number; readonly verdict: Verdict | undefined } | undefined;
   /**
-   * Called once, with the verdict, and then cleared by hand: a Set's old tables keep deleted entries alive until a full
-   * collection.
+   * Called once with the verdict, then cleared explicitly: a Set's old tables keep deleted entries alive until a full
+   * GC.
    */
   #end: ((phase: Phase<Reply, Verdict>, verdict: InTime<Verdict>) => void) | undefined;
 
@@ -105,12 +105,12 @@ export class Phase<Reply extends AnswerBody, Verdict extends { readonly kind: st
     return this.#end === undefined;
   }
 
-  /** Who answered, in this order. */
+  /** The stores that replied, in order. */
   get answered(): readonly StoreId[] {
     return this.#answers.map(({ from }) => from);
   }
 
-  /** Takes a store's answer; true if `dueMs` is earlier now. */
+  /** Records a store's reply. Returns true if `dueMs` moved earlier. */
   hear(from: StoreId, said: AnswerBody): boolean {
     const body = said.kind === "confirmed" ? (this.#confirmed ?? said) : said;
     const counts = this.#judge.counts(body);
@@ -126,7 +126,7 @@ export class Phase<Reply extends AnswerBody, Verdict extends { readonly kind: st
       return false;
     }
     if (assents.has(body.kind) || this.#dissent !== undefined) return false;
-    // One store refuses, and the others may be dead: soon trying again is better than waiting for them.
+    // One store refused and the others may be down, so retrying soon is better than waiting for them.
     const atMs = this.#clock.now();
     const isConflict = body.kind === "conflict" && counts;
     // After a conflict the same store will promise a higher ballot, so the phase can end as lost without the others.
@@ -136,7 +136,7 @@ export class Phase<Reply extends AnswerBody, Verdict extends { readonly kind: st
     return true;
   }
 
-  /** Patience is over. */
+  /** Handles the timeout. */
   giveUp(): void {
     this.tookMs = this.#clock.now() - this.#startedAtMs;
     if (this.#dissent?.verdict !== undefined) return this.#finish(this.#dissent.verdict as InTime<Verdict>);

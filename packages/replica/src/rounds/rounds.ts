@@ -31,8 +31,8 @@ export interface CollectVerdict {
 const late = { kind: "late" } as const;
 
 /**
- * The phases of rounds over the network: ask all, judge each answer, end at the first verdict or when patience
- * is over. Nothing is retransmitted: a phase that ends without a verdict burns its ballot (R15).
+ * Runs Paxos phases over the network: sends a request to all members, and ends at the first verdict or at the timeout.
+ * Nothing is retransmitted, and the ballot of a phase without a verdict is never reused (R15).
  */
 export class Rounds {
   readonly #exchange: Pick<Exchange, "ask">;
@@ -59,7 +59,7 @@ export class Rounds {
     this.#judges = judgesWith(options.ballots);
   }
 
-  /** How long a phase takes, smoothed. */
+  /** The moving average of the phase latency. */
   get phaseMs(): number {
     return this.#timeouts.typicalMs;
   }
@@ -84,15 +84,17 @@ export class Rounds {
     return this.#phase(electorate, { kind: "accept", key, ballot, value, next }, this.#judges.accept, options);
   }
 
-  /** Asks for step (b) of R14 and waits for every answer, whichever it is: what each store did concerns that store. */
+  /**
+   * Asks the members to remove a tombstone (R14, step b), and waits for all replies. Each store decides independently.
+   */
   collect(electorate: Electorate, key: string, ballot: Ballot): Promise<InTime<CollectVerdict>> {
     const options = { timeoutMs: this.#timeouts.roundMs };
     return this.#phase(electorate, { kind: "collect", key, ballot }, this.#judges.collect, options);
   }
 
   /**
-   * Waits until `deadline`, and never longer than a phase does. If this process holds a value already, only its ballot
-   * travels, to be confirmed: a ballot carries one value, ever (R15).
+   * Runs a quorum read, until `deadline` or the phase timeout. If this process already has a value, the stores only
+   * confirm its ballot, because a ballot identifies one value (R15).
    */
   read(electorate: Electorate, key: string, asked: ReadOptions): Promise<InTime<ReadVerdict>> {
     const { deadline, held, isThorough, heard } = asked;
@@ -108,7 +110,7 @@ export class Rounds {
     return this.#phase(electorate, { kind: "confirm", key, ballot: accepted }, judge, options);
   }
 
-  /** Ends every phase under way, and every later one at once, without a verdict. */
+  /** Ends all running phases without a verdict. Later phases end immediately. */
   stop(): void {
     this.#stopped = true;
     this.#cancelWake();
@@ -116,8 +118,8 @@ export class Rounds {
   }
 
   /**
-   * Another configuration is in force: ends the phases of any other without a verdict. Members that moved on refuse
-   * them, and waiting for members that are gone would cost the rest of a round's patience.
+   * Ends the phases of all other configurations without a verdict. Members that have advanced reject them, and waiting
+   * for removed members would take until the timeout.
    */
   supersede(configuration: string): void {
     for (const phase of this.#open) if (phase.electorate.context.configuration !== configuration) phase.end();
@@ -149,12 +151,12 @@ export class Rounds {
       forget = this.#exchange.ask(electorate.members, electorate.context, body, (from, reply) => {
         if (phase.hear(from, reply)) this.#wakeAt(phase.dueMs);
       });
-      // The own store may have answered at once, and ended the phase.
+      // The local store may have replied synchronously and ended the phase.
       if (phase.isOver) forget();
     });
   }
 
-  /** Begins once the gate is open, if that is in time (R25). */
+  /** Starts a phase once the cut's gate is open, unless that takes too long (R25). */
   async #behind<Verdict extends { readonly kind: string }>(
     gate: Gate,
     deadline: number,
@@ -173,7 +175,7 @@ export class Rounds {
     this.#delays?.onStep(answers === undefined ? told : { ...told, answers });
   }
 
-  /** One timer serves all phases: nearly all of them end long before their patience does. */
+  /** One timer serves all phases, because nearly all of them end long before their timeout. */
   #wakeAt(dueMs: number): void {
     if (this.#wakesAtMs <= dueMs) return;
     this.#cancelWake();
@@ -195,24 +197,24 @@ export class Rounds {
 
 type Slow = Pick<Phase<never, never>, "electorate" | "answered" | "answeredAfterMs" | "tookMs">;
 
-/** What a question is called where it took long; undefined for those that no client waits for. */
+/** Returns a request's step name in slow-operation reports, or undefined if no client waits for it. */
 function stepOf({ kind }: FencedBody): SlowStep["step"] | undefined {
   if (kind === "prepare" || kind === "accept" || kind === "read") return kind;
   return kind === "confirm" ? "read" : undefined;
 }
 
-/** Stands in for `forget` until the question is sent. */
+/** The placeholder for `forget` until the request is sent. */
 function nothingAsked(): void {}
 
 export interface PrepareOptions extends PhaseOptions {
-  /** Whether to hear every member before the register is taken for absent. */
+  /** Whether to wait for all members before treating the register as absent. */
   readonly isThorough?: boolean;
 }
 
 export interface ReadOptions {
   readonly deadline: number;
   readonly held: Register | undefined;
-  /** Whether to hear every member before the answers are taken for a disagreement. */
+  /** Whether to wait for all members before treating the read as inconclusive. */
   readonly isThorough?: boolean;
   readonly heard?: PhaseOptions["heard"];
 }
@@ -226,7 +228,9 @@ interface Judges {
   readonly collect: Judge<Collected | Kept, CollectVerdict>;
 }
 
-/** Follows the ballots of answers; one with an absurd counter does not count (R20). */
+/**
+ * Builds the reply evaluators. They track the ballots in replies, and ignore a reply with an implausible counter (R20).
+ */
 function judgesWith(ballots: Ballots): Judges {
   const isConflict = (body: AnswerBody): body is Conflict => body.kind === "conflict" && ballots.meet(body.highest);
   const read: Judges["read"] = {

@@ -15,18 +15,19 @@ export interface AttemptOptions {
   readonly failpoint: Failpoint;
 }
 
-/** Why a register could not be held. */
+/** The reason why a register could not be locked. */
 export type Refusal = Exclude<Holding, { readonly kind: "held" }> & { readonly key: string };
 
-/** What became of the keys that were to be held. */
+/** The result of locking all keys. */
 export type Held = { readonly kind: "held"; readonly contents: ReadonlyMap<string, Current | undefined> } | Refusal;
 
-/** Long enough to find out what became of a decision that nobody answered in time. */
+/** The time allowed for resolving the outcome of a commit that timed out. */
 const doubtMs = 1_000;
 
 /**
- * One attempt of a transaction (R23): holds its keys, the home first, decides by one change of the home, and finishes the
- * others. Every attempt has a name of its own, so that whatever is left of an earlier one cannot be taken for it.
+ * One attempt of a transaction (R23): locks its keys, the primary first; commits with one write to the primary; then
+ * updates the other keys. Each attempt has its own id, so that it cannot be confused with the remains of an earlier
+ * one.
  */
 export class Attempt {
   readonly #options: AttemptOptions;
@@ -34,7 +35,7 @@ export class Attempt {
   readonly #others: readonly string[];
   readonly #deadline: number;
 
-  /** The keys in their order; the least one is the home. */
+  /** `keys` must be sorted. The lowest is the primary key. */
   constructor(
     options: AttemptOptions,
     keys: readonly [string, ...string[]],
@@ -48,8 +49,8 @@ export class Attempt {
   }
 
   /**
-   * Holds all keys. The first attempt asks for all but the home at once and never waits; a later one asks in the order of the
-   * keys, and waits for each: so nobody waits in a circle, and somebody always gets on.
+   * Locks all keys. The first attempt locks the secondary keys in parallel and never waits. Later attempts lock in key
+   * order and wait for each key, which avoids deadlock and guarantees progress.
    */
   async holdAll(): Promise<Held> {
     const { home, attempt } = this.#hold;
@@ -70,15 +71,16 @@ export class Attempt {
   }
 
   /**
-   * Commits; `rest` is what is left to do then. Undefined if somebody ended this attempt meanwhile: nothing was changed.
-   * Rejects with the outcome if no answer came.
+   * Commits, and returns the remaining cleanup as `rest`. Resolves with undefined if another node aborted this attempt,
+   * in which case nothing changed. Rejects with the outcome on a timeout.
    */
   async decide(resolution: Resolution<unknown>, onKey: OnKey): Promise<{ readonly rest: Promise<void> } | undefined> {
     const { proposer, settler } = this.#options;
     const { transaction, home } = this.#hold;
     const rest = this.#others.map((key): Finish => ({ key, write: writeOf(resolution, key) }));
     const write = writeOf(resolution, home);
-    // What was only read is released in the same way, whether or not the transaction was decided.
+    // A read-only transaction needs no commit record, because its locks are released in the same way after a commit or
+    // an abort.
     const isWriting = write !== undefined || rest.some((finish) => finish.write !== undefined);
     const noted = isWriting ? rest : undefined;
     const isDecided = await proposer.intervene(home, decide(transaction, write, noted), this.#deadline).then(
@@ -97,7 +99,10 @@ export class Attempt {
     return { rest: isWriting ? settler.finishAll(home, { transaction, rest }, onKey) : this.#release() };
   }
 
-  /** Gives up all that is held, or may be. What cannot be reached now is freed by whoever meets it. */
+  /**
+   * Aborts the attempt and releases its locks. A lock that cannot be released now is removed by the next operation that
+   * meets it.
+   */
   async abandon(): Promise<void> {
     const { proposer, clock } = this.#options;
     const { transaction, home } = this.#hold;
@@ -116,7 +121,10 @@ export class Attempt {
     await Promise.all(this.#others.map((key) => proposer.intervene(key, free, deadline)));
   }
 
-  /** Asks for one key until it is held: again only after an answer, for an unanswered hold may still come (R17). */
+  /**
+   * Retries until the key is locked. It retries only after a reply, because an unanswered lock request may still be
+   * applied (R17).
+   */
   async #waitFor(key: string): Promise<Holding> {
     const { settler } = this.#options;
     for (;;) {
@@ -132,25 +140,25 @@ export class Attempt {
     try {
       return (await this.#options.proposer.intervene(key, hold, this.#deadline)).output;
     } catch (error) {
-      // Held or not, it is not decided, and will not be.
+      // Whether or not the lock was taken, the transaction will not commit.
       throw unchanged(error);
     }
   }
 
-  /** Finds out what became of a decision that was not answered: true if it was made, false if it never will be. */
+  /** Resolves the outcome of an unanswered commit: true if it committed, false if it never will. */
   async #resolve(unanswered: unknown, isWriting: boolean): Promise<boolean> {
     if (!isWriting) throw unchanged(unanswered);
     if (!(unanswered instanceof OperationError) || unanswered.outcome !== "unknown") throw unanswered;
     const { proposer, clock } = this.#options;
     const { transaction, home } = this.#hold;
     const fate = await proposer.intervene(home, end(transaction), clock.now() + doubtMs).catch(() => undefined);
-    // Nobody can tell any more, or nobody answers: it is never tried again (R16).
+    // The outcome cannot be determined, so the transaction must not be retried (R16).
     if (fate === undefined || fate.output.kind === "over") throw unanswered;
     return fate.output.kind === "decided";
   }
 }
 
-/** The error of a step that may have been done, and would have changed nothing that anybody sees. */
+/** Converts an unknown outcome to not-applied, for a step that has no visible effect. */
 function unchanged(error: unknown): unknown {
   if (!(error instanceof OperationError) || error.outcome !== "unknown") return error;
   return new OperationError("NO_QUORUM", "not-applied", "no quorum answered in time; it is safe to try again");
@@ -159,11 +167,11 @@ function unchanged(error: unknown): unknown {
 function writeOf({ writes, tags }: Resolution<unknown>, key: string): Write | undefined {
   if (!writes.has(key)) return undefined;
   const payload = writes.get(key);
-  // The caller may use its array again, and the round is made later.
+  // Copy the payload, because the caller may reuse its array before the round runs.
   return { payload: payload && copyOf(payload), tag: payload && tags?.get(key) };
 }
 
-/** A copy for the caller: the next round of the key goes on from those very bytes. */
+/** Copies the content for the caller, because the key's next round uses the original bytes. */
 function copied({ payload, revision, version, tag }: Current): Current {
   return { payload: copyFor(payload), revision, version, tag };
 }

@@ -1,23 +1,23 @@
-/** A place in the queues of some keys. */
+/** A position in the wait queues of a set of keys. */
 export interface Turn {
-  /** Settles when all that came before have given their turns back. */
+  /** Resolves when all earlier holders have released the keys. */
   readonly given: Promise<void>;
-  /** Settles when one of those that came before has changed one of the keys, from now on. */
+  /** Resolves when an earlier holder next changes one of the keys. */
   overtaken(): Promise<void>;
-  /** Gives it back, or the place if it is not given yet. */
+  /** Releases the keys, or leaves the queues if they have not been acquired yet. */
   end(): void;
 }
 
 /**
- * Lets the transactions of this node that share keys run one after the other, in the order in which they came: they would
- * refuse each other otherwise, and begin again.
+ * Runs this node's transactions on overlapping keys one at a time, in arrival order. Otherwise they would conflict and
+ * restart.
  */
 export class KeyMutex {
-  /** By key: settles when the last one that asked for it has given its turn back. */
+  /** For each key, a promise that resolves when its last waiter has released it. */
   readonly #last = new Map<string, Promise<void>>();
   readonly #overtaken = new Map<string, Set<() => void>>();
 
-  /** All keys are asked for at once, so that nobody waits in a circle. */
+  /** Queues for all keys at once, which rules out deadlocks. */
   take(keys: readonly string[]): Turn {
     let end = (): void => {};
     const ended = new Promise<void>((resolve) => {
@@ -41,7 +41,7 @@ export class KeyMutex {
         }),
       end: () => {
         forget();
-        // Whoever comes behind this one comes behind those before it, too.
+        // A successor must also wait for this one's predecessors.
         void given.then(() => {
           for (const key of keys) if (this.#last.get(key) === ended) this.#last.delete(key);
           end();
@@ -50,7 +50,7 @@ export class KeyMutex {
     };
   }
 
-  /** The one whose turn it is has changed these keys. */
+  /** Notifies the waiters that the current holder changed these keys. */
   changed(keys: Iterable<string>): void {
     for (const key of keys) for (const tell of this.#overtaken.get(key) ?? []) tell();
   }

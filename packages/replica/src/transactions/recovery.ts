@@ -5,35 +5,38 @@ import { type Settler, marksIn } from "./settler.ts";
 
 export interface TransactionRecoveryOptions {
   readonly settler: Pick<Settler, "end" | "finishAll">;
-  /** What this node's store has of a key. */
+  /** Returns a key's register from the local store. */
   readonly registerOf: (key: string) => Promise<Register | undefined>;
-  /** Whether this node's store votes: any other one keeps for ever what was there when it left. */
+  /** Whether the local store is a member. A removed store keeps its stale locks forever. */
   readonly isMember: () => boolean;
   readonly clock: Clock;
   readonly random: Random;
 }
 
 /**
- * How old marks are that a coordinator has probably left behind, at least; and how much longer each node may wait. Nobody is
- * kept waiting by them, and a transaction that takes long to be worked out would begin again for ever.
+ * The age at which a lock or commit record is considered abandoned, and the random delay that each node adds. It is
+ * generous because these block nothing, and a slow transaction would otherwise be aborted on every attempt.
  */
 const oldMs = 5_000;
 const spreadMs = 1_000;
 
-/** How often it is looked for them while there are any marks, and how many are seen to at a time. */
+/** The interval between checks, and the maximum number of registers resolved at once. */
 const lookMs = 250;
 const atOnce = 64;
 
-/** Marked registers that are remembered; the others are met when somebody wants them. */
+/** The maximum number of registers tracked. Others are resolved when an operation meets them. */
 const knownMax = 65_536;
 
-/** A marked register: which transaction is the first to end there, and when it is to be looked whether it has. */
+/** A tracked register: its oldest unfinished transaction, and when to check it. */
 interface Marked {
   readonly transaction: string;
   readonly dueAtMs: number;
 }
 
-/** Ends transactions that nobody meets: holds and notes that have been in this node's store for long (R23). */
+/**
+ * Resolves abandoned transactions in the background: locks and commit records that have been in the local store for too
+ * long (R23).
+ */
 export class TransactionRecovery {
   readonly #options: TransactionRecoveryOptions;
   readonly #marked = new Map<string, Marked>();
@@ -44,12 +47,12 @@ export class TransactionRecovery {
     this.#options = options;
   }
 
-  /** How many registers in this node's store a transaction holds, or has left a note on. */
+  /** The number of registers in the local store that have a lock or a commit record. */
   get size(): number {
     return this.#marked.size;
   }
 
-  /** This node's store has a register, durably. */
+  /** Called when a register is written to or found in the local store. */
   has(key: string, register: Register | undefined): void {
     const marks = marksIn(register);
     if (marks === undefined) {
@@ -57,7 +60,7 @@ export class TransactionRecovery {
       return;
     }
     const known = this.#marked.get(key);
-    // One transaction may follow the other in one round, so that the key is never without marks.
+    // Compare ids: one transaction can replace another within a round, so a busy key may never be unlocked.
     if (known?.transaction === firstIn(marks) || (known === undefined && this.#marked.size >= knownMax)) return;
     this.#wait(key, firstIn(marks));
     this.#lookLater();
@@ -68,7 +71,7 @@ export class TransactionRecovery {
     this.#cancel?.();
   }
 
-  /** Nodes differ, so that one of them does it. */
+  /** The random delay makes it likely that only one node does the work. */
   #wait(key: string, transaction: string): void {
     const { clock, random } = this.#options;
     const dueAtMs = clock.now() + oldMs + (random.uint32() / 2 ** 32) * spreadMs;
@@ -99,14 +102,14 @@ export class TransactionRecovery {
     const { settler, registerOf } = this.#options;
     const marks = marksIn(await registerOf(key));
     if (marks === undefined) return void this.#marked.delete(key);
-    // Whatever becomes of this try, it is looked again.
+    // Check again later, whatever the result of this attempt.
     this.#wait(key, firstIn(marks));
     if (marks.note !== undefined) await settler.finishAll(key, marks.note);
     else if (marks.hold !== undefined) await settler.end(key, marks.hold);
   }
 }
 
-/** A note is older than the hold beside it. */
+/** A commit record is older than a lock on the same register. */
 function firstIn({ note, hold }: Marks): string {
   return (note ?? hold)?.transaction ?? "";
 }

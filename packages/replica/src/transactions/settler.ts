@@ -8,14 +8,14 @@ import type { Proposer } from "../proposer/proposer.ts";
 import { withDeadline } from "./with-deadline.ts";
 import { dropNote, end, finish } from "./interventions.ts";
 
-/** Told what a key has become by a transaction; undefined where only that it was decided is known. */
+/** Receives a key's revision and version after a committed transaction, or undefined if they are unknown. */
 export type OnKey = (key: string, became: Omit<Applied<unknown>, "output"> | undefined) => void;
 
 export interface SettlerOptions {
   readonly proposer: Pick<Proposer, "intervene">;
-  /** What this node's store has of a key, if that is in memory. */
+  /** Returns a key's register from the local store, if it is cached. */
   readonly heldOf: (key: string) => Register | undefined;
-  /** How long a phase of a round takes here. */
+  /** Returns the typical latency of a Paxos phase on this node. */
   readonly phaseMs: () => number;
   readonly clock: Clock;
   readonly failpoint: Failpoint;
@@ -26,24 +26,24 @@ export const transactionFailpoints = ["txn-home-held", "txn-held", "txn-decided"
 export type TransactionFailpoint = (typeof transactionFailpoints)[number];
 
 /**
- * How long a transaction is left alone by whoever meets its hold, at least, and in phases of a round, of which it needs a
- * few. Each further attempt has twice as long.
+ * A conflicting operation waits for a transaction for this long, or for `phases` phase latencies if that is longer,
+ * before it aborts the transaction. The time doubles with each attempt.
  */
 const timeoutMs = 100;
 const phases = 12;
 const timeoutMsMax = 4_000;
 const doublingsMax = 5;
 
-/** How long the end of a transaction is tried for; what is left then somebody else meets. */
+/** How long the cleanup of a transaction is attempted. Whatever remains is left to later operations. */
 export const effortMs = 5_000;
 
-/** Transactions of which it is known since when they are waited for. */
+/** The maximum number of transactions whose first conflict time is remembered. */
 const knownMax = 4_096;
 
-/** A store that lags behind is looked at again after this part of the time for which the transaction has been known. */
+/** A lagging local store is checked again after 1/`lagShare` of the time since the first conflict. */
 const lagShare = 4;
 
-/** How long a transaction is waited for, and since when. */
+/** When a wait for a transaction began, and its limits. */
 interface LockWait {
   readonly metAtMs: number;
   readonly timeoutMs: number;
@@ -55,13 +55,16 @@ interface Waiting {
   readonly wake: () => void;
 }
 
-/** Ends the transactions whose holds are in somebody's way: nobody waits for a coordinator that died (R23). */
+/**
+ * Resolves the transactions whose locks block other operations, so that a crashed coordinator blocks nothing for long
+ * (R23).
+ */
 export class Settler {
   readonly #options: SettlerOptions;
   readonly #waiting = new Map<string, Set<Waiting>>();
-  /** Since when a transaction is waited for. */
+  /** When each transaction first blocked an operation. */
   readonly #metAtMs = new Map<string, number>();
-  /** What ends a transaction for one key. */
+  /** The running resolutions, by transaction and key. */
   readonly #ending = new Map<string, Promise<void>>();
   #isStopped = false;
 
@@ -69,7 +72,7 @@ export class Settler {
     this.#options = options;
   }
 
-  /** This node's store wrote a register, durably: it may be free again. */
+  /** Called when the local store has durably written a register, which may have been unlocked. */
   written(key: string, register: Register | undefined): void {
     const waiting = this.#waiting.size === 0 ? undefined : this.#waiting.get(key);
     if (waiting === undefined) return;
@@ -77,15 +80,15 @@ export class Settler {
     for (const { isFree, wake } of waiting) if (isFree(marks)) wake();
   }
 
-  /** Nobody waits any more: whoever looks again hears that this node has stopped. */
+  /** Wakes all waiters. Their next attempt fails because the node has stopped. */
   stop(): void {
     this.#isStopped = true;
     for (const waiting of this.#waiting.values()) for (const { wake } of waiting) wake();
   }
 
   /**
-   * Resolves when a key may be free of this hold, because its transaction ended, or was ended for taking too long: look
-   * again. Rejects at the deadline.
+   * Resolves when the lock may have been released, because its transaction finished or was aborted for taking too long.
+   * The caller must check again. Rejects at the deadline.
    */
   async released(key: string, hold: Hold, deadline: number): Promise<void> {
     const isFree = (marks: Marks | undefined) => marks?.hold?.transaction !== hold.transaction;
@@ -93,7 +96,7 @@ export class Settler {
     await this.#freed(key, isFree, wait, () => this.end(key, hold));
   }
 
-  /** The same for a note on a home. */
+  /** Like `released`, for the commit record on a primary key. */
   async unnoted(home: string, note: Note, deadline: number): Promise<void> {
     const isFree = (marks: Marks | undefined) => marks?.note?.transaction !== note.transaction;
     const timeoutMs = this.#timeoutFor({ attempt: 0 });
@@ -105,7 +108,7 @@ export class Settler {
     const { clock } = this.#options;
     const { deadline } = wait;
     if (await this.#isSeenFree(key, isFree, wait)) return;
-    // Whatever went wrong, whoever looks again hears of it.
+    // Errors are ignored here, because the caller's next attempt reports them.
     await withDeadline(
       clock,
       deadline,
@@ -117,7 +120,7 @@ export class Settler {
     );
   }
 
-  /** Ends the transaction of a hold as its home decides, and frees the key. */
+  /** Resolves a lock's transaction according to its primary key, and unlocks the key. */
   end(key: string, hold: Hold): Promise<void> {
     const name = `${hold.transaction} ${key}`;
     const running = this.#ending.get(name);
@@ -127,7 +130,7 @@ export class Settler {
     return ending;
   }
 
-  /** Carries a decided transaction out: its other keys first, and the note that tells of them last. */
+  /** Completes a committed transaction: updates the secondary keys, then removes the commit record. */
   async finishAll(home: string, { transaction, rest }: Note, onKey: OnKey = () => {}): Promise<void> {
     const { proposer, clock, failpoint } = this.#options;
     const deadline = clock.now() + effortMs;
@@ -154,7 +157,7 @@ export class Settler {
     await proposer.intervene(key, finish(transaction, finished?.write), deadline);
   }
 
-  /** How long a transaction may hold its keys before others end it. */
+  /** How long a transaction may hold its locks before others abort it. */
   #timeoutFor({ attempt }: Pick<Hold, "attempt">): number {
     const shortest = Math.max(timeoutMs, phases * this.#options.phaseMs());
     return Math.min(timeoutMsMax, shortest * 2 ** Math.min(attempt, doublingsMax));
@@ -170,7 +173,7 @@ export class Settler {
     return nowMs;
   }
 
-  /** Whether this node's store shows the key free before the patience with the transaction ends. */
+  /** Resolves with whether the local store shows the key as unlocked before the wait times out. */
   #isSeenFree(key: string, isFree: Waiting["isFree"], { metAtMs, timeoutMs, deadline }: LockWait): Promise<boolean> {
     if (this.#isStopped) return Promise.resolve(true);
     const { clock, heldOf } = this.#options;
@@ -178,8 +181,8 @@ export class Settler {
     const untilMs = Math.min(metAtMs + timeoutMs, deadline);
     if (untilMs <= nowMs) return Promise.resolve(false);
     const seen = heldOf(key);
-    // It may have been freed since it was met. Or this store is slow, and has not heard of the hold yet: then every look
-    // would end here again, so that each one waits longer than the last.
+    // Either the lock has been released, or the local store lags and has not seen it yet. In the second case every
+    // retry ends up here, so each waits longer than the last.
     const isShownFree = seen !== undefined && isFree(marksIn(seen));
     const lookAtMs = isShownFree ? nowMs + (nowMs - metAtMs) / lagShare : untilMs;
     if (lookAtMs <= nowMs) return Promise.resolve(true);
@@ -199,7 +202,7 @@ export class Settler {
   }
 }
 
-/** What transactions have left on a register. Bytes that are nobody's tell nothing; whoever reads that key hears why. */
+/** Returns a register's lock and commit record. An undecodable value has none; a read of the key reports the error. */
 export function marksIn(register: Register | undefined): Marks | undefined {
   const value = register?.value;
   if (value === undefined || !hasMarks(value)) return undefined;

@@ -22,12 +22,12 @@ export interface TransactionsOptions
   readonly proposer: Pick<Proposer, "intervene" | "overload">;
   readonly inForce: Pick<ConfigurationInForce, "configuration">;
   readonly read: (key: string, deadline: number) => Promise<Current | undefined>;
-  /** Begins the name of every transaction of this process. */
+  /** The prefix of this process's transaction ids. */
   readonly process: string;
   readonly delays?: Delays | undefined;
 }
 
-/** How an attempt ended; `rest` is what is left to do for nobody in particular. */
+/** The result of an attempt. `rest` is the cleanup that continues in the background. */
 type Tried<Output> =
   | {
       readonly kind: "done";
@@ -38,7 +38,7 @@ type Tried<Output> =
     }
   | { readonly kind: "again"; readonly refusal: Refusal | undefined; readonly rest: Promise<void> };
 
-/** Changes several registers at one instant (R23). */
+/** Runs atomic multi-key transactions (R23). */
 export class Transactions {
   readonly #options: TransactionsOptions;
   readonly #settler: Settler;
@@ -53,12 +53,12 @@ export class Transactions {
     this.#recovery = new TransactionRecovery({ ...options, settler: this.#settler });
   }
 
-  /** Transactions that have not ended, and changes that wait for one. */
+  /** The number of running transactions, plus the changes that wait for one. */
   get pending(): number {
     return this.#pending;
   }
 
-  /** Runs a transaction over any number of keys but one, given in their order; see `Replica.transact`. */
+  /** Runs a transaction on zero keys, or on two or more, given in sorted order. See `Replica.transact`. */
   async run<Output>(
     keys: readonly string[],
     transform: Transform<Output>,
@@ -97,21 +97,22 @@ export class Transactions {
           this.#mutex.changed(tried.changed);
           return tried.output;
         }
-        // Whatever is given up too late, others free.
+        // Locks that are not released by the deadline are cleaned up by others.
         await withDeadline(clock, deadline, rest, () => contended(keys));
-        // Nothing is held while it waits, so that nobody waits in a circle.
+        // No lock is held during this wait, so it cannot deadlock.
         if (tried.refusal !== undefined) await this.#ended(tried.refusal, deadline);
       }
       throw contended(keys);
     } finally {
-      // The holds of the next one follow in the rounds that finish this one.
+      // Keep the mutex until the cleanup ends, so that the next transaction does not meet these locks.
       void rest.then(() => turn.end());
     }
   }
 
   /**
-   * Waits for a turn. Whoever compares what has changed meanwhile would hold the keys only to change nothing, and keep all
-   * others waiting: so it is looked first, without holds. The resolution if that changes nothing.
+   * Waits for the key mutex. Whenever an earlier transaction changes one of the keys, evaluates this one without locks,
+   * and returns its result if it writes nothing. A transaction whose comparison now fails then does not delay the
+   * others.
    */
   async #wait<Output>(
     turn: Turn,
@@ -130,8 +131,8 @@ export class Transactions {
   }
 
   /**
-   * What the keys hold at one instant, without holding them: whatever has the same revision twice had that in between. What is
-   * absent twice may have been there, so that nothing is said then.
+   * Reads the keys atomically without locks, by reading twice: an unchanged revision was also current in between.
+   * Returns undefined if a key changed or is absent, because an absent key may have existed in between.
    */
   async #look(keys: readonly string[], deadline: number): Promise<Contents | undefined> {
     const read = () => Promise.all(keys.map((key) => this.#options.read(key, deadline)));
@@ -140,7 +141,7 @@ export class Transactions {
     return isStill ? new Map(keys.map((key, at) => [key, before[at]])) : undefined;
   }
 
-  /** Resolves when a key may be free of a hold: look again. Rejects at the deadline. */
+  /** Resolves when the lock on a key may have been released; the caller must check again. Rejects at the deadline. */
   async released(key: string, hold: Hold, deadline: number): Promise<void> {
     const { clock, delays } = this.#options;
     const startedAt = clock.now();
@@ -151,24 +152,24 @@ export class Transactions {
     }
   }
 
-  /** The same for a change, which is pending meanwhile. */
+  /** Like `released`, for a change, which counts as pending meanwhile. */
   async freed(key: string, hold: Hold, deadline: number): Promise<void> {
     this.#checkLoad();
     await this.#counted(this.released(key, hold, deadline));
   }
 
-  /** This node's store wrote a register, durably. */
+  /** Called when the local store has durably written a register. */
   written(key: string, register: Register | undefined): void {
     this.#settler.written(key, register);
     this.#recovery.has(key, register);
   }
 
-  /** A register was found in this node's store. */
+  /** Called for each register that a scan of the local store finds. */
   found(key: string, register: Register): void {
     this.#recovery.has(key, register);
   }
 
-  /** How many registers of this node's store are part of a transaction that has not ended. */
+  /** The number of registers in the local store that belong to an unfinished transaction. */
   get held(): number {
     return this.#recovery.size;
   }
@@ -213,7 +214,7 @@ export class Transactions {
       if (decided === undefined) return { kind: "again", refusal: undefined, rest: one.abandon() };
       return { kind: "done", output: resolution.output, changed: resolution.writes.keys(), rest: decided.rest };
     } catch (error) {
-      // Where nobody can tell whether it was decided, its home tells whoever asks.
+      // If the commit's outcome is unknown, keep the locks. Other operations resolve them from the primary key.
       const isInDoubt = error instanceof OperationError && error.outcome === "unknown";
       if (!isInDoubt) one.abandon().catch(() => undefined);
       throw error;

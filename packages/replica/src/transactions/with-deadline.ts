@@ -1,6 +1,6 @@
 import type { Clock } from "../api/ports.ts";
 
-/** The end of a task, unless the deadline comes first: then the task goes on for nobody. */
+/** Settles like `task`, or rejects with `late()` at the deadline. The task is not cancelled. */
 export function withDeadline<Result>(
   clock: Clock,
   deadline: number,

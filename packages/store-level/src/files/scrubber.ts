@@ -2,16 +2,16 @@ import { readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { checkTableInSteps } from "./table.ts";
 
-/** From one table to the next: about a gigabyte an hour of a large store. */
+/** The interval between tables. A large store is scrubbed at about a gigabyte per hour. */
 const everyMs = 60_000;
 
 /**
- * Reads the tables of an open store again, one after the other and for ever. LevelDB verifies none, and where a key is
- * damaged it may leave that out of a listing in silence.
+ * Continuously verifies the tables of an open store, one at a time. LevelDB does not verify them, and may silently omit
+ * a corrupt key from a listing.
  */
 export class Scrubber {
   readonly #path: string;
-  /** Tables that were whole once. Any other may be one that LevelDB is still writing. */
+  /** The tables that have passed a check. Any other may be one that LevelDB is still writing. */
   readonly #whole: Set<string>;
   #last = 0;
   #dueMs = performance.now() + everyMs;
@@ -21,19 +21,19 @@ export class Scrubber {
     this.#whole = new Set(whole);
   }
 
-  /** To be called now and then: goes on if it is time for that. */
+  /** Checks the next table if it is due. Call it periodically. */
   async goOn(): Promise<void> {
     if (performance.now() < this.#dueMs) return;
     await this.checkNext();
     this.#dueMs = performance.now() + everyMs;
   }
 
-  /** The tables that were found whole. */
+  /** The tables that have passed a check. */
   get whole(): ReadonlySet<string> {
     return this.#whole;
   }
 
-  /** Rejects with a FileDamage if the next table is not what it was. */
+  /** Checks the next table. Rejects with a FileDamage if a previously valid table is now corrupt. */
   async checkNext(): Promise<void> {
     const numbers = new Map<number, string>();
     for (const name of await readdir(this.#path)) {
@@ -42,7 +42,7 @@ export class Scrubber {
     const present = new Set(numbers.values());
     for (const name of this.#whole) if (!present.has(name)) this.#whole.delete(name);
     const later = [...numbers.keys()].filter((number) => number > this.#last);
-    // Behind the last one it begins again.
+    // Start over after the last table.
     this.#last = later.length === 0 ? 0 : Math.min(...later);
     const file = numbers.get(this.#last);
     if (file !== undefined) await this.#check(file);
@@ -50,7 +50,7 @@ export class Scrubber {
 
   async #check(file: string): Promise<void> {
     const bytes = await readFile(join(this.#path, file)).catch((error: NodeJS.ErrnoException) => {
-      // LevelDB deletes a table when it has merged it; for want of a descriptor the table has its turn later.
+      // Compaction may have deleted the table. If file descriptors are exhausted, it is checked in the next pass.
       if (["ENOENT", "EMFILE", "ENFILE"].includes(error.code ?? "")) return undefined;
       throw error;
     });
