@@ -7,7 +7,7 @@ import { placeOf } from "./target.ts";
 
 /** The operations for connecting to one address. Both throw if the address is invalid. */
 export interface Endpoint {
-  /** Begins a stream, whose other end is to greet within `timeoutMs`. */
+  /** Opens a stream whose handshake must complete within `timeoutMs`. */
   open(timeoutMs: number, hooks: StreamHooks): PeerStream;
   /** See {@link probe}. */
   probe(listener: ProbeListener): () => void;

@@ -35,7 +35,7 @@ export const rounds: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/proposer/key-rounds.ts",
-        from: "    // The ballot is burnt, and only the doubts of the round are kept (R15).\n    promises.drop(key);\n",
+        from: "    // The ballot must not be reused (R15). The round's operations remain in doubt.\n    promises.drop(key);\n",
         to: '    if (verdict.kind === "late") {\n      const configuration = electorate.context.configuration as ConfigurationId;\n      promises.put(key, { configuration, ballot: ground.ballot, value: proposal.value }, true);\n      for (const operation of chain.operations) operation.doubt = undefined;\n    }\n',
       },
     ],
@@ -48,7 +48,7 @@ export const rounds: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/proposer/key-rounds.ts",
-        from: "    // The ballot is burnt, and only the doubts of the round are kept (R15).\n    promises.drop(key);\n",
+        from: "    // The ballot must not be reused (R15). The round's operations remain in doubt.\n    promises.drop(key);\n",
         to: "    const configuration = electorate.context.configuration as ConfigurationId;\n    promises.put(key, { configuration, ballot: proposal.next, value: proposal.value }, true);\n",
       },
     ],

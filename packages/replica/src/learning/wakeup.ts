@@ -16,7 +16,7 @@ export class Wakeup {
     this.#resolve?.();
   }
 
-  /** Waits until it is rung; no longer than `timeoutMs`, if that is given. */
+  /** Waits for `wake`, for at most `timeoutMs` if that is given. */
   async wait(timeoutMs?: number): Promise<void> {
     if (!this.#isPending) {
       await new Promise<void>((resolve) => {

@@ -119,7 +119,7 @@ export function hasWork({ operations, batches }: KeyQueue): boolean {
   return operations.length > 0 || batches.length > 0;
 }
 
-/** Listens to one more node that operations were forwarded to; beyond `openForwardsMax`, the oldest is forgotten. */
+/** Registers a forward whose replies are awaited. Beyond `openForwardsMax`, the oldest is dropped. */
 export function addOpenForward(queue: KeyQueue, forget: () => void): void {
   queue.openForwards.push(forget);
   if (queue.openForwards.length > openForwardsMax) queue.openForwards.shift()?.();
