@@ -3,46 +3,48 @@ import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
 import { alarmsIn, isSameAlarm, type NamedAlarm } from "../transitions/tag.ts";
 
 export interface Ringing extends Pick<SchedulerOptions, "rankOf"> {
-  /** The time of day that a majority of the members' clocks have passed; undefined while that is not known. */
+  /** The wall-clock time that a majority of the members have reached; undefined while it is unknown. */
   readonly time: () => number | undefined;
   /**
-   * Calls the machine, unless the alarm is over, and for what is due behind it. Resolves with after how long it is tried again, if
-   * it is; so it is if this rejects.
+   * Fires the alarm, unless it is no longer set, and any other due alarms of the instance. Resolves with the delay
+   * before a retry, or undefined if none is needed. A rejection also causes a retry.
    */
   readonly ring: (register: string, alarm: NamedAlarm) => Promise<number | undefined>;
 }
 
-/** While the time is not known, it is asked for again. */
+/** How often to check again while the cluster time is unknown. */
 const askMs = 200;
 
-/** After a failure, such as a lost quorum, an alarm is tried again. */
+/** The retry delay after a failure, such as a lost quorum. */
 const failedMs = 1_000;
 
-/** What is late by so much when a node begins waits until nothing more of it is found for a moment, and rings in its order. */
+/** At startup, alarms that are overdue by `lateMs` wait until no more are found for `quietMs`, then fire in order. */
 const lateMs = 2_000;
 const quietMs = 300;
-/** Later on nothing waits for what is late: a machine may set alarms for the past at any time. */
+/** After this long, overdue alarms no longer wait: a machine may set an alarm in the past at any time. */
 const findingMs = 10_000;
 
-/** So often it is looked whether the time has jumped, as it does when a machine has slept, a clock is set right or another one heard of. */
+/**
+ * How often to check for a time jump, for example after a suspend, a clock correction or contact with another member.
+ */
 const lookMs = 1_000;
 const jumpMs = 250;
 
 /**
- * Knows the next alarm of every instance in this node's store, and rings it when it is due (R24). An instance has one timer, so
- * that those which wait cost nothing.
+ * Tracks the next alarm of every instance in the local store and fires it when it is due (R24). Each instance has one
+ * timer, so pending alarms cost no CPU time.
  */
 export class AlarmScheduler {
   readonly #clock: Clock;
   readonly #next = new Map<string, NamedAlarm>();
-  /** Instances that this process has changed last: no other node can change them as fast. */
+  /** The instances that this process wrote last. It can change them faster than any other node. */
   readonly #own = new Set<string>();
   readonly #ringing = new Set<string>();
   readonly #duties: Scheduler;
   #time: Ringing["time"] = () => undefined;
-  /** By how much the time of day is ahead of the timers' time, as all alarms have been counted. */
+  /** The offset of the cluster time from the monotonic clock, with which all timers were set. */
   #aheadMs: number;
-  /** Until then much that is late may be found. */
+  /** Until this time, more overdue alarms may still be discovered. */
   #foundBy = 0;
   #stopLooking = (): void => {};
 
@@ -52,7 +54,7 @@ export class AlarmScheduler {
     this.#aheadMs = this.#timeOfDay() - clock.now();
   }
 
-  /** How many instances wait for an alarm, as far as this node's store knows. */
+  /** The number of instances in the local store that have a pending alarm. */
   get size(): number {
     return this.#next.size;
   }
@@ -64,7 +66,7 @@ export class AlarmScheduler {
       rankOf: (register) => {
         const isOwn = this.#own.has(register);
         const isLate = this.#isLate(register);
-        // One member rings all that is late, or there would be no order among them.
+        // One member fires all overdue alarms, which preserves their order.
         const rank = isOwn ? 0 : rankOf(isLate ? "" : register);
         if (rank === 0 && isLate && this.#clock.now() <= this.#foundBy) {
           this.#duties.hold(quietMs);
@@ -74,10 +76,10 @@ export class AlarmScheduler {
       },
       act: async (register) => {
         const alarm = this.#next.get(register);
-        // What becomes due meanwhile rings behind it.
+        // The firing that is in progress also handles alarms that become due meanwhile.
         if (alarm === undefined || this.#ringing.has(register)) return;
         const now = time();
-        // It was set by what this node knew of the time then.
+        // The timer was set from an earlier estimate of the cluster time.
         if (now === undefined || now < alarm.at) return this.#afterwards(() => this.#wait(register, alarm));
         this.#ringing.add(register);
         const againMs = await ring(register, alarm).catch(() => failedMs);
@@ -99,7 +101,7 @@ export class AlarmScheduler {
     this.#duties.stop();
   }
 
-  /** This node's store has something of an instance. */
+  /** Must be called when the local store writes an instance. */
   stored(register: string, current: Current | undefined, isOwn: boolean): void {
     if (isOwn) this.#own.add(register);
     else this.#own.delete(register);
@@ -135,7 +137,7 @@ export class AlarmScheduler {
     return at < this.#timeOfDay() - lateMs;
   }
 
-  /** A duty that ends by itself is none that another member did late: by that it is judged how busy they are. */
+  /** Lets the running task finish first. Otherwise the scheduler would count it as done late by another member. */
   #afterwards(task: () => void): void {
     this.#clock.after(0, task);
   }

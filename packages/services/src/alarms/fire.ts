@@ -11,14 +11,14 @@ import type { MachineContext } from "../transitions/context.ts";
 
 export const machinePrefix = "machine/";
 
-/** What could not be tried, because others like it had to be stopped, is tried again after this long. */
+/** The retry delay for a transition that was not attempted because similar ones had to be killed. */
 const untriedMs = 3_000;
-/** What other nodes may know better is left to them for this long at a time. */
+/** The retry delay for an alarm that only another node may have the code for. */
 export const elsewhereMs = 10_000;
-/** No update of the nodes takes longer: then nobody knows an alarm any more that this node does not know. */
+/** The longest expected rolling update. After it, no other node is assumed to have code that this node lacks. */
 const updateMsMax = 60 * 60_000;
 
-/** An instance of a machine that runs here, and until when it can be rung. */
+/** An instance of a machine that runs on this node, and the deadline for firing its alarms. */
 interface Instance {
   readonly machine: HostedMachine;
   readonly id: string;
@@ -28,16 +28,16 @@ interface Instance {
 
 type Alarms = readonly NamedAlarm[];
 
-/** What came of an alarm, and the alarms that its instance has then. */
+/** The result of firing an alarm, with the alarms that the instance has afterwards. */
 interface Rung {
-  /** After how long it is tried again; undefined if it is over. */
+  /** The delay before a retry; undefined if the alarm is finished. */
   readonly againMs: number | undefined;
   readonly left: Alarms;
 }
 
 /**
- * Calls the machine, unless the alarm is over, and for all that is due behind it. Resolves with after how long it is to be tried
- * again, if anything is. What has to wait holds up the others no longer than that.
+ * Fires an alarm, unless it is no longer set, and then the other due alarms of its instance. Resolves with the delay
+ * before a retry, if one is needed. An alarm that must be retried does not block the others.
  */
 export async function fireAlarm(
   node: MachineContext,
@@ -50,15 +50,15 @@ export async function fireAlarm(
   const instance = { machine, id: rest.join("/"), register, deadline: node.clock.now() + node.requestTimeoutMs };
   const { againMs, left } = await ring(node, instance, alarm, await callOf(node, instance, alarm));
   const now = agreedTime(node);
-  // Those that are set from here on have their own turn: one that is always due would never let go.
+  // Alarms set from now on wait for the next call. Otherwise one that keeps rescheduling itself would never return.
   const due = left.filter((each) => each.at <= now && (each.name !== alarm.name || !isSameAlarm(each, alarm)));
   const calls = await Promise.all(due.map((each) => callOf(node, instance, each)));
-  // They are asked for in their order, and share a round.
+  // They are submitted in order and share a consensus round.
   const behind = await Promise.all(due.map((each, index) => ring(node, instance, each, calls[index])));
   return againMs ?? behind.find((each) => each.againMs !== undefined)?.againMs;
 }
 
-/** Runs the transition of an alarm, and clears the alarm, in one change: so it happens once (R24). */
+/** Runs the transition of an alarm and clears the alarm in one change, so that it fires exactly once (R24). */
 async function ring(
   node: MachineContext,
   { machine, id, register, deadline }: Instance,
@@ -77,7 +77,7 @@ async function ring(
   return { againMs: undefined, left };
 }
 
-/** The transition of an alarm; undefined if nobody will ever take it, or after how long it is tried again. */
+/** Returns the transition of an alarm, a retry delay, or undefined if the alarm must be dropped. */
 async function callOf(
   node: MachineContext,
   { machine, id, register, deadline }: Instance,
@@ -91,23 +91,23 @@ async function callOf(
   const now = agreedTime(node);
   const given = input === undefined ? undefined : (JSON.parse(input) as unknown);
   const tooBusy = (): ServiceError =>
-    new ServiceError("OVERLOADED", "the machines of this node were too busy to ring an alarm");
+    new ServiceError("OVERLOADED", "the machine runner was too busy to fire an alarm in time");
   const check = await node.deadlines.within(deadline, machine.check(id, transition, given), tooBusy);
   if (check.kind === "ok") {
     return machine.change(id, stepOf(transition, check.input, await momentAt(node, deadline), by));
   }
   if (check.kind === "rejected") return check.isUntried ? untriedMs : undefined;
-  // While the nodes are updated one after the other, some have the code that set it, and others do not.
+  // During a rolling update, only some nodes have the code that set the alarm.
   if (code !== machine.fingerprint && now < at + updateMsMax) return elsewhereMs;
-  const why = check.kind === "invalid-input" ? check.message : "there is no such transition";
+  const why = check.kind === "invalid-input" ? check.message : "the machine has no such transition";
   node.log.error(
     { machine: machine.name, id, transition, alarm: name },
-    `an alarm is dropped, which its machine does not take: ${why}`,
+    `dropped an alarm that its machine cannot run: ${why}`,
   );
   return undefined;
 }
 
-/** Whether the machine had no time to run, or a newer one wrote its state: it is called later, or by another node. */
+/** Whether the alarm stays set because the transition was not attempted, or a newer machine version wrote the state. */
 function isStillSet(output: Ran): boolean {
   return "isOutdated" in output || ("isUntried" in output && output.isUntried);
 }
@@ -129,7 +129,7 @@ function ringing(alarm: NamedAlarm, change: Change<Ran> | undefined): Change<Mad
     const ran = decision?.output;
     if (decision?.kind === "write") return { ...decision, output: { ran, left: alarmsInOrder(decision.tag) } };
     if (ran !== undefined && isStillSet(ran)) return keeping(current, ran);
-    // The state stays, or the machine said no: the alarm is over all the same.
+    // The alarm is cleared even if the transition rejected it or left the state unchanged.
     return { kind: "write", payload, tag: cleared.tag, output: { ran, left: alarmsInOrder(cleared.tag) } };
   };
 }

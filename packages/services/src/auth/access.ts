@@ -7,37 +7,37 @@ import { decodeUsers } from "./content.ts";
 import { type RequiredPermission, type Wanted, refusalOf } from "./rights.ts";
 import { UserIndex } from "./user-index.ts";
 
-/** A node that has not heard of the users for so long asks a quorum before it allows anything. */
+/** If its copy of the users is older than this, a node reads them from a quorum before it allows anything. */
 const heardMsMax = 10_000;
-/** Whoever looks for the cause of an outage does not wait for its end. */
+/** The longest that a diagnostic request waits for that read, so that it works during an outage. */
 const localMsMax = 500;
 
 export interface AccessOptions {
   readonly clock: Clock;
   readonly log: Logger;
-  /** A linearizable read of the register of users. */
+  /** A linearizable read of the users register. */
   readonly read: (deadline: number) => Promise<Current | undefined>;
-  /** Whether a store is a member's, as far as this node knows. */
+  /** Whether a store belongs to a member, according to this node's configuration. */
   readonly isMember: (store: string) => boolean;
-  /** How long a question that nobody waits for may take. */
+  /** The timeout of a background read. */
   readonly askMs: number;
   /** Whether the peer service can require neither a certificate nor, at the present format level, the peer key. */
   readonly arePeersUnchecked?: () => boolean;
 }
 
-/** One call that wants to be allowed. */
+/** One request to authorize. */
 export interface Asked {
   readonly caller: Caller;
-  /** How it is called in the log. */
+  /** The name of the operation in the audit log. */
   readonly call: string;
   readonly required: RequiredPermission;
-  /** What it is about, where that is not a part of the need. */
+  /** The subject of the operation for the audit log, if the required permission does not name one. */
   readonly on?: string | undefined;
 }
 
 /**
- * Decides for every edge who may do what (R27). It learns of the users like a watcher: at once when this node's store has them
- * anew, and every second by the read that tells whether the node has a quorum, which is this register's for that reason.
+ * Authorizes the requests of all interfaces (R27). It refreshes the users whenever the local store writes them, and
+ * every second through the health check, which reads the users register for that purpose.
  */
 export class Access {
   readonly audit: Audit;
@@ -45,9 +45,9 @@ export class Access {
   readonly anonymous: Caller = this.callerWith(noCredentials);
   readonly #options: AccessOptions;
   #userIndex = new UserIndex();
-  /** How often the users had been changed, by the last answer of a quorum. */
+  /** The version of the users register in the latest quorum read. */
   #version = -1;
-  /** When the last question that was answered had been asked, by either clock: one of them stands still while the machine sleeps. */
+  /** When the last successful read started, on both clocks: the monotonic one stops while the host is suspended. */
   #askedAt = Number.NEGATIVE_INFINITY;
   #askedAtWall = Number.NEGATIVE_INFINITY;
   #asking: Promise<void> | undefined;
@@ -61,12 +61,18 @@ export class Access {
     this.audit = new Audit(options.clock, options.log);
   }
 
-  /** Whether nobody is asked who he is, and this node has heard so lately. All that an operation costs while there are no users. */
+  /**
+   * Whether authentication is disabled according to a recent read. If so, this is the only check that a request pays
+   * for.
+   */
   get isOff(): boolean {
     return !this.#userIndex.users.isEnabled && this.#isHeard;
   }
 
-  /** By which this node, and a program that it runs in, are known: here at once, and to the other members soon. */
+  /**
+   * The member token of this node and of a program that embeds it. It is valid here at once, and on other members
+   * shortly after.
+   */
   get pass(): string | undefined {
     return this.#pass;
   }
@@ -76,7 +82,7 @@ export class Access {
     this.#passHash = hashOf(pass);
   }
 
-  /** How many reads this node has made for itself. */
+  /** The number of reads of the users register that this node has made. */
   get ownReads(): number {
     return this.#ownReads;
   }
@@ -85,12 +91,15 @@ export class Access {
     return this.#userIndex;
   }
 
-  /** Whether {@link userIndex} comes from a quorum. Until then it is what this node's store has, which may not be chosen. */
+  /**
+   * Whether {@link userIndex} comes from a quorum read. Until then it comes from the local store, and may not be
+   * chosen.
+   */
   get isConfirmed(): boolean {
     return this.#version >= 0;
   }
 
-  /** What to tell the operator if users must authenticate and peers need not. */
+  /** A warning for the operator if users must authenticate but peers need not. */
   peerWarning(): { readonly found: string; readonly todo: string } | undefined {
     if (!this.#userIndex.users.isEnabled || this.#options.arePeersUnchecked?.() !== true) return undefined;
     return {
@@ -99,20 +108,20 @@ export class Access {
     };
   }
 
-  /** Whoever makes a call or opens a stream. */
+  /** Creates the principal of a request or stream. */
   callerWith(credentials: Credentials): Caller {
     return new Caller(() => this.#userIndex, credentials);
   }
 
-  /** Told whenever the users have changed, until the returned function is called. */
+  /** Calls the listener whenever the users change, until the returned function is called. */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
   }
 
   /**
-   * This node's store has the users anew, chosen or not: reason enough to ask. Until a quorum has answered for the first time
-   * this is all that is known.
+   * Must be called when the local store writes the users register. The value may not be chosen, so it triggers a quorum
+   * read. It is used directly only until the first such read succeeds.
    */
   stored(current: Current | undefined): void {
     if (current === undefined || current.version <= this.#version) return;
@@ -120,7 +129,7 @@ export class Access {
     else void this.ask(this.#options.clock.now() + this.#options.askMs).catch(() => {});
   }
 
-  /** Asks a quorum for the users. Rejects if none answers. */
+  /** Reads the users from a quorum. Rejects if no quorum responds. */
   async ask(deadline: number): Promise<void> {
     const { clock, read } = this.#options;
     const [askedAt, askedAtWall] = [clock.now(), clock.wall?.() ?? 0];
@@ -129,7 +138,7 @@ export class Access {
     this.heardOf(answer, askedAt, askedAtWall);
   }
 
-  /** What a quorum answered to a question of that time. */
+  /** Records the result of a quorum read that started at `askedAt`. */
   heardOf(
     current: Current | undefined,
     askedAt: number,
@@ -140,7 +149,10 @@ export class Access {
     this.#askedAtWall = Math.max(this.#askedAtWall, askedAtWall);
   }
 
-  /** Undefined if this node has heard of the users lately; else resolves once it has, or rejects because no quorum answers. */
+  /**
+   * Returns undefined if the users are up to date. Otherwise returns a promise for a refresh, which rejects without a
+   * quorum.
+   */
   heard(): Promise<void> | undefined {
     if (this.#isHeard) return undefined;
     const { clock, askMs } = this.#options;
@@ -150,7 +162,7 @@ export class Access {
     return this.#asking;
   }
 
-  /** The same for what can be answered without a quorum: if none is there, it is decided soon by what this node knew last. */
+  /** Like {@link heard}, for requests that need no quorum. After a short wait it falls back to the last known users. */
   heardIfAnybodyIs(): Promise<void> | undefined {
     const heard = this.heard();
     if (heard === undefined) return undefined;
@@ -164,13 +176,15 @@ export class Access {
     });
   }
 
-  /** Throws the refusal of what the caller may not do. */
+  /** Throws UNAUTHENTICATED or PERMISSION_DENIED unless the caller has the required permission. */
   check(asked: Asked): void {
     const refusal = this.judge(asked);
     if (refusal !== undefined) throw refusal;
   }
 
-  /** The refusal of what the caller may not do, which it notes; so it does of administrative acts. */
+  /**
+   * Returns the error if the caller lacks the required permission. Denials and administrative operations are audited.
+   */
   judge({ caller, call, required, on: subject }: Asked): ServiceError | undefined {
     const { rights, known } = caller;
     const reason = refusalOf(rights, required);
@@ -186,7 +200,7 @@ export class Access {
     return reason === "UNAUTHENTICATED" ? unknownCaller(caller) : denied(caller, required);
   }
 
-  /** Whether a user, known by its id, may still run what it has set an alarm for. */
+  /** Whether the user with this id may still execute the instance on which it set an alarm. */
   async mayStill(id: string, register: string): Promise<boolean> {
     await this.heard();
     return !this.#userIndex.users.isEnabled || this.#userIndex.ofId(id)?.rights.allows("execute", register) === true;
@@ -200,7 +214,7 @@ export class Access {
 
   #take(current: Current | undefined): void {
     const version = current?.version ?? 0;
-    // Answers may overtake each other.
+    // Responses may arrive out of order.
     if (version <= this.#version) return;
     this.#version = version;
     this.#know(current);
@@ -217,19 +231,23 @@ export class Access {
 
 function unknownCaller(caller: Caller): ServiceError {
   const detail = caller.isSilent
-    ? "this cluster asks its users who they are: send a token, or a client certificate"
-    : "the token or the certificate is not that of any user";
+    ? "authentication is required: send a token or a client certificate"
+    : "the token or client certificate does not belong to any user";
   return new ServiceError("UNAUTHENTICATED", detail);
 }
 
-/** Says what was asked for, and nothing of what there is. */
+/** The message names what was requested and reveals nothing about the stored data. */
 function denied(caller: Caller, required: RequiredPermission): ServiceError {
   const name = JSON.stringify(caller.known?.name ?? "");
-  if (required.kind === "administrator") return new ServiceError("PERMISSION_DENIED", `${name} is no administrator`);
+  if (required.kind === "administrator")
+    return new ServiceError("PERMISSION_DENIED", `user ${name} is not an administrator`);
   const wanted = required.kind === "each" ? missingIn(caller, required.wanted) : undefined;
   const [right, on] =
     required.kind === "some" ? [required.right, required.within] : [wanted?.right ?? "", wanted?.on ?? ""];
-  return new ServiceError("PERMISSION_DENIED", `${name} has no right to ${right} ${JSON.stringify(on)}`);
+  return new ServiceError(
+    "PERMISSION_DENIED",
+    `user ${name} does not have ${right} permission on ${JSON.stringify(on)}`,
+  );
 }
 
 function missingIn(caller: Caller, wanted: readonly Wanted[]): Wanted | undefined {

@@ -1,24 +1,24 @@
 import type { Clock } from "@quorate/replica";
 import type { Logger } from "../base/context.ts";
 
-/** Who did or wanted what. */
+/** An operation that was performed or attempted. */
 export interface Act {
-  /** The user; undefined for nobody that is known. */
+  /** The user name; undefined if the caller is not authenticated. */
   readonly user: string | undefined;
-  /** The address it came from. */
+  /** The caller's address. */
   readonly from: string;
-  /** The call, and what it was about as far as that matters. */
+  /** The name of the operation; `on` is its subject. */
   readonly call: string;
   readonly on?: string | undefined;
 }
 
-/** Refusals that are logged in one second; the others of it are counted. */
+/** The maximum number of denials logged per second. Further ones are only counted. */
 const linesMax = 20;
 const secondMs = 1_000;
-/** Names and keys may have a kilobyte each. */
+/** Names and keys are truncated, because each may be a kilobyte long. */
 const charactersMax = 200;
 
-/** One line in the log for each refusal, and for each administrative act (R27). */
+/** Logs one line for each denied request and each administrative operation (R27). */
 export class Audit {
   readonly #clock: Clock;
   readonly #log: Logger;
@@ -31,19 +31,22 @@ export class Audit {
   }
 
   allowed(act: Act): void {
-    this.#log.info({ audit: "allowed", ...shown(act) }, "an administrative act");
+    this.#log.info({ audit: "allowed", ...shown(act) }, "administrative operation allowed");
   }
 
-  /** Whoever floods the node with calls does not flood its log. */
+  /** Rate-limited, so that a flood of requests cannot flood the log. */
   refused(act: Act, reason: string): void {
     if (this.#lines === 0) this.#clock.after(secondMs, () => this.#count());
-    if (this.#lines++ < linesMax) this.#log.warn({ audit: "refused", reason, ...shown(act) }, "a call was refused");
+    if (this.#lines++ < linesMax) this.#log.warn({ audit: "refused", reason, ...shown(act) }, "request denied");
     else this.#more++;
   }
 
   #count(): void {
     if (this.#more > 0)
-      this.#log.warn({ audit: "refused", more: this.#more }, "more calls were refused in that second");
+      this.#log.warn(
+        { audit: "refused", more: this.#more },
+        "more requests were denied in the last second than were logged",
+      );
     this.#lines = 0;
     this.#more = 0;
   }

@@ -5,27 +5,30 @@ import { type Rights, allRights } from "./rights.ts";
 import { type Known, UserIndex, nodeKnownAs } from "./user-index.ts";
 import { randomId } from "../base/random.ts";
 
-/** What a caller shows of itself. */
+/** The credentials that a request presents. */
 export interface Credentials {
-  /** The header `authorization`. */
+  /** The `authorization` header. */
   readonly authorization: string | undefined;
-  /** The common name of its certificate, if that was checked. Asked for only where there is no token. */
+  /** The common name of the verified client certificate. Used only if there is no token. */
   readonly certified: () => string | undefined;
-  /** Its address, for the log. */
+  /** The caller's address, for the audit log. */
   readonly from: () => string;
-  /** That certificate is a node's: who shows it is no user, and may do everything. */
+  /** Whether the certificate belongs to a node. A node is not a user and has every permission. */
   readonly isNode?: boolean;
-  /** With `isNode`: the names in the certificate. While one is a restricted user's, the caller is an ordinary client. */
+  /**
+   * With `isNode`: the names in the certificate. If one is the name of a restricted user, the caller is an ordinary
+   * client.
+   */
   readonly unlessUser?: readonly string[];
 }
 
 /**
- * Whoever makes a call, or has a stream open. What it may do follows the users as they change, without a new connection; who
- * it is costs a look in a table then, and nothing in between.
+ * The principal of a request or an open stream. Its permissions follow changes to the users without a new connection.
+ * The lookup is cached until the users change.
  */
 export class Caller {
   readonly from: () => string;
-  /** The hash of its token; undefined if it shows none. */
+  /** The hash of the presented token; undefined if there is none. */
   readonly token: string | undefined;
   readonly #certified: string | undefined;
   readonly #userIndex: () => UserIndex;
@@ -49,11 +52,11 @@ export class Caller {
     this.#certified = this.token === undefined ? certified() : undefined;
   }
 
-  /** Who it is; undefined if it has not proved to be any user there is. */
+  /** The authenticated identity; undefined if the credentials match no user or node. */
   get known(): Known | undefined {
     const userIndex = this.#userIndex();
     if (this.#node !== undefined && userIndex.restrictedAmong(this.#unlessUser) === undefined) return this.#node;
-    // Whether a node is a member changes without the users.
+    // A node's identity is not cached, because membership changes independently of the users.
     if (userIndex === this.#seen && this.#known?.isNode !== true) return this.#known;
     this.#seen = userIndex;
     if (this.token !== undefined) this.#known = userIndex.ofToken(this.token);
@@ -61,18 +64,18 @@ export class Caller {
     return this.#known;
   }
 
-  /** What it may do now; undefined if it is nobody who is known. */
+  /** The current permissions; undefined if authentication is enabled and the caller is not authenticated. */
   get rights(): Rights | undefined {
     return this.#userIndex().users.isEnabled ? this.known?.rights : allRights;
   }
 
-  /** The id of the user, if anybody is asked who he is. A node, and the program that it runs in, is none. */
+  /** The user id; undefined if authentication is disabled, or the caller is a node or a program that embeds one. */
   get actor(): string | undefined {
     const { known } = this;
     return this.#userIndex().users.isEnabled && known?.isNode !== true ? known?.id : undefined;
   }
 
-  /** Whether it shows anything at all that would tell who it is. */
+  /** Whether the caller presented no credentials at all. */
   get isSilent(): boolean {
     return this.token === undefined && this.#certified === undefined;
   }
@@ -86,14 +89,14 @@ const noUsers = new UserIndex();
 /** The principal of calls that a node, or the program that embeds it, makes for itself. It has every permission. */
 export const system: Caller = new Caller(() => noUsers, noCredentials);
 
-/** So that a token is known for one wherever it turns up, in a log or in a repository. */
+/** The prefix makes a token recognizable if it leaks into a log or a repository. */
 const tokenMark = "quorate_";
 
 export function newToken(random: Random): string {
   return tokenMark + randomId(random, 32);
 }
 
-/** What is kept of a token. Whoever has it finds its id, and whoever has the id learns nothing of it. */
+/** The stored form of a token. The id can be derived from the token, but reveals nothing about it. */
 export function storedToken(token: string, createdMs: number): Token {
   const id = hashOf(`id of ${token}`)
     .replaceAll(/[^A-Za-z0-9]/g, "")
@@ -105,7 +108,7 @@ export function hashOf(token: string): string {
   return createHash("sha256").update(token).digest("base64url");
 }
 
-/** As a program sends it, or a browser and `curl -u NAME:TOKEN`, which know only the other scheme. */
+/** Accepts the Bearer scheme, and the Basic scheme for browsers and `curl -u NAME:TOKEN`. */
 function tokenIn(authorization: string): string {
   const [, scheme = "", value = ""] = /^(\S+) +(\S+) *$/.exec(authorization) ?? [];
   if (scheme.toLowerCase() === "bearer") return value;

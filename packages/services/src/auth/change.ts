@@ -11,49 +11,52 @@ import {
 } from "./content.ts";
 import { type Grant, rightNames } from "./rights.ts";
 
-// One change of the users, their roles and their tokens. Pure, and made within the compare-and-set, so that what it checks is
-// what there is.
+// One change to the users, roles and tokens. Pure. It runs inside the compare-and-set, so its checks see the current
+// value.
 
 export type UsersChange =
   | { readonly kind: "enable" | "disable" }
-  /** Changes nothing itself: the peer keys are brought up to date with every change. */
+  /** Changes no user. It only triggers the update of the peer keys that follows every change. */
   | { readonly kind: "peerKeys" }
   | { readonly kind: "addUser" | "deleteUser"; readonly user: string; readonly id: string }
   | { readonly kind: "giveRole" | "takeRole"; readonly user: string; readonly role: string }
   | { readonly kind: "addToken"; readonly user: string; readonly token: Token }
   | { readonly kind: "revokeToken"; readonly token: string }
   | { readonly kind: "addRole" | "deleteRole"; readonly role: string }
-  /** Those of stores that are no members any more are forgotten. */
+  /** Also removes the member tokens of stores that are no longer members. */
   | { readonly kind: "addNode"; readonly node: NodePass; readonly members: readonly string[] }
   | { readonly kind: "grant" | "revoke"; readonly role: string; readonly grant: Grant };
 
-/** Who makes a change, as far as it was proved. */
+/** The authenticated author of a change. */
 export interface Author {
-  /** The id of the user; undefined for whoever said nothing. */
+  /** The user id; undefined if the caller is not authenticated. */
   readonly user: string | undefined;
-  /** The hash of the token that was shown; undefined for a certificate, which nobody here can revoke. */
+  /** The hash of the presented token; undefined for a certificate, which the cluster cannot revoke. */
   readonly token: string | undefined;
 }
 
-/** The node itself, for whoever has its directory, and the program that it runs in. */
+/** The author of changes that a node makes for itself, for its embedding program, or from a recovery file. */
 export const operator = "operator";
 
 const nameBytesMax = 256;
 const tokensMax = 100;
 const deletedMax = 256;
-/** All of it travels whenever it has changed. */
+/** The whole register is replicated on every change, so its size is limited. */
 const bytesMax = 512 * 1024;
 
-/** What becomes of the users. Throws the refusal. */
+/** Returns the users after the change. Throws a ServiceError if the change is not allowed. */
 export function changeUsers(before: Users, change: UsersChange, by: Author | typeof operator): Users {
   const author = by === operator ? undefined : authorIn(before, by);
   if (by !== operator && before.isEnabled && (author === undefined || !isAdministrator(before, author))) {
-    throw new ServiceError("PERMISSION_DENIED", "only an administrator may do this");
+    throw new ServiceError("PERMISSION_DENIED", "only an administrator can change users, roles and tokens");
   }
   if (change.kind === "enable" && by !== operator && (author === undefined || !isAdministrator(before, author))) {
     const how =
-      "make one with `quorate user add NAME --role admin --out FILE`, then enable users with --token-file FILE";
-    throw new ServiceError("NO_ADMINISTRATOR", `users are enabled by an administrator who proves who he is: ${how}`);
+      "create one with `quorate user add NAME --role admin --out FILE`, then enable authentication with --token-file FILE";
+    throw new ServiceError(
+      "NO_ADMINISTRATOR",
+      `enabling authentication requires the credentials of an administrator: ${how}`,
+    );
   }
   const after = changed(before, change);
   // A node's own changes remove no administrator, and must succeed where administrators have only certificates.
@@ -64,12 +67,16 @@ export function changeUsers(before: Users, change: UsersChange, by: Author | typ
     !after.users.some((user) => isAdministrator(after, user) && canProve(user, by))
   ) {
     const detail =
-      "nobody would be left who can administer the cluster; give another user the role admin and a token first";
+      "this change would leave no administrator who can authenticate; first give another user the admin role and a token";
     throw new ServiceError("NO_ADMINISTRATOR", detail);
   }
   if (encodeUsers(after).length > bytesMax) {
     const limit = String(bytesMax);
-    throw new ServiceError("VALUE_TOO_LARGE", `users, roles and tokens would have more than ${limit} bytes`, { limit });
+    throw new ServiceError(
+      "VALUE_TOO_LARGE",
+      `users, roles and tokens must total at most ${limit} bytes; delete unused ones first`,
+      { limit },
+    );
   }
   return after;
 }
@@ -79,7 +86,7 @@ function authorIn({ users }: Users, { user: id, token }: Author): User | undefin
   return token === undefined || author?.tokens.some(({ hash }) => hash === token) ? author : undefined;
 }
 
-/** Of a certificate nobody here knows whether there is one, unless it has just been shown. */
+/** The cluster knows that a user has a certificate only if the author has just presented it. */
 function canProve({ id, tokens }: User, by: Author | typeof operator): boolean {
   return tokens.length > 0 || (by !== operator && by.user === id && by.token === undefined);
 }
@@ -111,11 +118,15 @@ function changed(before: Users, change: UsersChange): Users {
     }
     case "addToken":
       return withUser(before, change.user, (user) => {
-        // Whoever did not hear that it was done asks again.
+        // A retry after a lost response must not add the token twice.
         const others = user.tokens.filter(({ id }) => id !== change.token.id);
         if (others.length < tokensMax) return { ...user, tokens: [...others, change.token] };
         const facts = { limit: String(tokensMax) };
-        throw new ServiceError("OVERLOADED", `${user.name} has ${tokensMax} tokens; revoke some first`, facts);
+        throw new ServiceError(
+          "OVERLOADED",
+          `user ${user.name} already has the maximum of ${tokensMax} tokens; revoke one first`,
+          facts,
+        );
       });
     case "revokeToken": {
       const owner = before.users.find(({ tokens }) => tokens.some(({ id }) => id === change.token));
@@ -175,26 +186,27 @@ function roleNamed({ roles }: Users, given: string): Role {
 function ownRole(before: Users, name: string): Role {
   const role = roleNamed(before, name);
   if (role !== adminRole) return role;
-  throw new ServiceError("INVALID_ARGUMENT", "the role admin is always there, and always the same", { field: "role" });
+  throw new ServiceError("INVALID_ARGUMENT", "the built-in role admin cannot be changed or deleted", { field: "role" });
 }
 
-/** Two ways to write an accented letter are one name. Throws INVALID_ARGUMENT for what nobody could tell from another one. */
+/** Normalizes a name to NFC. Throws INVALID_ARGUMENT for a name that could be mistaken for another. */
 function checkedName(what: string, given: string): string {
   const name = given.toWellFormed().normalize("NFC");
   const isFine = name !== "" && name === name.trim() && !/\p{C}/u.test(name) && Buffer.byteLength(name) <= nameBytesMax;
   if (isFine && given.isWellFormed()) return name;
-  const form = `the name of a ${what} has 1 to ${nameBytesMax} bytes, no control characters and no spaces around it`;
+  const form = `${what} name must be 1 to ${nameBytesMax} bytes without control characters or surrounding spaces, got ${JSON.stringify(given.slice(0, 80))}`;
   throw new ServiceError("INVALID_ARGUMENT", form, { field: what });
 }
 
 function checkedGrant({ right, on, isPrefix }: Grant): Grant {
   const invalid = (detail: string): ServiceError =>
     new ServiceError("INVALID_ARGUMENT", detail, { field: "permission" });
-  if (!rightNames.includes(right)) throw invalid(`a right is one of ${rightNames.join(", ")}`);
+  if (!rightNames.includes(right))
+    throw invalid(`permission must be one of ${rightNames.join(", ")}, got ${JSON.stringify(right.slice(0, 80))}`);
   const isPlace = /^(kv\/|machine\/[^/]+\/)/.test(on) || (isPrefix && (on === "" || on === "machine/"));
   if (!isPlace || !on.isWellFormed() || Buffer.byteLength(on) > 2_048) {
     throw invalid(
-      "a permission is on `kv/` and a key, on `machine/`, its name, `/` and an id, or on a prefix of these",
+      `permission must apply to kv/KEY, machine/NAME/ID or a prefix of these (at most 2048 bytes), got ${JSON.stringify(on.slice(0, 80))}`,
     );
   }
   return { right, on, isPrefix };
@@ -205,9 +217,9 @@ function isSame(one: Grant, other: Grant): boolean {
 }
 
 function taken(what: string, name: string): ServiceError {
-  return new ServiceError("NAME_EXISTS", `there is a ${what} ${JSON.stringify(name)} already`, { [what]: name });
+  return new ServiceError("NAME_EXISTS", `${what} ${JSON.stringify(name)} already exists`, { [what]: name });
 }
 
 function missing(what: string, name: string): ServiceError {
-  return new ServiceError("NAME_NOT_FOUND", `there is no ${what} ${JSON.stringify(name)}`, { [what]: name });
+  return new ServiceError("NAME_NOT_FOUND", `${what} ${JSON.stringify(name)} does not exist`, { [what]: name });
 }

@@ -1,22 +1,22 @@
 import { type Grant, administers } from "./rights.ts";
 
-// What the register of users holds. It is one register, so that every change of it is one compare-and-set, and whoever has
-// read it knows all of one instant. Pure.
+// The stored form of users, roles and tokens. They share one register, so each change is one compare-and-set and each
+// read is a consistent snapshot. Pure.
 
-/** Clients reach what begins with `kv/`, `machine/` and `time/`; nodes copy, repair and list this like any other register. */
+/** Clients can reach only `kv/`, `machine/` and `time/`. Nodes replicate and repair this register like any other. */
 export const accessRegister = "access/users";
 
 export interface Token {
-  /** By which people name it. */
+  /** The public identifier, used to list and revoke the token. */
   readonly id: string;
-  /** SHA-256 in base64url: whoever reads the register or a backup of it has no token. */
+  /** SHA-256 in base64url, so that neither the register nor a backup reveals the token. */
   readonly hash: string;
   readonly createdMs: number;
 }
 
 export interface User {
   readonly name: string;
-  /** Another one of the same name is somebody else. */
+  /** Distinguishes this user from a deleted one with the same name. */
   readonly id: string;
   readonly roles: readonly string[];
   readonly tokens: readonly Token[];
@@ -27,7 +27,7 @@ export interface Role {
   readonly grants: readonly Grant[];
 }
 
-/** A member's own token, for what it asks the others. */
+/** The hash of the token with which a member authenticates its client requests to other members. */
 export interface NodePass {
   readonly store: string;
   readonly hash: string;
@@ -43,7 +43,7 @@ export interface PeerKeys {
   readonly previous: readonly string[];
 }
 
-/** Lists and no objects by names: people may choose any. */
+/** Uses arrays instead of objects keyed by name, because any name is allowed, including `__proto__`. */
 export interface Users {
   readonly isEnabled: boolean;
   readonly users: readonly User[];
@@ -56,7 +56,7 @@ export interface Users {
 
 export const nobody: Users = { isEnabled: false, users: [], roles: [] };
 
-/** Always there, and always the same. */
+/** The built-in role, which cannot be changed. */
 export const adminRole: Role = { name: "admin", grants: [{ right: "admin", on: "", isPrefix: true }] };
 
 export function encodeUsers(users: Users): Uint8Array {
@@ -67,7 +67,7 @@ export function decodeUsers(payload: Uint8Array | undefined): Users {
   return payload === undefined ? nobody : (JSON.parse(Buffer.from(payload).toString()) as Users);
 }
 
-/** All that the roles of a user allow. */
+/** The grants of all roles of a user. */
 export function grantsOf({ roles }: Users, user: User): readonly Grant[] {
   return [adminRole, ...roles].filter(({ name }) => user.roles.includes(name)).flatMap(({ grants }) => grants);
 }

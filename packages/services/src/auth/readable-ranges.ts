@@ -5,14 +5,14 @@ import type { Caller } from "./caller.ts";
 import { type Rights, type Span, isAll } from "./rights.ts";
 
 interface Query extends ListPart {
-  /** With which the registers begin that are listed. */
+  /** The prefix of the listed registers: `kv/` or `machine/NAME/`. */
   readonly room: string;
-  /** A time of `now`, after which a page ends with what it has. */
+  /** After this time on the `now` clock, the page ends with the entries found so far. */
   readonly restAtMs: number;
   readonly bytesMax: number;
 }
 
-/** A part of the registers, instead of those with the prefix. */
+/** Overrides part of a query. `range` replaces the prefix. */
 export interface RangePart extends Partial<ListPart> {
   readonly range?: KeyRange;
 }
@@ -21,14 +21,14 @@ interface Page extends Listing {
   readonly mark?: string | undefined;
 }
 
-/** Registers that are asked for at a time: fewer cost as much. */
+/** The bounds on the number of registers per read. A smaller read would cost the same. */
 const leastAsked = 100;
 const mostAsked = 1_000;
 
 /**
- * A page of what a caller may read of a list. Where that has several parts, all from the first to the last are looked through
- * together, which takes no longer for thousands than for a few. Only what may be read decides what the page has and where it
- * ends, so that neither tells of anything else.
+ * Lists one page of the registers that a caller may read. If the readable part has several spans, the whole range from
+ * the first to the last is scanned, so thousands of spans cost no more than a few. Only readable entries determine the
+ * content and the end of the page, so neither reveals other keys.
  */
 export async function listReadable(
   caller: Caller,
@@ -45,7 +45,10 @@ export async function listReadable(
   const [only] = spans;
   if (only?.isPrefix === true && spans.length === 1) return await list({ prefix: only.on.slice(room.length) });
   if (snapshot) {
-    throw new ServiceError("PERMISSION_DENIED", "a snapshot is of keys of which its caller may read all, or one part");
+    throw new ServiceError(
+      "PERMISSION_DENIED",
+      "a snapshot requires read permission on the whole prefix, or on a single prefix within it; narrow the prefix",
+    );
   }
   return await listParts(rights, reverse ? spans.toReversed() : spans, query, now, list);
 }
@@ -64,7 +67,7 @@ async function listParts(
     const [first, last] = [spans[at], spans.at(-1)];
     if (first === undefined || last === undefined) return { entries, next: undefined };
     const range = reverse ? { from: last.on, end: endOf(first) } : { from: first.on, end: endOf(last) };
-    // One more than the page has room for tells whether it is the last one.
+    // One extra entry shows whether this is the last page.
     const wanted = first.isPrefix ? limit + 1 - entries.length : 0;
     const asked = Math.max(leastAsked, wanted, Math.min(spans.length - at, mostAsked));
     const found = await list({ range, after: place?.slice(room.length) ?? "", limit: asked });
@@ -88,7 +91,7 @@ function endOf({ on, isPrefix }: Span): string | undefined {
   return isPrefix ? withPrefix(on).end : keyAfter(on);
 }
 
-/** Whether a part lies wholly before the place where the list goes on. */
+/** Whether a span lies entirely before the position at which the listing continues. */
 function isBehind({ on, isPrefix }: Span, place: string, reverse: boolean): boolean {
   if (isPrefix && place.startsWith(on)) return false;
   const order = compareKeys(on, place);

@@ -1,36 +1,36 @@
 import { compareKeys, firstPlace } from "@quorate/replica";
 
-// What somebody may do, and whether it is enough (R27). Pure: the one decision for every edge.
+// The permissions of a user, and whether they allow a request (R27). Pure, and shared by all interfaces.
 
 export const rightNames = ["read", "write", "execute", "admin"] as const;
 
-/** `admin` is all the others together, and on everything it is the administration of the cluster. */
+/** `admin` includes the other three. Granted on everything, it allows cluster administration. */
 export type Right = (typeof rightNames)[number];
 
-/** One register, or all that begin so: `kv/config`, `machine/counter/`, or an empty text for everything there is. */
+/** One register or a prefix: `kv/config`, `machine/counter/`, or the empty prefix for everything. */
 export interface Span {
   readonly on: string;
   readonly isPrefix: boolean;
 }
 
-/** What a role allows. */
+/** One permission of a role. */
 export interface Grant extends Span {
   readonly right: Right;
 }
 
-/** What a call needs. */
+/** The permission that a request requires. */
 export type RequiredPermission =
-  /** Anybody may call. */
+  /** No authentication is required. */
   | { readonly kind: "nothing" }
-  /** Any user. */
+  /** Any authenticated user. */
   | { readonly kind: "user" }
   | { readonly kind: "administrator" }
-  /** Each of these, or nothing is done. */
+  /** All of these permissions. */
   | { readonly kind: "each"; readonly wanted: readonly Wanted[] }
-  /** This right on something that begins so: the answer leaves out all else. */
+  /** This permission on anything under the prefix. The response omits what the caller may not access. */
   | { readonly kind: "some"; readonly right: Right; readonly within: string };
 
-/** A right on one register, or on all that begin so. */
+/** A permission on one register or, with `isWhole`, on a whole prefix. */
 export interface Wanted {
   readonly right: Right;
   readonly on: string;
@@ -39,11 +39,11 @@ export interface Wanted {
 
 export type Refusal = "UNAUTHENTICATED" | "PERMISSION_DENIED";
 
-/** The rights of one user, made ready for the question that each operation asks. */
+/** The permissions of one user, indexed for fast checks. */
 export class Rights {
   readonly grants: readonly Grant[];
   readonly isAdministrator: boolean;
-  /** None lies within another one, so that few have to be looked at. */
+  /** Sorted and non-overlapping, so that a check is a binary search. */
   readonly #spans: Readonly<Record<Right, readonly Span[]>>;
 
   constructor(grants: readonly Grant[]) {
@@ -59,13 +59,13 @@ export class Rights {
     };
   }
 
-  /** Whether there is this right on one register. */
+  /** Whether the user has this permission on one register. */
   allows(right: Right, register: string): boolean {
     const span = lastUpTo(this.#spans[right], register);
     return span !== undefined && covers(span, register);
   }
 
-  /** What there is this right on, of all that begins so: everything of it, some parts in their order, or nothing. */
+  /** The sorted spans under a prefix on which the user has this permission. */
   within(right: Right, prefix: string): readonly Span[] {
     const spans = this.#spans[right];
     const around = lastUpTo(spans, prefix);
@@ -76,15 +76,15 @@ export class Rights {
   }
 }
 
-/** Whether whoever has these may administer the cluster. */
+/** Whether these grants allow cluster administration. */
 export function administers(grants: readonly Grant[]): boolean {
   return grants.some(({ right, on, isPrefix }) => right === "admin" && isPrefix && on === "");
 }
 
-/** The rights of whoever need not be asked. */
+/** The permissions of nodes, and of every caller while authentication is disabled. */
 export const allRights: Rights = new Rights([{ right: "admin", on: "", isPrefix: true }]);
 
-/** Why somebody may not do this; undefined if it may. Without rights it is nobody that is known. */
+/** The reason to deny a request, or undefined to allow it. `rights` is undefined for an unauthenticated caller. */
 export function refusalOf(rights: Rights | undefined, required: RequiredPermission): Refusal | undefined {
   if (required.kind === "nothing") return undefined;
   if (rights === undefined) return "UNAUTHENTICATED";
@@ -106,7 +106,7 @@ function isEnough(rights: Rights, required: Exclude<RequiredPermission, { readon
   }
 }
 
-/** Whether the parts are everything that begins so. */
+/** Whether the spans cover the whole prefix. */
 export function isAll([first]: readonly Span[], prefix: string): boolean {
   return first !== undefined && first.isPrefix && first.on === prefix;
 }
@@ -115,7 +115,7 @@ function onAt(spans: readonly Span[], place: number): string {
   return (spans[place] as Span).on;
 }
 
-/** The only one that can cover a register, or all that begin so: whatever begins between the two would lie within it. */
+/** The only span that can cover `name`: any span that starts between the two would be nested in it. */
 function lastUpTo(spans: readonly Span[], name: string): Span | undefined {
   return spans[firstPlace(spans.length, (place) => compareKeys(onAt(spans, place), name) > 0) - 1];
 }
@@ -124,12 +124,12 @@ function covers({ on, isPrefix }: Span, register: string): boolean {
   return isPrefix ? register.startsWith(on) : register === on;
 }
 
-/** Without what is within another one, and in the order of the registers, so that a list can go from one to the next. */
+/** Sorts spans in key order and removes those that are nested in another. */
 function simplified(spans: readonly Span[]): readonly Span[] {
   const ordered = spans.toSorted((a, b) => compareKeys(a.on, b.on) || Number(b.isPrefix) - Number(a.isPrefix));
   const kept: Span[] = [];
   for (const { on, isPrefix } of ordered) {
-    // What is within a span comes right behind it.
+    // A nested span sorts directly after the span that contains it.
     const last = kept.at(-1);
     if (last === undefined || !covers(last, on)) kept.push({ on, isPrefix });
   }

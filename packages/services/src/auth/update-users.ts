@@ -7,7 +7,7 @@ import { ServiceError } from "../base/error.ts";
 import { randomId } from "../base/random.ts";
 import { withPeerKeys } from "./peer-keys.ts";
 
-/** Makes a change of the users, by one compare-and-set. */
+/** Applies a change to the users with one compare-and-set. */
 export async function updateUsers(
   node: BaseContext & Pick<AuthContext, "access">,
   change: UsersChange,
@@ -17,7 +17,8 @@ export async function updateUsers(
   const replica = node.replica();
   const { cluster = "", configuration } = replica.status();
   if (change.kind === "enable" && configuration !== undefined && levelOf(configuration) < transactionsLevel) {
-    const detail = "a member may run a release that asks nobody who he is; run `quorate upgrade` first";
+    const detail =
+      "a member may be running a release without authentication; update all members, then run `quorate upgrade`";
     throw new ServiceError("MEMBER_OUTDATED", detail);
   }
   const facts = { cluster, level: configuration === undefined ? 0 : levelOf(configuration) };
@@ -38,6 +39,6 @@ export async function updateUsers(
     deadline,
   );
   if (output !== undefined) throw output;
-  // Whoever made it here can count on it here.
+  // The change must be in effect on this node before it is acknowledged.
   await node.access.ask(deadline);
 }

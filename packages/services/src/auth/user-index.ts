@@ -1,32 +1,32 @@
 import { type User, type Users, grantsOf, isAdministrator, nobody } from "./content.ts";
 import { Rights, allRights } from "./rights.ts";
 
-/** Somebody who has proved who he is. */
+/** An authenticated identity. */
 export interface Known {
   readonly name: string;
   readonly id: string;
   readonly roles: readonly string[];
   readonly rights: Rights;
-  /** It is no user but a node, or the program that one runs in. */
+  /** Set for a node, or a program that embeds one, instead of a user. */
   readonly isNode?: true;
 }
 
-/** A node, by whatever it has proved to be one. */
+/** The identity of an authenticated node. */
 export function nodeKnownAs(name: string, id: string): Known {
   return { name, id, roles: [], rights: allRights, isNode: true };
 }
 
-/** The users of one moment, as each call looks them up. */
+/** One version of the users, indexed by token, name and id. */
 export class UserIndex {
   readonly #isNode: (hash: string, store: string | undefined) => boolean;
   readonly users: Users;
   readonly #byToken = new Map<string, User>();
   readonly #byName = new Map<string, User>();
   readonly #byId = new Map<string, User>();
-  /** Made when somebody is first asked for. */
+  /** Filled on first lookup. */
   readonly #known = new Map<User, Known>();
 
-  /** `isNode`: whether a token is this node's own, or else that of a member with this store. */
+  /** `isNode` tells whether a token hash is this node's own, or belongs to the member with this store. */
   constructor(users: Users = nobody, isNode: (hash: string, store: string | undefined) => boolean = () => false) {
     this.#isNode = isNode;
     this.users = users;
@@ -46,7 +46,7 @@ export class UserIndex {
     return nodeKnownAs(`node with store ${id}`, id);
   }
 
-  /** For a name that a certificate proves. */
+  /** Looks up the common name of a verified certificate. */
   ofName(name: string): Known | undefined {
     return this.#knownAs(this.#byName.get(name.normalize("NFC")));
   }

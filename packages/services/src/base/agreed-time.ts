@@ -2,15 +2,15 @@ import type { Moment } from "@quorate/machine";
 import type { Clock } from "@quorate/replica";
 import type { BaseContext } from "./context.ts";
 
-/** The time that the clocks of a majority of the members have passed. Alarms are due by it (R24). */
+/** The wall-clock time that a majority of the members have reached. It determines when alarms are due (R24). */
 export function agreedTime({ replica, clock }: BaseContext): number {
   return Math.floor(replica().time?.() ?? clock.wall?.() ?? clock.now());
 }
 
-/** How often a node that has just started looks whether it has heard of the others' clocks. */
+/** How often a node that has just started checks whether it knows the other members' clocks. */
 const lookMs = 10;
 
-/** The time that a majority of the members agrees on, and a seed for random numbers: both belong to the operation. */
+/** The cluster time and the random seed that the transitions of one operation see. */
 export async function momentAt({ clock, replica, random }: BaseContext, deadline: number): Promise<Moment> {
   const time = (): number | undefined => replica().timeAtMost?.();
   const isToCome = (): boolean => "timeAtMost" in replica() && replica().status().stage.kind === "member";
@@ -21,13 +21,13 @@ export async function momentAt({ clock, replica, random }: BaseContext, deadline
   return { now, seed: random.uint32() };
 }
 
-/** What the members agree on becomes narrower as they hear of each other, so that it may be a little less than a moment ago. */
+/** The estimate narrows as members exchange their times, so it can move back slightly. Steps below this are hidden. */
 const steadyMs = 1_000;
 const latest = new WeakMap<Clock, number>();
 
 function notBefore(clock: Clock, now: number): number {
   const last = latest.get(clock) ?? now;
-  // A clock that is set back is another matter.
+  // A larger step means that a clock was set back, and is passed on.
   const steady = last > now && last - now < steadyMs ? last : now;
   latest.set(clock, steady);
   return steady;

@@ -1,7 +1,7 @@
 import type { Clock } from "@quorate/replica";
 import { ServiceError } from "./error.ts";
 
-/** What has no more bytes is not counted: it would cost more than it holds. */
+/** Values up to this size are not counted, because the accounting would cost more than it saves. */
 export const smallBytes: number = 16 * 1024;
 
 const lentMs = 1_000;
@@ -11,7 +11,7 @@ interface Waiter {
   readonly admit: () => void;
 }
 
-/** A bound for the bytes that requests hold in memory. What is above it waits, first come, first served. */
+/** Bounds the bytes that requests hold in memory. Requests over the limit wait in FIFO order. */
 export class ByteBudget {
   readonly #bytesMax: number;
   readonly #waitingMax: number;
@@ -27,8 +27,8 @@ export class ByteBudget {
   }
 
   /**
-   * Takes so many bytes, which are to be given back. Undefined if there is room at once; otherwise rejects with OVERLOADED
-   * unless there is before the deadline, a time of the clock. One that is larger than the whole budget goes alone.
+   * Reserves bytes, which must be returned with {@link give}. Returns undefined if they are available now. Otherwise
+   * waits, and rejects with OVERLOADED at the deadline. A request larger than the whole budget runs alone.
    */
   take(bytes: number, deadline: number): Promise<void> | undefined {
     if (this.#waiting.size === 0 && this.#fits(bytes)) {
@@ -47,7 +47,7 @@ export class ByteBudget {
       const cancel = this.#clock.after(Math.max(0, deadline - this.#clock.now()), () => {
         this.#waiting.delete(waiter);
         reject(this.#overloaded());
-        // Those behind it may ask for less.
+        // Later waiters may need fewer bytes.
         this.#admitLater();
       });
       this.#waiting.add(waiter);
@@ -55,8 +55,8 @@ export class ByteBudget {
   }
 
   /**
-   * Counts bytes that are there already, until the returned function is called. Nobody waits for long for those who do not
-   * take what is theirs.
+   * Counts bytes that are already in memory, until the returned function is called. They count for at most `lentMs`, so
+   * that a client that does not read its response cannot block others.
    */
   lend(bytes: number): () => void {
     this.#bytes += bytes;
@@ -79,7 +79,7 @@ export class ByteBudget {
     return this.#bytes <= 0 || this.#bytes + bytes <= this.#bytesMax;
   }
 
-  /** Not at once: what is given back by one part of the node is often added by the next. */
+  /** Deferred, because bytes that one stage of a request returns are often counted again by the next. */
   #admitLater(): void {
     if (this.#isScheduled || this.#waiting.size === 0) return;
     this.#isScheduled = true;
@@ -95,7 +95,8 @@ export class ByteBudget {
   }
 
   #overloaded(): ServiceError {
-    const detail = "large values fill the memory that this node has for them; try again, or send fewer at a time";
+    const detail =
+      "the node's memory budget for large values is exhausted; retry, or send fewer large requests concurrently";
     return new ServiceError("OVERLOADED", detail, { limit: String(this.#bytesMax) });
   }
 }

@@ -1,6 +1,6 @@
 import type { Clock } from "@quorate/replica";
 
-/** How often deadlines are looked at. */
+/** How often deadlines are checked. */
 const lookMs = 20;
 
 interface Wait {
@@ -8,7 +8,7 @@ interface Wait {
   readonly late: () => void;
 }
 
-/** Ends waits at their deadlines. One timer serves them all: one for each would cost more than most waits. */
+/** Enforces deadlines with one shared timer, because a timer per request would cost more than most requests. */
 export class DeadlineTimer {
   readonly #clock: Clock;
   readonly #waits = new Set<Wait>();
@@ -18,7 +18,7 @@ export class DeadlineTimer {
     this.#clock = clock;
   }
 
-  /** Calls `late` soon after the deadline, a time of the clock, unless the returned function was called before. */
+  /** Calls `late` shortly after the deadline, unless the returned function is called first. */
   until(deadline: number, late: () => void): () => void {
     const wait = { deadline, late };
     this.#waits.add(wait);
@@ -26,7 +26,7 @@ export class DeadlineTimer {
     return () => void this.#waits.delete(wait);
   }
 
-  /** The result; rejects with what `late` returns if there is none soon after the deadline. */
+  /** Settles like `result`, or rejects with the error from `late` shortly after the deadline. */
   within<Result>(deadline: number, result: Promise<Result>, late: () => Error): Promise<Result> {
     return new Promise((resolve, reject) => {
       const done = this.until(deadline, () => reject(late()));

@@ -2,23 +2,23 @@ import type { Clock } from "@quorate/replica";
 import { ServiceError } from "./error.ts";
 import type { DeadlineTimer } from "./deadline-timer.ts";
 
-/** Left for the answer to arrive before the caller gives up by itself, which would tell it less. */
+/** Time reserved for the response, which tells the client more than its own timeout would. */
 const answerMarginMs = 50;
-/** The replica answers by its deadline; later than this something is broken, and the caller is told anyway. */
+/** The replica responds by its deadline. If it is this much later, something is broken and the request fails anyway. */
 export const graceMs = 1_000;
 
-/** The earlier of the node's own limit and the caller's, in the clock's time. `callerMs` is how long the caller waits. */
+/** The deadline of a request: the earlier of the node's limit and the client's timeout `callerMs`. */
 export function deadlineOf(clock: Clock, limitMs: number, callerMs: number): number {
   return clock.now() + timeoutOf(limitMs, callerMs);
 }
 
-/** How long an operation may take whose caller waits for `callerMs`. */
+/** The time available to an operation whose client waits for `callerMs`. */
 export function timeoutOf(limitMs: number, callerMs: number): number {
   const margin = Math.min(answerMarginMs, callerMs / 10);
   return Math.max(0, Math.min(limitMs, callerMs - margin));
 }
 
-/** The operation's result; OUTCOME_UNKNOWN if it has none well after its deadline. No call ever hangs. */
+/** Settles like the operation, or rejects with OUTCOME_UNKNOWN well after its deadline, so that no request hangs. */
 export function bounded<Result>(
   { deadlines }: { readonly deadlines: DeadlineTimer },
   deadline: number,
@@ -27,7 +27,7 @@ export function bounded<Result>(
   return deadlines.within(deadline + graceMs, operation, overdueError);
 }
 
-/** What a caller hears of an operation that has no result well after its deadline. */
+/** The error for an operation that has no result well after its deadline. */
 export function overdueError(): ServiceError {
-  return new ServiceError("OUTCOME_UNKNOWN", "no answer came within the time allowed", {}, "unknown");
+  return new ServiceError("OUTCOME_UNKNOWN", "the operation did not complete before its deadline", {}, "unknown");
 }

@@ -1,7 +1,7 @@
 import { OperationError, type Outcome, type Random, type Reason } from "@quorate/replica";
 import { randomUuid } from "./random.ts";
 
-/** Every reason a node answers: the replica's, and those of its own edge. */
+/** Every error reason that a node returns: those of the replica and those of the services. */
 export type ErrorReason =
   | Reason
   | "VALUE_TOO_LARGE"
@@ -17,14 +17,14 @@ export type ErrorReason =
   | "NAME_EXISTS"
   | "NAME_NOT_FOUND";
 
-// Terminals obey them. A line break is fine.
+// Control characters, which a terminal would interpret. Tabs and line feeds are allowed.
 const unprintable = /(?![\t\n])\p{Cc}/gu;
 
-/** A refusal or failure as clients see it, over gRPC and HTTP alike. */
+/** An error as clients receive it, on every interface. */
 export class ServiceError extends Error {
   readonly reason: ErrorReason;
   readonly outcome: Outcome;
-  /** Small facts for the user: limits, names, counts. */
+  /** Additional details, such as limits, names and counts. */
   readonly metadata: Readonly<Record<string, string>>;
 
   constructor(
@@ -33,7 +33,7 @@ export class ServiceError extends Error {
     metadata: Readonly<Record<string, string>> = {},
     outcome: Outcome = "not-applied",
   ) {
-    // Parts of it may come from users, or be cut by others; every edge has to be able to say it.
+    // The message may contain user input or truncated text, and every interface must be able to encode it.
     super(message.toWellFormed().replaceAll(unprintable, escaped));
     this.name = "EdgeError";
     this.reason = reason;
@@ -46,12 +46,12 @@ function escaped(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }
 
-/** How a reason is said on the wire. */
+/** The status codes of an error reason. */
 export interface WireStatus {
   /** The gRPC status code. */
   readonly code: number;
   readonly http: number;
-  /** Seconds after which trying again makes sense; sent as Retry-After. */
+  /** The Retry-After header, in seconds. */
   readonly retryAfterSeconds?: number;
 }
 
@@ -70,14 +70,14 @@ const status = {
   UNAUTHENTICATED: 16,
 };
 
-/** The one table of reasons; docs/reference/errors.md lists it for users. */
+/** The status codes of all reasons. docs/reference/errors.md is generated from this table. */
 export const wireStatus: Readonly<Record<ErrorReason, WireStatus>> = {
   NO_QUORUM: { code: status.UNAVAILABLE, http: 503, retryAfterSeconds: 1 },
   NOT_READY: { code: status.UNAVAILABLE, http: 503, retryAfterSeconds: 1 },
   DRAINING: { code: status.UNAVAILABLE, http: 503, retryAfterSeconds: 1 },
   OUTCOME_UNKNOWN: { code: status.UNKNOWN, http: 504 },
   REVISION_MISMATCH: { code: status.FAILED_PRECONDITION, http: 412 },
-  // Over HTTP only `If-None-Match: *` leads here.
+  // Over HTTP, only `If-None-Match: *` causes this error.
   KEY_EXISTS: { code: status.ALREADY_EXISTS, http: 412 },
   KEY_NOT_FOUND: { code: status.NOT_FOUND, http: 404 },
   REJECTED_BY_TRANSITION: { code: status.FAILED_PRECONDITION, http: 422 },
@@ -114,8 +114,8 @@ export const wireStatus: Readonly<Record<ErrorReason, WireStatus>> = {
 };
 
 /**
- * Any thrown thing as an {@link ServiceError}. What is no expected refusal becomes INTERNAL with an unknown
- * outcome and an id; `report` gets the original under the same id.
+ * Converts anything thrown to a {@link ServiceError}. An unexpected error becomes INTERNAL with an unknown outcome and
+ * an id, and `report` receives the original with the same id.
  */
 export function serviceErrorOf(
   error: unknown,
@@ -131,7 +131,7 @@ export function serviceErrorOf(
   report(id, error);
   return new ServiceError(
     "INTERNAL",
-    `internal error ${id}; the node's log has the details`,
+    `internal error ${id}; search the node's log for this id`,
     { errorId: id },
     "unknown",
   );

@@ -1,4 +1,4 @@
-/** Counts requests that were taken and not answered yet, so that a stop can wait for them. */
+/** Counts the requests in progress, so that a shutdown can wait for them. */
 export class InFlight {
   #count = 0;
   #total = 0;
@@ -13,29 +13,29 @@ export class InFlight {
     }
   }
 
-  /** How many are not answered yet. */
+  /** The number of requests in progress. */
   get count(): number {
     return this.#count;
   }
 
-  /** How many were taken since the node started. */
+  /** The number of requests accepted since the node started. */
   get total(): number {
     return this.#total;
   }
 
-  /** A request was taken. */
+  /** Counts a request that was accepted. */
   begin(): void {
     this.#count++;
     this.#total++;
   }
 
-  /** One that was taken is answered. */
+  /** Counts a request that has completed. */
   end(): void {
     this.#count--;
     if (this.#count === 0) for (const resolve of this.#idle.splice(0)) resolve();
   }
 
-  /** Resolves at the next moment without a request. */
+  /** Resolves as soon as no request is in progress. */
   idle(): Promise<void> {
     if (this.#count === 0) return Promise.resolve();
     return new Promise((resolve) => this.#idle.push(resolve));

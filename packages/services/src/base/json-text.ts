@@ -1,17 +1,17 @@
-/** Deeper than any state may be, and far from where what walks through a value would run out of stack. */
+/** Deeper than any state may be nested, and far from a stack overflow in code that traverses the value. */
 const depthMax = 250;
 
 /**
- * What a valid JSON text says and its value would not: a name that stands twice in one object, of which only the last
- * is kept, or more levels than can be handed on. Undefined if there is nothing of the kind.
+ * Describes what would be lost in parsing a valid JSON text: a duplicate property name, or nesting too deep to process.
+ * Returns undefined if nothing would be lost.
  */
 export function lossyPart(json: string): string | undefined {
-  /** The names of each object around the place that is looked at; none yet, or an array, is undefined. */
+  /** The property names of each enclosing object; undefined for an array or an object without names so far. */
   const open: (Set<string> | undefined)[] = [];
   for (let at = 0; at < json.length; at++) {
     const character = json[at];
     if (character === "{" || character === "[") {
-      if (open.push(undefined) > depthMax) return `is nested more than ${depthMax} deep`;
+      if (open.push(undefined) > depthMax) return `is nested more than ${depthMax} levels deep`;
     } else if (character === "}" || character === "]") {
       open.pop();
     } else if (character === '"') {
@@ -19,7 +19,7 @@ export function lossyPart(json: string): string | undefined {
       if (isName(json, end)) {
         const name = JSON.parse(json.slice(at, end)) as string;
         const names = (open[open.length - 1] ??= new Set());
-        if (names.has(name)) return `has the name ${JSON.stringify(name)} twice in one object`;
+        if (names.has(name)) return `has the property ${JSON.stringify(name)} twice in one object`;
         names.add(name);
       }
       at = end - 1;
@@ -28,7 +28,7 @@ export function lossyPart(json: string): string | undefined {
   return undefined;
 }
 
-/** Where the text that begins at `start` is over, its closing quote included. */
+/** The index after the closing quote of the string that starts at `start`. */
 function endOfText(json: string, start: number): number {
   for (let at = start + 1; at < json.length; at++) {
     if (json[at] === "\\") at++;

@@ -1,53 +1,58 @@
 import type { Clock } from "@quorate/replica";
 
-/** What has to be done for a register at some time, by one of the members. */
+/** The task that one of the members must run for a register when it is due. */
 export interface SchedulerOptions {
-  /** How many members are to do it before this one; undefined while this node is no member. */
+  /** The number of members that try before this one; undefined while this node is not a member. */
   readonly rankOf: (register: string) => number | undefined;
-  /** If it rejects, it is tried again. */
+  /** Runs the task. It is retried if it rejects. */
   readonly act: (register: string) => Promise<void>;
 }
 
-/** A member does what is due so much later than the one before it, and later still where those before it are behind. */
+/** Each member waits this much longer than the one ranked before it, plus a multiple of the observed lag. */
 const rankMs = 400;
 const lagFactor = 3;
-/** How much of a new sample goes into the time that others are behind, if they are less so than before. */
+/** The weight of a new lag sample that is lower than the current estimate. */
 const lagWeight = 0.05;
-/** Without samples it halves in this time: they were behind because of an outage, and are not any more. */
+/** The half-life of the lag estimate without new samples, so that it recovers after an outage. */
 const lagHalfLifeMs = 2_000;
-/** Whoever waits for others looks so often whether they are still as late. */
+/** How often a waiting member re-evaluates the lag. */
 const lagLookMs = 1_000;
 
-/** After a failure, such as a lost quorum, it is tried again. */
+/** The retry delay after a failure, such as a lost quorum. */
 const againMs = 1_000;
 
-/** So much is done at a time: very much may be due at once, when the nodes were away. */
+/** The maximum number of concurrent tasks. Many can be due at once after an outage. */
 const atOnce = 128;
 
-/** What is due within the same so many milliseconds is done together: so many rounds share frames and syncs. */
+/** Due times are rounded up to this interval, so that their rounds share network frames and disk syncs. */
 const tickMs = 200;
 
-/** The longest that a timer of Node waits. */
+/** The maximum delay of a Node.js timer. */
 const timerMsMax = 2 ** 31 - 1;
 
 interface ScheduledTask {
   readonly register: string;
-  /** What is due first is done first. */
+  /** Tasks with a lower order run first. */
   readonly order: number;
   readonly dueMs: number;
-  /** How many members were to do it first when it was due; undefined before, and from when on this node does it. */
+  /** This node's rank when the task became due; undefined before that, and once this node runs the task. */
   turn: number | undefined;
   cancel: () => void;
 }
 
-/** Does what is due for registers: the member that comes first at once, the others if that one did not. */
+/**
+ * Runs a task for each register when it is due. The first-ranked member runs it at once, and the others take over in
+ * turn.
+ */
 export class Scheduler {
   readonly #clock: Clock;
   readonly #duties = new Map<string, ScheduledTask>();
   readonly #due = new Heap();
   #options: SchedulerOptions | undefined;
   #acting = 0;
-  /** How late others did of late what was due. Were they taken for dead, all members would do everything, and be later still. */
+  /**
+   * How late other members recently completed tasks. Taking over from a member that is only slow would add to the load.
+   */
   #lagMs = 0;
   #lagAtMs = 0;
   #heldUntil = 0;
@@ -71,13 +76,13 @@ export class Scheduler {
     for (const { cancel } of this.#duties.values()) cancel();
   }
 
-  /** Nothing is done for so long: more may be found that comes first. */
+  /** Pauses all tasks for this long, because earlier ones may still be discovered. */
   hold(ms: number): void {
     this.#heldUntil = this.#clock.now() + ms;
     this.#clock.after(ms, () => this.#actOnSome());
   }
 
-  /** There is something to do for a register in so many milliseconds, in place of what there was. */
+  /** Schedules the task of a register, replacing any earlier schedule. */
   set(register: string, inMs: number, order: number): void {
     this.clear(register);
     if (this.#isStopped) return;
@@ -88,7 +93,7 @@ export class Scheduler {
     this.#wait(duty, dueMs - now, () => this.#isDue(duty));
   }
 
-  /** There is nothing to do any more. */
+  /** Cancels the task of a register. */
   clear(register: string): void {
     const duty = this.#duties.get(register);
     if (duty === undefined) return;
@@ -96,8 +101,8 @@ export class Scheduler {
     this.#duties.delete(register);
     const now = this.#clock.now();
     const lateMs = now - duty.dueMs;
-    // Done by the one member before this one, so no patience is in it: each wait would make the next one longer, as long as
-    // somebody is dead.
+    // Only the first-ranked member's delay is sampled. Later ranks include their own wait, so with a member down each
+    // sample would lengthen the next wait.
     if (lateMs < 0 || duty.turn !== 1) return;
     const lagMs = this.#lagNow();
     this.#lagMs = lateMs > lagMs ? lateMs : lagMs + lagWeight * (lateMs - lagMs);
@@ -123,7 +128,7 @@ export class Scheduler {
     this.#giveWay(duty, rank, this.#clock.now());
   }
 
-  /** Lets as many members as `rank` do it first. */
+  /** Waits for the `rank` members that try first. */
   #giveWay(duty: ScheduledTask, rank: number, sinceMs: number): void {
     const leftMs = sinceMs + rank * (rankMs + lagFactor * this.#lagNow()) - this.#clock.now();
     if (rank > 0 && leftMs > 0) {
@@ -138,7 +143,7 @@ export class Scheduler {
     while (options !== undefined && !this.#isStopped && this.#acting < atOnce && this.#clock.now() >= this.#heldUntil) {
       const duty = this.#due.take();
       if (duty === undefined) return;
-      // Somebody else has done it, or it is due at another time by now.
+      // Another member has run the task, or it has been rescheduled.
       if (this.#duties.get(duty.register) !== duty) continue;
       this.#acting++;
       void this.#act(duty, options).finally(() => {
@@ -160,7 +165,7 @@ export class Scheduler {
   }
 }
 
-/** What is due, the first on top. */
+/** A min-heap of due tasks by order. */
 class Heap {
   readonly #all: ScheduledTask[] = [];
 

@@ -3,7 +3,7 @@ import type { Member as WireMember } from "@quorate/protos/contract";
 import { ServiceError } from "../base/error.ts";
 import type { BaseContext } from "../base/context.ts";
 
-/** The id of the cluster and the epoch, as every answer names them. */
+/** The cluster id, member name and epoch that every response carries. */
 export interface Header {
   /** Empty before the node belongs to a cluster. */
   readonly clusterId: string;
@@ -16,7 +16,7 @@ export function headerOf(node: BaseContext): Header {
   return { clusterId: cluster ?? "", member: node.name, epoch: configuration?.epoch ?? 0 };
 }
 
-/** The members in force, and while a change runs those that are to be. */
+/** The current members and, during a membership change, the target members in `joining`. */
 export interface Membership {
   readonly epoch: number;
   readonly joint: boolean;
@@ -24,10 +24,12 @@ export interface Membership {
   readonly joining: readonly Member[];
 }
 
-/** The members as this node knows them. Throws NOT_READY while it belongs to no cluster: an empty list would be a lie. */
+/**
+ * The members according to this node. Throws NOT_READY, instead of returning an empty list, if it has no cluster yet.
+ */
 export function knownMembership(node: BaseContext): Membership {
   const { configuration } = node.replica().status();
-  if (configuration === undefined) throw new ServiceError("NOT_READY", `${node.name} belongs to no cluster yet`);
+  if (configuration === undefined) throw new ServiceError("NOT_READY", `${node.name} has not joined a cluster yet`);
   return membershipOf(configuration);
 }
 

@@ -9,14 +9,14 @@ import { checkText, registerOfKey } from "../kv/kv.ts";
 import { keyBytesMax, type BaseContext } from "../base/context.ts";
 import type { AuthContext } from "../auth/context.ts";
 
-/** A key, or else an instance of a machine, which need not be one that this node runs. */
+/** A key, or an instance of a machine. This node need not run the machine. */
 export interface Subject {
   readonly key: string;
   readonly machine: string;
   readonly id: string;
 }
 
-/** What this node's own store holds of a register, and whom this node knows to vote about it. */
+/** A register as the local store has it, and the members that vote on it according to this node. */
 export interface Inspected {
   readonly storeId: string;
   readonly stage: ReplicaStatus["stage"]["kind"];
@@ -24,11 +24,11 @@ export interface Inspected {
   readonly members: Member[];
   readonly joining: Member[];
   readonly joint: boolean;
-  /** Null where the store holds nothing. */
+  /** Null if the store has no record of the register. */
   readonly register: WireRegister | null;
 }
 
-/** Looks a register up in this node's own store. Needs no quorum. Throws NOT_READY while it belongs to no cluster. */
+/** Looks up a register in the local store, without a quorum. Throws NOT_READY if the node has no cluster yet. */
 export async function inspectStored(
   node: BaseContext & AuthContext,
   subject: Subject,
@@ -47,17 +47,17 @@ export async function inspectStored(
     members: members.map(wireMember),
     joining: joining.map(wireMember),
     joint,
-    // Where there is no such register, the first one is another that begins so.
+    // If the register does not exist, the query may return another one with this prefix.
     register: first?.key === name ? registerShown(seenBy(node.caller, first), subject.machine !== "", withValue) : null,
   };
 }
 
-/** Whoever may read one register learns by it neither which others there are, nor a lease that it could end. */
+/** Hides the names of registers that the caller may not read, and the ids of leases that it could revoke. */
 function seenBy(caller: Caller, register: StoredRegister): StoredRegister {
   if (caller.rights?.isAdministrator === true) return register;
   const { hold, note, tag, ...others } = register;
   const mayRead = (other: string): boolean => caller.rights?.allows("read", other) === true;
-  // That of a machine has its alarms, and one that a key has of its own cannot be ended.
+  // A machine's tag holds its alarms, and a key's own TTL lease cannot be revoked.
   const isOpen = register.key.startsWith("machine/") || tag?.startsWith("~") === true;
   return {
     ...others,
@@ -69,7 +69,8 @@ function seenBy(caller: Caller, register: StoredRegister): StoredRegister {
 
 function registerNamed({ key, machine, id }: Subject): string {
   if (machine === "" && id === "") return registerOfKey(key);
-  if (key !== "") throw new ServiceError("INVALID_ARGUMENT", "name a key or a machine, not both", { field: "key" });
+  if (key !== "")
+    throw new ServiceError("INVALID_ARGUMENT", "specify either a key or a machine, not both", { field: "key" });
   checkText("machine", machine, keyBytesMax);
   checkText("id", id, keyBytesMax);
   return `machine/${machine}/${id}`;

@@ -6,30 +6,30 @@ import { checkText } from "../kv/kv.ts";
 import { type Membership, knownMembership, membershipOf } from "./header.ts";
 import type { BaseContext } from "../base/context.ts";
 
-/** What an administrator may ask for. Addresses and names are still as they arrived. */
+/** A requested membership change. Its names and addresses are not yet validated. */
 export type MembershipChange =
   | { readonly kind: "add"; readonly name: string; readonly peerUrl: string }
   | { readonly kind: "remove"; readonly name: string }
   | { readonly kind: "replace"; readonly oldName: string; readonly newName: string; readonly peerUrl: string }
   | { readonly kind: "set"; readonly members: readonly { readonly name: string; readonly peerUrl: string }[] }
-  /** The members stay, and use the newest formats (R26). */
+  /** Keeps the members and raises the format level (R26). */
   | { readonly kind: "upgrade" };
 
 export interface ChangeOptions {
-  /** Refuse with EPOCH_MISMATCH unless the configuration in force has this epoch. */
+  /** Fails with EPOCH_MISMATCH unless the current configuration has this epoch. */
   readonly expectedEpoch: number | undefined;
-  /** Probe and check only. */
+  /** Runs the checks and probes without changing anything. */
   readonly dryRun: boolean;
-  /** Change the set even if a new member ends up without all data, or the cluster without a spare (R31). */
+  /** Allows the change even if a new member would lack data, or the cluster could tolerate no further failure (R31). */
   readonly allowDegraded?: boolean | undefined;
 }
 
 const nameBytesMax = 64;
 const membersMax = 64;
-// Each attempt is built from what the node knew; it learns of newer configurations by being refused.
+// Each attempt uses this node's configuration, which a rejection brings up to date.
 const attemptsMax = 5;
 
-/** Changes the set of members by `deadline`; resolves with the stable configuration in force afterwards. */
+/** Changes the membership. Resolves with the stable configuration that results. */
 export async function changeMembers(
   node: BaseContext,
   change: MembershipChange,
@@ -45,20 +45,20 @@ export async function changeMembers(
     } catch (error) {
       if (!isEpochMismatch(error)) throw error;
       if (attempt >= attemptsMax || options.expectedEpoch !== undefined) throw withEpoch(error, replica);
-      node.log.info({ attempt }, "the members changed meanwhile; trying again from the newer set");
+      node.log.info({ attempt }, "the membership changed concurrently; retrying with the new configuration");
     }
   }
 }
 
 /**
- * Abandons the change in force by `deadline`; resolves with the stable configuration after it. Rejects with
- * EPOCH_MISMATCH if there is none, or none that can be abandoned any more.
+ * Aborts the running membership change and resolves with the stable configuration that results. Rejects with
+ * EPOCH_MISMATCH if no change is running or it can no longer be aborted.
  */
 export function abortChange(node: BaseContext, deadline: number): Promise<Link> {
   return node.replica().abort(deadline);
 }
 
-/** The change this node knows of, if one is running. */
+/** The running membership change, if this node knows of one. */
 export function runningChange(
   replica: Replica,
 ): { readonly progress: Progress | undefined; readonly membership: Membership } | undefined {
@@ -68,12 +68,12 @@ export function runningChange(
   return membership.joint || running ? { progress: running ? progress : undefined, membership } : undefined;
 }
 
-/** The whole set an administrator's change leads to. Pure; throws what is wrong with it. */
+/** Validates a change and computes its target members. Pure. */
 export function requestOf(change: MembershipChange, options: ChangeOptions, current: Membership): ReconfigureRequest {
   const { dryRun, allowDegraded } = options;
-  // A set computed from the present one is only right for that one; a whole set is right for any.
+  // A target derived from the current members is valid only for their epoch. An explicit target is valid for any.
   const expectedEpoch = options.expectedEpoch ?? (change.kind === "set" ? undefined : current.epoch);
-  // While a change runs the replica refuses with its target and progress, which says more than any check here.
+  // During a change the replica rejects the request with its target and progress, which is the most useful error.
   const { target, replace } = current.joint ? asItIs(current) : targetOf(change, current.members);
   const request = { target, replace, expectedEpoch, dryRun, allowDegraded };
   return change.kind === "upgrade" ? { ...request, upgrade: true } : request;
@@ -95,7 +95,7 @@ function targetOf(change: MembershipChange, members: readonly Member[]): Goal {
     case "remove": {
       const leaving = memberNamed(change.name, members);
       if (members.length === 1) {
-        throw new ServiceError("LAST_MEMBER", `${change.name} is the last member; removing it would lose the cluster`);
+        throw new ServiceError("LAST_MEMBER", `cannot remove ${change.name}: it is the last member of the cluster`);
       }
       return { target: members.filter((member) => member !== leaving), replace: [] };
     }
@@ -116,14 +116,14 @@ function newcomer(name: string, peerUrl: string, others: readonly Member[]): Tar
   const target = { node: nodeName(name), address: peerAddress(peerUrl) };
   const namesake = others.find(({ node }) => node === target.node);
   if (namesake !== undefined) {
-    throw new ServiceError("MEMBER_EXISTS", `${name} is a member already, at ${namesake.address}`, {
+    throw new ServiceError("MEMBER_EXISTS", `${name} is already a member, at ${namesake.address}`, {
       member: name,
       peerUrl: namesake.address,
     });
   }
   const neighbour = others.find(({ address }) => address === target.address);
   if (neighbour !== undefined) {
-    throw new ServiceError("MEMBER_EXISTS", `${target.address} is the address of member ${neighbour.node}`, {
+    throw new ServiceError("MEMBER_EXISTS", `${target.address} is already the address of member ${neighbour.node}`, {
       member: neighbour.node,
       peerUrl: target.address,
     });
@@ -136,16 +136,20 @@ function memberNamed(name: string, members: readonly Member[]): Member {
   const found = members.find(({ node }) => node === name);
   if (found !== undefined) return found;
   const names = members.map(({ node }) => node).join(",");
-  throw new ServiceError("MEMBER_NOT_FOUND", `there is no member ${JSON.stringify(name)}`, { members: names });
+  throw new ServiceError("MEMBER_NOT_FOUND", `member ${JSON.stringify(name)} does not exist`, { members: names });
 }
 
 function wholeSet(entries: readonly { readonly name: string; readonly peerUrl: string }[]): readonly Target[] {
   if (entries.length === 0)
-    throw new ServiceError("INVALID_ARGUMENT", "the set of members is empty", { field: "members" });
+    throw new ServiceError("INVALID_ARGUMENT", "members must not be empty", { field: "members" });
   if (entries.length > membersMax) {
-    throw new ServiceError("INVALID_ARGUMENT", `${entries.length} members are too many; at most ${membersMax}`, {
-      field: "members",
-    });
+    throw new ServiceError(
+      "INVALID_ARGUMENT",
+      `a cluster can have at most ${membersMax} members, got ${entries.length}`,
+      {
+        field: "members",
+      },
+    );
   }
   return entries.map(({ name, peerUrl }) => ({ node: nodeName(name), address: peerAddress(peerUrl) }));
 }
@@ -153,7 +157,11 @@ function wholeSet(entries: readonly { readonly name: string; readonly peerUrl: s
 function nodeName(name: string): NodeId {
   checkText("name", name, nameBytesMax);
   if (!/^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(name)) {
-    throw new ServiceError("INVALID_ARGUMENT", `${JSON.stringify(name)} is not a node name`, { field: "name" });
+    throw new ServiceError(
+      "INVALID_ARGUMENT",
+      `node name must be letters, digits, dots, dashes or underscores and start with a letter or digit, got ${JSON.stringify(name)}`,
+      { field: "name" },
+    );
   }
   return name as NodeId;
 }

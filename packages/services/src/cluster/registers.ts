@@ -3,49 +3,51 @@ import { formatBallot, isZeroBallot } from "@quorate/synod";
 import { ServiceError } from "../base/error.ts";
 import type { BaseContext } from "../base/context.ts";
 
-/** How many registers a page may be asked for. */
+/** The maximum page size. */
 const registersMax = 1_000;
 
-/** Which registers to show. */
+/** Selects a page of registers. */
 export interface RegistersRequest {
-  /** Only keys that begin so; they begin with `kv/` or with `machine/`. */
+  /** Lists only registers with this prefix, such as `kv/` or `machine/`. */
   readonly prefix: string;
-  /** Only keys that follow this one. */
+  /** Lists only registers after this one. */
   readonly after: string | undefined;
-  /** At most so many, 1 to 1000. */
+  /** The page size, from 1 to 1000. */
   readonly limit: number;
 }
 
-/** A register as this node's own store has it, which need not be what the cluster has chosen. Ballots are printed. */
+/**
+ * A register in the local store, which may differ from the value that the cluster has chosen. Ballots are formatted.
+ */
 export interface RegisterShown {
   readonly key: string;
   readonly kind: "value" | "deleted" | "promise";
   readonly promised: string;
-  /** Null where nothing was accepted. */
+  /** Null if no value was accepted. */
   readonly accepted: string | null;
   readonly bytes: number;
   /** Null unless it has a value. */
   readonly revision: string | null;
   readonly version: number | null;
-  /** How far the collection of a deleted key is; null for others. */
+  /** The garbage collection state of a tombstone; null for other registers. */
   readonly collection: "unseen" | "waiting" | "trying" | null;
 }
 
 export interface RegistersShown {
   readonly storeId: string;
   readonly registers: readonly RegisterShown[];
-  /** What to give as `after` for the next page; null if there is none. */
+  /** The value of `after` for the next page; null on the last page. */
   readonly next: string | null;
 }
 
-/** A page of the registers in this node's store. Needs no quorum, and says nothing of what other stores hold. */
+/** Lists a page of the registers in the local store, without a quorum. */
 export async function listRegisters(
   node: BaseContext,
   { prefix, after, limit }: RegistersRequest,
 ): Promise<RegistersShown> {
   if (!Number.isSafeInteger(limit) || limit < 1 || limit > registersMax) {
     const facts = { field: "limit", limit: String(registersMax) };
-    throw new ServiceError("INVALID_ARGUMENT", `the limit is a number from 1 to ${registersMax}`, facts);
+    throw new ServiceError("INVALID_ARGUMENT", `limit must be between 1 and ${registersMax}, got ${limit}`, facts);
   }
   const replica = node.replica();
   const { registers, last } = await replica.inspect({ prefix, after, entriesMax: limit });

@@ -19,7 +19,7 @@ export interface StatusContext extends BaseContext {
 /** The dependencies of health checks. */
 export type HealthContext = BaseContext & Pick<AuthContext, "access">;
 
-/** What a node knows of itself, without asking anyone. */
+/** The status of a node, from local information only. */
 export interface NodeStatus {
   readonly name: string;
   readonly version: string;
@@ -29,37 +29,37 @@ export interface NodeStatus {
   readonly epoch: number;
   readonly joint: boolean;
   readonly members: number;
-  /** The level of formats that the cluster uses; 0 before the node belongs to one. */
+  /** The format level of the cluster; 0 before the node has joined one. */
   readonly level: number;
-  /** The level that the node's store has noted: releases that do not know it refuse the store. */
+  /** The format level recorded in the store. A release that does not support it refuses to open the store. */
   readonly storeLevel: number;
-  /** The change of members that this node runs or has heard of. */
+  /** The membership change that this node coordinates or has learned of. */
   readonly change: Progress | null;
-  /** How the last change ended that this node carried out, in words. */
+  /** A description of how the last change that this node coordinated ended. */
   readonly lastChange: string | null;
   readonly registers: number;
   readonly durableSequence: number;
   readonly pendingOperations: number;
-  /** Registers in this node's store that are part of a transaction that has not ended. */
+  /** The number of registers in the local store that an unfinished transaction has locked. */
   readonly held: number;
-  /** Instances of machines in this node's store that wait for an alarm. */
+  /** The number of instances in the local store that have a pending alarm. */
   readonly alarms: number;
   readonly collection: CollectionStatus;
-  /** How far each member is behind, as far as this node knows; none while two sets decide. */
+  /** The replica lag of each member according to this node; empty during a joint configuration. */
   readonly standings: readonly StandingShown[];
   readonly insecure: boolean;
   readonly machines: readonly string[];
 }
 
 /**
- * Whether a member holds what the others do. `whole`: all that a majority holds. `catching up`: it may lack something, and
- * copies what it finds. `unheard`: it did not answer when it was last asked, and what is said of it is of before.
+ * The replica lag of a member. `whole`: it has everything that a majority has. `catching up`: it may lack data and is
+ * copying it. `unheard`: it did not respond to the last request, so the other fields are out of date.
  */
 export interface StandingShown {
   readonly name: string;
   readonly storeId: string;
   readonly state: "whole" | "catching up" | "unheard";
-  /** Registers that it is known to lack. */
+  /** The number of registers that the member is known to lack. */
   readonly missing: number;
   /** Milliseconds since it was last compared with a majority; null if it has not been since it started. */
   readonly comparedMs: number | null;
@@ -99,39 +99,44 @@ export function statusOf(node: StatusContext): NodeStatus {
   };
 }
 
-/** The longest a probe waits: a quorum that takes longer is no help to whoever asks. */
+/** The timeout of a readiness probe. A slower quorum is of no use to clients. */
 export const readyMsMax = 1_000;
 
-/** Resolves if this node is a member and a quorum answers a read before the deadline; else throws why not. */
+/**
+ * Resolves if this node is a member and a quorum read succeeds before the deadline. Otherwise rejects with the cause.
+ */
 export async function checkReady(node: HealthContext, deadline: number): Promise<void> {
   const replica = node.replica();
   const { stage, configuration } = replica.status();
   if (stage.kind === "joining") {
-    throw new ServiceError("NOT_READY", `${node.name} is not a member yet: the change that adds it is not committed`);
+    throw new ServiceError(
+      "NOT_READY",
+      `${node.name} is not a member yet: the membership change that adds it is not committed`,
+    );
   }
   try {
-    // The register of users is as good as any other, and hardly ever written: so this node hears of them all the time (R27).
+    // Any register would do. Reading the users, which rarely change, also keeps the user index up to date (R27).
     await node.access.ask(deadline);
   } catch (error) {
     if (!(error instanceof OperationError) || error.reason !== "NO_QUORUM" || configuration === undefined) throw error;
     throw new ServiceError(
       "NO_QUORUM",
-      `${node.name} reaches no quorum of ${namesIn(configuration)}: no answer in time`,
+      `${node.name} cannot reach a quorum of ${namesIn(configuration)}: the read timed out`,
     );
   }
 }
 
-/** {@link checkReady}, and that this node has copied what it missed: only then may the next one be stopped (R29). */
+/**
+ * Like {@link checkReady}, and also requires that this node has caught up. Only then is it safe to stop the next one
+ * (R29).
+ */
 export async function checkWhole(node: HealthContext, deadline: number): Promise<void> {
   await checkReady(node, deadline);
   const { standings, store } = node.replica().status();
   const own = standings.find((standing) => standing.store === store);
   if (own === undefined || !own.answers || !own.isBehind) return;
-  const known = own.missing === 0 ? "" : `, ${own.missing} registers to go`;
-  throw new ServiceError(
-    "NOT_READY",
-    `${node.name} serves, and still copies what it missed from the other members${known}`,
-  );
+  const known = own.missing === 0 ? "" : `; ${own.missing} registers remain`;
+  throw new ServiceError("NOT_READY", `${node.name} is serving, but still catching up with the other members${known}`);
 }
 
 function namesIn(configuration: Configuration): string {

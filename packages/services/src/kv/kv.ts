@@ -14,23 +14,23 @@ export interface KvContext extends BaseContext {
   readonly answering: ByteBudget;
 }
 
-/** What a successful write says. */
+/** The result of a successful write. */
 export interface Written {
   readonly revision: string;
   readonly version: number;
   readonly created: boolean;
 }
 
-/** What compare-and-set expects of a key. */
+/** The condition of a compare-and-set. */
 export type Expected = { readonly kind: "revision"; readonly revision: string } | { readonly kind: "absent" };
 
 /** A precondition of a write. */
 export interface Condition {
-  /** Whether it holds for the current revision; undefined stands for an absent key. */
+  /** Whether the condition holds for the current revision, which is undefined if the key does not exist. */
   readonly holds: (revision: string | undefined) => boolean;
-  /** What to say when it does not. */
+  /** The error reason if the condition does not hold. */
   readonly refusal: "REVISION_MISMATCH" | "KEY_EXISTS";
-  /** Why it never will, if that is so. */
+  /** Appended to the error message if the condition can never hold. */
   readonly never?: string | undefined;
 }
 
@@ -39,7 +39,7 @@ export function getKey(node: KvContext, key: string, deadline: number): Promise<
   return readRegister(node, registerOfKey(key), deadline);
 }
 
-/** Reads one register. One that is large, or may be, waits until there is memory for it. */
+/** Reads one register. If it is large or its size is unknown, the read first waits for the memory budget. */
 export async function readRegister(node: KvContext, register: string, deadline: number): Promise<Current | undefined> {
   const replica = node.replica();
   const bytes = replica.sizeAtHand?.(register) ?? node.valueBytesMax;
@@ -48,19 +48,19 @@ export async function readRegister(node: KvContext, register: string, deadline: 
   try {
     return await replica.read(register, deadline);
   } finally {
-    // Who sends the answer counts what there is to send.
+    // The adapter that sends the response counts its actual size.
     node.answering.give(bytes);
   }
 }
 
-/** Writes one key, whatever it holds. */
+/** Writes a key unconditionally. */
 export async function putKey(node: KvContext, key: string, value: Uint8Array, deadline: number): Promise<Written> {
   const checked = checkedValue(node, value);
   const applied = await changeKey(node, key, putChange(checked), deadline, putCommand(checked));
   return written(applied, applied.output.created);
 }
 
-/** Writes one key if the condition holds, else fails with its refusal. */
+/** Writes a key if the condition holds. Otherwise fails with the condition's error reason. */
 export async function putKeyIf(
   node: KvContext,
   key: string,
@@ -75,7 +75,10 @@ export async function putKeyIf(
   return written(applied, output.output.created);
 }
 
-/** Writes one key if it holds what is expected, else fails with REVISION_MISMATCH or KEY_EXISTS. */
+/**
+ * Writes a key if it has the expected revision or is absent as expected. Otherwise fails with REVISION_MISMATCH or
+ * KEY_EXISTS.
+ */
 export async function compareAndSetKey(
   node: KvContext,
   key: string,
@@ -99,15 +102,15 @@ export async function compareAndSetKey(
   }
 }
 
-/** What a delete expects: a revision, a condition, or nothing. */
+/** The condition of a delete: a revision, a general condition, or none. */
 export type Deletable = string | Condition | undefined;
 
-/** Deletes one key if it is as expected, else fails with the refusal. Answers how many keys were there. */
+/** Deletes a key if the condition holds. Resolves with 1 if the key existed. */
 export function deleteKey(node: KvContext, key: string, expected: Deletable, deadline: number): Promise<0 | 1> {
   return deleteRegister(node, { register: registerOfKey(key), name: nameOfKey(key) }, expected, deadline);
 }
 
-/** The same for any register; its name is for people. */
+/** Like {@link deleteKey}, for any register. `name` identifies it in error messages. */
 export async function deleteRegister(
   node: KvContext,
   { register, name }: { readonly register: string; readonly name: string },
@@ -149,7 +152,7 @@ function changeKey<Output>(
   return node.replica().change(registerOfKey(key), change, deadline, command);
 }
 
-/** The register of a key. Throws INVALID_ARGUMENT for what is none. */
+/** The register of a key. Throws INVALID_ARGUMENT for an invalid key. */
 export function registerOfKey(key: string): string {
   checkText("key", key, keyBytesMax);
   return `kv/${key}`;
@@ -157,21 +160,17 @@ export function registerOfKey(key: string): string {
 
 /** Throws INVALID_ARGUMENT unless the text is 1 to `bytesMax` bytes of UTF-8. */
 export function checkText(what: string, text: string, bytesMax: number): void {
-  if (text === "") throw new ServiceError("INVALID_ARGUMENT", `the ${what} is empty`, { field: what });
+  if (text === "") throw new ServiceError("INVALID_ARGUMENT", `${what} must not be empty`, { field: what });
   if (!text.isWellFormed())
-    throw new ServiceError("INVALID_ARGUMENT", `the ${what} is not valid Unicode`, { field: what });
+    throw new ServiceError("INVALID_ARGUMENT", `${what} must be valid Unicode, got a lone surrogate`, { field: what });
   const bytes = Buffer.byteLength(text);
   if (bytes > bytesMax) {
     const facts = { field: what, limit: String(bytesMax), actual: String(bytes) };
-    throw new ServiceError(
-      "INVALID_ARGUMENT",
-      `the ${what} has ${bytes} bytes; at most ${bytesMax} are allowed`,
-      facts,
-    );
+    throw new ServiceError("INVALID_ARGUMENT", `${what} must be at most ${bytesMax} bytes, got ${bytes}`, facts);
   }
 }
 
-/** A value to be kept. Throws VALUE_TOO_LARGE. */
+/** Validates a value and copies it for storage. Throws VALUE_TOO_LARGE. */
 export function checkedValue(node: KvContext, value: Uint8Array): Uint8Array {
   checkSize("value", value.length, node.valueBytesMax);
   // Values arrive as views on a received frame, and one of them would keep the whole frame in memory.
@@ -182,11 +181,11 @@ export function checkedValue(node: KvContext, value: Uint8Array): Uint8Array {
 export function checkSize(what: string, bytes: number, bytesMax: number): void {
   if (bytes <= bytesMax) return;
   const facts = { limit: String(bytesMax), actual: String(bytes) };
-  throw new ServiceError("VALUE_TOO_LARGE", `the ${what} has ${bytes} bytes; at most ${bytesMax} are allowed`, facts);
+  throw new ServiceError("VALUE_TOO_LARGE", `${what} must be at most ${bytesMax} bytes, got ${bytes}`, facts);
 }
 
 function written({ revision, version }: Applied<unknown>, created: boolean): Written {
-  if (revision === undefined) throw new Error("a written register has a revision");
+  if (revision === undefined) throw new Error("a written register must have a revision");
   return { revision, version, created };
 }
 
@@ -205,7 +204,7 @@ export function nameOfKey(key: string): string {
   return `key ${shown(key)}`;
 }
 
-/** What a user chose, for a message. */
+/** Quotes and truncates user input for a message. */
 export function shown(text: string): string {
   return JSON.stringify(text.length <= 64 ? text : `${cutText(text, 63)}…`);
 }

@@ -15,28 +15,28 @@ import { checkText, type KvContext } from "./kv.ts";
 import { keyBytesMax } from "../base/context.ts";
 import type { AuthContext } from "../auth/context.ts";
 
-/** What the registers of keys begin with. */
+/** The prefix of the registers that hold keys. */
 export const keyPrefix = "kv/";
 
-/** Entries of a page unless told otherwise, and the most that one may have. */
+/** The default and maximum page sizes. */
 const usualEntries = 1_000;
 const entriesMax = 10_000;
-/** A page has no more bytes than this, or one entry. */
+/** The size limit of a page. A single larger entry is returned alone. */
 const pageBytesMax = 1024 * 1024;
 
 const noBytes = new Uint8Array(0);
 
-/** Keys that are read at one instant. */
+/** The maximum number of keys in one atomic read. */
 const keysMax = 128;
 
-/** Which part of a list is wanted: what begins with a prefix, behind a place that the page before told. */
+/** Selects a page: a prefix, and the position that the previous page returned. */
 export type PageQuery = ListPart;
 
-/** A page of a list; what is left is behind `next`, if there is one. */
+/** A page of a listing. If `next` is set, the listing continues after it. */
 export interface Page<Entry> {
   readonly entries: readonly Entry[];
   readonly next: string | undefined;
-  /** Of a snapshot that goes on. */
+  /** The continuation token of a snapshot listing that has more pages. */
   readonly mark?: string | undefined;
 }
 
@@ -56,7 +56,7 @@ export function keyEntry({ key, current }: ListedEntry, keysOnly: boolean): List
   return { key: key.slice(keyPrefix.length), value: keysOnly ? noBytes : payload, revision, version };
 }
 
-/** Reads some keys at one instant (R21). Those that are missing are left out. */
+/** Reads the given keys atomically (R21). Keys that do not exist are omitted. */
 export async function readKeys(
   node: KvContext,
   { keys, keysOnly, ...others }: PageQuery & { readonly keys: readonly string[]; readonly keysOnly: boolean },
@@ -64,12 +64,12 @@ export async function readKeys(
 ): Promise<Page<ListedKey>> {
   const { prefix, after, limit, reverse, mark } = others;
   if (prefix !== "" || after !== "" || limit !== 0 || reverse || mark !== "") {
-    throw invalid("keys", "some keys alone have no prefix, no limit, no order and no pages");
+    throw invalid("keys", "keys cannot be combined with prefix, after, limit, reverse or mark");
   }
   for (const key of keys) checkText("key", key, keyBytesMax);
   const wanted = [...new Set(keys)];
   if (wanted.length > keysMax)
-    throw invalid("keys", `${wanted.length} keys are too many at once; give ${keysMax} at most`);
+    throw invalid("keys", `at most ${keysMax} keys can be read at once, got ${wanted.length}`);
   return await answering(node, deadline, async () => {
     const registers = wanted.map((key) => `${keyPrefix}${key}`);
     const entries = await node.replica().readTogether(registers, pageBytesMax, deadline);
@@ -117,16 +117,17 @@ function checkPart({ prefix, after, limit, snapshot, mark }: PageQuery): void {
   if (prefix !== "") checkText("prefix", prefix, keyBytesMax);
   if (after !== "") checkText("after", after, keyBytesMax);
   if (!Number.isInteger(limit) || limit < 0 || limit > entriesMax) {
-    throw invalid("limit", `the limit is a number from 1 to ${entriesMax}`);
+    throw invalid("limit", `limit must be between 1 and ${entriesMax}, got ${limit}`);
   }
-  if (mark !== "" && !snapshot) throw invalid("mark", "a mark belongs to a snapshot");
+  if (mark !== "" && !snapshot) throw invalid("mark", "mark requires snapshot");
   if (snapshot && (mark === "") !== (after === "")) {
     throw invalid(
       "after",
-      "a snapshot is of all keys with a prefix; its next page takes both `after` and `mark` of this one",
+      "the first page of a snapshot must have neither `after` nor `mark`, and later pages must have both",
     );
   }
-  if (mark !== "" && !after.startsWith(prefix)) throw invalid("after", "the page before had another prefix");
+  if (mark !== "" && !after.startsWith(prefix))
+    throw invalid("after", "`after` must start with the prefix: all pages of a snapshot must use the same prefix");
 }
 
 function partBefore({ room, after, mark }: PageQuery & { readonly room: string }): SnapshotQuery["before"] {
@@ -142,12 +143,12 @@ function rangeOf({
 }: PageQuery & RangePart & { readonly room: string }): KeyRange {
   const { from, end } = range;
   if (after === "") return { from, end };
-  // Whoever names a place outside the prefix begins with the prefix.
+  // A position outside the prefix is clamped to it.
   if (!reverse) return { from: highest(from, keyAfter(room + after)), end };
   return { from, end: end === undefined || compareKeys(room + after, end) < 0 ? room + after : end };
 }
 
-/** What is answered waits for the caller, and what is read for it for the answer. */
+/** Reserves memory for one page while it is read. */
 async function answering<Result>(node: KvContext, deadline: number, run: () => Promise<Result>): Promise<Result> {
   await node.answering.take(pageBytesMax, deadline);
   try {

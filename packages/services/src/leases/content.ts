@@ -42,11 +42,11 @@ export interface Place {
   readonly requests?: readonly string[] | undefined;
 }
 
-/** A lock is never deleted, because its numbers only grow. */
+/** A lock is never deleted, because its fencing tokens must keep increasing. */
 export interface Lock {
-  /** The number that was given last. */
+  /** The last fencing token issued. */
   readonly fence: number;
-  /** In the order in which they came; the first one has the lock. */
+  /** The wait queue in arrival order. The first entry holds the lock. */
   readonly places: readonly Place[];
 }
 
@@ -64,7 +64,7 @@ export function lockIn(current: Pick<Current, "payload"> | undefined): Lock {
   return current === undefined ? noLock : (JSON.parse(Buffer.from(current.payload).toString()) as Lock);
 }
 
-/** The lease with one more key; the same one if it knows of it. */
+/** The lease with this key attached; the same object if it already is. */
 export function withRegister(lease: Lease, register: string): Lease {
   if (lease.registers.includes(register)) return lease;
   return { ...lease, registers: [...lease.registers, register] };

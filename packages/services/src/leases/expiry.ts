@@ -3,7 +3,9 @@ import { LeaseAges } from "./ages.ts";
 import { leaseIn, leasePrefix, renewalOf } from "./content.ts";
 import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
 
-/** What became of a lease that was due: undefined if it has ended, or what it is now that somebody has renewed it. */
+/**
+ * Deletes an expired lease. Resolves with undefined if the lease is gone, or with its current value if it was renewed.
+ */
 export type EndLease = (register: string, renewal: string) => Promise<Current | undefined>;
 
 export interface LeaseExpiryOptions extends Pick<SchedulerOptions, "rankOf"> {
@@ -19,9 +21,9 @@ export interface News {
 }
 
 /**
- * Ends the leases that are not renewed (R24). A holder counts from when it sent its last renewal. A node that has had that
- * renewal in its store for the whole TTL, by its monotonic clock, has counted from later. The change that ends the lease names
- * the renewal, so a later one that this store missed is not overlooked.
+ * Deletes the leases that are not renewed (R24). A holder counts the TTL from when it sent its last renewal. A node
+ * counts on its monotonic clock from when it stored that renewal, which is later. The deletion is conditional on that
+ * renewal, so a later one that this store missed prevents it.
  */
 export class LeaseExpiry {
   readonly ages: LeaseAges;
@@ -36,17 +38,17 @@ export class LeaseExpiry {
     this.#duties = new Scheduler(clock);
   }
 
-  /** How many leases this node knows of. */
+  /** The number of leases in the local store. */
   get leases(): number {
     return this.ages.size;
   }
 
-  /** From now on leases are ended. */
+  /** Starts deleting expired leases. */
   begin({ rankOf, end }: LeaseExpiryOptions): void {
     this.#duties.begin({ rankOf, act: (register) => this.#end(register, end) });
   }
 
-  /** Nobody waits here any more, and no lease is ended. */
+  /** Stops deleting leases and wakes all waiters. */
   stop(): void {
     this.#isStopped = true;
     this.ages.stop();
@@ -58,7 +60,7 @@ export class LeaseExpiry {
     return this.#isStopped;
   }
 
-  /** This node's store has something of a lease or a lock. */
+  /** Must be called when the local store writes a lease or a lock. */
   stored(register: string, current: Current | undefined): void {
     for (const wake of this.#waiting.get(register) ?? []) wake(register, current);
     if (!register.startsWith(leasePrefix) || this.#isStopped) return;
@@ -66,7 +68,7 @@ export class LeaseExpiry {
     else if (this.ages.get(register)?.renewal !== renewalOf(current)) this.#see(register, current);
   }
 
-  /** What is left of a lease's time, as far as this node has seen; undefined if it has not seen this renewal. */
+  /** The remaining TTL according to this node; undefined if it has not seen this renewal. */
   leftMs(register: string, renewal: string): number | undefined {
     const seen = this.ages.get(register);
     if (seen?.renewal !== renewal) return undefined;
@@ -74,8 +76,8 @@ export class LeaseExpiry {
   }
 
   /**
-   * Waits for something in this node's store that is worth a look, of any of these registers. It comes as well when `ms` are
-   * over, and when the node stops. To be ended by whoever has begun it.
+   * Waits until the local store writes one of the registers and `isWorthIt` accepts the write, `ms` have passed, or the
+   * node stops. The caller must call `end`.
    */
   news(
     registers: readonly string[],
@@ -124,7 +126,7 @@ export class LeaseExpiry {
     if (seen === undefined) return;
     const current = await end(register, seen.renewal);
     if (current === undefined) this.#forget(register);
-    // This store has missed the renewal: the time begins with this answer.
+    // The local store missed the renewal, so the TTL counts from this response.
     else this.#see(register, current);
   }
 }

@@ -1,19 +1,20 @@
 import type { Kept, Replica } from "@quorate/replica";
 import { type Lock, encoded, lockIn, lockPrefix, timePrefix } from "./content.ts";
 
-// The old cluster may have given numbers that no backup has, of new names too. So a restored one begins above all of them: they
-// began at 1, or at the time of an earlier restore, and nobody takes a lock a million times a second (R24). A clock that is not
-// past what was given before is behind, and then a gap takes its place.
+// The original cluster may have issued fencing tokens after the backup, also for new locks. A restored cluster
+// therefore starts at the wall-clock time in microseconds. That is above all earlier tokens, which started at 1 or at
+// an earlier restore, because no lock is acquired a million times a second (R24). If the clock is behind the stored
+// tokens, a fixed gap is added to them instead.
 
-/** Every number that is given is above the one in this register. Written at the birth of a restored cluster, and never again. */
+/** Every fencing token is above the value of this register. It is written once, when a cluster is restored. */
 const register = `${timePrefix}fence`;
 
-/** More numbers than one lock ever gives: a thousand a second for months. Small enough for the time to catch up within hours. */
+/** More tokens than one lock issues in months at 1,000 per second, yet the clock catches up with it within hours. */
 const gap = 1e10;
 
 const known = new WeakMap<Replica, number>();
 
-/** The number that all others are above; 0 in a cluster that was not restored. */
+/** The lower bound of all fencing tokens; 0 in a cluster that was not restored. */
 export async function leastFence(replica: Replica, deadline: number): Promise<number> {
   const found = known.get(replica);
   if (found !== undefined) return found;
@@ -23,7 +24,7 @@ export async function leastFence(replica: Replica, deadline: number): Promise<nu
   return least;
 }
 
-/** Gives the locks of a restored cluster new numbers. Registers come in the order of their keys. */
+/** Assigns new fencing tokens to the locks of a restored cluster. Registers must be passed in key order. */
 export class RestoredFences {
   #least: number;
   #isWritten = false;
@@ -38,7 +39,7 @@ export class RestoredFences {
     return this.#isClockBehind;
   }
 
-  /** Whoever has a lock, or waits for it, keeps the place as long as the lease is renewed, and gets a new number. */
+  /** Holders and waiters keep their position while their leases are renewed, and get new tokens. */
   restored(kept: Kept): Kept {
     if (kept.key === register) {
       const least = this.#above(leastIn(kept));
@@ -57,12 +58,12 @@ export class RestoredFences {
     return { ...kept, payload: encoded(lock) };
   }
 
-  /** A number above all that were given since this one. */
+  /** A token above all that may have been issued after this one. */
   #above(given: number): number {
     return given < this.#least ? this.#least : given + gap;
   }
 
-  /** What else the cluster needs, at the end. */
+  /** The registers to add after the last restored one. */
   rest(): readonly Kept[] {
     return this.#isWritten ? [] : [{ key: register, payload: payloadOf(this.#least), version: 1 }];
   }

@@ -10,11 +10,11 @@ import { randomId, randomUuid } from "../base/random.ts";
 const ttlMsMin = 1_000;
 const ttlMsMax = 24 * 60 * 60 * 1_000;
 
-/** Ids of a page unless told otherwise, and the most that one may have. */
+/** The default and maximum page sizes. */
 const usualIds = 1_000;
 const idsMax = 10_000;
 
-/** Begins so where a key has a lease of its own, which no user may name. */
+/** The id prefix of the lease that implements a key's own TTL. Users cannot name such a lease. */
 export const ownMark = "~";
 
 /** From this format level on, no member runs release 0.2.0, which records neither grants nor requests in a lock. */
@@ -173,13 +173,13 @@ function ending(register: string, holds: Condition, contents: Contents): Resolut
   const writes = new Map<string, Uint8Array | undefined>([[register, undefined]]);
   const id = register.slice(leasePrefix.length);
   for (const each of registers) {
-    // A key that was written anew since, without the lease, is not its any more.
+    // A key that was overwritten without the lease no longer belongs to it.
     if (contents.get(each)?.tag === id) writes.set(each, undefined);
   }
   return { writes, output: { kind: "ended" } };
 }
 
-/** What a lease is now. */
+/** The current status of a lease. */
 export interface LeaseShown {
   readonly ttlMs: number;
   readonly remainingMs: number;
@@ -197,7 +197,7 @@ export async function showLease(node: LeaseContext, id: string, deadline: number
   return { ttlMs, remainingMs, keys: attached.map((each) => each.slice("kv/".length)) };
 }
 
-/** A page of the ids of all leases but those that keys have of their own. */
+/** Lists a page of lease ids, excluding the leases that implement the TTL of a single key. */
 export async function listLeases(
   node: LeaseContext,
   { after, limit }: { readonly after: string; readonly limit: number },
@@ -212,7 +212,7 @@ export async function listLeases(
   return { ids: entries.map(({ key }) => key.slice(leasePrefix.length)), next: next.slice(leasePrefix.length) };
 }
 
-/** The register of a lease that a user names. */
+/** Validates a lease id and returns its register. */
 export function registerOfLease(id: string): string {
   if (/^[A-Za-z0-9._-]{1,64}$/.test(id)) return leasePrefix + id;
   const form = "lease id must be 1 to 64 letters, digits, dots, dashes or underscores";
@@ -228,7 +228,7 @@ export function checkTtl(ttlMs: number): void {
   throw new ServiceError("INVALID_ARGUMENT", `ttl must be between 1s and 24h, got ${ttlMs}ms`, { field: "ttl" });
 }
 
-/** How many members look after a lease before this node; undefined if it is no member. */
+/** This node's rank among the members that run the scheduled task of a register; undefined if it is not a member. */
 export function rankOf(node: LeaseContext, register: string): number | undefined {
   const { configuration, store, stage } = node.replica().status();
   if (configuration === undefined || stage.kind !== "member") return undefined;

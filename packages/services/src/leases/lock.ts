@@ -13,10 +13,12 @@ const nameBytesMax = 512;
 const valueBytesMax = 4_096;
 const byBytesMax = 64;
 
-/** What this node's store has missed is found out so soon. */
+/** A waiter rereads the lock at this interval, in case the local store missed a change. */
 const lookMs = 1_000;
 
-/** The leases of so many places are looked at together; of more where all of them had ended. */
+/**
+ * The number of waiters whose leases are checked together. It doubles while the holder keeps turning out to be expired.
+ */
 const atOnce = 64;
 
 export interface LockRequest extends Party {
@@ -190,7 +192,7 @@ export async function releaseLock(
   return (await step(node, register, left)).hadPlace;
 }
 
-/** Who has a lock; the fence is 0 if nobody does. */
+/** The holder of a lock. `fence` is 0 if the lock is free. */
 export interface Holder {
   readonly fence: number;
   readonly value: string;
@@ -198,7 +200,7 @@ export interface Holder {
   readonly waiting: number;
 }
 
-/** Who has a lock. If that is `otherThan`, it waits for somebody else until `until`. */
+/** Returns the holder of a lock. While its fencing token equals `otherThan`, waits for a change until `until`. */
 export async function holderOf(
   node: LeaseContext,
   { name, otherThan }: { readonly name: string; readonly otherThan: number | undefined },
@@ -211,16 +213,16 @@ export async function holderOf(
   });
 }
 
-/** What somebody sees in a lock. */
+/** What a waiter concludes from the state of a lock. */
 interface Sight<Found> {
   readonly found: Found;
-  /** Whether that is what it waits for. */
+  /** Whether the wait is over. */
   readonly isOver: boolean;
-  /** Whether it wants to know of the next change at once. Were there hundreds in a row, each change would wake all of them. */
+  /** Whether the waiter must wake on the next change. Otherwise each change would wake the whole queue. */
   readonly isNear: boolean;
 }
 
-/** Reads a lock again and again until `look` is satisfied, `until` has passed or the signal fires. */
+/** Rereads a lock until `look` is satisfied, `until` has passed or the signal fires. */
 async function lookAgain<Found>(
   node: LeaseContext,
   register: string,
@@ -230,7 +232,7 @@ async function lookAgain<Found>(
 ): Promise<Found> {
   const { clock, leaseExpiry } = node;
   for (let heeded: readonly string[] = [register]; ; ) {
-    // Begun before it is looked, so that nothing is missed in between.
+    // Subscribe before reading, so that no change is missed in between.
     const news = leaseExpiry.news(heeded, Math.min(lookMs, until - clock.now()), (changed, current) => {
       if (current === undefined) return true;
       if (changed !== register) return false;
@@ -254,13 +256,13 @@ async function lookAgain<Found>(
   }
 }
 
-/** The lock as it is once nobody holds it whose lease has ended. */
+/** Reads a lock after removing any holder whose lease has expired. */
 async function lockOfTheLiving(node: LeaseContext, register: string): Promise<Lock> {
   for (let limit = atOnce; ; limit *= 2) {
     const lock = lockIn(await node.replica().read(register, soon(node)));
     const [holder] = lock.places;
     if (holder === undefined || isLive(holder, await readLease(node, holder.lease, soon(node)))) return lock;
-    // Hundreds may have died while they waited, as one process or one by one.
+    // Hundreds of waiters may have crashed, together or one by one.
     await removeExpired(node, register, lock.places, lock.places.slice(0, limit));
   }
 }
@@ -308,7 +310,7 @@ function registerOfLock(name: string): string {
   return lockPrefix + name;
 }
 
-/** Each step of a wait has the time of an operation. */
+/** Each step of a wait gets the full request timeout. */
 function soon({ clock, requestTimeoutMs }: LeaseContext): number {
   return clock.now() + requestTimeoutMs;
 }

@@ -7,7 +7,7 @@ import { type Lease, isOfGrant, lockIn, lockPrefix } from "./content.ts";
 import type { KvContext } from "../kv/kv.ts";
 import type { LeaseExpiry } from "./expiry.ts";
 
-// Who may use a lease (R27).
+// Authorization of leases (R27).
 
 /** The dependencies of leases and locks. */
 export interface LeaseContext extends KvContext, AuthContext {
@@ -38,7 +38,12 @@ export function checkAttach(node: LeaseContext, call: string, id: string, lease:
   const owner = lease.owner === undefined ? undefined : node.access.userIndex.ofId(lease.owner);
   if (owner === undefined || ownerFor(node) === undefined || owner.rights.allows("write", register)) return;
   // The owner could then neither renew nor revoke its lease.
-  throw denial(node, call, id, `the owner of lease ${id} has no right to write ${JSON.stringify(register)}`);
+  throw denial(
+    node,
+    call,
+    id,
+    `the owner of lease ${id} does not have write permission on ${JSON.stringify(register)}`,
+  );
 }
 
 /**

@@ -19,7 +19,7 @@ import type { MachineContext } from "../transitions/context.ts";
 
 const nameBytesMax = 512;
 
-/** What a transition answered. `revision` is undefined while the machine still has its initial state. */
+/** The result of a transition. `revision` is undefined if the instance has no stored state. */
 export interface Executed {
   readonly output: unknown;
   readonly revision: string | undefined;
@@ -38,11 +38,11 @@ export interface Execution {
   readonly transition: string;
   /** JSON; undefined for a transition without input. */
   readonly input: unknown;
-  /** What it is to see once more; chosen anew unless given. */
+  /** The time and random seed to replay. By default the transition gets new ones. */
   readonly moment?: Moment | undefined;
 }
 
-/** A transition whose input is checked, and the register that it changes. */
+/** A transition with validated input, and the register that it changes. */
 export interface Prepared {
   readonly machine: HostedMachine;
   readonly register: string;
@@ -75,7 +75,7 @@ export async function pendingAlarms(
   return alarmsInOrder((await readRegister(node, register, deadline))?.tag);
 }
 
-/** Checks everything about a transition that can be known before its state is. Throws what its caller is to hear. */
+/** Validates everything about a transition that does not depend on the state. Throws a ServiceError. */
 export async function prepare(
   node: MachineContext,
   { machine: name, id, transition, input, moment }: Execution,
@@ -85,7 +85,7 @@ export async function prepare(
   const register = registerOf(machine, id);
   checkText("transition", transition, nameBytesMax);
   const place = { machine: name, transition, id };
-  // It may wait for its turn longer than its caller does; nothing was sent by then.
+  // The check may be queued beyond the deadline. Nothing has been sent by then.
   const check = await node.deadlines.within(deadline, machine.check(id, transition, input), tooBusy);
   switch (check.kind) {
     case "unknown-transition":
@@ -93,7 +93,7 @@ export async function prepare(
         known: check.known.join(","),
       });
     case "invalid-input":
-      throw new ServiceError("INVALID_ARGUMENT", `the input of ${name}.${transition}: ${check.message}`, {
+      throw new ServiceError("INVALID_ARGUMENT", `invalid input for ${name}.${transition}: ${check.message}`, {
         field: "input",
       });
     case "rejected":
@@ -110,18 +110,18 @@ export async function prepare(
   }
 }
 
-/** A refusal is the machine's answer; a mistake is nobody's, and its author finds what it takes in the log. */
+/** The error for a transition that was rejected or failed. A failure is also logged for the machine's author. */
 export function rejected(
   node: MachineContext,
   place: Place,
   rejection: Rejection | Conviction | Outdated,
 ): ServiceError {
   if ("isOutdated" in rejection) {
-    const detail = `${rejection.message}; start it with the newer file, or use another node`;
+    const detail = `${rejection.message}; restart this node with the newer machine file, or use another node`;
     return new ServiceError("MACHINE_OUTDATED", detail, { machine: place.machine });
   }
   if ("isLate" in rejection && rejection.isLate) return tooBusy();
-  // What had to be stopped was heard of where that was done.
+  // The runner has already logged a transition that it killed.
   if (!("isFinal" in rejection)) node.failureLog.hear(place, rejection);
   const { message, code, details, isMistake } = rejection;
   if (isMistake === true) return new ServiceError("TRANSITION_FAILED", failureOf(place, message));
@@ -133,10 +133,13 @@ export function rejected(
 }
 
 function tooBusy(): ServiceError {
-  return new ServiceError("OVERLOADED", "the machines of this node were too busy to run it in time");
+  return new ServiceError(
+    "OVERLOADED",
+    "the machine runner of this node was too busy to run the transition before the deadline; retry later",
+  );
 }
 
-/** Reads the state of one machine; the initial one if nothing was executed yet. */
+/** Reads the state of an instance, which is the initial state if none is stored. */
 export async function readState(
   node: MachineContext,
   name: string,
@@ -150,7 +153,7 @@ export async function readState(
   return { state, revision: current?.revision, version: current?.version ?? 0 };
 }
 
-/** What is stored of an instance, made a state of the present version where an earlier one wrote it (R30). */
+/** The stored state of an instance, migrated if an earlier machine version wrote it (R30). */
 export async function presentPayload(
   node: MachineContext,
   machine: HostedMachine,
@@ -165,11 +168,11 @@ export async function presentPayload(
   if (ruling?.kind === "applied" && ruling.state !== undefined) return Buffer.from(ruling.state);
   if (ruling?.kind !== "rejected") throw tooBusy();
   const { reason, message, metadata } = rejected(node, place, ruling);
-  // It may be one of a thousand that were asked for together.
+  // The instance may be one of many in a listing, so the error names it.
   throw new ServiceError(reason, `${message} (instance ${JSON.stringify(id)})`, { ...metadata, id });
 }
 
-/** Deletes the state of one machine, if it is as expected, else fails with the refusal. Answers how many were there. */
+/** Deletes the state of an instance if the condition holds. Resolves with 1 if it had a stored state. */
 export function deleteState(
   node: MachineContext,
   name: string,
@@ -181,20 +184,20 @@ export function deleteState(
   return deleteRegister(node, { register, name: `${name} ${shown(id)}` }, expected, deadline);
 }
 
-/** Reads an input from its JSON text; an empty one means none. Throws INVALID_ARGUMENT, or VALUE_TOO_LARGE. */
+/** Parses the JSON input of a transition; the empty string means none. Throws INVALID_ARGUMENT or VALUE_TOO_LARGE. */
 export function parseInput(node: MachineContext, text: string): unknown {
   if (text === "") return undefined;
   checkSize("input", Buffer.byteLength(text), node.valueBytesMax);
   return parseJson("input", text);
 }
 
-/** Throws INVALID_ARGUMENT if the text is not JSON, or says what its value would not have, or have otherwise (R28). */
+/** Throws INVALID_ARGUMENT if the text is not JSON, or if parsing would lose or alter part of it (R28). */
 export function parseJson(what: string, text: string): unknown {
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch (error) {
-    throw new ServiceError("INVALID_ARGUMENT", `the ${what} is not JSON: ${(error as SyntaxError).message}`, {
+    throw new ServiceError("INVALID_ARGUMENT", `the ${what} is not valid JSON: ${(error as SyntaxError).message}`, {
       field: what,
     });
   }
@@ -204,17 +207,17 @@ export function parseJson(what: string, text: string): unknown {
   }
   const inexact = inexactNumber(text);
   if (inexact === undefined) return value;
-  const problem = `the ${what} has the number ${cutText(inexact, 100)}, which would come out as ${Number(inexact)}`;
-  throw new ServiceError("INVALID_ARGUMENT", `${problem}; send it as a text, in quotes`, { field: what });
+  const problem = `the ${what} contains the number ${cutText(inexact, 100)}, which would be rounded to ${Number(inexact)}`;
+  throw new ServiceError("INVALID_ARGUMENT", `${problem}; send it as a string`, { field: what });
 }
 
-/** Throws UNKNOWN_MACHINE, and says which there are. */
+/** Looks up a machine. Throws UNKNOWN_MACHINE with the names of the available ones. */
 export function machineNamed(node: MachineContext, name: string): HostedMachine {
   checkText("machine", name, nameBytesMax);
   const machine = node.machines.get(name);
   if (machine !== undefined) return machine;
   const known = [...node.machines.keys()].join(",");
-  throw new ServiceError("UNKNOWN_MACHINE", `this node was started without a machine ${JSON.stringify(name)}`, {
+  throw new ServiceError("UNKNOWN_MACHINE", `machine ${JSON.stringify(name)} is not loaded on this node`, {
     known,
   });
 }

@@ -8,8 +8,8 @@ import { keyBytesMax } from "../base/context.ts";
 import type { MachineContext } from "../transitions/context.ts";
 
 /**
- * Gives an instance of a machine a state that a backup has. The machine need not run here. Alarms come with it: one that was due
- * meanwhile rings.
+ * Restores the state of an instance from a backup, including its alarms. Overdue alarms then fire. This node need not
+ * run the machine.
  */
 export async function putState(
   node: MachineContext,
@@ -20,7 +20,7 @@ export async function putState(
   checkText("id", id, keyBytesMax);
   parseJson("state", Buffer.from(state).toString());
   if (tag !== undefined) checkTag(tag);
-  // Whoever is no administrator sets them with no more, and no longer, than his own rights (R27).
+  // Unless the caller is an administrator, the alarms run with the caller's permissions (R27).
   const { actor, rights } = node.caller;
   const kept = tag === undefined || actor === undefined || rights?.isAdministrator === true ? tag : setBy(tag, actor);
   const payload = checkedValue(node, state);
@@ -32,8 +32,8 @@ export async function putState(
   const applied = await node.replica().change(`machine/${machine}/${id}`, change, deadline);
   if (applied.output !== undefined) {
     const facts = applied.output === "" ? {} : { revision: applied.output };
-    if (absent) throw new ServiceError("KEY_EXISTS", "the instance has a state", facts);
-    throw new ServiceError("REVISION_MISMATCH", "the instance has another revision", facts);
+    if (absent) throw new ServiceError("KEY_EXISTS", "the instance already has a stored state", facts);
+    throw new ServiceError("REVISION_MISMATCH", "the instance does not have the expected revision", facts);
   }
   return { revision: applied.revision ?? "", version: applied.version };
 }
@@ -42,6 +42,10 @@ function checkTag(tag: string): void {
   try {
     alarmsIn(tag);
   } catch {
-    throw new ServiceError("INVALID_ARGUMENT", "the tag is not one of a machine", { field: "tag" });
+    throw new ServiceError(
+      "INVALID_ARGUMENT",
+      "tag must be the JSON tag of a machine instance, as stored in a backup",
+      { field: "tag" },
+    );
   }
 }

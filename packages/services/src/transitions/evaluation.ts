@@ -4,26 +4,28 @@ import { type Step, authorOf, nameOf } from "./job.ts";
 import { type Ran, outdated, type Ruling, type Start } from "./transition-result.ts";
 import { versionIn, withAlarms } from "./tag.ts";
 
-/** Runs transitions one after the other, the first on `state`; answers for as many as there was time for. */
+/** Runs transitions in sequence, the first on `start`. Returns the results of as many as there was time for. */
 export type Run = (start: Start, steps: readonly Step[]) => Promise<readonly Ruling[]>;
 
-/** Who makes transitions, and whether for other nodes. The two are not made together: they have other limits. */
+/**
+ * The runner of a transition. Forwarded and local transitions are not batched together, because their limits differ.
+ */
 export interface Maker {
   readonly run: Run;
-  /** Of the machine that runs here, as is its fingerprint. */
+  /** The version of the machine on this node. */
   readonly version: number;
   readonly fingerprint: string;
   readonly isForwarded: boolean;
 }
 
-/** What a register holds; undefined if it is absent. */
+/** The content of a register. `payload` is undefined if the register is absent. */
 interface Content {
   readonly payload: Uint8Array | undefined;
-  /** Of the machine that wrote it. */
+  /** The version of the machine that wrote it. */
   readonly version: number;
 }
 
-/** What was decided for a content; `isFinal`: for every other one as well. */
+/** The cached decision for one content. With `isFinal` it applies to every content. */
 interface Made extends Content {
   readonly decision: Decision<Ran>;
   readonly alarms: AlarmChanges | undefined;
@@ -31,8 +33,8 @@ interface Made extends Content {
 }
 
 /**
- * A transition as a change of a register, made elsewhere. A transition depends on the state alone: so what was
- * made for a state is right whenever the register holds that state, byte for byte, and is made anew for any other.
+ * A transition as a change of a register, evaluated asynchronously by a runner. A transition depends only on the state,
+ * so its result is reused while the register has exactly that state, and is evaluated again for any other.
  */
 export function remoteChange(maker: Maker, step: Step): Change<Ran> {
   const remote = new Remote(maker, step);
@@ -43,7 +45,7 @@ class Remote {
   readonly maker: Maker;
   readonly step: Step;
   #made: Made | undefined;
-  /** Where it is being made at present. */
+  /** The evaluation in progress. */
   #ahead: Ahead | undefined;
 
   constructor(maker: Maker, step: Step) {
@@ -65,14 +67,14 @@ class Remote {
     return this.#ahead;
   }
 
-  /** It is made, or it was not come to. What was asked for since, on another state, counts more. */
+  /** Records the result; undefined if the transition did not run. Ignored if a newer evaluation has started. */
   end(ahead: Ahead, made: Made | undefined): void {
     if (this.#ahead !== ahead) return;
     this.#ahead = undefined;
     this.#made = made;
   }
 
-  /** Asked ahead, it is made right after the one before it. */
+  /** Evaluates this transition speculatively on the result of the previous one. */
   #after(before: Unready): Unready<Ran> {
     if (!(before instanceof Ahead)) return new Unready(Promise.resolve());
     if (this.#ahead === undefined || this.#ahead.before !== before)
@@ -81,11 +83,11 @@ class Remote {
   }
 }
 
-/** Stands for the state that a transition of an evaluation will make. */
+/** A placeholder for the state that a transition in an evaluation will produce. */
 class Ahead extends Unready<Ran> {
   readonly evaluation: Evaluation;
   readonly remote: Remote;
-  /** Forgotten when it is over: else each would keep all that ever were before it. */
+  /** Cleared when the evaluation ends, so that the chain of predecessors can be garbage collected. */
   before: Ahead | undefined;
 
   constructor(evaluation: Evaluation, remote: Remote, before: Ahead | undefined) {
@@ -96,23 +98,23 @@ class Ahead extends Unready<Ran> {
   }
 }
 
-/** Transitions that are made together, each on the result of the one before it. */
+/** A batch of transitions, each of which runs on the result of the previous one. */
 class Evaluation {
-  /** Resolves when they are made, or none of them could be. */
+  /** Resolves when the batch has ended, whether or not its transitions ran. */
   readonly ready: Promise<void>;
   readonly #maker: Maker;
   #parts: Ahead[] = [];
   #isOpen = true;
-  /** What the first one runs on, as soon as that is known. */
+  /** The state that the first transition runs on, once it is known. */
   #start: Content | undefined;
-  /** What the last one made; undefined if it was not come to. */
+  /** The state that the last transition produced; undefined if it did not run. */
   readonly #end: Promise<Content | undefined>;
   #next: Evaluation | undefined;
 
   constructor(maker: Maker, start: Content | Promise<Content | undefined>) {
     this.#maker = maker;
     if (!(start instanceof Promise)) this.#start = start;
-    // Not before everything is here that a round asks for in one go.
+    // Start in a microtask, after the round has added all of its transitions.
     this.#end = Promise.resolve(start).then((content) => this.#make(content));
     this.ready = this.#end.then(() => undefined);
   }
@@ -128,8 +130,8 @@ class Evaluation {
   }
 
   /**
-   * One more behind `before`: here while nothing is under way, else in an evaluation that goes on from this one. There may
-   * have been one before, long ago: nothing is added to what was made, or it would be waited for in vain.
+   * Appends a transition after `before`: to this batch if it has not started, otherwise to a batch that continues from
+   * it. A continuation that has already started is replaced, because a transition added to it would never run.
    */
   follow(before: Ahead, remote: Remote): Ahead {
     if (this.#takes(remote)) return this.add(remote, before);
@@ -168,7 +170,7 @@ class Evaluation {
     try {
       state = payload && new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(payload);
     } catch {
-      const message = "what is stored is no state of this machine: it is not text";
+      const message = "the stored state is not valid UTF-8";
       return this.#parts.map(() => ({ kind: "rejected", message, isMistake: true }));
     }
     return await this.#maker.run(
@@ -178,7 +180,7 @@ class Evaluation {
   }
 }
 
-/** What a transition made, as what is to be done with the register. */
+/** Converts the result of a transition to a decision for its register. */
 export function decisionOf(result: Ruling): Decision<Ran> {
   if (result.kind === "rejected") return { kind: "keep", output: result };
   const output = { kind: "applied", output: result.output } as const;

@@ -2,27 +2,27 @@ import type { Rejection } from "@quorate/machine";
 import type { Clock } from "@quorate/replica";
 import type { Logger } from "../base/context.ts";
 
-/** A mistake is logged again after this long at the earliest. */
+/** The minimum interval between two log entries for the same failure. */
 const silenceMs = 60_000;
 const mistakesMax = 1_000;
 
-/** Where something went wrong. */
+/** The transition and instance that failed. */
 export interface Place {
   readonly machine: string;
   readonly transition: string;
   readonly id: string;
 }
 
-/** A mistake as its author and whoever asked hear of it. */
+/** The message of a failed transition, for both the log and the client. */
 export function failureOf({ machine, transition }: Place, message: string): string {
   return `${machine}.${transition} failed: ${message}`;
 }
 
-/** Tells the log what is wrong with the code of machines: each thing once, however often it happens. */
+/** Logs failures in machine code, without repeating the same one. */
 export class FailureLog {
   readonly #clock: Clock;
   readonly #log: Logger;
-  /** When each mistake was said. */
+  /** When each failure was last logged. */
   readonly #said = new Map<string, number>();
   readonly #throwing = new Set<string>();
 
@@ -31,16 +31,16 @@ export class FailureLog {
     this.#log = log;
   }
 
-  /** A refusal that the machine means is no complaint. */
+  /** A deliberate rejection is not logged. */
   hear(place: Place, { message, code, isMistake, stack }: Rejection): void {
     if (code !== undefined) return;
     const name = `${place.machine}.${place.transition}`;
     const facts = stack === undefined ? place : { ...place, err: Object.assign(new Error(message), { stack }) };
     if (isMistake === true) return this.#mistake(facts, failureOf(place, message));
-    // So said machines no before there was `reject`; but what they call may throw as well, and means nothing by it.
+    // A thrown error counts as a rejection for compatibility, but it may be a bug in the machine, so it is logged once.
     if (this.#throwing.has(name)) return;
     this.#throwing.add(name);
-    const advice = "taken for a refusal; say reject(code) where it is one";
+    const advice = "treated as a rejection; use reject(code) if that is intended";
     this.#log.warn(facts, `${name} threw an error: ${message} (${advice})`);
   }
 

@@ -2,17 +2,17 @@ import type { Change } from "@quorate/replica";
 import type { CheckedText, MachineFacts, Step } from "./job.ts";
 import type { Conviction, Ran, Ruling, Start } from "./transition-result.ts";
 
-/** A machine that a node runs. */
+/** A state machine as the services use it. A machine runner implements this interface. */
 export interface HostedMachine extends MachineFacts {
-  /** Checks the name and the input of a transition, before anything is sent or stored. */
+  /** Validates the name and input of a transition before anything is sent or stored. */
   check(id: string, transition: string, input: unknown): Promise<CheckedText | Conviction>;
-  /** The transition as a change of the instance's register; the input is as the check answered it. */
+  /** The transition as a change of the instance's register. The input must be the one that `check` returned. */
   change(id: string, step: Step): Change<Ran>;
-  /** Whether other nodes may be asked to make that change. */
+  /** Whether the transition may be forwarded to another node. */
   mayTravel(id: string, step: Step): boolean;
-  /** The same for one that another node checked. Undefined where it had better be left to that node. */
+  /** The change for a transition that another node forwarded; undefined to decline it. */
   forwardedChange(id: string, step: Step): Change<Ran> | undefined;
-  /** The state that an earlier version wrote, as one of this version. */
+  /** Migrates a state that an earlier machine version wrote. */
   migrated(id: string, start: Start): Promise<Ruling | undefined>;
 }
 

@@ -8,9 +8,8 @@ import type { HostedMachine, Machines } from "./hosted-machine.ts";
 import { versionIn, withAlarms } from "./tag.ts";
 
 /**
- * Machines whose code runs in this process, without the limits that processes of their own have (R30). No other node makes
- * their transitions, nor this one those of others: what their functions find around them may differ there, and nothing
- * would show it.
+ * Runs machines in this process, without the CPU and memory limits of a sandbox (R30). Their transitions are never
+ * forwarded, because their functions may capture variables that differ between nodes without changing the fingerprint.
  */
 export function inlineMachines(definitions: Iterable<AnyMachine>): Machines {
   return new Map([...definitions].map((machine) => [machine.name, hosted(machine)]));
@@ -27,7 +26,7 @@ function hosted(machine: AnyMachine): HostedMachine {
   };
 }
 
-/** A transition as a change of its register, made on the spot. */
+/** A transition as a change of its register, evaluated synchronously. */
 export function inlineChange(machine: AnyMachine, step: Step): Change<Ran> {
   const [transition, input] = step;
   const version = versionOf(machine);

@@ -1,7 +1,7 @@
 import { type AnyMachine, type CheckedTransition, type Moment, type TransitionRun, versionOf } from "@quorate/machine";
 import { fingerprintOf } from "./fingerprint.ts";
 
-/** What a node knows of a machine whose code runs elsewhere. */
+/** The description of a machine whose code may run in another process. */
 export interface MachineFacts {
   readonly name: string;
   readonly initial: unknown;
@@ -11,39 +11,41 @@ export interface MachineFacts {
   readonly version: number;
 }
 
-/** A transition and its input, as a JSON text; to be run, it has the moment of its operation, too, and who asked for it. */
+/**
+ * A transition and its JSON input. A step to run also has the time, the random seed and the user id of its operation.
+ */
 export type Step = readonly [transition: string, input?: string | null, now?: number, seed?: number, by?: string];
 
-/** Work for the code of a machine: inputs to be checked, or transitions to be run one after the other. */
+/** A job for a machine runner: inputs to validate, or transitions to run in sequence. */
 export type Job =
   | { readonly kind: "check"; readonly machine: string; readonly steps: readonly Step[] }
   | {
       readonly kind: "run";
       readonly machine: string;
-      /** A JSON text; undefined for the initial one. */
+      /** The state as JSON; undefined for the initial state. */
       readonly state: string | undefined;
-      /** Of the machine that wrote the state. */
+      /** The version of the machine that wrote the state. */
       readonly version: number;
       readonly steps: readonly Step[];
     };
 
-/** What came of a job: as many results as there was time for, in order, one at least. */
+/** The results of a job in order: as many as there was time for, and at least one. */
 export type Done =
   | { readonly kind: "checked"; readonly results: readonly Checked[] }
   | { readonly kind: "ran"; readonly results: readonly TransitionRun[] };
 
-/** 0 for an input that is well just as it is, as nearly all are. */
+/** 0 stands for the common case of an input that is valid and unchanged. */
 export type Checked = CheckedText | 0;
 
-/** A checked input as the text in which it travels and is stored. */
+/** The result of validating an input, with the input as JSON. */
 export type CheckedText =
   | Exclude<CheckedTransition, { readonly kind: "ok" }>
   | { readonly kind: "ok"; readonly input: string | undefined };
 
-/** In place of a transition: the state is only made one of the present version. */
+/** A step that only migrates the state to the current machine version. */
 export const migration: Step = [""];
 
-/** JSON has no undefined: an input that is none is left out, or null. */
+/** JSON has no undefined, so a missing input is omitted or null. */
 export function stepOf(transition: string, input: string | undefined, moment?: Moment, by?: string): Step {
   if (moment !== undefined && by !== undefined) return [transition, input ?? null, moment.now, moment.seed, by];
   if (moment !== undefined) return [transition, input ?? null, moment.now, moment.seed];
@@ -54,23 +56,23 @@ export function momentOf([, , now, seed]: Step): Moment | undefined {
   return now === undefined || seed === undefined ? undefined : { now, seed };
 }
 
-/** Tells the operation of a step from all others. */
+/** Identifies the operation that a step belongs to. */
 export function nameOf([, , now = 0, seed = 0]: Step): string {
   return `${now}.${seed}`;
 }
 
-/** The id of the user whose step it is, if anybody was asked. */
+/** The id of the user who requested the step, if authentication is enabled. */
 export function authorOf([, , , , by]: Step): { readonly by?: string } {
   return by === undefined ? {} : { by };
 }
 
-/** The text of a checked input. */
+/** Serializes the validated input. */
 export function checkedText(check: CheckedTransition): CheckedText {
   if (check.kind !== "ok") return check;
   return { kind: "ok", input: check.input === undefined ? undefined : JSON.stringify(check.input) };
 }
 
-/** What is known of a machine without running it. */
+/** Describes a machine without running it. */
 export function factsOf(machine: AnyMachine): MachineFacts {
   const { name, initial, transitions } = machine;
   const inputs = Object.entries(transitions).map(([transition, { input }]) => [transition, input !== undefined]);

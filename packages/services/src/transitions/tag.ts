@@ -2,25 +2,25 @@ import type { AlarmChanges, SetAlarm } from "@quorate/machine";
 import type { Current, Decision } from "@quorate/replica";
 import type { Ran } from "./transition-result.ts";
 
-/** What is kept beside the state of an instance. */
+/** The metadata that is stored with the state of an instance. */
 interface Tag {
-  /** Of the machine that wrote the state; 1 where it is left out. */
+  /** The version of the machine that wrote the state. Default: 1. */
   readonly version?: number;
-  /** By the names that the machine gave them. */
+  /** The pending alarms by name. */
   readonly alarms?: Readonly<Record<string, PendingAlarm>>;
 }
 
-/** An alarm that waits for its time. `set` tells it from any other one of its name. */
+/** A pending alarm. `set` identifies the operation that set it. */
 export interface PendingAlarm extends SetAlarm {
   readonly set: string;
   /** The fingerprint of the machine that set it. */
   readonly code: string;
-  /** The id of the user with whose rights it rings (R27); nobody's if users were not asked who they are. */
+  /** The id of the user with whose permissions the alarm fires (R27); absent if authentication was disabled. */
   readonly by?: string;
 }
 
 const alarmsMax = 100;
-/** They travel in every message that has the state, which leaves no more room. */
+/** The alarms are sent in every message that carries the state, and must fit in the same frame. */
 const charactersMax = 64 * 1024;
 const none: Readonly<Record<string, PendingAlarm>> = {};
 
@@ -34,12 +34,12 @@ export function versionIn(tag: string | undefined): number {
   return tag === undefined ? 1 : ((JSON.parse(tag) as Tag).version ?? 1);
 }
 
-/** How a state is written: by which version of the machine, by which code, and by which operation, which `set` stands for. */
+/** The machine version, code fingerprint, operation and user that write a state. */
 export interface Writer extends Pick<PendingAlarm, "set" | "code" | "by"> {
   readonly version: number;
 }
 
-/** A new state, with the alarms that the instance has from then on. */
+/** Adds the tag to a decision that writes a state. Rejects the transition if its alarms exceed the limits. */
 export function withAlarms(
   decision: Decision<Ran>,
   changes: AlarmChanges | undefined,
@@ -56,7 +56,7 @@ export function withAlarms(
   const tag = tagOf(version, Object.fromEntries(alarms));
   const problem = problemOf(alarms.size, tag);
   if (problem === undefined) return { ...decision, tag };
-  return { kind: "keep", output: { kind: "rejected", message: `the machine would have ${problem}`, isMistake: true } };
+  return { kind: "keep", output: { kind: "rejected", message: `the instance would have ${problem}`, isMistake: true } };
 }
 
 function problemOf(count: number, tag: string | undefined): string | undefined {
@@ -66,7 +66,7 @@ function problemOf(count: number, tag: string | undefined): string | undefined {
   return `alarms of ${length} characters with their inputs; at most ${charactersMax} are allowed`;
 }
 
-/** The tag with all its alarms as if this user had set them. */
+/** The tag with all of its alarms attributed to this user. */
 export function setBy(tag: string, by: string): string | undefined {
   const alarms = Object.entries(alarmsIn(tag)).map(([name, alarm]) => [name, { ...alarm, by }] as const);
   return tagOf(versionIn(tag), Object.fromEntries(alarms));
@@ -80,7 +80,7 @@ export function isSameAlarm(one: PendingAlarm, other: PendingAlarm): boolean {
   return (["set", "at", "transition", "input", "by"] as const).every((field) => one[field] === other[field]);
 }
 
-/** The tag without one alarm; undefined if there is no such alarm any more. */
+/** The tag without this alarm; undefined if the alarm is no longer set. */
 export function withoutAlarm(
   tag: string | undefined,
   name: string,

@@ -1,9 +1,9 @@
 import type { Rejection, TransitionRun } from "@quorate/machine";
 
-/** What a transition answers: its output as a JSON text, or why there is none. */
+/** The result of a transition: its output as JSON, or the reason that it was not applied. */
 export type Ran = { readonly kind: "applied"; readonly output: string } | Rejection | Conviction | Outdated;
 
-/** A newer version of the machine wrote the state: this one leaves it alone (R30). */
+/** A newer version of the machine wrote the state, so this version must not change it (R30). */
 export interface Outdated {
   readonly kind: "rejected";
   readonly message: string;
@@ -11,21 +11,23 @@ export interface Outdated {
 }
 
 export function outdated(written: number, here: number): Outdated {
-  const message = `version ${written} of the machine wrote this state, and this node runs version ${here}`;
+  const message = `the state was written by version ${written} of the machine, but this node runs version ${here}`;
   return { kind: "rejected", message, isOutdated: true };
 }
 
-/** What transitions begin with: a JSON text, undefined for the initial state, and the version of the machine that wrote it. */
+/**
+ * The input state of a transition as JSON, or undefined for the initial state, and the machine version that wrote it.
+ */
 export interface Start {
   readonly state: string | undefined;
   readonly version: number;
 }
 
-/** What came of a transition. `isFinal`: it was stopped, and is not tried on another state either. */
+/** The result of a transition in a runner. With `isFinal` it was killed, and is not retried on another state. */
 export type Ruling = TransitionRun | Conviction;
 
 /**
- * `isLate`: its turn did not come in time, and nothing is wrong with it as far as is known. `isUntried`: whatever may be wrong,
- * this time it was not seen whether it ends.
+ * A transition that the runner killed or did not run. `isLate`: it timed out in the queue, through no fault of its own.
+ * `isUntried`: this attempt did not show whether it terminates.
  */
 export type Conviction = Rejection & { readonly isFinal: true; readonly isLate: boolean; readonly isUntried: boolean };

@@ -31,17 +31,17 @@ export type Step =
       readonly expiry: Expiry | undefined;
     };
 
-/** The most comparisons, and operations of each list. */
+/** The maximum number of comparisons, and of operations in each list. */
 const partsMax = 128;
 
-/** A transaction whose every input is checked. */
+/** A fully validated transaction. */
 export interface Plan {
   readonly compare: readonly Comparison[];
   readonly success: readonly Operation[];
   readonly failure: readonly Operation[];
 }
 
-/** A comparison, and the register that it looks at. */
+/** A comparison and the register that it reads. */
 export interface Comparison {
   readonly register: string;
   readonly holds: (current: Current | undefined) => boolean;
@@ -55,24 +55,27 @@ export interface Operation {
   readonly make: (current: Current | undefined, leases: LeaseChanges) => Made | Refusal | Promise<Made | Refusal>;
 }
 
-/** What an operation makes of what its register holds. */
+/** The result of one operation. */
 export interface Made {
   readonly answer: TxnStepAnswer;
-  /** The new payload, undefined where it is deleted. Without this nothing is changed. */
+  /** The new payload, which is undefined for a delete. Without `write` the register is unchanged. */
   readonly write?: { readonly payload: Uint8Array | undefined; readonly tag?: string | undefined };
 }
 
-/** Why nothing is changed. It is told once it is certain that it was said of what was there at one instant. */
+/**
+ * Creates the error of a rejected transaction. It is called only once the reads behind it are known to be consistent.
+ */
 export type Refusal = () => ServiceError;
 
-/** Checks all that can be known before anything is read. Throws what the caller is to hear. */
+/** Validates everything that does not depend on stored values. Throws a ServiceError. */
 export async function planOf(node: TxnContext, txn: Txn<Step>, deadline: number): Promise<Plan> {
   const lists = [["compare", txn.compare] as const, ["then", txn.success] as const, ["else", txn.failure] as const];
   for (const [name, parts] of lists) {
     if (parts.length <= partsMax) continue;
     const facts = { limit: String(partsMax), actual: String(parts.length) };
-    const hint = name === "compare" ? "; a function has one for each key and machine that it reads" : "";
-    throw invalid(name, `"${name}" has ${parts.length} parts; at most ${partsMax} are allowed${hint}`, facts);
+    const hint =
+      name === "compare" ? "; a transaction function needs one for each key and machine instance that it reads" : "";
+    throw invalid(name, `"${name}" must have at most ${partsMax} entries, got ${parts.length}${hint}`, facts);
   }
   const compare = txn.compare.map((comparison) => comparisonOf(node, comparison));
   const checked = (steps: Txn<Step>["success"]): Promise<readonly Operation[]> =>
@@ -90,26 +93,23 @@ async function pruneLeases(node: TxnContext, operations: readonly Operation[], d
 
 function comparisonOf(node: TxnContext, { key, machine, id, result, target }: TxnComparison): Comparison {
   if ((key === "") === (machine === "" && id === "")) {
-    throw invalid("compare", "a comparison names either a key, or a machine and its id");
+    throw invalid("compare", "a comparison must name either a key, or a machine and an id");
   }
   const register = key === "" ? registerOf(machineNamed(node, machine), id) : registerOfKey(key);
   if (result === undefined || target === undefined) {
-    throw invalid("compare", "a comparison needs what to compare with, and a relation that this node knows");
+    throw invalid("compare", "a comparison must have a target and a result that this node supports");
   }
   const { kind } = target;
   if (kind === "revision" || kind === "absent") {
     if (result !== "EQUAL" && result !== "NOT_EQUAL") {
-      throw invalid(
-        "compare",
-        `of ${kind === "absent" ? "absence" : "revisions"} only EQUAL and NOT_EQUAL can be said`,
-      );
+      throw invalid("compare", `${kind} can only be compared with EQUAL or NOT_EQUAL, got ${result}`);
     }
     const isSo = (current: Current | undefined): boolean =>
       kind === "absent" ? current === undefined : current?.revision === target.revision;
     return { register, holds: (current) => isSo(current) === (result === "EQUAL") };
   }
   if (kind === "value" && key === "") {
-    throw invalid("compare", "the state of a machine is compared by its revision or version");
+    throw invalid("compare", "a machine instance cannot be compared by value; compare its revision or version");
   }
   const stands = relations[result];
   if (kind === "version") return { register, holds: (current) => stands((current?.version ?? 0) - target.version) };
@@ -120,7 +120,7 @@ function comparisonOf(node: TxnContext, { key, machine, id, result, target }: Tx
   };
 }
 
-/** By the difference of what is there and the target. */
+/** Each takes the difference between the current value and the target. */
 const relations = {
   EQUAL: (difference: number) => difference === 0,
   NOT_EQUAL: (difference: number) => difference !== 0,
@@ -136,7 +136,7 @@ async function operationOf(
 ): Promise<Operation> {
   switch (step?.kind) {
     case undefined:
-      throw invalid("operation", "the transaction has an operation that this node does not know");
+      throw invalid("operation", "the transaction has an operation that is empty or that this node does not support");
     case "get":
       return { register: registerOfKey(step.key), mayChange: false, make: (current) => ({ answer: got(current) }) };
     case "put":
@@ -147,7 +147,10 @@ async function operationOf(
     case "delete":
     case "deleteState": {
       if (step.ifRevision !== undefined) {
-        throw invalid("ifRevision", "a delete of a transaction has no condition; compare the revision instead");
+        throw invalid(
+          "ifRevision",
+          "a delete in a transaction cannot have if_revision; add a comparison of the revision instead",
+        );
       }
       const { kind } = step;
       const register =
@@ -202,14 +205,14 @@ function putOf(node: TxnContext, key: string, value: Uint8Array, expiry: Expiry 
   };
 }
 
-/** The text in which a preview tells the moment of a transition, for the transaction that follows it. */
+/** Encodes the moment of a previewed transition, so that the commit can replay it. */
 function textOf({ now, seed }: Moment): string {
   return `${now}.${seed}`;
 }
 
 function momentIn(text: string): Moment {
   const [, now, seed] = /^(\d{1,15})\.(\d{1,10})$/.exec(text) ?? [];
-  if (now === undefined) throw invalid("moment", "a moment is what the preview of a transaction answered");
+  if (now === undefined) throw invalid("moment", "moment must be a value that a transaction preview returned");
   return { now: Number(now), seed: Number(seed) };
 }
 
@@ -232,7 +235,7 @@ function transitionOf(node: TxnContext, { machine, register, place, step }: Prep
   };
 }
 
-/** The decision, as soon as there is one. */
+/** Waits until the change has a decision. */
 async function decided(
   change: (current: Current | undefined) => Decision<Ran>,
   current: Current | undefined,

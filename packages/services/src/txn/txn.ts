@@ -8,10 +8,10 @@ import { type Plan, type Refusal, planOf, type TxnContext } from "./plan.ts";
 import { leasePrefix } from "../leases/content.ts";
 import { LeaseChanges } from "../leases/attach.ts";
 
-/** The most bytes that the operations may answer: others than our own clients take no message above 4 MiB. */
+/** The size limit of the results. Standard gRPC clients reject messages above 4 MiB. */
 const answerBytesMax = 3 * 1024 * 1024;
 
-/** How often registers are read again that have changed meanwhile, before they are held to be read. */
+/** The number of optimistic read attempts before the registers are locked instead. */
 const readingTriesMax = 3;
 
 export type Answer = TxnAnswer<TxnStepAnswer>;
@@ -93,9 +93,9 @@ async function attempt(
 }
 
 /**
- * What registers hold at one instant, without holding them: whatever has the same revision before it and after it had that all
- * the time. Undefined if they change too often, or if it does not show: what is absent twice may have been there in between,
- * so that only one such register can be looked at between the others.
+ * Reads registers atomically without locking them: a register with the same revision in two reads had it in between.
+ * Returns undefined if they keep changing, or if more than one is absent. An absent register may have existed between
+ * two reads, so only one can be checked, by reading it between the two reads of the others.
  */
 async function readTogether(
   node: TxnContext,
@@ -117,7 +117,7 @@ async function readTogether(
   return undefined;
 }
 
-/** What the transaction makes of these contents: the last payload of each register that it changes, and its answer. */
+/** Evaluates the transaction on these contents. Returns the final payload of each changed register, and the results. */
 async function resolve(
   { compare, success, failure }: Plan,
   contents: Contents,
@@ -153,7 +153,7 @@ async function resolve(
   return { writes, tags, output: { kind: "txn", succeeded, results } };
 }
 
-/** What later operations see of what earlier ones wrote: it has no revision before all of it is stored. */
+/** An earlier write as later operations see it. It has no revision until the transaction commits. */
 function written(
   before: Current | undefined,
   payload: Uint8Array | undefined,
@@ -162,7 +162,7 @@ function written(
   return payload && { payload, revision: "", version: (before?.version ?? 0) + 1, tag };
 }
 
-/** The bytes of what may be large in an answer. */
+/** The size of the part of a result that can be large. */
 function answerBytes(answer: TxnStepAnswer): number {
   if (answer.kind === "get") return answer.value?.length ?? 0;
   if (answer.kind === "execute") return answer.outputJson.length;
@@ -171,7 +171,11 @@ function answerBytes(answer: TxnStepAnswer): number {
 
 function tooMuch(): ServiceError {
   const limit = String(answerBytesMax);
-  return new ServiceError("VALUE_TOO_LARGE", `the operations would answer more than ${limit} bytes; read less in one`, {
-    limit,
-  });
+  return new ServiceError(
+    "VALUE_TOO_LARGE",
+    `the results of a transaction must total at most ${limit} bytes; read less in one transaction`,
+    {
+      limit,
+    },
+  );
 }

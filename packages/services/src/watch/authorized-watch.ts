@@ -9,13 +9,13 @@ import { type Caller, hashOf, system } from "../auth/caller.ts";
 import { keyPermission, machinePermission, rangePermission } from "../auth/required-permissions.ts";
 import { type RequiredPermission, allRights } from "../auth/rights.ts";
 
-/** A position of no node: whoever comes with it is told everything anew, and first that this is so. */
+/** A position that no node recognizes. A watch that resumes from it gets a reset, followed by the current contents. */
 const anew = "anew";
 
-/** Is in no position of a node. */
+/** A separator that no position contains. */
 const markSign = "~";
 
-/** A watch for whoever calls: it tells what its caller may read now, and ends when that is nothing. */
+/** Starts a watch that reports only what the caller may currently read. It fails once the caller may read nothing. */
 export function watchFor(node: WatchContext, request: WatchRequest): Subscription {
   return node.caller === system ? beginWatch(node, request) : new BoundWatch(node, node.caller, request);
 }
@@ -26,9 +26,12 @@ class BoundWatch implements Subscription {
   readonly #request: WatchRequest;
   readonly #leave: () => void;
   #inner: Subscription | undefined;
-  /** What could be read when the inner one began. */
+  /** What the caller could read when the inner watch started. */
   #readable = "";
-  /** Goes with each position, unless all was to be read: who comes back with other rights has missed something. */
+  /**
+   * Appended to each position unless the caller may read everything. Resuming with other permissions then causes a
+   * reset.
+   */
   #mark = "";
   #after: string;
   #isAsked = false;
@@ -55,9 +58,9 @@ class BoundWatch implements Subscription {
       if (!access.isOff) access.check({ caller: this.#caller, call: "watch", required: this.#required() });
       const inner = this.#inner ?? this.#begin();
       const events = await inner.next();
-      // That may have taken longer than what this node knows of the users counts.
+      // The user index may have become stale during the wait.
       await access.heard();
-      // What it told may be what its caller could read before.
+      // The events were selected under permissions that have since changed.
       if (inner !== this.#inner) continue;
       if (events === undefined) return undefined;
       const seen = events.filter((event) => this.#mayTell(event));
@@ -90,7 +93,7 @@ class BoundWatch implements Subscription {
     return inner;
   }
 
-  /** The users have changed. What may be read since then was never told, and what may not be read is to be forgotten. */
+  /** Restarts the watch if the readable range has changed: the client must learn new keys and forget revoked ones. */
   #look(): void {
     if (this.#inner === undefined || this.#nowReadable() === this.#readable) return;
     const old = this.#inner;
@@ -124,7 +127,7 @@ class BoundWatch implements Subscription {
   }
 }
 
-/** What can be read of a place by whoever may read all of it. */
+/** The readable range of a caller that may read the whole prefix. */
 function everythingIn(place: string): string {
   return JSON.stringify(allRights.within("read", place));
 }

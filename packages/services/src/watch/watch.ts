@@ -13,24 +13,24 @@ export interface WatchContext extends MachineContext {
   readonly watchers: Watchers;
 }
 
-/** What somebody wants to be told of. */
+/** The target and options of a watch. */
 export interface WatchRequest {
-  /** The instances of this machine; undefined for keys. */
+  /** The machine whose instances are watched; undefined to watch keys. */
   readonly machine: string | undefined;
-  /** One key, or the id of one instance; undefined for all that begin with the prefix. */
+  /** One key or instance id; undefined to watch the prefix. */
   readonly name: string | undefined;
   readonly prefix: string;
   readonly keysOnly: boolean;
-  /** The position of the last event that was taken before; empty to begin with all there is. */
+  /** The position of the last event received. If empty, the watch starts with the current contents. */
   readonly after: string;
 }
 
-/** What a watcher is told. `name` is the key, or the id of the machine's instance. */
+/** A watch event. `name` is the key or the instance id. */
 export type WatchNotification =
   | {
       readonly kind: "put";
       readonly name: string;
-      /** Of a machine its state, a JSON text; undefined if only keys were asked for. */
+      /** The value, or an instance's state as JSON; undefined with `keysOnly`. */
       readonly value: Uint8Array | undefined;
       readonly revision: string;
       readonly version: number;
@@ -39,16 +39,18 @@ export type WatchNotification =
   | { readonly kind: "delete"; readonly name: string; readonly position: string }
   | { readonly kind: "reset" | "synced" | "progress"; readonly position: string };
 
-/** One watch, as every edge has it (R22). */
+/** An open watch, as every interface uses it (R22). */
 export interface Subscription {
-  /** The next events, at least one, in order; undefined once it is closed. Rejects when this node can tell no more. */
+  /**
+   * Resolves with at least one event, in order, or with undefined once closed. Rejects if this node cannot continue.
+   */
   next(): Promise<readonly WatchNotification[] | undefined>;
-  /** Asks for a mark that says: all that was acknowledged before has been told. */
+  /** Requests a progress event, which confirms that every write acknowledged before this call has been reported. */
   progress(): void;
   close(): void;
 }
 
-/** Begins to watch: the one place that makes keys and states of registers. Throws if it cannot. */
+/** Starts a watch without permission checks, and converts its registers to keys and states. Throws a ServiceError. */
 export function beginWatch(node: WatchContext, request: WatchRequest): Subscription {
   const machine = request.machine === undefined ? undefined : machineNamed(node, request.machine);
   const room = machine === undefined ? "kv/" : `machine/${machine.name}/`;
@@ -94,7 +96,7 @@ function rangeOf(room: string, { name, prefix }: WatchRequest, what: "key" | "id
   return withPrefix(room + prefix);
 }
 
-/** The event with the state as any reader of the instance sees it. */
+/** Replaces the payload with the state as a read would return it, including migration. */
 async function withState(
   node: WatchContext,
   machine: HostedMachine,

@@ -1,22 +1,22 @@
 import { ServiceError } from "../base/error.ts";
 
-/** How many watches a node has at a time, over all its edges. */
+/** The maximum number of concurrent watches on a node, across all interfaces. */
 const watchesMax = 100_000;
-/** A node that has reached no quorum for so long tells nobody that all is well: others may hear of changes. */
+/** After this long without a quorum the node ends its watch streams, because they may be missing changes. */
 const lostMs = 2_000;
 
-/** Who watches at this node: counted for the metrics, bounded, and told when it stops. */
+/** Counts and limits the watches of this node, and ends their streams when it stops or loses its quorum. */
 export class Watchers {
-  /** Streams of any kind that tell of watches. */
+  /** The callbacks that end the open watch streams. */
   readonly #streams = new Set<() => void>();
   #watches = 0;
   #isDraining = false;
-  /** Since when the node reaches no quorum, a time of its clock. */
+  /** When the node lost its quorum. */
   #lostAt: number | undefined;
   #isLost = false;
-  /** Puts and deletes that were told, since the node was started. */
+  /** The number of put and delete events sent since the node started. */
   events = 0;
-  /** Watches that came with a position that this node does not know, and were told everything again. */
+  /** The number of watches that were reset because this node did not recognize their position. */
   resyncs = 0;
 
   get streams(): number {
@@ -28,11 +28,12 @@ export class Watchers {
   }
 
   /**
-   * A stream is there, until the returned function is called. `onEnd` is called once if the node has to end it, because it
-   * stops or is cut off. Throws if it is cut off already.
+   * Registers a stream until the returned function is called. `onEnd` is called once if the node stops or loses its
+   * quorum. Throws NO_QUORUM if the quorum is already lost.
    */
   join(onEnd: () => void): () => void {
-    if (this.#isLost) throw new ServiceError("NO_QUORUM", "this node reaches no quorum, and would hear of no change");
+    if (this.#isLost)
+      throw new ServiceError("NO_QUORUM", "this node cannot reach a quorum, so a watch would miss changes");
     const leave = (): void => void this.#streams.delete(stream);
     const stream = (): void => {
       leave();
@@ -43,7 +44,7 @@ export class Watchers {
     return leave;
   }
 
-  /** Told again and again whether the node reaches a quorum. */
+  /** Must be called with the result of every health check. */
   reach(isReached: boolean, now: number): void {
     this.#lostAt = isReached ? undefined : (this.#lostAt ?? now);
     const isLost = this.#lostAt !== undefined && now - this.#lostAt >= lostMs;
@@ -51,22 +52,26 @@ export class Watchers {
     this.#isLost = isLost;
   }
 
-  /** A watch begins. Throws where there are too many. */
+  /** Counts a new watch. Throws OVERLOADED at the limit. */
   begin(): void {
     if (this.#watches >= watchesMax) {
-      throw new ServiceError("OVERLOADED", `this node has ${watchesMax} watches; use another one, or watch by prefix`, {
-        limit: String(watchesMax),
-      });
+      throw new ServiceError(
+        "OVERLOADED",
+        `this node already has the maximum of ${watchesMax} watches; use another node, or watch a prefix`,
+        {
+          limit: String(watchesMax),
+        },
+      );
     }
     this.#watches++;
   }
 
-  /** One has ended. */
+  /** Counts a watch that has ended. */
   end(): void {
     this.#watches--;
   }
 
-  /** The node stops: every stream ends in good order, and those that come from now on at once. */
+  /** Gracefully ends all streams for a shutdown, including those that join later. */
   drain(): void {
     this.#isDraining = true;
     this.#endAll();
