@@ -135,8 +135,8 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/leases/expiry.ts",
-        from: "this.#duties.set(register, atMs + ttlMs - this.#clock.now(), atMs + ttlMs);",
-        to: "this.#duties.set(register, atMs + ttlMs / 2 - this.#clock.now(), atMs + ttlMs);",
+        from: "this.#tasks.set(register, atMs + ttlMs - this.#clock.now(), atMs + ttlMs);",
+        to: "this.#tasks.set(register, atMs + ttlMs / 2 - this.#clock.now(), atMs + ttlMs);",
       },
     ],
     killer: scripted("packages/services/src/leases/faults.long.test.ts", "one holder at a time"),

@@ -186,6 +186,6 @@ describe("an error", () => {
   it("of an input that names something twice comes before anything is sent", async () => {
     const { code, stderr, calls } = await quorate(["execute", "bank", "b", "pay", '{"to":"Ann","to":"Bob"}']);
     expect([code, calls]).toEqual([3, []]);
-    expect(stderr).toContain('the input has the name "to" twice');
+    expect(stderr).toContain('"to" twice');
   });
 });

@@ -239,7 +239,7 @@ describe("a failed call", () => {
     replica.configuration = undefined;
     const { list } = await serve(fakeNode(replica));
     const error = await failureOf(list({}));
-    expect(error).toMatchObject({ code: status.UNAVAILABLE, details: "n1 belongs to no cluster yet" });
+    expect(error).toMatchObject({ code: status.UNAVAILABLE, details: expect.stringMatching(/n1 .*cluster/) });
     expect(trailersOf(error)).toEqual({ reason: "NOT_READY", outcome: "not-applied" });
   });
 

@@ -276,7 +276,7 @@ describe("KV.Txn", () => {
       results: [{ put: { created: true } }, { get: { value: Buffer.from("1") } }, { execute: { outputJson: "2" } }],
     });
     await expect(ask({ compare: [{ key: "a", result: 9 as never, absent: {} }] })).rejects.toThrow("relation");
-    await expect(ask({ success: [{}] })).rejects.toThrow("does not know");
-    await expect(ask({ success: [{ delete: { key: "a", ifRevision: "r" } }] })).rejects.toThrow("compare the revision");
+    await expect(ask({ success: [{}] })).rejects.toThrow("does not support");
+    await expect(ask({ success: [{ delete: { key: "a", ifRevision: "r" } }] })).rejects.toThrow("if_revision");
   });
 });

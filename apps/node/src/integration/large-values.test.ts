@@ -118,11 +118,11 @@ describe.each(["a call", "REST"] as const)("a large value by %s", (edge) => {
     const { node, edges } = await serve(200);
     const { put, get } = edges[edge];
     void node.arriving.take(bytesMax, 0);
-    await expect(put("k", value)).rejects.toThrow(/large values fill the memory/);
+    await expect(put("k", value)).rejects.toThrow(/memory budget/);
     node.arriving.give(bytesMax);
     await put("k", value);
     void node.answering.take(bytesMax, 0);
-    await expect(get("k")).rejects.toThrow(/large values fill the memory/);
+    await expect(get("k")).rejects.toThrow(/memory budget/);
     node.answering.give(bytesMax);
     await expect(get("k")).resolves.toHaveLength(value.length);
   });

@@ -25,7 +25,7 @@ function clockOf({ rank = 0, behindMs = 0 } = {}) {
   alarms.begin({
     rankOf: () => rank,
     time: () => day + clock.now() - state.behindMs,
-    ring: async (register, { name }) => {
+    fire: async (register, { name }) => {
       if (state.failures-- > 0) throw new Error("no quorum");
       rung.push([register, name]);
       return state.againMs;
@@ -130,7 +130,7 @@ it("calls an instance once at a time, and again for what came meanwhile", async 
   alarms.begin({
     rankOf: () => 0,
     time: () => day + clock.now(),
-    ring: async (register, { name }) => {
+    fire: async (register, { name }) => {
       rung.push([name, clock.now()]);
       if (name === "one") alarms.stored(register, withAlarms({ two: 1_000 }), true);
       await new Promise<void>((resolve) => void clock.after(1_000, resolve));

@@ -2,14 +2,14 @@ import type { Clock, Current } from "@quorate/replica";
 import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
 import { alarmsIn, isSameAlarm, type NamedAlarm } from "../transitions/tag.ts";
 
-export interface Ringing extends Pick<SchedulerOptions, "rankOf"> {
+export interface AlarmSchedulerOptions extends Pick<SchedulerOptions, "rankOf"> {
   /** The wall-clock time that a majority of the members have reached; undefined while it is unknown. */
   readonly time: () => number | undefined;
   /**
    * Fires the alarm, unless it is no longer set, and any other due alarms of the instance. Resolves with the delay
    * before a retry, or undefined if none is needed. A rejection also causes a retry.
    */
-  readonly ring: (register: string, alarm: NamedAlarm) => Promise<number | undefined>;
+  readonly fire: (register: string, alarm: NamedAlarm) => Promise<number | undefined>;
 }
 
 /** How often to check again while the cluster time is unknown. */
@@ -27,7 +27,7 @@ const findingMs = 10_000;
 /**
  * How often to check for a time jump, for example after a suspend, a clock correction or contact with another member.
  */
-const lookMs = 1_000;
+const checkMs = 1_000;
 const jumpMs = 250;
 
 /**
@@ -39,9 +39,9 @@ export class AlarmScheduler {
   readonly #next = new Map<string, NamedAlarm>();
   /** The instances that this process wrote last. It can change them faster than any other node. */
   readonly #own = new Set<string>();
-  readonly #ringing = new Set<string>();
-  readonly #duties: Scheduler;
-  #time: Ringing["time"] = () => undefined;
+  readonly #firing = new Set<string>();
+  readonly #tasks: Scheduler;
+  #time: AlarmSchedulerOptions["time"] = () => undefined;
   /** The offset of the cluster time from the monotonic clock, with which all timers were set. */
   #aheadMs: number;
   /** Until this time, more overdue alarms may still be discovered. */
@@ -50,7 +50,7 @@ export class AlarmScheduler {
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.#duties = new Scheduler(clock);
+    this.#tasks = new Scheduler(clock);
     this.#aheadMs = this.#timeOfDay() - clock.now();
   }
 
@@ -59,17 +59,17 @@ export class AlarmScheduler {
     return this.#next.size;
   }
 
-  begin({ rankOf, time, ring }: Ringing): void {
+  begin({ rankOf, time, fire }: AlarmSchedulerOptions): void {
     this.#time = time;
     this.#foundBy = this.#clock.now() + findingMs;
-    this.#duties.begin({
+    this.#tasks.begin({
       rankOf: (register) => {
         const isOwn = this.#own.has(register);
         const isLate = this.#isLate(register);
         // One member fires all overdue alarms, which preserves their order.
         const rank = isOwn ? 0 : rankOf(isLate ? "" : register);
         if (rank === 0 && isLate && this.#clock.now() <= this.#foundBy) {
-          this.#duties.hold(quietMs);
+          this.#tasks.hold(quietMs);
           return 0;
         }
         return isOwn || rank === undefined ? rank : rank + 1;
@@ -77,18 +77,18 @@ export class AlarmScheduler {
       act: async (register) => {
         const alarm = this.#next.get(register);
         // The firing that is in progress also handles alarms that become due meanwhile.
-        if (alarm === undefined || this.#ringing.has(register)) return;
+        if (alarm === undefined || this.#firing.has(register)) return;
         const now = time();
         // The timer was set from an earlier estimate of the cluster time.
         if (now === undefined || now < alarm.at) return this.#afterwards(() => this.#wait(register, alarm));
-        this.#ringing.add(register);
-        const againMs = await ring(register, alarm).catch(() => failedMs);
-        this.#ringing.delete(register);
+        this.#firing.add(register);
+        const retryMs = await fire(register, alarm).catch(() => failedMs);
+        this.#firing.delete(register);
         const next = this.#next.get(register);
-        if (next === undefined || (next === alarm && againMs === undefined)) return;
+        if (next === undefined || (next === alarm && retryMs === undefined)) return;
         this.#afterwards(() => {
           if (this.#next.get(register) !== next) return;
-          if (next === alarm) this.#duties.set(register, againMs ?? 0, alarm.at);
+          if (next === alarm) this.#tasks.set(register, retryMs ?? 0, alarm.at);
           else this.#wait(register, next);
         });
       },
@@ -98,7 +98,7 @@ export class AlarmScheduler {
 
   stop(): void {
     this.#stopLooking();
-    this.#duties.stop();
+    this.#tasks.stop();
   }
 
   /** Must be called when the local store writes an instance. */
@@ -110,7 +110,7 @@ export class AlarmScheduler {
     if (next === undefined) {
       this.#next.delete(register);
       this.#own.delete(register);
-      this.#duties.clear(register);
+      this.#tasks.clear(register);
     } else if (known?.name !== next.name || !isSameAlarm(known, next)) {
       this.#next.set(register, next);
       this.#wait(register, next);
@@ -125,7 +125,7 @@ export class AlarmScheduler {
       if (jumpedMs > lateMs) this.#foundBy = this.#clock.now() + findingMs;
       for (const [register, alarm] of this.#next) this.#wait(register, alarm);
     }
-    this.#stopLooking = this.#clock.after(lookMs, () => this.#look());
+    this.#stopLooking = this.#clock.after(checkMs, () => this.#look());
   }
 
   #timeOfDay(): number {
@@ -144,7 +144,7 @@ export class AlarmScheduler {
 
   #wait(register: string, { at }: NamedAlarm): void {
     const leftMs = at - this.#timeOfDay();
-    this.#duties.set(register, this.#time() === undefined ? Math.max(askMs, leftMs) : leftMs, at);
+    this.#tasks.set(register, this.#time() === undefined ? Math.max(askMs, leftMs) : leftMs, at);
   }
 }
 

@@ -52,9 +52,9 @@ export async function afterDueAlarms<Result>(
     } catch (error) {
       if (!(error instanceof AlarmsDue)) throw error;
       const firing = [...error.alarms].map(async ([register, alarm]) => {
-        const againMs = await fire(node, register, alarm);
-        if (againMs === elsewhereMs) skipped.add(register);
-        else if (againMs !== undefined) throw tooLate();
+        const retryMs = await fire(node, register, alarm);
+        if (retryMs === elsewhereMs) skipped.add(register);
+        else if (retryMs !== undefined) throw tooLate();
       });
       await node.deadlines.within(deadline, Promise.all(firing), tooLate);
     }

@@ -29,9 +29,9 @@ interface Instance {
 type Alarms = readonly NamedAlarm[];
 
 /** The result of firing an alarm, with the alarms that the instance has afterwards. */
-interface Rung {
+interface Fired {
   /** The delay before a retry; undefined if the alarm is finished. */
-  readonly againMs: number | undefined;
+  readonly retryMs: number | undefined;
   readonly left: Alarms;
 }
 
@@ -48,33 +48,33 @@ export async function fireAlarm(
   const machine = node.machines.get(name);
   if (machine === undefined) return elsewhereMs;
   const instance = { machine, id: rest.join("/"), register, deadline: node.clock.now() + node.requestTimeoutMs };
-  const { againMs, left } = await ring(node, instance, alarm, await callOf(node, instance, alarm));
+  const { retryMs, left } = await fire(node, instance, alarm, await callOf(node, instance, alarm));
   const now = agreedTime(node);
   // Alarms set from now on wait for the next call. Otherwise one that keeps rescheduling itself would never return.
   const due = left.filter((each) => each.at <= now && (each.name !== alarm.name || !isSameAlarm(each, alarm)));
   const calls = await Promise.all(due.map((each) => callOf(node, instance, each)));
   // They are submitted in order and share a consensus round.
-  const behind = await Promise.all(due.map((each, index) => ring(node, instance, each, calls[index])));
-  return againMs ?? behind.find((each) => each.againMs !== undefined)?.againMs;
+  const behind = await Promise.all(due.map((each, index) => fire(node, instance, each, calls[index])));
+  return retryMs ?? behind.find((each) => each.retryMs !== undefined)?.retryMs;
 }
 
 /** Runs the transition of an alarm and clears the alarm in one change, so that it fires exactly once (R24). */
-async function ring(
+async function fire(
   node: MachineContext,
   { machine, id, register, deadline }: Instance,
   alarm: NamedAlarm,
   call: Change<Ran> | number | undefined,
-): Promise<Rung> {
+): Promise<Fired> {
   if (typeof call === "number") {
-    return { againMs: call, left: alarmsInOrder((await readRegister(node, register, deadline))?.tag) };
+    return { retryMs: call, left: alarmsInOrder((await readRegister(node, register, deadline))?.tag) };
   }
-  const { output } = await node.replica().change(register, ringing(alarm, call), deadline);
+  const { output } = await node.replica().change(register, firing(alarm, call), deadline);
   const { ran, left } = output;
-  if (ran?.kind !== "rejected") return { againMs: undefined, left };
-  if ("isOutdated" in ran) return { againMs: elsewhereMs, left: [] };
-  if ("isFinal" in ran) return { againMs: ran.isUntried ? untriedMs : undefined, left };
+  if (ran?.kind !== "rejected") return { retryMs: undefined, left };
+  if ("isOutdated" in ran) return { retryMs: elsewhereMs, left: [] };
+  if ("isFinal" in ran) return { retryMs: ran.isUntried ? untriedMs : undefined, left };
   node.failureLog.hear({ machine: machine.name, id, transition: alarm.transition }, ran);
-  return { againMs: undefined, left };
+  return { retryMs: undefined, left };
 }
 
 /** Returns the transition of an alarm, a retry delay, or undefined if the alarm must be dropped. */
@@ -117,7 +117,7 @@ interface Made {
   readonly left: Alarms;
 }
 
-function ringing(alarm: NamedAlarm, change: Change<Ran> | undefined): Change<Made> {
+function firing(alarm: NamedAlarm, change: Change<Ran> | undefined): Change<Made> {
   return (current) => {
     if (current instanceof Unready) return (change?.(current) ?? current) as Unready<Made>;
     const cleared = withoutAlarm(current?.tag, alarm.name, alarm);

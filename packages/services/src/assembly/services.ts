@@ -189,6 +189,6 @@ function startSchedulers(node: RequestContext): void {
   node.alarms.begin({
     ...ranking,
     time: () => node.replica().time?.(),
-    ring: (register, alarm) => fireAlarm(node, register, alarm),
+    fire: (register, alarm) => fireAlarm(node, register, alarm),
   });
 }

@@ -8,14 +8,14 @@ export function agreedTime({ replica, clock }: BaseContext): number {
 }
 
 /** How often a node that has just started checks whether it knows the other members' clocks. */
-const lookMs = 10;
+const checkMs = 10;
 
 /** The cluster time and the random seed that the transitions of one operation see. */
 export async function momentAt({ clock, replica, random }: BaseContext, deadline: number): Promise<Moment> {
   const time = (): number | undefined => replica().timeAtMost?.();
   const isToCome = (): boolean => "timeAtMost" in replica() && replica().status().stage.kind === "member";
   while (time() === undefined && clock.wall !== undefined && clock.now() < deadline && isToCome()) {
-    await new Promise<void>((resolve) => void clock.after(lookMs, resolve));
+    await new Promise<void>((resolve) => void clock.after(checkMs, resolve));
   }
   const now = notBefore(clock, Math.floor(time() ?? clock.wall?.() ?? clock.now()));
   return { now, seed: random.uint32() };

@@ -1,7 +1,7 @@
 import type { Clock } from "@quorate/replica";
 
 /** How often deadlines are checked. */
-const lookMs = 20;
+const checkMs = 20;
 
 interface Wait {
   readonly deadline: number;
@@ -46,7 +46,7 @@ export class DeadlineTimer {
   #lookLater(): void {
     if (this.#isLooking) return;
     this.#isLooking = true;
-    this.#clock.after(lookMs, () => {
+    this.#clock.after(checkMs, () => {
       this.#isLooking = false;
       const now = this.#clock.now();
       for (const wait of this.#waits) {

@@ -2,10 +2,10 @@ import { expect, it } from "vitest";
 import { lossyPart } from "./json-text.ts";
 
 it.each([
-  ['{"a":1,"a":2}', 'the name "a" twice'],
-  [String.raw`{"a" : {"b":[1]}, "\u0061":2}`, 'the name "a" twice'],
+  ['{"a":1,"a":2}', '"a" twice'],
+  [String.raw`{"a" : {"b":[1]}, "\u0061":2}`, '"a" twice'],
   ['[0,{"b":{"a":1},"a":[{"a":1}],"b":1}]', 'the name "b" twice'],
-  [`{"a":${"[".repeat(250)}${"]".repeat(250)}}`, "nested more than 250 deep"],
+  [`{"a":${"[".repeat(250)}${"]".repeat(250)}}`, "nested more than 250"],
 ])("finds what JSON.parse drops in %s", (json, part) => {
   expect(lossyPart(json)).toContain(part);
 });

@@ -19,10 +19,10 @@ const lagHalfLifeMs = 2_000;
 const lagLookMs = 1_000;
 
 /** The retry delay after a failure, such as a lost quorum. */
-const againMs = 1_000;
+const retryMs = 1_000;
 
 /** The maximum number of concurrent tasks. Many can be due at once after an outage. */
-const atOnce = 128;
+const batchMax = 128;
 
 /** Due times are rounded up to this interval, so that their rounds share network frames and disk syncs. */
 const tickMs = 200;
@@ -46,7 +46,7 @@ interface ScheduledTask {
  */
 export class Scheduler {
   readonly #clock: Clock;
-  readonly #duties = new Map<string, ScheduledTask>();
+  readonly #tasks = new Map<string, ScheduledTask>();
   readonly #due = new Heap();
   #options: SchedulerOptions | undefined;
   #acting = 0;
@@ -63,7 +63,7 @@ export class Scheduler {
   }
 
   get size(): number {
-    return this.#duties.size;
+    return this.#tasks.size;
   }
 
   begin(options: SchedulerOptions): void {
@@ -73,7 +73,7 @@ export class Scheduler {
 
   stop(): void {
     this.#isStopped = true;
-    for (const { cancel } of this.#duties.values()) cancel();
+    for (const { cancel } of this.#tasks.values()) cancel();
   }
 
   /** Pauses all tasks for this long, because earlier ones may still be discovered. */
@@ -88,22 +88,22 @@ export class Scheduler {
     if (this.#isStopped) return;
     const now = this.#clock.now();
     const dueMs = tickMs * Math.ceil((now + Math.max(0, inMs)) / tickMs);
-    const duty: ScheduledTask = { register, order, dueMs, turn: undefined, cancel: () => {} };
-    this.#duties.set(register, duty);
-    this.#wait(duty, dueMs - now, () => this.#isDue(duty));
+    const task: ScheduledTask = { register, order, dueMs, turn: undefined, cancel: () => {} };
+    this.#tasks.set(register, task);
+    this.#wait(task, dueMs - now, () => this.#isDue(task));
   }
 
   /** Cancels the task of a register. */
   clear(register: string): void {
-    const duty = this.#duties.get(register);
-    if (duty === undefined) return;
-    duty.cancel();
-    this.#duties.delete(register);
+    const task = this.#tasks.get(register);
+    if (task === undefined) return;
+    task.cancel();
+    this.#tasks.delete(register);
     const now = this.#clock.now();
-    const lateMs = now - duty.dueMs;
+    const lateMs = now - task.dueMs;
     // Only the first-ranked member's delay is sampled. Later ranks include their own wait, so with a member down each
     // sample would lengthen the next wait.
-    if (lateMs < 0 || duty.turn !== 1) return;
+    if (lateMs < 0 || task.turn !== 1) return;
     const lagMs = this.#lagNow();
     this.#lagMs = lateMs > lagMs ? lateMs : lagMs + lagWeight * (lateMs - lagMs);
     this.#lagAtMs = now;
@@ -113,54 +113,59 @@ export class Scheduler {
     return this.#lagMs * 0.5 ** ((this.#clock.now() - this.#lagAtMs) / lagHalfLifeMs);
   }
 
-  #wait(duty: ScheduledTask, ms: number, then: () => void): void {
+  #wait(task: ScheduledTask, ms: number, then: () => void): void {
     const rest = ms - timerMsMax;
-    duty.cancel = this.#clock.after(Math.min(Math.max(0, ms), timerMsMax), () => {
-      if (rest > 0) this.#wait(duty, rest, then);
+    task.cancel = this.#clock.after(Math.min(Math.max(0, ms), timerMsMax), () => {
+      if (rest > 0) this.#wait(task, rest, then);
       else then();
     });
   }
 
-  #isDue(duty: ScheduledTask): void {
-    const rank = this.#options?.rankOf(duty.register);
-    if (rank === undefined) return this.#wait(duty, againMs, () => this.#isDue(duty));
-    duty.turn = rank;
-    this.#giveWay(duty, rank, this.#clock.now());
+  #isDue(task: ScheduledTask): void {
+    const rank = this.#options?.rankOf(task.register);
+    if (rank === undefined) return this.#wait(task, retryMs, () => this.#isDue(task));
+    task.turn = rank;
+    this.#yieldTo(task, rank, this.#clock.now());
   }
 
   /** Waits for the `rank` members that try first. */
-  #giveWay(duty: ScheduledTask, rank: number, sinceMs: number): void {
+  #yieldTo(task: ScheduledTask, rank: number, sinceMs: number): void {
     const leftMs = sinceMs + rank * (rankMs + lagFactor * this.#lagNow()) - this.#clock.now();
     if (rank > 0 && leftMs > 0) {
-      return this.#wait(duty, Math.min(leftMs, lagLookMs), () => this.#giveWay(duty, rank, sinceMs));
+      return this.#wait(task, Math.min(leftMs, lagLookMs), () => this.#yieldTo(task, rank, sinceMs));
     }
-    this.#due.add(duty);
+    this.#due.add(task);
     this.#actOnSome();
   }
 
   #actOnSome(): void {
     const options = this.#options;
-    while (options !== undefined && !this.#isStopped && this.#acting < atOnce && this.#clock.now() >= this.#heldUntil) {
-      const duty = this.#due.take();
-      if (duty === undefined) return;
+    while (
+      options !== undefined &&
+      !this.#isStopped &&
+      this.#acting < batchMax &&
+      this.#clock.now() >= this.#heldUntil
+    ) {
+      const task = this.#due.take();
+      if (task === undefined) return;
       // Another member has run the task, or it has been rescheduled.
-      if (this.#duties.get(duty.register) !== duty) continue;
+      if (this.#tasks.get(task.register) !== task) continue;
       this.#acting++;
-      void this.#act(duty, options).finally(() => {
+      void this.#act(task, options).finally(() => {
         this.#acting--;
         this.#actOnSome();
       });
     }
   }
 
-  async #act(duty: ScheduledTask, { act }: SchedulerOptions): Promise<void> {
-    const isSame = (): boolean => this.#duties.get(duty.register) === duty;
-    duty.turn = undefined;
+  async #act(task: ScheduledTask, { act }: SchedulerOptions): Promise<void> {
+    const isSame = (): boolean => this.#tasks.get(task.register) === task;
+    task.turn = undefined;
     try {
-      await act(duty.register);
-      if (isSame()) this.#duties.delete(duty.register);
+      await act(task.register);
+      if (isSame()) this.#tasks.delete(task.register);
     } catch {
-      if (isSame() && !this.#isStopped) this.#wait(duty, againMs, () => this.#isDue(duty));
+      if (isSame() && !this.#isStopped) this.#wait(task, retryMs, () => this.#isDue(task));
     }
   }
 }
@@ -169,17 +174,17 @@ export class Scheduler {
 class Heap {
   readonly #all: ScheduledTask[] = [];
 
-  add(duty: ScheduledTask): void {
+  add(task: ScheduledTask): void {
     const all = this.#all;
     let at = all.length;
     for (; at > 0; ) {
       const parent = (at - 1) >> 1;
       const above = all[parent] as ScheduledTask;
-      if (above.order <= duty.order) break;
+      if (above.order <= task.order) break;
       all[at] = above;
       at = parent;
     }
-    all[at] = duty;
+    all[at] = task;
   }
 
   take(): ScheduledTask | undefined {

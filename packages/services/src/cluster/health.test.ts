@@ -38,7 +38,7 @@ describe("the health watch", () => {
     const { look, lines } = watched("member");
     for (const quorum of [true, false, false, true, true]) await look(quorum);
     expect(lines()).toMatchObject([
-      { level: "warn", msg: expect.stringContaining("reaches no quorum") },
+      { level: "warn", msg: expect.stringContaining("cannot reach a quorum") },
       { level: "info", msg: expect.stringContaining("can reach a quorum again") },
     ]);
   });

@@ -74,7 +74,7 @@ export function requestOf(change: MembershipChange, options: ChangeOptions, curr
   // A target derived from the current members is valid only for their epoch. An explicit target is valid for any.
   const expectedEpoch = options.expectedEpoch ?? (change.kind === "set" ? undefined : current.epoch);
   // During a change the replica rejects the request with its target and progress, which is the most useful error.
-  const { target, replace } = current.joint ? asItIs(current) : targetOf(change, current.members);
+  const { target, replace } = current.joint ? unchanged(current) : targetOf(change, current.members);
   const request = { target, replace, expectedEpoch, dryRun, allowDegraded };
   return change.kind === "upgrade" ? { ...request, upgrade: true } : request;
 }
@@ -84,7 +84,7 @@ interface Goal {
   readonly replace: readonly NodeId[];
 }
 
-function asItIs({ members }: Membership): Goal {
+function unchanged({ members }: Membership): Goal {
   return { target: members, replace: [] };
 }
 
@@ -171,7 +171,7 @@ function peerAddress(text: string): string {
     return parsePeerUrl(text);
   } catch (error) {
     if (!(error instanceof UrlError)) throw error;
-    throw new ServiceError("INVALID_ARGUMENT", `the peer URL ${error.message}`, { field: "peer_url" });
+    throw new ServiceError("INVALID_ARGUMENT", error.message, { field: "peer_url" });
   }
 }
 

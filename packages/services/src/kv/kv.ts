@@ -103,10 +103,10 @@ export async function compareAndSetKey(
 }
 
 /** The condition of a delete: a revision, a general condition, or none. */
-export type Deletable = string | Condition | undefined;
+export type DeleteCondition = string | Condition | undefined;
 
 /** Deletes a key if the condition holds. Resolves with 1 if the key existed. */
-export function deleteKey(node: KvContext, key: string, expected: Deletable, deadline: number): Promise<0 | 1> {
+export function deleteKey(node: KvContext, key: string, expected: DeleteCondition, deadline: number): Promise<0 | 1> {
   return deleteRegister(node, { register: registerOfKey(key), name: nameOfKey(key) }, expected, deadline);
 }
 
@@ -114,7 +114,7 @@ export function deleteKey(node: KvContext, key: string, expected: Deletable, dea
 export async function deleteRegister(
   node: KvContext,
   { register, name }: { readonly register: string; readonly name: string },
-  expected: Deletable,
+  expected: DeleteCondition,
   deadline: number,
 ): Promise<0 | 1> {
   if (typeof expected !== "object") {

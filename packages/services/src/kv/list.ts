@@ -19,7 +19,7 @@ import type { AuthContext } from "../auth/context.ts";
 export const keyPrefix = "kv/";
 
 /** The default and maximum page sizes. */
-const usualEntries = 1_000;
+const defaultEntries = 1_000;
 const entriesMax = 10_000;
 /** The size limit of a page. A single larger entry is returned alone. */
 const pageBytesMax = 1024 * 1024;
@@ -86,7 +86,7 @@ export async function listPage<Entry>(
 ): Promise<Page<Entry>> {
   checkPart(query);
   const { caller, clock } = node;
-  const limit = query.limit || usualEntries;
+  const limit = query.limit || defaultEntries;
   return await answering(node, deadline, async () => {
     const listed = (part: RangePart): Promise<Listing & Partial<SnapshotPart>> =>
       listPart(node, { ...query, limit, ...part }, deadline);

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { Contents, Current, Resolution } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
 import { type Lease, amended, encoded, leaseIn, leasePrefix, withRegister } from "./content.ts";
-import { attachedAmong, checkTtl, noSuchLease, ownMark, registerOfLease } from "./lease.ts";
+import { attachedAmong, checkTtl, noSuchLease, ttlLeasePrefix, registerOfLease } from "./lease.ts";
 import { type LeaseContext, checkAttach } from "./permissions.ts";
 
 /** The maximum number of keys of one lease, because all of them are deleted in one transaction. */
@@ -24,7 +24,10 @@ export function leaseFor(key: string, expiry: Expiry): LeaseTarget {
     return { id: expiry.lease };
   }
   checkTtl(expiry.ttlMs);
-  return { id: ownMark + createHash("sha256").update(key).digest("base64url").slice(0, 24), ttlMs: expiry.ttlMs };
+  return {
+    id: ttlLeasePrefix + createHash("sha256").update(key).digest("base64url").slice(0, 24),
+    ttlMs: expiry.ttlMs,
+  };
 }
 
 /** Collects the changes that the puts of one transaction make to their leases. */

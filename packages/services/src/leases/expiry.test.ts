@@ -135,8 +135,8 @@ it("whoever waits for news is woken by what it waits for, by time, and by the en
   const woken: string[] = [];
   const wait = (name: string, revision: string) =>
     void leaseExpiry
-      .news([register, `${leasePrefix}b`], 1_000, (_, current) => current?.revision === revision)
-      .come.then(() => woken.push(name));
+      .nextChange([register, `${leasePrefix}b`], 1_000, (_, current) => current?.revision === revision)
+      .done.then(() => woken.push(name));
   wait("first", "r2");
   wait("second", "r3");
   leaseExpiry.stored(register, lease("r1"));

@@ -14,9 +14,9 @@ export interface LeaseExpiryOptions extends Pick<SchedulerOptions, "rankOf"> {
 
 type Wake = (register: string, current: Current | undefined) => void;
 
-/** See {@link LeaseExpiry.news}. */
-export interface News {
-  readonly come: Promise<void>;
+/** See {@link LeaseExpiry.nextChange}. */
+export interface Wakeup {
+  readonly done: Promise<void>;
   readonly end: () => void;
 }
 
@@ -29,13 +29,13 @@ export class LeaseExpiry {
   readonly ages: LeaseAges;
   readonly #clock: Clock;
   readonly #waiting = new Map<string, Set<Wake>>();
-  readonly #duties: Scheduler;
+  readonly #tasks: Scheduler;
   #isStopped = false;
 
   constructor(clock: Clock) {
     this.#clock = clock;
     this.ages = new LeaseAges(clock);
-    this.#duties = new Scheduler(clock);
+    this.#tasks = new Scheduler(clock);
   }
 
   /** The number of leases in the local store. */
@@ -45,14 +45,14 @@ export class LeaseExpiry {
 
   /** Starts deleting expired leases. */
   begin({ rankOf, end }: LeaseExpiryOptions): void {
-    this.#duties.begin({ rankOf, act: (register) => this.#end(register, end) });
+    this.#tasks.begin({ rankOf, act: (register) => this.#end(register, end) });
   }
 
   /** Stops deleting leases and wakes all waiters. */
   stop(): void {
     this.#isStopped = true;
     this.ages.stop();
-    this.#duties.stop();
+    this.#tasks.stop();
     for (const [register, waiting] of this.#waiting) for (const wake of waiting) wake(register, undefined);
   }
 
@@ -76,24 +76,24 @@ export class LeaseExpiry {
   }
 
   /**
-   * Waits until the local store writes one of the registers and `isWorthIt` accepts the write, `ms` have passed, or the
+   * Waits until the local store writes one of the registers and `isRelevant` accepts the write, `ms` have passed, or the
    * node stops. The caller must call `end`.
    */
-  news(
+  nextChange(
     registers: readonly string[],
     ms: number,
-    isWorthIt: (register: string, current: Current | undefined) => boolean,
-  ): News {
+    isRelevant: (register: string, current: Current | undefined) => boolean,
+  ): Wakeup {
     let end: () => void = () => {};
-    const come = new Promise<void>((resolve) => {
+    const done = new Promise<void>((resolve) => {
       if (this.#isStopped) return resolve();
       const wake: Wake = (register, current) => {
-        if (this.#isStopped || isWorthIt(register, current)) end();
+        if (this.#isStopped || isRelevant(register, current)) end();
       };
       const cancel = this.#clock.after(Math.max(0, ms), () => end());
       end = () => {
         cancel();
-        for (const register of registers) this.#unheed(register, wake);
+        for (const register of registers) this.#unsubscribe(register, wake);
         resolve();
       };
       for (const register of registers) {
@@ -101,10 +101,10 @@ export class LeaseExpiry {
         this.#waiting.set(register, waiting.add(wake));
       }
     });
-    return { come, end };
+    return { done, end };
   }
 
-  #unheed(register: string, wake: Wake): void {
+  #unsubscribe(register: string, wake: Wake): void {
     const waiting = this.#waiting.get(register);
     waiting?.delete(wake);
     if (waiting?.size === 0) this.#waiting.delete(register);
@@ -113,12 +113,12 @@ export class LeaseExpiry {
   #see(register: string, current: Current): void {
     const lease = leaseIn(current);
     const { atMs, ttlMs } = this.ages.see(register, renewalOf(current, lease), lease.ttlMs);
-    this.#duties.set(register, atMs + ttlMs - this.#clock.now(), atMs + ttlMs);
+    this.#tasks.set(register, atMs + ttlMs - this.#clock.now(), atMs + ttlMs);
   }
 
   #forget(register: string): void {
     this.ages.forget(register);
-    this.#duties.clear(register);
+    this.#tasks.clear(register);
   }
 
   async #end(register: string, end: EndLease): Promise<void> {

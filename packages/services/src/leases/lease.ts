@@ -11,11 +11,11 @@ const ttlMsMin = 1_000;
 const ttlMsMax = 24 * 60 * 60 * 1_000;
 
 /** The default and maximum page sizes. */
-const usualIds = 1_000;
+const defaultIds = 1_000;
 const idsMax = 10_000;
 
 /** The id prefix of the lease that implements a key's own TTL. Users cannot name such a lease. */
-export const ownMark = "~";
+export const ttlLeasePrefix = "~";
 
 /** From this format level on, no member runs release 0.2.0, which records neither grants nor requests in a lock. */
 const recordingLevel = 4;
@@ -203,9 +203,13 @@ export async function listLeases(
   { after, limit }: { readonly after: string; readonly limit: number },
   deadline: number,
 ): Promise<{ readonly ids: readonly string[]; readonly next: string }> {
-  const entriesMax = Math.min(limit === 0 ? usualIds : limit, idsMax);
+  const entriesMax = Math.min(limit === 0 ? defaultIds : limit, idsMax);
   const { from } = withPrefix(leasePrefix);
-  const query = { from: after === "" ? from : keyAfter(leasePrefix + after), end: leasePrefix + ownMark, entriesMax };
+  const query = {
+    from: after === "" ? from : keyAfter(leasePrefix + after),
+    end: leasePrefix + ttlLeasePrefix,
+    entriesMax,
+  };
   const { entries, next = "" } = await node
     .replica()
     .list({ ...query, bytesMax: 1024 * 1024, keysOnly: true }, deadline);

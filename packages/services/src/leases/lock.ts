@@ -14,12 +14,12 @@ const valueBytesMax = 4_096;
 const byBytesMax = 64;
 
 /** A waiter rereads the lock at this interval, in case the local store missed a change. */
-const lookMs = 1_000;
+const checkMs = 1_000;
 
 /**
  * The number of waiters whose leases are checked together. It doubles while the holder keeps turning out to be expired.
  */
-const atOnce = 64;
+const batchMax = 64;
 
 export interface LockRequest extends Party {
   readonly name: string;
@@ -88,7 +88,7 @@ export async function acquireOrLeave(
       if (standing.ahead > 0 && leaseExpiry.isStopped) throw new ServiceError("DRAINING", `${node.name} is stopping`);
       if (standing.ahead > 0 && clock.now() >= until) break;
       // After the last wait too, so that the holder starts with a full TTL.
-      await renewLease(node, claim.lease, soon(node), claim.granted);
+      await renewLease(node, claim.lease, stepDeadline(node), claim.granted);
       if (standing.ahead === 0 && !isGone()) return standing.fence;
     }
     const why = isGone() ? "the client closed the connection" : `${standing.ahead} ahead in the queue`;
@@ -117,8 +117,8 @@ async function claimFor(node: LeaseContext, acquisition: Acquisition): Promise<C
   const { name, lease, by, value } = acquisition;
   checkLock(acquisition);
   checkSize("by", by, byBytesMax);
-  const least = await leastFence(node.replica(), soon(node));
-  const granted = await readLease(node, lease, soon(node));
+  const least = await leastFence(node.replica(), stepDeadline(node));
+  const granted = await readLease(node, lease, stepDeadline(node));
   if (granted === undefined) throw noSuchLease(lease);
   checkAttach(node, "lock", lease, granted, `kv/${name}`);
   if (spanToRecord(node, granted, name) !== undefined) await recordSpan(node, lease, name);
@@ -137,7 +137,7 @@ async function recordSpan(node: LeaseContext, id: string, name: string): Promise
       const payload = amended(current, { ...lease, lockSpans: [...(lease.lockSpans ?? []), span] });
       return { kind: "write", payload, output: undefined };
     },
-    soon(node),
+    stepDeadline(node),
   );
 }
 
@@ -148,9 +148,9 @@ async function enter(node: LeaseContext, claim: Claim, keepsPlace: boolean): Pro
   let { standing } = await step(node, register, entry);
   if (standing !== undefined) return standing;
   // Each attempt checks other places, because expired ones may be anywhere in the queue.
-  const { places } = lockIn(await node.replica().read(register, soon(node)));
+  const { places } = lockIn(await node.replica().read(register, stepDeadline(node)));
   const from = Math.floor(node.clock.now()) % placesMax;
-  const some = [...places.slice(from), ...places.slice(0, from)].slice(0, atOnce);
+  const some = [...places.slice(from), ...places.slice(0, from)].slice(0, batchMax);
   if (await removeExpired(node, register, places, some)) ({ standing } = await step(node, register, entry));
   if (standing !== undefined) return standing;
   throw new ServiceError("OVERLOADED", `the lock already has ${placesMax} waiters`, { limit: String(placesMax) });
@@ -166,12 +166,12 @@ async function turnOf(
 ): Promise<Standing> {
   if (standing.ahead === 0) return standing;
   const { fence } = standing;
-  const ahead = await lookAgain(node, register, until, signal, ({ places }) => {
+  const ahead = await pollUntil(node, register, until, signal, ({ places }) => {
     const found = places.findIndex((place) => place.fence === fence);
     return { found, isOver: found <= 0, isNear: found === 1 };
   });
   if (ahead >= 0) return { fence, ahead };
-  if (!isLive(granted, await readLease(node, lease, soon(node)))) throw noSuchLease(lease);
+  if (!isLive(granted, await readLease(node, lease, stepDeadline(node)))) throw noSuchLease(lease);
   throw new ServiceError("LOCKED", "the lock was not acquired: another request with this lease left the queue");
 }
 
@@ -187,7 +187,8 @@ export async function releaseLock(
 ): Promise<boolean> {
   registerOfLease(lease);
   const register = registerOfLock(name);
-  if (isRestricted(node)) checkOwner(node, "lock release", lease, (await readLease(node, lease, soon(node))) ?? {});
+  if (isRestricted(node))
+    checkOwner(node, "lock release", lease, (await readLease(node, lease, stepDeadline(node))) ?? {});
   const left = fence === undefined ? (["leave", lease, by] as const) : (["leave", lease, by, fence] as const);
   return (await step(node, register, left)).hadPlace;
 }
@@ -207,14 +208,14 @@ export async function holderOf(
   until: number,
   cancelled?: AbortSignal,
 ): Promise<Holder> {
-  return await lookAgain(node, registerOfLock(name), until, cancelled, ({ places: [first, ...others] }) => {
+  return await pollUntil(node, registerOfLock(name), until, cancelled, ({ places: [first, ...others] }) => {
     const { fence = 0, value = "", lease = "" } = first ?? {};
     return { found: { fence, value, lease, waiting: others.length }, isOver: fence !== otherThan, isNear: true };
   });
 }
 
 /** What a waiter concludes from the state of a lock. */
-interface Sight<Found> {
+interface Observation<Found> {
   readonly found: Found;
   /** Whether the wait is over. */
   readonly isOver: boolean;
@@ -223,45 +224,49 @@ interface Sight<Found> {
 }
 
 /** Rereads a lock until `look` is satisfied, `until` has passed or the signal fires. */
-async function lookAgain<Found>(
+async function pollUntil<Found>(
   node: LeaseContext,
   register: string,
   until: number,
   signal: AbortSignal | undefined,
-  look: (lock: Lock) => Sight<Found>,
+  look: (lock: Lock) => Observation<Found>,
 ): Promise<Found> {
   const { clock, leaseExpiry } = node;
-  for (let heeded: readonly string[] = [register]; ; ) {
+  for (let subscribed: readonly string[] = [register]; ; ) {
     // Subscribe before reading, so that no change is missed in between.
-    const news = leaseExpiry.news(heeded, Math.min(lookMs, until - clock.now()), (changed, current) => {
-      if (current === undefined) return true;
-      if (changed !== register) return false;
-      const { isOver, isNear } = look(lockIn(current));
-      return isOver || isNear;
-    });
-    signal?.addEventListener("abort", news.end);
+    const nextChange = leaseExpiry.nextChange(
+      subscribed,
+      Math.min(checkMs, until - clock.now()),
+      (changed, current) => {
+        if (current === undefined) return true;
+        if (changed !== register) return false;
+        const { isOver, isNear } = look(lockIn(current));
+        return isOver || isNear;
+      },
+    );
+    signal?.addEventListener("abort", nextChange.end);
     try {
-      const lock = await lockOfTheLiving(node, register);
+      const lock = await readLiveLock(node, register);
       const { found, isOver, isNear } = look(lock);
       if (isOver || clock.now() >= until || leaseExpiry.isStopped || signal?.aborted === true) return found;
       const [holder] = lock.places;
       const wanted = isNear && holder !== undefined ? [register, registerOfLease(holder.lease)] : [register];
-      const isHeeded = wanted.every((each) => heeded.includes(each));
-      heeded = wanted;
-      if (isHeeded) await news.come;
+      const isSubscribed = wanted.every((each) => subscribed.includes(each));
+      subscribed = wanted;
+      if (isSubscribed) await nextChange.done;
     } finally {
-      signal?.removeEventListener("abort", news.end);
-      news.end();
+      signal?.removeEventListener("abort", nextChange.end);
+      nextChange.end();
     }
   }
 }
 
 /** Reads a lock after removing any holder whose lease has expired. */
-async function lockOfTheLiving(node: LeaseContext, register: string): Promise<Lock> {
-  for (let limit = atOnce; ; limit *= 2) {
-    const lock = lockIn(await node.replica().read(register, soon(node)));
+async function readLiveLock(node: LeaseContext, register: string): Promise<Lock> {
+  for (let limit = batchMax; ; limit *= 2) {
+    const lock = lockIn(await node.replica().read(register, stepDeadline(node)));
     const [holder] = lock.places;
-    if (holder === undefined || isLive(holder, await readLease(node, holder.lease, soon(node)))) return lock;
+    if (holder === undefined || isLive(holder, await readLease(node, holder.lease, stepDeadline(node)))) return lock;
     // Hundreds of waiters may have crashed, together or one by one.
     await removeExpired(node, register, lock.places, lock.places.slice(0, limit));
   }
@@ -276,7 +281,7 @@ async function removeExpired(
 ): Promise<boolean> {
   const ids = [...new Set(sample.map(({ lease }) => lease))];
   const leases = new Map(
-    await Promise.all(ids.map(async (id) => [id, await readLease(node, id, soon(node))] as const)),
+    await Promise.all(ids.map(async (id) => [id, await readLease(node, id, stepDeadline(node))] as const)),
   );
   // By token: the lease id may be granted again and take a new place before this step is applied.
   const fences = places
@@ -290,7 +295,7 @@ function isLive(place: Pick<Place, "grant">, lease: Lease | undefined): boolean 
 }
 
 async function step(node: LeaseContext, register: string, taken: LockStep): Promise<LockStepped> {
-  return (await node.replica().change(register, lockChange(taken), soon(node), lockCommand(taken))).output;
+  return (await node.replica().change(register, lockChange(taken), stepDeadline(node), lockCommand(taken))).output;
 }
 
 function checkSize(field: string, text: string, limit: number): void {
@@ -311,6 +316,6 @@ function registerOfLock(name: string): string {
 }
 
 /** Each step of a wait gets the full request timeout. */
-function soon({ clock, requestTimeoutMs }: LeaseContext): number {
+function stepDeadline({ clock, requestTimeoutMs }: LeaseContext): number {
   return clock.now() + requestTimeoutMs;
 }

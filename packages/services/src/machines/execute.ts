@@ -12,7 +12,7 @@ import type { HostedMachine } from "../transitions/hosted-machine.ts";
 import { transitionCommand } from "../transitions/commands.ts";
 import { ServiceError } from "../base/error.ts";
 import { lossyPart } from "../base/json-text.ts";
-import { type Deletable, checkSize, checkText, deleteRegister, readRegister, shown } from "../kv/kv.ts";
+import { type DeleteCondition, checkSize, checkText, deleteRegister, readRegister, shown } from "../kv/kv.ts";
 import { momentAt } from "../base/agreed-time.ts";
 import { keyBytesMax } from "../base/context.ts";
 import type { MachineContext } from "../transitions/context.ts";
@@ -177,7 +177,7 @@ export function deleteState(
   node: MachineContext,
   name: string,
   id: string,
-  expected: Deletable,
+  expected: DeleteCondition,
   deadline: number,
 ): Promise<0 | 1> {
   const register = registerOf(machineNamed(node, name), id);

@@ -10,7 +10,7 @@ export type Run = (start: Start, steps: readonly Step[]) => Promise<readonly Rul
 /**
  * The runner of a transition. Forwarded and local transitions are not batched together, because their limits differ.
  */
-export interface Maker {
+export interface Evaluator {
   readonly run: Run;
   /** The version of the machine on this node. */
   readonly version: number;
@@ -36,26 +36,26 @@ interface Made extends Content {
  * A transition as a change of a register, evaluated asynchronously by a runner. A transition depends only on the state,
  * so its result is reused while the register has exactly that state, and is evaluated again for any other.
  */
-export function remoteChange(maker: Maker, step: Step): Change<Ran> {
-  const remote = new Remote(maker, step);
+export function remoteChange(evaluator: Evaluator, step: Step): Change<Ran> {
+  const remote = new Remote(evaluator, step);
   return (current) => remote.decide(current);
 }
 
 class Remote {
-  readonly maker: Maker;
+  readonly evaluator: Evaluator;
   readonly step: Step;
   #made: Made | undefined;
   /** The evaluation in progress. */
   #ahead: Ahead | undefined;
 
-  constructor(maker: Maker, step: Step) {
-    this.maker = maker;
+  constructor(evaluator: Evaluator, step: Step) {
+    this.evaluator = evaluator;
     this.step = step;
   }
 
   decide(current: Current | undefined): Decision<Ran> {
     if (current instanceof Unready) return this.#after(current);
-    const { version, fingerprint: code } = this.maker;
+    const { version, fingerprint: code } = this.evaluator;
     const content = { payload: current?.payload, version: versionIn(current?.tag) };
     if (content.version > version) return { kind: "keep", output: outdated(content.version, version) };
     if (this.#made !== undefined && (this.#made.isFinal || isSame(this.#made, content))) {
@@ -63,7 +63,7 @@ class Remote {
       return withAlarms(this.#made.decision, this.#made.alarms, current, writer);
     }
     if (this.#ahead?.evaluation.beginsWith(this, content) === true) return this.#ahead;
-    this.#ahead = new Evaluation(this.maker, content).add(this, undefined);
+    this.#ahead = new Evaluation(this.evaluator, content).add(this, undefined);
     return this.#ahead;
   }
 
@@ -102,7 +102,7 @@ class Ahead extends Unready<Ran> {
 class Evaluation {
   /** Resolves when the batch has ended, whether or not its transitions ran. */
   readonly ready: Promise<void>;
-  readonly #maker: Maker;
+  readonly #evaluator: Evaluator;
   #parts: Ahead[] = [];
   #isOpen = true;
   /** The state that the first transition runs on, once it is known. */
@@ -111,8 +111,8 @@ class Evaluation {
   readonly #end: Promise<Content | undefined>;
   #next: Evaluation | undefined;
 
-  constructor(maker: Maker, start: Content | Promise<Content | undefined>) {
-    this.#maker = maker;
+  constructor(evaluator: Evaluator, start: Content | Promise<Content | undefined>) {
+    this.#evaluator = evaluator;
     if (!(start instanceof Promise)) this.#start = start;
     // Start in a microtask, after the round has added all of its transitions.
     this.#end = Promise.resolve(start).then((content) => this.#make(content));
@@ -135,12 +135,13 @@ class Evaluation {
    */
   follow(before: Ahead, remote: Remote): Ahead {
     if (this.#takes(remote)) return this.add(remote, before);
-    if (this.#next === undefined || !this.#next.#takes(remote)) this.#next = new Evaluation(remote.maker, this.#end);
+    if (this.#next === undefined || !this.#next.#takes(remote))
+      this.#next = new Evaluation(remote.evaluator, this.#end);
     return this.#next.add(remote, before);
   }
 
-  #takes({ maker }: Remote): boolean {
-    return this.#isOpen && maker.isForwarded === this.#maker.isForwarded;
+  #takes({ evaluator }: Remote): boolean {
+    return this.#isOpen && evaluator.isForwarded === this.#evaluator.isForwarded;
   }
 
   async #make(start: Content | undefined): Promise<Content | undefined> {
@@ -160,7 +161,7 @@ class Evaluation {
       }
       const decision = decisionOf(result);
       ahead.remote.end(ahead, { ...at, decision, alarms: alarmsOf(result), isFinal: "isFinal" in result });
-      if (decision.kind === "write") at = { payload: decision.payload, version: this.#maker.version };
+      if (decision.kind === "write") at = { payload: decision.payload, version: this.#evaluator.version };
     }
     return at;
   }
@@ -173,7 +174,7 @@ class Evaluation {
       const message = "the stored state is not valid UTF-8";
       return this.#parts.map(() => ({ kind: "rejected", message, isMistake: true }));
     }
-    return await this.#maker.run(
+    return await this.#evaluator.run(
       { state, version },
       this.#parts.map(({ remote }) => remote.step),
     );

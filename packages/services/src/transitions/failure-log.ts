@@ -4,7 +4,7 @@ import type { Logger } from "../base/context.ts";
 
 /** The minimum interval between two log entries for the same failure. */
 const silenceMs = 60_000;
-const mistakesMax = 1_000;
+const failuresMax = 1_000;
 
 /** The transition and instance that failed. */
 export interface Place {
@@ -23,7 +23,7 @@ export class FailureLog {
   readonly #clock: Clock;
   readonly #log: Logger;
   /** When each failure was last logged. */
-  readonly #said = new Map<string, number>();
+  readonly #loggedAt = new Map<string, number>();
   readonly #throwing = new Set<string>();
 
   constructor(clock: Clock, log: Logger) {
@@ -36,7 +36,7 @@ export class FailureLog {
     if (code !== undefined) return;
     const name = `${place.machine}.${place.transition}`;
     const facts = stack === undefined ? place : { ...place, err: Object.assign(new Error(message), { stack }) };
-    if (isMistake === true) return this.#mistake(facts, failureOf(place, message));
+    if (isMistake === true) return this.#failure(facts, failureOf(place, message));
     // A thrown error counts as a rejection for compatibility, but it may be a bug in the machine, so it is logged once.
     if (this.#throwing.has(name)) return;
     this.#throwing.add(name);
@@ -44,13 +44,13 @@ export class FailureLog {
     this.#log.warn(facts, `${name} threw an error: ${message} (${advice})`);
   }
 
-  #mistake(facts: object, message: string): void {
+  #failure(facts: object, message: string): void {
     const now = this.#clock.now();
-    if (now - (this.#said.get(message) ?? -silenceMs) < silenceMs) return;
-    this.#said.delete(message);
-    this.#said.set(message, now);
-    const [oldest] = this.#said.keys();
-    if (this.#said.size > mistakesMax && oldest !== undefined) this.#said.delete(oldest);
+    if (now - (this.#loggedAt.get(message) ?? -silenceMs) < silenceMs) return;
+    this.#loggedAt.delete(message);
+    this.#loggedAt.set(message, now);
+    const [oldest] = this.#loggedAt.keys();
+    if (this.#loggedAt.size > failuresMax && oldest !== undefined) this.#loggedAt.delete(oldest);
     this.#log.error(facts, message);
   }
 }

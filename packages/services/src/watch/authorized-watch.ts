@@ -10,10 +10,10 @@ import { keyPermission, machinePermission, rangePermission } from "../auth/requi
 import { type RequiredPermission, allRights } from "../auth/rights.ts";
 
 /** A position that no node recognizes. A watch that resumes from it gets a reset, followed by the current contents. */
-const anew = "anew";
+const resetPosition = "anew";
 
 /** A separator that no position contains. */
-const markSign = "~";
+const markSeparator = "~";
 
 /** Starts a watch that reports only what the caller may currently read. It fails once the caller may read nothing. */
 export function watchFor(node: WatchContext, request: WatchRequest): Subscription {
@@ -63,7 +63,7 @@ class BoundWatch implements Subscription {
       // The events were selected under permissions that have since changed.
       if (inner !== this.#inner) continue;
       if (events === undefined) return undefined;
-      const seen = events.filter((event) => this.#mayTell(event));
+      const seen = events.filter((event) => this.#mayReport(event));
       const mark = this.#mark;
       if (seen.length > 0)
         return mark === "" ? seen : seen.map((each) => ({ ...each, position: each.position + mark }));
@@ -84,9 +84,10 @@ class BoundWatch implements Subscription {
 
   #begin(): Subscription {
     this.#readable = this.#nowReadable();
-    this.#mark = this.#readable === everythingIn(this.#place) ? "" : markSign + hashOf(this.#readable).slice(0, 12);
+    this.#mark =
+      this.#readable === everythingIn(this.#place) ? "" : markSeparator + hashOf(this.#readable).slice(0, 12);
     const [, position = "", mark = ""] = /^(.*?)(~.*)?$/s.exec(this.#after) ?? [];
-    const after = position === "" || mark === this.#mark ? position : anew;
+    const after = position === "" || mark === this.#mark ? position : resetPosition;
     const inner = beginWatch(this.#node, { ...this.#request, after });
     this.#inner = inner;
     if (this.#isAsked) inner.progress();
@@ -98,7 +99,7 @@ class BoundWatch implements Subscription {
     if (this.#inner === undefined || this.#nowReadable() === this.#readable) return;
     const old = this.#inner;
     this.#inner = undefined;
-    this.#after = anew;
+    this.#after = resetPosition;
     old.close();
   }
 
@@ -121,7 +122,7 @@ class BoundWatch implements Subscription {
     return machine === undefined ? keyPermission("read", name) : machinePermission("read", machine, name);
   }
 
-  #mayTell(event: WatchNotification): boolean {
+  #mayReport(event: WatchNotification): boolean {
     if (event.kind !== "put" && event.kind !== "delete") return true;
     return this.#caller.rights?.allows("read", this.#room + event.name) === true;
   }

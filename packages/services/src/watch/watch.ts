@@ -70,10 +70,10 @@ export function beginWatch(node: WatchContext, request: WatchRequest): Subscript
       next: async () => {
         const events = await watch.next();
         if (events === undefined || machine === undefined || keysOnly) {
-          return events?.map((event) => told(event, room, keysOnly, watchers));
+          return events?.map((event) => notificationOf(event, room, keysOnly, watchers));
         }
         const shown = await Promise.all(events.map((event) => withState(node, machine, room, event)));
-        return shown.map((event) => told(event, room, keysOnly, watchers));
+        return shown.map((event) => notificationOf(event, room, keysOnly, watchers));
       },
       progress: () => watch.progress(),
       close: () => {
@@ -109,7 +109,7 @@ async function withState(
   return { ...event, current: { ...event.current, payload: state } };
 }
 
-function told(event: WatchEvent, room: string, keysOnly: boolean, watchers: Watchers): WatchNotification {
+function notificationOf(event: WatchEvent, room: string, keysOnly: boolean, watchers: Watchers): WatchNotification {
   switch (event.kind) {
     case "put": {
       watchers.events++;

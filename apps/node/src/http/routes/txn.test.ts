@@ -59,7 +59,7 @@ describe("POST /v1/txn", () => {
   });
 
   it.each<[string, unknown, string]>([
-    ["what is no JSON", "{", "not JSON"],
+    ["what is no JSON", "{", "not valid JSON"],
     ["a name that stands twice", '{"then":[],"then":[]}', "twice"],
     ["a list", [], "an object"],
     ["a misspelt part", { compares: [] }, 'no "compares"'],
@@ -80,7 +80,7 @@ describe("POST /v1/txn", () => {
     [
       "a number that would change",
       '{"then":[{"execute":{"machine":"icbm","id":"1","transition":"sign","input":12345678901234567890}}]}',
-      "send it as a text",
+      "send it as a string",
     ],
   ])("refuses %s whole", async (_, document, words) => {
     const { post, replica } = transactions();

@@ -200,7 +200,7 @@ describe("where a flag may be given", () => {
 
   it("a file that names a flag twice is refused", () => {
     const file = configFile('{"data-dir":"/a","data-dir":"/b"}');
-    const words = `--config-file ${file} has the name "data-dir" twice in one object`;
+    const words = `--config-file ${file} has the property "data-dir" twice in one object`;
     expect(() => read({ "config-file": file })).toThrow(words);
   });
 
