@@ -35,7 +35,7 @@ export class ServiceError extends Error {
   ) {
     // The message may contain user input or truncated text, and every interface must be able to encode it.
     super(message.toWellFormed().replaceAll(unprintable, escaped));
-    this.name = "EdgeError";
+    this.name = "ServiceError";
     this.reason = reason;
     this.outcome = outcome;
     this.metadata = metadata;

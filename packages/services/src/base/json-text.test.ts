@@ -4,7 +4,7 @@ import { lossyPart } from "./json-text.ts";
 it.each([
   ['{"a":1,"a":2}', '"a" twice'],
   [String.raw`{"a" : {"b":[1]}, "\u0061":2}`, '"a" twice'],
-  ['[0,{"b":{"a":1},"a":[{"a":1}],"b":1}]', 'the name "b" twice'],
+  ['[0,{"b":{"a":1},"a":[{"a":1}],"b":1}]', '"b" twice'],
   [`{"a":${"[".repeat(250)}${"]".repeat(250)}}`, "nested more than 250"],
 ])("finds what JSON.parse drops in %s", (json, part) => {
   expect(lossyPart(json)).toContain(part);

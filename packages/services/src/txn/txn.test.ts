@@ -152,7 +152,7 @@ describe("a transaction", () => {
       "that it reads",
     ],
     ["too many operations", { then: Array.from({ length: 129 }, () => put) }, "INVALID_ARGUMENT", "at most 128"],
-    ["a key that is too long", { else: [{ get: { key: "k".repeat(1025) } }] }, "INVALID_ARGUMENT", "1025 bytes"],
+    ["a key that is too long", { else: [{ get: { key: "k".repeat(1025) } }] }, "INVALID_ARGUMENT", "got 1025"],
     [
       "a value that is too large",
       { else: [{ put: { key: "k", value: "x".repeat(1025) } }] },
