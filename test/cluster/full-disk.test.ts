@@ -55,7 +55,7 @@ async function tryFullDisks(cluster: Cluster, disks: readonly string[]): Promise
   const refused = await fetch(`${httpUrl}/v1/kv/new`, { method: "PUT", body: VALUE });
   expect([refused.status, await refused.json()]).toEqual([507, expect.objectContaining({ reason: "NOSPACE" })]);
   const command = await quorate(["put", "new", "value", "--endpoints", grpcUrl]);
-  expect([command.code, command.stderr]).toEqual([5, expect.stringContaining("make room on the disks")]);
+  expect([command.code, command.stderr]).toEqual([5, expect.stringContaining("disk space")]);
   await inParallel(stored, 4, async (key) => {
     const found = await eventually(`an answer about ${key}`, 30_000, () => client.get(key));
     expect(Buffer.from(found.value).toString() === VALUE, key).toBe(true);

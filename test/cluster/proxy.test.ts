@@ -202,7 +202,7 @@ describe("deploy/nginx/quorate.conf, in front of three nodes with TLS and authen
     const { stdout } = await quorate("--no-discovery", "explain", "greeting", ...flags).catch(
       (error: { stdout: string }) => error,
     );
-    expect(stdout.match(/was not contacted: discovery is off/g)).toHaveLength(2);
+    expect(stdout.match(/was not contacted: discovery is disabled/g)).toHaveLength(2);
   });
 
   it("writes continue while a node stops", async (context) => {

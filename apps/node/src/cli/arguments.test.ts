@@ -26,19 +26,19 @@ describe("arguments", () => {
   });
 
   it.each([
-    ["n1", '"n1" is not NAME=URL'],
-    ["=http://a:1", '"=http://a:1" is not NAME=URL'],
-    ["n1=a", 'got "a"'],
-    ["n1=http://a:1,n1=http://b:2", '"n1" is listed twice'],
+    ["n1", /NAME=URL.*"n1"/],
+    ["=http://a:1", /NAME=URL.*"=http:..a:1"/],
+    ["n1=a", /"a"/],
+    ["n1=http://a:1,n1=http://b:2", /"n1" twice/],
   ])("refuse the members %j with what is wrong", (text, message) => {
     expect(() => membersArgument(text)).toThrow(message);
   });
 
   it.each(["0", "-1", "1.5", "x", ""])("refuse the epoch %j", (text) => {
-    expect(() => epochArgument(text)).toThrow(`"${text}" is not an epoch`);
+    expect(() => epochArgument(text)).toThrow(`integer, got "${text}"`);
   });
 
   it("refuse an output format that does not exist", () => {
-    expect(() => writeOutArgument("yaml")).toThrow('"yaml" is not one of simple, json, table');
+    expect(() => writeOutArgument("yaml")).toThrow(/simple, json or table.*"yaml"/);
   });
 });

@@ -2,7 +2,7 @@ import { InvalidArgumentError } from "commander";
 import { parseDurationMs, UnitError } from "@quorate/services/base/units";
 import { parsePeerUrl, UrlError } from "@quorate/services/base/url";
 
-/** How results are written: for people, for programs, as a table. */
+/** The output format. */
 export type WriteOut = "simple" | "json" | "table";
 
 /** One entry of `--members`. */
@@ -13,14 +13,14 @@ export interface NamedUrl {
 
 const WRITE_OUTS: readonly string[] = ["simple", "json", "table"];
 
-/** Reads a duration flag; all parsers here throw commander's InvalidArgumentError, which ends with exit code 64. */
+/** Parses a duration. Every parser in this file throws commander's InvalidArgumentError, which exits with code 64. */
 export function durationArgument(text: string): number {
   return read(parseDurationMs, text);
 }
 
 /** Reads `simple`, `json` or `table`. */
 export function writeOutArgument(text: string): WriteOut {
-  if (!WRITE_OUTS.includes(text)) throw new InvalidArgumentError(`"${text}" is not one of simple, json, table`);
+  if (!WRITE_OUTS.includes(text)) throw new InvalidArgumentError(`It must be simple, json or table, got "${text}".`);
   return text as WriteOut;
 }
 
@@ -28,10 +28,10 @@ export function writeOutArgument(text: string): WriteOut {
 export function orderArgument(text: string): "ascend" | "descend" {
   const order = text.toLowerCase();
   if (order === "ascend" || order === "descend") return order;
-  throw new InvalidArgumentError(`"${text}" is not one of ascend, descend`);
+  throw new InvalidArgumentError(`It must be ascend or descend, got "${text}".`);
 }
 
-/** Reads a comma list of `host:port` or `http://host:port`, at least one. */
+/** Parses a comma-separated list of `host:port` or `http://host:port`. */
 export function endpointsArgument(text: string): string[] {
   const endpoints = text.split(",").map((entry) => entry.trim());
   const urls = endpoints.map((endpoint) =>
@@ -40,41 +40,44 @@ export function endpointsArgument(text: string): string[] {
   return [...new Set(urls)];
 }
 
-/** Reads the one URL at which a node's peers reach it. */
+/** Parses a member's peer URL. */
 export function urlArgument(text: string): string {
   return read(parsePeerUrl, text);
 }
 
-/** Reads `n1=http://…,n2=http://…`, each name once. */
+/** Parses `n1=http://…,n2=http://…`. Names must be unique. */
 export function membersArgument(text: string): NamedUrl[] {
   const members = text.split(",").map((entry) => {
     const separator = entry.indexOf("=");
     const name = entry.slice(0, Math.max(separator, 0)).trim();
-    if (name === "") throw new InvalidArgumentError(`"${entry}" is not NAME=URL, for example n1=http://10.0.0.1:4270`);
+    if (name === "")
+      throw new InvalidArgumentError(`Each member must be NAME=URL, such as n1=http://10.0.0.1:4270, got "${entry}".`);
     return { name, peerUrl: urlArgument(entry.slice(separator + 1).trim()) };
   });
   const names = members.map(({ name }) => name);
   const twice = names.find((name, index) => names.indexOf(name) !== index);
-  if (twice !== undefined) throw new InvalidArgumentError(`"${twice}" is listed twice; name every member once`);
+  if (twice !== undefined) throw new InvalidArgumentError(`Member names must be unique, got "${twice}" twice.`);
   return members;
 }
 
-/** Reads a whole number from 1. */
+/** Parses a positive integer. */
 export function countArgument(text: string): number {
   const count = /^\d{1,15}$/.test(text) ? Number(text) : 0;
-  if (count < 1) throw new InvalidArgumentError(`"${text}" is not a whole number from 1`);
+  if (count < 1) throw new InvalidArgumentError(`It must be a positive integer, got "${text}".`);
   return count;
 }
 
-/** Reads an epoch: a whole number from 1. */
+/** Parses a configuration epoch, which is a positive integer. */
 export function epochArgument(text: string): number {
   const epoch = /^\d{1,15}$/.test(text) ? Number(text) : 0;
   if (epoch < 1)
-    throw new InvalidArgumentError(`"${text}" is not an epoch; \`quorate member list\` shows the one in force`);
+    throw new InvalidArgumentError(
+      `It must be a positive integer, got "${text}". \`quorate member list\` shows the current epoch.`,
+    );
   return epoch;
 }
 
-/** What is wrong with the text is for the user, whoever reads it. */
+/** Converts the errors of a shared parser to usage errors. */
 function read<Value>(parse: (text: string) => Value, text: string): Value {
   try {
     return parse(text);

@@ -7,68 +7,71 @@ import { tlsOf, tlsOptions } from "./tls-flags.ts";
 import { peerServerName } from "../net/tls/names.ts";
 import { tokenFor, tokenOptions } from "./token.ts";
 
-/** What a verb does: whether it changes something, and its patience where `--timeout` does not say. */
+/** Whether a command writes, and its default timeout. */
 export interface VerbKind {
   readonly effect: "read" | "write";
   readonly timeoutMs: number;
-  /** The longest it may take to find a node that begins it. */
+  /** The timeout for finding a node that accepts the request. */
   readonly findMsMax: number;
-  /** The verb that shows the state of the machine it acts on. */
+  /** The command that shows the state of the affected machine, for hints. */
   readonly look?: string;
 }
 
-/** Verbs that only look. */
+/** Read-only commands. */
 export const READ: VerbKind = { effect: "read", timeoutMs: 5_000, findMsMax: Number.POSITIVE_INFINITY };
-/** Verbs that change one register. */
+/** Commands that write one key or instance. */
 export const WRITE: VerbKind = { effect: "write", timeoutMs: 5_000, findMsMax: Number.POSITIVE_INFINITY };
-/** Changes of the members copy data, so they take longer; a cluster that is not there should show at once all the same. */
+/** Membership changes copy data and need a long timeout, but an unreachable cluster should still fail quickly. */
 export const CHANGE: VerbKind = { effect: "write", timeoutMs: 60_000, findMsMax: 5_000 };
 
-/** The options every verb has, resolved: flag, else environment, else default. */
+/** The options of every client command. A flag overrides the environment, which overrides the default. */
 export interface Common {
   readonly endpoints: string[];
   /** Whether the URLs that the members advertise are used in addition to the endpoints. */
   readonly discovery: boolean;
   readonly timeoutMs: number;
-  /** Undefined where nothing is said of TLS. */
+  /** Undefined if no TLS option is set. */
   readonly tls: TlsOptions | undefined;
-  /** Undefined where the user has no wish. */
+  /** Undefined if --write-out is not set. */
   readonly writeOut: WriteOut | undefined;
 }
 
-/** A verb at work: the client to use and how to write the result. */
+/** The context of a running command: its options and a connected client. */
 export interface Session extends Common {
   readonly client: Client;
-  /** By which the client says who it is; undefined if it does not. */
+  /** The authentication token, if any. */
   readonly token: string | undefined;
   readonly shell: Shell;
 }
 
 const DEFAULT_ENDPOINT = "http://127.0.0.1:4270";
-/** The same for who says something of TLS. */
+/** The default endpoint if a TLS option is set. */
 const DEFAULT_TLS_ENDPOINT = "https://127.0.0.1:4270";
 
-/** A command with the common options and examples at the end of its help. */
+/** Creates a command with the common options, and with examples at the end of its help. */
 export function verb(name: string, description: string, examples: readonly string[]): Command {
   const command = new Command(name).description(description);
   command.enablePositionalOptions();
   command.addOption(
     new Option(
       "--endpoints <urls>",
-      `nodes to talk to, separated by commas (env QUORATE_ENDPOINTS, default ${DEFAULT_ENDPOINT})`,
+      `comma-separated node URLs (env QUORATE_ENDPOINTS, default ${DEFAULT_ENDPOINT})`,
     ).argParser(endpointsArgument),
   );
-  command.option("--no-discovery", "use only --endpoints, for example behind a proxy (env QUORATE_DISCOVERY=false)");
+  command.option(
+    "--no-discovery",
+    "connect only to --endpoints and not to other members, for example behind a proxy (env QUORATE_DISCOVERY=false)",
+  );
   command.addOption(
     new Option(
       "--timeout <duration>",
-      "how long to wait, such as 500ms or 1m (env QUORATE_TIMEOUT, default 5s; changes of the members 60s)",
+      "request timeout, such as 500ms or 1m (env QUORATE_TIMEOUT; default 5s, but 30s for export and import, 60s for membership changes and backup save, and none for lock and elect)",
     ).argParser(durationArgument),
   );
   command.addOption(
     new Option(
       "-w, --write-out <format>",
-      "simple, json or table (default simple; table for rows on a terminal)",
+      "output format: simple, json or table (default simple; some lists default to table on a terminal)",
     ).argParser(writeOutArgument),
   );
   for (const option of tlsOptions()) command.addOption(option);
@@ -78,7 +81,7 @@ export function verb(name: string, description: string, examples: readonly strin
   return command.addHelpText("after", `\nExamples:\n${lines.join("\n")}`);
 }
 
-/** Resolves the common options of a command: its own flags first, then those before the verb. */
+/** Resolves the common options. A flag after the command name overrides the same flag before it. */
 export function common(command: Command, shell: Shell, kind: VerbKind): Common {
   const tls = tlsFor(command, shell);
   return {
@@ -115,7 +118,7 @@ function booleanArgument(text: string): boolean {
   throw new InvalidArgumentError(`It must be true or false, got "${text}".`);
 }
 
-/** Runs one verb with a client: any failure is written in words and becomes the exit code; the client is closed. */
+/** Runs a command with a client and closes the client afterwards. A failure is printed and sets the exit code. */
 export async function run(
   command: Command,
   shell: Shell,
@@ -149,38 +152,37 @@ export async function run(
   }
 }
 
-/** A client; files that it cannot use are the caller's to put right. */
+/** Creates a client, and reports unusable TLS files as invalid input. */
 async function connected(shell: Shell, options: ConnectOptions): Promise<Client> {
   try {
     return await shell.connect(options);
   } catch (error) {
     if (!(error instanceof TypeError) || options.tls === undefined) throw error;
-    throw new InvalidInput(error.message.replace(/^tls: /, ""), "correct --cacert, --cert or --key");
+    throw new InvalidInput(error.message.replace(/^tls: /, ""), "check --cacert, --cert and --key");
   }
 }
 
 /**
- * Refuses a flag that was taken for the prefix: whoever knows etcdctl, whose --prefix has no value, would otherwise hear
- * that nothing is there.
+ * Rejects a flag that was parsed as the value of --prefix. In etcdctl --prefix takes no value, so its users would
+ * otherwise get an empty result.
  */
 export function checkPrefix(command: Command, { argv }: Shell, prefix: string | undefined): void {
   const isFlag = command.options.some(({ long, short }) => prefix === long || prefix === short);
-  // Written in one word it is meant so.
+  // The form --prefix=VALUE is unambiguous.
   if (prefix === undefined || !isFlag || argv.includes(`--prefix=${prefix}`)) return;
-  const why = `--prefix takes what the keys begin with, as in \`--prefix config/\`, and not ${prefix}`;
-  command.error(`error: ${why}; for keys that begin so write --prefix=${prefix}`, { code: "quorate.usage" });
+  const why = `--prefix requires a value, as in \`--prefix config/\`, got the flag ${prefix}`;
+  command.error(`error: ${why}; to use that as the prefix, write --prefix=${prefix}`, { code: "quorate.usage" });
 }
 
-/** What is not UTF-8 reaches a program as U+FFFD, whatever it was, so two keys would be one (R28). */
+/** Node.js decodes invalid UTF-8 in arguments as U+FFFD, which could merge two different keys (R28). */
 export function checkEncoding(argv: readonly string[]): void {
   const word = argv.find((one) => one.includes("\ufffd"));
   if (word === undefined) return;
-  const next =
-    "write it in UTF-8, as a terminal with a UTF-8 locale does; a value of any bytes goes through `put KEY -`";
-  throw new InvalidInput(`the argument "${word}" is not UTF-8`, next);
+  const next = "use a UTF-8 locale; to store a binary value, pipe it to `quorate put KEY -`";
+  throw new InvalidInput(`arguments must be valid UTF-8, got "${word}"`, next);
 }
 
-/** The verb as typed, for example `member add`. */
+/** The full command name, for example `member add`. */
 export function verbName(command: Command): string {
   const parent = command.parent;
   return parent === null || parent.parent === null ? command.name() : `${verbName(parent)} ${command.name()}`;

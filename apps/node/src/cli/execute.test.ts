@@ -66,7 +66,7 @@ it("reports a program that does not exist", async () => {
   const written = vi.spyOn(process.stderr, "write").mockReturnValueOnce(true);
   const options = { end: end.signal, interrupt: interrupt.signal, isForeground: false };
   expect(await runTo(["/there/is/no/program"], {}, options)).toBe(127);
-  expect(written).toHaveBeenCalledWith(expect.stringContaining("cannot be run"));
+  expect(written).toHaveBeenCalledWith(expect.stringContaining("cannot run"));
 });
 
 it("kills the group when this process is killed", async () => {

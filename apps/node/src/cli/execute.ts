@@ -3,13 +3,13 @@ import { constants } from "node:os";
 import { ProcessGroup } from "./process-group.ts";
 import { handleSignals, killOnDeath } from "./supervision.ts";
 
-/** The exit codes of a shell for a program that is not there, and for one that a signal ended, plus its number. */
+/** The shell's exit codes for a missing program, and for one killed by a signal (plus the signal number). */
 const notFound = 127;
 const signalled = 128;
 
 /**
- * Runs a program to its end, on this terminal. Resolves with what is wrong, such as "ended with 3", or with nothing if it
- * ended well. If this process is terminated meanwhile, it ends the program first.
+ * Runs a program on this terminal until it exits. Resolves with a description of its failure, such as "exited with code
+ * 3", or with undefined on success. If this process is terminated meanwhile, it terminates the program first.
  */
 export function execute(
   [program = "", ...rest]: readonly string[],
@@ -29,26 +29,26 @@ export function execute(
       setTimeout(() => child.kill("SIGKILL"), graceMsDefault);
     };
     const stopHandling = handleSignals({ SIGTERM: terminate, SIGHUP: terminate });
-    child.once("error", (error) => resolve(`cannot be run: ${error.message}`));
+    child.once("error", (error) => resolve(`could not be started: ${error.message}`));
     child.once("close", (code, signal) => {
       stopHandling();
       if (received !== undefined) process.kill(process.pid, received);
       else if (code === 0) resolve(undefined);
-      else resolve(code === null ? `was ended by ${signal}` : `ended with ${code}`);
+      else resolve(code === null ? `was killed by ${signal}` : `exited with code ${code}`);
     });
-    // It need not read.
+    // The program may exit without reading its input.
     child.stdin.on("error", () => undefined);
     child.stdin.end(input);
   });
 }
 
-/** How long a program may take to end once it is asked to. */
+/** The grace period between SIGTERM and SIGKILL. */
 const graceMsDefault = 5_000;
 
 export interface RunOptions {
   /** Ends the program: SIGTERM, then SIGKILL after the grace period. */
   readonly end: AbortSignal;
-  /** Ctrl-C: the program gets SIGINT and decides for itself. */
+  /** Aborted on Ctrl-C. The program receives SIGINT and may ignore it. */
   readonly interrupt: AbortSignal;
   /** Keeps the program in this process group, so that it can open `/dev/tty`. Its children are not signalled or awaited. */
   readonly isForeground: boolean;
@@ -69,7 +69,7 @@ export async function runTo(
   const exited = new Promise<number>((resolve) => {
     child.once("close", (code, by) => resolve(code ?? exitCodeOfSignal(by)));
     child.on("error", (error) => {
-      process.stderr.write(`quorate: ${program} cannot be run: ${error.message}\n`);
+      process.stderr.write(`quorate: cannot run ${program}: ${error.message}\n`);
       if (child.pid === undefined) resolve(notFound);
     });
   });
@@ -111,12 +111,15 @@ export async function runTo(
   return code;
 }
 
-/** What a shell says of a program that this signal has ended. */
+/** The exit code that a shell reports for a program killed by this signal. */
 export function exitCodeOfSignal(name: unknown): number {
   return signalled + (constants.signals[name as NodeJS.Signals] ?? 0);
 }
 
-/** Aborted, with the name of the signal, when somebody wants this process to end; nothing else ends it then but the verb that listens. */
+/**
+ * Returns a signal that is aborted, with the signal's name, on SIGINT, SIGTERM or SIGHUP. The first such signal no
+ * longer ends the process, so the caller must stop.
+ */
 export function interruption(): AbortSignal {
   const interrupted = new AbortController();
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.once(name, () => interrupted.abort(name));

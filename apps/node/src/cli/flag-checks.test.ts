@@ -10,7 +10,7 @@ describe("a flag that would have no effect is a usage error", () => {
     [["--cacert", "", "get", "k"], "--cacert must not be empty"],
     [["del", "--prefix", "a/", "--prefix", "b/"], "--prefix must be given only once"],
     [["del", "--prefix", "a/", "--idempotency-key", "1"], "--idempotency-key"],
-    [["state", "m", "1", "--idempotency-key", "1"], "--idempotency-key needs --delete"],
+    [["state", "m", "1", "--idempotency-key", "1"], "--idempotency-key requires --delete"],
     [["user", "add", "ada", "--idempotency-key", "1"], "unknown option '--idempotency-key'"],
     [["-w", "json", "get", "k", "--print-value-only"], "--print-value-only cannot be used with --write-out json"],
     [["--token-file", "root.token", "start"], "--token-file has no effect before start"],

@@ -1,8 +1,8 @@
 import type { Command } from "commander";
 
 /**
- * Makes a usage error of flags that would otherwise have no effect: an empty value (typically an unset shell variable),
- * a second value for a flag that takes one, and a flag that the verb does not read.
+ * Rejects flags that would otherwise have no effect: an empty value (typically an unset shell variable), a second value
+ * for a flag that takes one, and a flag that the command does not read.
  */
 export function checkFlags(program: Command, start: Command): void {
   // A wrapper script sets these and lets its caller override them, so the last value wins.
@@ -14,7 +14,7 @@ export function checkFlags(program: Command, start: Command): void {
   program.hook("preSubcommand", (_, command) => {
     const misplaced = program.options.find((option) => program.getOptionValueSource(option.attributeName()) === "cli");
     if (command === start && misplaced !== undefined) {
-      refuse(command, `${misplaced.long} has no effect before start; the flags of start follow it`);
+      refuse(command, `${misplaced.long} has no effect before start; put the flags of start after it`);
     }
   });
   program.hook("preAction", (_, command) => {

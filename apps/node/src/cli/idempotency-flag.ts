@@ -5,11 +5,11 @@ export interface IdempotencyFlag {
   readonly idempotencyKey?: string;
 }
 
-/** The flag of every verb whose write can be applied at most once. */
+/** The flag of every command whose write can be made idempotent. */
 export function idempotencyOption(): Option {
   return new Option(
     "--idempotency-key <key>",
-    "apply at most once: for ten minutes a retry with this key gets the first result, which has no revision",
+    "apply the write at most once: for ten minutes, a retry with the same key returns the first result; no revision is printed",
   );
 }
 

@@ -1,12 +1,12 @@
 import { lossyPart } from "@quorate/services/base/json-text";
 import { InvalidInput } from "./failure.ts";
 
-/** Finds a number that would come out as another: `inexactNumber` of the package machine, which is loaded when it is used. */
+/** Finds a number that parsing would change. This is `inexactNumber` of @quorate/machine, which callers load lazily. */
 export type FindInexact = (json: string) => string | undefined;
 
 /**
- * Reads JSON that somebody typed. Throws {@link InvalidInput} if it is none, or says what its value would not: a node
- * cannot see any of that any more.
+ * Parses JSON from the user. Throws {@link InvalidInput} if it is invalid or if parsing would lose information, which a
+ * node could no longer detect.
  */
 export function readJson(what: string, json: string, advice: string, inexactNumber: FindInexact): unknown {
   let value: unknown;
@@ -14,12 +14,13 @@ export function readJson(what: string, json: string, advice: string, inexactNumb
     value = JSON.parse(json);
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    throw new InvalidInput(`${what} is not JSON: ${why}`, advice);
+    throw new InvalidInput(`${what} is not valid JSON: ${why}`, advice);
   }
   const lossy = lossyPart(json);
-  if (lossy !== undefined) throw new InvalidInput(`${what} ${lossy.slice(0, 200)}`, "say each name once");
+  if (lossy !== undefined)
+    throw new InvalidInput(`${what} ${lossy.slice(0, 200)}`, "remove duplicate names and excessive nesting");
   const inexact = inexactNumber(json);
   if (inexact === undefined) return value;
-  const why = `${what} has the number ${inexact.slice(0, 100)}, which would come out as ${Number(inexact)}`;
-  throw new InvalidInput(why, "send it as a text, in quotes");
+  const why = `${what} contains the number ${inexact.slice(0, 100)}, which would be rounded to ${Number(inexact)}`;
+  throw new InvalidInput(why, "pass the number as a JSON string");
 }

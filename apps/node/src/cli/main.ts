@@ -23,7 +23,7 @@ export async function main(): Promise<void> {
       interruption,
       pause: sleep,
       unread: unread.signal,
-      // Help and mistakes need no client, and to load it takes longer than they do.
+      // Imported lazily, because help and usage errors need no client.
       connect: async (options) => (await import("@quorate/client")).connect(options),
     },
     startCommand(),

@@ -2,7 +2,7 @@ import { environmentName, flags } from "../start/settings/flags.ts";
 
 const prefix = /^quorate_/i;
 
-/** Every variable that means something to quorate: the server's flags, the client's, and those of tests. */
+/** Every environment variable that quorate reads: server flags, client flags and test hooks. */
 const known: ReadonlySet<string> = new Set(
   [
     ...flags.map(({ name }) => name),
@@ -23,16 +23,16 @@ const known: ReadonlySet<string> = new Set(
 );
 
 /**
- * What is wrong with a variable that can only be a misspelt one. Others are let be: Kubernetes sets some for every
- * service, and images and scripts have their own.
+ * Returns an error message if a QUORATE_ variable looks like a misspelling of a known one. Other unknown variables are
+ * ignored, because Kubernetes defines some for every service, and images and scripts have their own.
  */
 export function misspeltIn(environment: Readonly<Record<string, string | undefined>>): string | undefined {
   for (const [name, value] of Object.entries(environment)) {
     if (!prefix.test(name) || value === undefined || value === "") continue;
-    // Windows does not tell small letters from capitals.
+    // Variable names are case-insensitive on Windows.
     if (known.has(name.toUpperCase()) && environment[name.toUpperCase()] === value) continue;
     const meant = [...known].find((candidate) => isLike(bare(name), bare(candidate)));
-    if (meant !== undefined) return `${name} is no variable of quorate; did you mean ${meant}?`;
+    if (meant !== undefined) return `unknown environment variable ${name}; did you mean ${meant}?`;
   }
   return undefined;
 }
@@ -44,14 +44,14 @@ function bare(name: string): string {
     .toUpperCase();
 }
 
-/** One slip for every four letters, an abbreviation, or a longer form of a long name. */
+/** Matches an abbreviation, an extension of a long name, or a name with at most one edit per four letters. */
 function isLike(given: string, meant: string): boolean {
   if (given.length >= 4 && meant.startsWith(given)) return true;
   if (meant.length >= 6 && given.startsWith(meant)) return true;
   return slips(given, meant) <= Math.floor(meant.length / 4);
 }
 
-/** The least number of letters left out, added, exchanged or swapped with their neighbour. */
+/** The edit distance, counting insertions, deletions, substitutions and transpositions. */
 function slips(from: string, to: string): number {
   const rows: number[][] = [Array.from({ length: to.length + 1 }, (_, column) => column)];
   const at = (row: number, column: number): number => rows[row]?.[column] ?? Number.POSITIVE_INFINITY;

@@ -2,7 +2,7 @@ import { valueInJson } from "../base/json-value.ts";
 import type { WriteOut } from "./arguments.ts";
 import type { Sink } from "./shell.ts";
 
-/** A table: the names of the columns and, per row, one text for each. */
+/** A table: its column names, and one cell per column in each row. */
 export interface Rows {
   readonly columns: readonly string[];
   readonly rows: readonly (readonly string[])[];
@@ -19,7 +19,7 @@ export function writeJson(sink: Sink, document: unknown): void {
   sink.write(`${JSON.stringify(document)}\n`);
 }
 
-/** Writes rows as asked for; without a wish a terminal gets the table and a pipe gets comma separated lines. */
+/** Prints rows in the given format. The default is a table on a terminal, and comma-separated lines otherwise. */
 export function writeRows(sink: Sink, writeOut: WriteOut | undefined, rows: Rows, document: unknown): void {
   const chosen = writeOut ?? (sink.isTTY === true ? "table" : "simple");
   switch (chosen) {
@@ -42,7 +42,7 @@ export function drawTable({ columns, rows: given }: Rows): string {
   return `${rule}${line(columns)}${rule}${rows.map(line).join("")}${rule}`;
 }
 
-/** A text for one line of a table: what would break the line, or a terminal would obey, is written as JSON escapes it. */
+/** Escapes control characters as JSON does, so that a cell cannot break its line or control the terminal. */
 export function cellOf(text: string): string {
   return text.replaceAll(/\p{Cc}/gu, (character) => {
     const escaped = JSON.stringify(character).slice(1, -1);

@@ -12,5 +12,5 @@ it("does not contact a member's plaintext URL from a TLS endpoint", async () => 
 it("contacts only the endpoints without discovery", async () => {
   const visit = permitted(["https://proxy:443"], false, ask);
   await expect(visit("https://proxy:443")).resolves.toBe("https://proxy:443");
-  await expect(visit("https://n1:4270")).rejects.toThrow("was not contacted: discovery is off");
+  await expect(visit("https://n1:4270")).rejects.toThrow("was not contacted: discovery is disabled");
 });

@@ -9,13 +9,13 @@ export function permitted<Answer>(
 ): (endpoint: string) => Promise<Answer> {
   return async (endpoint) => {
     if (endpoints.includes(endpoint)) return ask(endpoint);
-    // Imported here to keep them out of the start of every other subcommand.
+    // Imported lazily to keep the startup of other commands fast.
     const [{ QuorateError }, { isDowngrade }] = await Promise.all([
       import("@quorate/client"),
       import("@quorate/client/tls"),
     ]);
     if (discovery && !isDowngrade(endpoint, endpoints)) return ask(endpoint);
-    const cause = discovery ? "it is a plaintext URL that is not in --endpoints" : "discovery is off";
+    const cause = discovery ? "it is a plaintext URL that is not in --endpoints" : "discovery is disabled";
     throw new QuorateError(`${endpoint} was not contacted: ${cause}`, {
       reason: "UNREACHABLE",
       outcome: "not-applied",

@@ -19,7 +19,7 @@ export class ProcessGroup {
     }
   }
 
-  /** Resolves when no member runs any more. There is no notification for processes that are not our children. */
+  /** Resolves when no process of the group is running. Polls, because only direct children report their exit. */
   async exited(): Promise<void> {
     for (let ms = 10; this.signal(0) && !this.#hasOnlyZombies(); ms = Math.min(2 * ms, 250)) await sleep(ms);
   }

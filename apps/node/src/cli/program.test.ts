@@ -42,16 +42,16 @@ describe("bad usage exits 64, says what is wrong and connects to nothing", () =>
     [["get", "k"], { QUORATE_ENDPOINT: "a:1" }, "did you mean QUORATE_ENDPOINTS?"],
     [["get", "k"], { QUORATE_ENDPOINTS: "ftp://a:1" }, '"ftp://a:1" is not a URL'],
     [["get", "k", "--endpoints", "ftp://a:1"], {}, '"ftp://a:1" is not a URL'],
-    [["get", "k", "-w", "yaml"], {}, '"yaml" is not one of'],
+    [["get", "k", "-w", "yaml"], {}, 'got "yaml"'],
     [["put", "k", "v", "--if-absent", "--if-revision", "r"], {}, "cannot be used with"],
     [["put", "k", "--if-absent"], {}, "missing required argument 'value'"],
     [["member", "add", "n4"], {}, "--peer-urls"],
     [["member", "add", "n4", "--peer-urls", "n4"], {}, 'got "n4"'],
-    [["member", "remove", "n4", "--expected-epoch", "x"], {}, '"x" is not an epoch'],
+    [["member", "remove", "n4", "--expected-epoch", "x"], {}, 'integer, got "x"'],
     [["reconfig"], {}, "--members"],
-    [["reconfig", "--members", "n1"], {}, '"n1" is not NAME=URL'],
-    [["reconfig", "--members", "n1=http://a:1", "abort"], {}, "does not go with `reconfig abort`"],
-    [["cert", "n1=10.0.0.1:4270"], {}, '"10.0.0.1:4270" is neither a host name nor an address'],
+    [["reconfig", "--members", "n1"], {}, 'got "n1"'],
+    [["reconfig", "--members", "n1=http://a:1", "abort"], {}, "cannot be used with `reconfig abort`"],
+    [["cert", "n1=10.0.0.1:4270"], {}, 'got "10.0.0.1:4270"'],
     [["member"], {}, "Usage: quorate member"],
     [[], {}, "Usage: quorate"],
     [["start", "--endpoints", "http://a:1"], {}, "unknown option '--endpoints'"],
@@ -89,7 +89,7 @@ describe("help", () => {
   it("names the exit codes", async () => {
     const { code, stdout } = await quorate(["--help"]);
     expect(code).toBe(0);
-    expect(stdout).toContain("6 outcome unknown");
+    expect(stdout).toContain("6   outcome unknown");
   });
 });
 
@@ -113,8 +113,8 @@ describe("an error", () => {
     expect([code, stdout, closed]).toEqual([5, "", 1]);
     expect(stderr.split("\n")).toEqual([
       "quorate get: it went NO_QUORUM [NO_QUORUM, outcome: not-applied]",
-      '  to:   key "k", through http://127.0.0.1:4270 (needed: 2)',
-      expect.stringMatching(/^ {2}next: bring a majority/),
+      '  target: key "k", via http://127.0.0.1:4270 (needed: 2)',
+      expect.stringMatching(/^ {2}next: .*majority/),
       "",
     ]);
   });
@@ -157,13 +157,13 @@ describe("an error", () => {
     const answers = { removeMember: failureThat(message, "RECONFIG_ABORTED", "not-applied", 9) };
     const { code, stderr } = await quorate(["member", "remove", "n2"], { answers });
     expect(code).toBe(4);
-    expect(stderr.includes("find out why the member that is named did not answer")).toBe(asks);
+    expect(stderr.includes("the named member")).toBe(asks);
   });
 
   it("of an abort without a change says that none is in progress", async () => {
     const answers = { abortReconfiguration: failure("EPOCH_MISMATCH", "not-applied", 9) };
     const { stderr } = await quorate(["reconfig", "abort"], { answers });
-    expect(stderr).toContain("next: no change is in progress");
+    expect(stderr).toContain("no membership change to abort");
     expect(stderr).not.toContain("repeat with the epoch");
   });
 
@@ -173,7 +173,7 @@ describe("an error", () => {
     const { code, stdout, stderr } = await quorate(["reconfig", "abort"], { answers });
     expect([code, stdout]).toEqual([4, ""]);
     expect(stderr).toContain(message);
-    expect(stderr).toContain("that can be aborted; `quorate member list` shows the members in force");
+    expect(stderr).toContain("`quorate member list`");
   });
 
   it("of a machine that said no names the request that shows its state", async () => {

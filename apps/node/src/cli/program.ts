@@ -33,10 +33,17 @@ import { watchCommand } from "./commands/watch.ts";
 
 const EXIT_CODES = `
 Exit codes:
-  0 ok, 1 error, 2 cannot connect, 3 refused: invalid input, 4 precondition failed or key missing,
-  5 not healthy, no quorum or not a member, 6 outcome unknown, 7 timed out before anything was sent, 64 usage`;
+  0   success
+  1   other error
+  2   cannot connect
+  3   invalid input, authentication failed or permission denied
+  4   precondition failed or key not found
+  5   unhealthy, no quorum or not a member
+  6   outcome unknown: the write may have been applied
+  7   timed out; nothing was changed
+  64  usage error`;
 
-/** Runs the command line once; resolves with the exit code and never rejects for anything a user can cause. */
+/** Runs one command and resolves with its exit code. User errors never cause a rejection. */
 export async function runProgram(surroundings: Surroundings, start: Command): Promise<ExitCode> {
   const shell = createShell(surroundings);
   const usage: string[] = [];
@@ -51,16 +58,16 @@ export async function runProgram(surroundings: Surroundings, start: Command): Pr
   }
 }
 
-/** The whole command line. `start` brings its own options; every other verb has the common ones. */
+/** Builds the command tree. `start` has its own options; the client commands share the common ones. */
 export function buildProgram(shell: Shell, { env }: Surroundings, start: Command): Command {
-  const program = verb("quorate", "a resizable, strongly consistent store and host of state machines", [
+  const program = verb("quorate", "a replicated key-value store and state machine runtime with dynamic membership", [
     "start --name n1 --data-dir n1 --form",
     "put greeting hello",
     "get greeting",
     "member list",
   ]);
   program.addHelpText("after", EXIT_CODES).helpCommand(true);
-  program.version(`quorate ${packageVersion()}`, "--version", "the same as the verb `version`");
+  program.version(`quorate ${packageVersion()}`, "--version", "print the version");
   const verbs = [
     start,
     memberCommand(shell),
@@ -119,13 +126,13 @@ function usageExit(shell: Shell, error: CommanderError, text: string): ExitCode 
       error: { exitCode: ExitCode.usage, reason: "USAGE", outcome: "not-applied", message, next: "see --help" },
     });
   } else {
-    const hint = error.code === "commander.help" ? "" : "see `quorate --help`, or --help after the verb\n";
+    const hint = error.code === "commander.help" ? "" : "run `quorate --help` or `quorate COMMAND --help` for usage\n";
     shell.stderr.write(`${text}${hint}`);
   }
   return ExitCode.usage;
 }
 
-/** A usage error may come before the flag was parsed, so it is looked for in the words themselves. */
+/** Searches the raw arguments, because a usage error can occur before --write-out has been parsed. */
 function wantsJson(argv: readonly string[]): boolean {
   return argv.some(
     (word, index) =>

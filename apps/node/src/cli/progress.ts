@@ -1,15 +1,15 @@
 import type { Sink } from "./shell.ts";
 
-/** How far a change of the members is, as the cluster reports it. */
+/** The progress of a membership change, as the cluster reports it. */
 export interface ChangeProgress {
   readonly phase: string;
   readonly keysDone: number;
   readonly keysTotal: number;
   readonly bytesDone: number;
   readonly epoch: number;
-  /** Once it is done: members of the new set that have not confirmed it yet. */
+  /** After completion: the new members that have not yet confirmed the change. */
   readonly silent?: readonly string[];
-  /** Once it is done: the level of formats that the cluster uses. */
+  /** After completion: the cluster's format level. */
   readonly level?: number;
 }
 
@@ -20,25 +20,25 @@ export interface ProgressLine {
   finish(): void;
 }
 
-/** Lines that say the same phase again are at least this far apart where the output is not a terminal. */
+/** The minimum interval between lines for the same phase, if the output is not a terminal. */
 const PLAIN_LINE_INTERVAL_MS = 1_000;
 
 const MEBIBYTE = 1024 * 1024;
 
-/** What happens in each phase. */
+/** A description for each phase. */
 export type PhaseWords = Readonly<Record<string, string>>;
 
 const IN_WORDS: PhaseWords = {
-  PROBING: "asking every new member whether it is fit",
-  JOINT: "old and new members decide together",
-  CATCH_UP: "bringing the new members up to date",
-  COMMITTING: "deciding which members go on",
-  ADOPTING: "telling every member",
+  PROBING: "checking that the new members are ready",
+  JOINT: "writes need a majority of both the old and the new members",
+  CATCH_UP: "copying data to the new members",
+  COMMITTING: "committing the new membership",
+  ADOPTING: "notifying all members",
   DONE: "done",
-  ABORTED: "aborted, the old members are in force",
+  ABORTED: "aborted; the membership is unchanged",
 };
 
-/** One line updated in place on a terminal; elsewhere plain lines, of each phase at most one a second. */
+/** Updates one line in place on a terminal. Otherwise prints at most one line per second for each phase. */
 export function progressLine(sink: Sink, now: () => number, words: PhaseWords = {}): ProgressLine {
   let shown: { readonly phase: string; readonly at: number } | undefined;
   return {
@@ -58,7 +58,7 @@ export function progressLine(sink: Sink, now: () => number, words: PhaseWords = 
   };
 }
 
-/** Progress in words, without a newline. */
+/** Formats progress as one line, without a newline. */
 export function describeProgress(
   { phase, keysDone, keysTotal, bytesDone, epoch }: ChangeProgress,
   words: PhaseWords = {},

@@ -1,4 +1,4 @@
-/** All the bytes of a stream; undefined if there are more than so many, whatever else would come. */
+/** Reads a stream to its end. Returns undefined as soon as it exceeds `bytesMax`. */
 export async function readAll(
   stream: AsyncIterable<string | Uint8Array>,
   bytesMax: number,

@@ -21,8 +21,8 @@ import { isEmpty, requireBootstrapModeIfEmpty } from "../start/settings/bootstra
 const failpoints = [...stepNames, ...upgradeStepNames, repairFailpoint, ...transactionFailpoints, restoreFailpoint];
 
 /**
- * Runs a node until it is stopped, then ends the process. Throws a {@link UsageError} before anything is opened if
- * the node was not told what to do.
+ * Runs a node until it stops, then exits the process. Throws a {@link UsageError} for invalid options, before opening
+ * anything.
  */
 export async function start(commandLine: CommandLine, environment: Environment): Promise<void> {
   if (commandLine["list-failpoints"] === true) {
@@ -43,12 +43,12 @@ export async function start(commandLine: CommandLine, environment: Environment):
   const log = createLogger(options.name, options.logLevel, options.logFormat);
   process.on("uncaughtException", (error) => {
     if (!isOfOneAnswer(error)) dieOf(error, log);
-    log.error({ err: error }, "an answer could not be given; everything else goes on");
+    log.error({ err: error }, "failed to send a response; the node keeps running");
   });
   if (options.insecure) {
-    // No --log-level hides it.
+    // A separate logger, so that --log-level cannot hide this warning.
     createLogger(options.name, "warn", options.logFormat).warn(
-      "--insecure: this node listens beyond loopback; whoever reaches its ports reads and writes everything",
+      "--insecure: this node listens on a non-loopback address without TLS; restrict access to its ports",
     );
   }
   watchMemory(options, log);
@@ -68,21 +68,21 @@ export async function start(commandLine: CommandLine, environment: Environment):
       log.warn(`${unreadToken.message}; starting without it, because a token is only needed to join`);
     }
     letYoungGrow(true);
-    // It is there before the node is a member of anything.
-    log.info({ url: `${node.httpUrl}/ui/` }, "the page that shows this node");
+    // The web UI is available before the node has joined a cluster.
+    log.info({ url: `${node.httpUrl}/ui/` }, "serving the web UI");
     const waitsForOthers = node.options.word.kind === "standby";
     if (waitsForOthers) sayReady(node);
-    // The process lives on by its servers, and ends with its node.
+    // The listeners keep the process alive until the node stops.
     await live(node, log, () => {
       if (!waitsForOthers) sayReady(node);
     });
   } catch (error) {
-    // It was stopped while it opened, and that ends the process.
+    // A signal arrived during startup, and its handler exits the process.
     if (error instanceof DOMException && error.name === "AbortError") return;
-    // What is said below comes last.
+    // Flush the log so that the error below is the last output.
     await logSettled();
     if (error instanceof UsageError) {
-      // Whoever would report it waits for listeners that are open by now.
+      // Exit here: the listeners are open by now and would keep the process alive.
       process.stderr.write(`error: ${error.message}\n`);
       process.exit(ExitCode.usage);
     }
@@ -97,7 +97,7 @@ function mustJoin({ replica, options }: RunningNode): boolean {
   return options.word.kind === "join" && (kind === "blank" || kind === "retired");
 }
 
-/** The one line on stdout that tells a script the node can be used. */
+/** Prints the one line on stdout that tells a script that the node is ready. */
 function sayReady({ replica, options, address, httpUrl }: RunningNode): void {
   const { cluster, store } = replica.status();
   const line = {
@@ -111,8 +111,8 @@ function sayReady({ replica, options, address, httpUrl }: RunningNode): void {
   process.stdout.write(`${JSON.stringify(line)}\n`);
 }
 
-/** Nothing is served after an error that nobody expected (R18). */
+/** A node must not serve requests after an unexpected error (R18). */
 function dieOf(error: unknown, log: ProcessLogger): never {
-  log.fatal({ err: error }, "the node stops at once");
+  log.fatal({ err: error }, "unexpected error; the node is exiting");
   process.exit(ExitCode.error);
 }

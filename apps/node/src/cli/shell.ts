@@ -8,7 +8,7 @@ export interface Sink {
   readonly isTTY?: boolean | undefined;
 }
 
-/** Everything the command line takes from the process around it, so that tests can be that process. */
+/** Everything the CLI needs from its process. Tests supply their own. */
 export interface Surroundings {
   /** Without the interpreter and the script. */
   readonly argv: readonly string[];
@@ -18,33 +18,38 @@ export interface Surroundings {
   readonly stderr: Sink;
   /** Monotonic milliseconds. */
   readonly now: () => number;
-  /** Aborted when nobody reads the output any more. */
+  /** Aborted when the reader of standard output has closed the pipe. */
   readonly unread?: AbortSignal;
-  /** Runs a program to its end, with more variables and this input. Resolves with what was wrong, if anything was. */
+  /**
+   * Runs a program with extra environment variables and input. Resolves with a description of its failure, if it
+   * failed.
+   */
   readonly execute: (
     program: readonly string[],
     variables: Readonly<Record<string, string>>,
     input: Uint8Array,
   ) => Promise<string | undefined>;
-  /** Runs a program, with more variables, until it and its children have exited. Resolves with its exit code. */
+  /**
+   * Runs a program with extra environment variables until it and its children have exited. Resolves with its exit code.
+   */
   readonly runTo: (
     program: readonly string[],
     variables: Readonly<Record<string, string>>,
     options: RunOptions,
   ) => Promise<number>;
-  /** From now on Ctrl-C only aborts this signal, and so does whoever else wants the process to end. */
+  /** After this call, SIGINT, SIGTERM and SIGHUP abort the returned signal instead of ending the process. */
   readonly interruption: () => AbortSignal;
-  /** Waits, but no longer than until then. */
+  /** Sleeps for this many milliseconds. */
   readonly pause: (ms: number) => Promise<void>;
   readonly connect: (options: ConnectOptions) => Client | Promise<Client>;
 }
 
-/** One run of the command line: its surroundings, and the exit code so far. */
+/** One run of the CLI: its process environment and its exit code so far. */
 export interface Shell extends Surroundings {
   exitCode: ExitCode;
 }
 
-/** A shell that has not failed yet. */
+/** Creates a shell with exit code 0. */
 export function createShell(surroundings: Surroundings): Shell {
   return { ...surroundings, exitCode: ExitCode.ok };
 }

@@ -1,15 +1,15 @@
 import type { TlsOptions } from "@quorate/client";
 import { Option } from "commander";
 
-/** How each is written, and its place in what the client takes. */
+/** For each flag: its name, its key in TlsOptions, its value placeholder and its help text. */
 const flags = [
-  ["cacert", "ca", "<file>", "the authority of the nodes' certificates, for https:// endpoints"],
-  ["cert", "cert", "<file>", "this client's certificate, for nodes that want one"],
-  ["key", "key", "<file>", "its key"],
-  ["insecure-skip-tls-verify", "insecureSkipVerify", undefined, "accept any certificate"],
+  ["cacert", "ca", "<file>", "CA certificate for verifying https:// endpoints"],
+  ["cert", "cert", "<file>", "client certificate, for nodes that require one"],
+  ["key", "key", "<file>", "private key of the client certificate"],
+  ["insecure-skip-tls-verify", "insecureSkipVerify", undefined, "do not verify the nodes' certificates"],
 ] as const;
 
-/** The options of every verb about TLS. */
+/** The TLS flags of every client command. */
 export function tlsOptions(): readonly Option[] {
   return flags.map(([name, , value, description]) => {
     const written = value === undefined ? `--${name}` : `--${name} ${value}`;
@@ -17,7 +17,7 @@ export function tlsOptions(): readonly Option[] {
   });
 }
 
-/** What was said of TLS: flag, else environment. Undefined where nothing was. */
+/** Reads the TLS options from flags, or else from the environment. Returns undefined if none is set. */
 export function tlsOf(
   flag: (name: string) => string | true | undefined,
   environment: Readonly<Record<string, string | undefined>>,

@@ -7,25 +7,28 @@ import type { Shell } from "./shell.ts";
 
 const fileBytesMax = 4_096;
 
-/** The flags by which any verb says who calls. */
+/** The authentication flags of every client command. */
 export function tokenOptions(): readonly Option[] {
   return [
     new Option(
       "--token-file <file>",
-      "says who you are: a file that holds your token, or - for standard input (env QUORATE_TOKEN_FILE)",
+      "read the authentication token from this file, or from standard input if - (env QUORATE_TOKEN_FILE)",
     ),
-    new Option("--token <token>", "the token itself, which others see in the list of processes (env QUORATE_TOKEN)"),
+    new Option(
+      "--token <token>",
+      "authentication token; visible in the process list, so prefer --token-file (env QUORATE_TOKEN)",
+    ),
   ];
 }
 
-/** The token to show: that of the flags, else that of the environment; undefined if there is none. */
+/** Returns the token from the flags, or else from the environment. Undefined if neither has one. */
 export async function tokenFor(
   flag: (name: string) => string | undefined,
   { env, stdin }: Pick<Shell, "env" | "stdin">,
 ): Promise<string | undefined> {
   const [token, file] = [flag("token"), flag("tokenFile")];
   if (token !== undefined && file !== undefined)
-    throw new InvalidInput("--token and --token-file are two", "give one of them");
+    throw new InvalidInput("--token and --token-file cannot be used together", "pass only one of them");
   if (token !== undefined) return checked(token, "--token");
   if (file !== undefined) return checked(await readToken(file, stdin), file);
   const [given, path] = [env["QUORATE_TOKEN"], env["QUORATE_TOKEN_FILE"]];
@@ -38,26 +41,38 @@ async function readToken(file: string, stdin: Shell["stdin"]): Promise<string> {
   try {
     return await readFile(file, "utf8");
   } catch (error) {
-    throw new InvalidInput(`the token cannot be read: ${(error as Error).message}`, "name a file that holds it");
+    throw new InvalidInput(
+      `cannot read the token file: ${(error as Error).message}`,
+      "check the path in --token-file or QUORATE_TOKEN_FILE",
+    );
   }
 }
 
-/** What is wrong with a secret is said without it. */
+/** The error must not include the text, which is a secret. */
 function checked(text: string, source: string): string {
   const token = text.trim();
   if (/^[\x21-\x7e]+$/.test(token)) return token;
-  throw new InvalidInput(`${source} holds no token`, "a token is one word, as `quorate token add` made it");
+  throw new InvalidInput(
+    `${source} does not contain a valid token`,
+    "a token is one word of printable ASCII, as printed by `quorate token add`",
+  );
 }
 
-/** Keeps a new token in a file that nobody else reads. The file is there before the token, which is told once. */
+/**
+ * Saves a new token in a file that only its owner can read. The file is created first, because a token cannot be
+ * retrieved again.
+ */
 export async function keepToken(file: string, make: () => Promise<string>): Promise<void> {
   const handle = await open(file, "wx", 0o600).catch((error: Error) => {
-    throw new InvalidInput(`the token cannot be kept: ${error.message}`, "name a file that is not there yet");
+    throw new InvalidInput(
+      `cannot create the token file: ${error.message}`,
+      "pass --out with a file that does not exist yet, in a writable directory",
+    );
   });
   try {
     await handle.writeFile(`${await make()}\n`);
     await handle.sync();
-    // Loaded only now: hardly a verb needs it.
+    // Imported lazily, because few commands need it.
     const { syncDirectory } = await import("@quorate/store-level");
     await syncDirectory(dirname(file));
   } catch (error) {

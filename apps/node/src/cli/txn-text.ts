@@ -6,7 +6,7 @@ const parts = ["compare", "then", "else"] as const;
 
 export type Part = (typeof parts)[number];
 
-/** A text in double quotes, with the escapes of JSON, one in single quotes, as it is, or a word. */
+/** One token: a double-quoted string with JSON escapes, a literal single-quoted string, or a bare word. */
 const word = /"(?:[^"\\]|\\.)*"|'[^']*'|\S+/g;
 const comparison = /^(\w+)\s*\(\s*("(?:[^"\\]|\\.)*"|[^()"]+?)\s*\)\s*(!=|=|<|>)\s*("(?:[^"\\]|\\.)*"|\S+)$/;
 
@@ -17,19 +17,19 @@ const forms = {
   operation: "get KEY, put KEY VALUE, del KEY or execute MACHINE ID TRANSITION [JSON]",
 };
 
-/** A transaction as etcdctl reads it, line by line: comparisons, what to do if they hold, and what else. */
+/** Parses etcdctl's transaction syntax line by line: comparisons, success operations and failure operations. */
 export class TxnText {
   readonly #compare: TxnComparison[] = [];
   readonly #operations: { readonly then: TxnOperation[]; readonly else: TxnOperation[] } = { then: [], else: [] };
   readonly #inputOf: (json: string) => unknown;
   #at = 0;
 
-  /** `inputOf` reads the input of a transition. */
+  /** `inputOf` parses the JSON input of a transition. */
   constructor(inputOf: (json: string) => unknown) {
     this.#inputOf = inputOf;
   }
 
-  /** What the next line belongs to; undefined when all is written. */
+  /** The part that the next line belongs to. Undefined once the transaction is complete. */
   get part(): Part | undefined {
     return parts[this.#at];
   }
@@ -38,7 +38,7 @@ export class TxnText {
     return { compare: this.#compare, ...this.#operations };
   }
 
-  /** Throws {@link InvalidInput} for a line that is none. */
+  /** Throws {@link InvalidInput} for an invalid line. */
   add(line: string): void {
     const text = line.trim();
     const { part } = this;
@@ -47,8 +47,8 @@ export class TxnText {
     else if (part !== undefined) this.#operations[part].push(this.#operationIn(text));
     else
       throw new InvalidInput(
-        `there is more behind the transaction: ${text}`,
-        "an empty line ends each of its three parts",
+        `unexpected line after the end of the transaction: ${text}`,
+        "a transaction has three parts (comparisons, success, failure), each ended by an empty line",
       );
   }
 
@@ -62,7 +62,10 @@ export class TxnText {
       const execution = { machine: first, id: second, transition: third };
       return { execute: input === undefined ? execution : { ...execution, input: this.#inputOf(input) } };
     }
-    throw new InvalidInput(`this is no operation: ${line}`, `write ${forms.operation}, and quote what has spaces`);
+    throw new InvalidInput(
+      `invalid operation: ${line}`,
+      `use ${forms.operation}, and quote arguments that contain spaces`,
+    );
   }
 }
 
@@ -73,12 +76,12 @@ function comparisonIn(line: string): TxnComparison {
   if (["value", "val"].includes(target)) return { key, value: text, result };
   if (["version", "ver"].includes(target) && /^\d{1,15}$/.test(text)) return { key, version: Number(text), result };
   const isRevision = ["mod", "m", "revision"].includes(target);
-  // Nothing was created or changed at 0, so these are the words for a key that is there or not.
+  // In etcd a revision of 0 means that the key does not exist.
   if ((isRevision || ["create", "c"].includes(target)) && text === "0" && sign !== "<") {
     return { key, absent: true, result: sign === "=" ? "EQUAL" : "NOT_EQUAL" };
   }
   if (isRevision) return { key, revision: text, result };
-  throw new InvalidInput(`this is no comparison: ${line}`, `write ${forms.compare}`);
+  throw new InvalidInput(`invalid comparison: ${line}`, `use ${forms.compare}`);
 }
 
 function textIn(quoted: string, line: string): string {
@@ -88,8 +91,8 @@ function textIn(quoted: string, line: string): string {
     return JSON.parse(quoted) as string;
   } catch {
     throw new InvalidInput(
-      `the quotes are not right: ${line}`,
-      String.raw`write \" for a quote within quotes, and \\ for a backslash`,
+      `invalid quoted string: ${line}`,
+      String.raw`inside double quotes, write \" for a quote and \\ for a backslash`,
     );
   }
 }

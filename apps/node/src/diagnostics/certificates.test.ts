@@ -29,10 +29,10 @@ describe("the certificates of a node", () => {
       const certificate = { name: "it", fromMs: day - lastsMs + leftMs, untilMs: day + leftMs, unnamed };
       return certificateFindings("n1", [certificate], day).map(({ urgency, found }) => `${urgency} ${found}`);
     };
-    expect(judged(365 * day, 15 * day)).toEqual(["ok it counts until 1970-01-17"]);
-    expect(judged(365 * day, 13 * day)).toEqual(["must it ends on 1970-01-15"]);
-    expect(judged(10 * day, 3 * day)).toEqual(["ok it counts until 1970-01-05"]);
-    expect(judged(10 * day, -1)).toEqual(["must it ended on 1970-01-01"]);
-    expect(judged(365 * day, 99 * day, "n1")).toEqual(["must it does not name n1, by which others call the node"]);
+    expect(judged(365 * day, 15 * day)).toEqual(["ok it is valid until 1970-01-17"]);
+    expect(judged(365 * day, 13 * day)).toEqual(["must it expires on 1970-01-15"]);
+    expect(judged(10 * day, 3 * day)).toEqual(["ok it is valid until 1970-01-05"]);
+    expect(judged(10 * day, -1)).toEqual(["must it expired on 1970-01-01"]);
+    expect(judged(365 * day, 99 * day, "n1")).toEqual([expect.stringMatching(/^must it is not valid for .*n1/)]);
   });
 });

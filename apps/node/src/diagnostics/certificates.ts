@@ -5,7 +5,9 @@ import { named } from "@quorate/client/tls";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { parseListenUrl } from "@quorate/services/base/url";
 
-/** What a node shows to clients and to other nodes, who look for it at the address. */
+/**
+ * Describes the certificates that a node presents to clients and peers, and checks them against its advertised address.
+ */
 export function certificateFacts(
   { now: { clients, peers } }: Pick<Certificates, "now">,
   address: string | undefined,
@@ -13,7 +15,7 @@ export function certificateFacts(
   const { host = "", secure = false } = address === undefined ? {} : parseListenUrl(address);
   const shown = [clients, peers].flatMap(({ credentials }) => {
     const { own, verifies } = credentials;
-    // Where nobody verifies, no name matters.
+    // Host names matter only if certificates are verified.
     const isNamed =
       own === undefined || !verifies || !secure || names(own.certificate, host.replace(/^\[(.*)\]$/, "$1"));
     return own === undefined ? [] : [{ own, unnamed: isNamed ? "" : host }];

@@ -5,26 +5,26 @@ import { type Finding, Findings, certificateFindings, hostFindings } from "./fin
 import { mutualTrustFindings, securityFindings } from "./security.ts";
 import type { Survey } from "./survey.ts";
 
-/** All that one node says of itself, and when. */
+/** Everything that one node reported about itself. */
 export interface Patient extends Examined {
   readonly status: NodeStatus;
-  /** Whether it reaches a quorum. */
+  /** Whether the node can reach a quorum. */
   readonly isServing: boolean;
-  /** How far its clock is ahead of that of whoever asked, and how much of that may be the way there and back. */
+  /** How far the node's clock is ahead of the caller's. `unsureMs` is the uncertainty due to the round trip. */
   readonly aheadMs: number;
   readonly unsureMs: number;
 }
 
-/** How the client words a certificate from an unknown CA, or one outside its validity period. */
+/** Matches the client's messages for a certificate from an unknown CA or outside its validity period. */
 const badCertificate = /was issued by|has an issuer|expired on|is not valid until/;
 
-/** Clocks that differ by less do no harm. */
+/** Clock skew that requires action, and skew that causes a note. */
 const aheadMsMax = 1_000;
 const aheadMsNoted = 200;
 
 /**
- * Judges what the nodes of a cluster said. Pure; what must be done comes first. `here` names a node that is yet to be
- * started where this runs: its clock is compared, too.
+ * Derives findings from the nodes' reports, most urgent first. Pure. `here` names a node that will be started on this
+ * host, so that the local clock is compared too.
  */
 export function clusterFindings(survey: Survey<Patient>, here?: string): readonly Finding[] {
   const patients = survey.answers.map(({ answer }) => answer).toSorted((a, b) => (a.member < b.member ? -1 : 1));
@@ -41,7 +41,10 @@ export function clusterFindings(survey: Survey<Patient>, here?: string): readonl
   return all.toSorted((a, b) => order.indexOf(a.urgency) - order.indexOf(b.urgency));
 }
 
-/** The stores that answer, here or only to the others, and those whose older release cannot be examined. */
+/**
+ * The stores that are running: those that responded, those that only their peers can reach, and those of an older
+ * release.
+ */
 function aliveIn({ newest, silent }: Survey<Patient>, own: readonly Patient[]): ReadonlySet<string> {
   const unheard = everyone(newest).filter(({ peerUrl }) => {
     const reason = silent.find(({ endpoint }) => endpoint === peerUrl)?.error.reason;
@@ -62,37 +65,35 @@ function memberFindings(
   for (const { name, peerUrl, storeId } of members.filter((member) => !heard.has(member.storeId))) {
     const error = silent.find(({ endpoint }) => endpoint === peerUrl)?.error;
     const other = answers.find(({ endpoint }) => endpoint === peerUrl)?.answer;
-    const why = other !== undefined ? `${peerUrl} is another store` : (error?.message ?? `${peerUrl} was not asked`);
+    const why =
+      other !== undefined
+        ? `a different store responds at ${peerUrl}`
+        : (error?.message ?? `${peerUrl} was not contacted`);
     if (!alive.has(storeId)) {
-      const todo = `start it again; if its machine or disk is lost, replace it: \`quorate member replace ${name} NEW --peer-urls URL\``;
-      findings.must("members", `${name} does not answer: ${why}`, todo);
+      const todo = `restart it; if its host or disk is lost, run \`quorate member replace ${name} NEW --peer-urls URL\``;
+      findings.must("members", `${name} did not respond: ${why}`, todo);
     } else if (error?.reason === "UNIMPLEMENTED") {
-      findings.note(
-        "members",
-        `${name} runs an older release, which cannot be examined`,
-        "start the newer one there, too",
-      );
+      findings.note("members", `${name} runs an older release that does not support diagnostics`, "upgrade that node");
     } else if (error !== undefined && badCertificate.test(error.message)) {
       // The others still reach it only because their connections are older than its certificate.
       const todo =
         "renew its certificate with a trusted CA before any node restarts, or add its CA to --cacert and to every node";
       findings.must("certificate", `${name} presents a certificate that is not accepted: ${why}`, todo);
     } else {
-      const todo =
-        "run this where it can be reached, or name an address of it that leads there from here with --endpoints";
-      findings.note("members", `${name} answers the others, and not this command: ${why}`, todo);
+      const todo = "run doctor from a host that can reach the member, or add a reachable URL for it to --endpoints";
+      findings.note("members", `${name} is reachable from the other members, but not from here: ${why}`, todo);
     }
   }
   for (const { endpoint, error } of silent) {
     if (members.some(({ peerUrl }) => peerUrl === endpoint)) continue;
-    findings.must("endpoints", `${endpoint}: ${error.message}`, "correct --endpoints, or start the node");
+    findings.must("endpoints", `${endpoint}: ${error.message}`, "fix --endpoints, or start the node");
   }
   majorityFindings(findings, newest.members, alive, "");
-  if (newest.joint) majorityFindings(findings, newest.joining, alive, " to come");
+  if (newest.joint) majorityFindings(findings, newest.joining, alive, " of the new configuration");
   return findings.all;
 }
 
-/** Whether those who are alive can decide, and still could with one less. */
+/** Checks whether the running members form a quorum, and whether the cluster tolerates a failure. */
 function majorityFindings(
   findings: Findings,
   members: readonly Member[],
@@ -102,16 +103,20 @@ function majorityFindings(
   const count = members.length;
   const needed = majority(count);
   const answering = members.filter(({ storeId }) => alive.has(storeId)).length;
-  const said = `${answering} of ${count} ${count === 1 ? `member${which} answers` : `members${which} answer`}`;
+  const said = `${answering} of ${count} ${count === 1 ? "member" : "members"}${which} responded`;
   if (answering < needed) {
     findings.must(
       "quorum",
-      `${said}, and ${needed} are needed: nothing is read or written`,
-      "bring the others back first; if their directories are lost for good: `quorate rescue --help`",
+      `${said}, but a quorum is ${needed}: reads and writes fail`,
+      "restart the other members; if their data is permanently lost, see `quorate rescue --help`",
     );
   } else if (needed === count) {
-    findings.note("spare", `${said}: the loss of one stops the cluster`, "have three members: `quorate member add`");
-  } else findings.ok("spare", `${said}, and ${needed} are needed`);
+    findings.note(
+      "spare",
+      `${said}; the cluster cannot tolerate the failure of any member`,
+      "grow the cluster to three members with `quorate member add`",
+    );
+  } else findings.ok("spare", `${said}; a quorum is ${needed}`);
 }
 
 function changeFindings(newest: Patient, own: readonly Patient[], alive: ReadonlySet<string>): readonly Finding[] {
@@ -120,29 +125,30 @@ function changeFindings(newest: Patient, own: readonly Patient[], alive: Readonl
   if (joint) {
     const to = joining.map(({ name }) => name).join(", ");
     const missing = everyone(newest).filter(({ storeId }) => !alive.has(storeId));
-    const found = `the members are changing from ${members.map(({ name }) => name).join(", ")} to ${to}`;
-    const look = "see `quorate reconfig status`; `quorate reconfig abort` goes back";
+    const found = `the membership is changing from ${members.map(({ name }) => name).join(", ")} to ${to}`;
+    const look = "check `quorate reconfig status`, or roll back with `quorate reconfig abort`";
     if (missing.length === 0) findings.note("change", found, look);
-    else findings.must("change", `${found}, and ${missing.map(({ name }) => name).join(", ")} does not answer`, look);
-  } else findings.ok("change", `no change of members is under way, epoch ${epoch}`);
+    else findings.must("change", `${found}, and ${missing.map(({ name }) => name).join(", ")} did not respond`, look);
+  } else findings.ok("change", `no membership change is in progress, epoch ${epoch}`);
   const levels = own.map(({ status }) => status);
   const begun = levels.filter(({ level, storeLevel }) => storeLevel > level && level > 0);
   if (begun.length > 0) {
     const who = begun.map(({ member }) => member).join(", ");
-    findings.must("formats", `an upgrade was begun on ${who} and not completed`, "run `quorate upgrade` again");
-  } else findings.ok("formats", `formats of level ${newest.status.level} are in use`);
+    findings.must("formats", `a format upgrade was started on ${who} but not completed`, "run `quorate upgrade` again");
+  } else findings.ok("formats", `the cluster uses format level ${newest.status.level}`);
   return findings.all;
 }
 
 type Clock = Pick<Patient, "member" | "aheadMs" | "unsureMs">;
 
-/** Compares all clocks with the one in the middle of the members'. */
+/** Compares every clock with the median of the members' clocks. */
 function clockFindings(own: readonly Clock[], others: readonly Clock[]): readonly Finding[] {
   const findings = new Findings("cluster");
   const middle = own.toSorted((a, b) => a.aheadMs - b.aheadMs)[Math.floor((own.length - 1) / 2)];
   const compared = [...own, ...others].filter((clock) => clock !== middle);
   if (middle === undefined || compared.length === 0) return [];
-  const todo = "keep the clocks by NTP, such as chrony: alarms ring when a majority's clocks have passed their time";
+  const todo =
+    "synchronize the clocks with NTP, for example with chrony: an alarm fires once a majority of the clocks has passed its time";
   for (const { member, aheadMs, unsureMs } of compared) {
     const differsMs = aheadMs - middle.aheadMs;
     const surelyMs = Math.abs(differsMs) - unsureMs - middle.unsureMs;
@@ -151,11 +157,11 @@ function clockFindings(own: readonly Clock[], others: readonly Clock[]): readonl
     if (surelyMs >= aheadMsMax) findings.must("clocks", found, todo);
     else findings.note("clocks", found, todo);
   }
-  if (findings.all.length === 0) findings.ok("clocks", "the clocks of the members agree");
+  if (findings.all.length === 0) findings.ok("clocks", "the members' clocks are in sync");
   return findings.all;
 }
 
-/** What should be the same everywhere. */
+/** Checks that all members run the same version and the same state machines. */
 function likenessFindings(own: readonly Patient[]): readonly Finding[] {
   const findings = new Findings("cluster");
   const versions = grouped(own, ({ status }) => status.version);
@@ -163,19 +169,15 @@ function likenessFindings(own: readonly Patient[]): readonly Finding[] {
     findings.note(
       "versions",
       listed(versions),
-      "complete the roll-out: an upgrade of the formats waits for the last one",
+      "complete the rolling upgrade: `quorate upgrade` requires the new release on every member",
     );
-  } else findings.ok("versions", `all run ${[...versions.keys()].join()}`);
+  } else findings.ok("versions", `all members run ${[...versions.keys()].join()}`);
   const machines = new Set(own.flatMap(({ status }) => status.machines));
   for (const machine of machines) {
     const without = own.filter(({ status }) => !status.machines.includes(machine)).map(({ member }) => member);
     if (without.length === 0) continue;
     const todo = "start every node with the same --machines";
-    findings.must(
-      "machines",
-      `${without.join(", ")} ${without.length === 1 ? "lacks" : "lack"} the machine ${machine}`,
-      todo,
-    );
+    findings.must("machines", `state machine ${machine} is not loaded on ${without.join(", ")}`, todo);
   }
   return findings.all;
 }
@@ -184,26 +186,30 @@ function nodeFindings(patient: Patient, newest: Patient, own: readonly Patient[]
   const { member, clusterId, status, host, stage, isServing, room } = patient;
   const findings = new Findings(member);
   if (clusterId !== newest.clusterId) {
-    const found = `it belongs to cluster ${clusterId}, and ${newest.member} to ${newest.clusterId}`;
-    findings.must("cluster", found, "correct --endpoints: they lead to different clusters");
+    const found = `the node belongs to cluster ${clusterId}, but ${newest.member} belongs to ${newest.clusterId}`;
+    findings.must("cluster", found, "fix --endpoints: they belong to different clusters");
   }
   if (stage === "retired")
-    findings.must("member", "it was removed from its cluster", "stop it, and name a member with --endpoints");
+    findings.must(
+      "member",
+      "the node was removed from its cluster",
+      "stop the node, and pass a current member in --endpoints",
+    );
   else if (!isServing) {
     findings.must(
       "quorum",
-      "it reaches no quorum, or is stopping",
-      "bring a majority of the members back, and the network between them",
+      "the node cannot reach a quorum, or is shutting down",
+      "restart a majority of the members, and check the network between them",
     );
-  } else findings.ok("quorum", "a quorum answers it");
+  } else findings.ok("quorum", "the node can reach a quorum");
   reachFindings(findings, patient, everyone(newest), own);
   const standing = status.standings.find(({ storeId }) => storeId === status.storeId);
   if (standing?.state === "catching up") {
     const todo =
-      "wait until it has caught up before you stop another member; if it does not, look at its disk and its peers";
+      "do not stop another member until this one has caught up; if it makes no progress, check its disk and network";
     findings.must(
       "behind",
-      `it still copies what it missed${standing.missing > 0 ? `, ${standing.missing} registers known` : ""}`,
+      `the node is catching up${standing.missing > 0 ? `, with at least ${standing.missing} registers remaining` : ""}`,
       todo,
     );
   }
@@ -211,24 +217,27 @@ function nodeFindings(patient: Patient, newest: Patient, own: readonly Patient[]
   if (blockedBy.length > 0) {
     findings.note(
       "deleted keys",
-      `${waiting} wait to leave the disk until ${blockedBy.join(", ")} answers`,
-      "bring it back, or remove it",
+      `${waiting} tombstones cannot be garbage-collected without a response from ${blockedBy.join(", ")}`,
+      "restart or remove the unresponsive members",
     );
   }
   if (room !== "ample")
-    findings.must("space", "its disk is full: it takes no more data", "delete keys, or make room on the disk");
+    findings.must("space", "the disk is full, so the node rejects new data", "delete keys or free disk space");
   if (status.insecure)
     findings.note(
       "encryption",
-      "it listens beyond loopback without encryption",
-      "let only the cluster's network reach it",
+      "the node listens on a non-loopback address without TLS",
+      "enable TLS, or restrict access to the cluster's network",
     );
   const shown = certificateFindings(member, patient.certificates, patient.wallMs);
   const security = [...securityFindings(member, patient.security), ...mutualTrustFindings(patient, own)];
   return [...findings.all, ...shown, ...security, ...(host === undefined ? [] : hostFindings(member, host))];
 }
 
-/** Whether the others find it, and it those that answer: the rest is lost for everybody. */
+/**
+ * Checks a node's connectivity to the running members, and its advertised URL. Members that are down are reported
+ * elsewhere.
+ */
 function reachFindings(
   findings: Findings,
   { unreached, storeId }: Patient,
@@ -241,15 +250,19 @@ function reachFindings(
     const whom = missed.map(({ name, peerUrl }) => `${name} at ${peerUrl}`).join(", ");
     findings.must(
       "peers",
-      `it does not reach ${whom}`,
-      "open the port between them; see that the --advertise-url is right",
+      `the node cannot reach ${whom}`,
+      "check the firewall between the nodes, and the --advertise-url of the unreachable one",
     );
-  } else if (alive.length > 1) findings.ok("peers", "it reaches every other member that answers");
+  } else if (alive.length > 1) findings.ok("peers", "the node can reach all other running members");
   const self = members.find((one) => one.storeId === storeId);
   const isLocal = ({ peerUrl }: Member): boolean => isLoopback(parseListenUrl(peerUrl));
   if (self === undefined || !isLocal(self) || members.every(isLocal)) return;
-  const todo = "start it with an --advertise-url that the other machines reach";
-  findings.must("address", `the others look for it at ${self.peerUrl}, which leads each of them to itself`, todo);
+  const todo = "restart the node with an --advertise-url that the other hosts can reach";
+  findings.must(
+    "address",
+    `the node advertises the loopback URL ${self.peerUrl}, which members on other hosts cannot reach`,
+    todo,
+  );
 }
 
 function everyone({ members, joining }: Examined): readonly Member[] {

@@ -53,7 +53,7 @@ describe("what the stores of a cluster come to", () => {
     expect(explainRegister(three, all)).toMatchObject({
       chosen: { ballot: "3.7.p1", members: ["n1", "n2"] },
       standings: ["chosen", "chosen", "behind"],
-      next: "the next read returns version 4, and the next write takes one round trip through n1, which has the promise for it",
+      next: expect.stringMatching(/version 4.*one round trip through n1/),
     });
   });
 
@@ -69,9 +69,7 @@ describe("what the stores of a cluster come to", () => {
     const { chosen, standings, next } = explainRegister(three, all);
     expect(chosen).toEqual({ ballot: "3.7.p1", members: ["n2", "n3"] });
     expect(standings).toEqual(["unconfirmed", "chosen", "chosen"]);
-    expect(next).toMatch(
-      /settles what n1 alone accepted last: .* if it hears n1 in time, else from what the quorum holds/,
-    );
+    expect(next).toMatch(/only n1 accepted.*otherwise .*the quorum/);
   });
 
   it("calls nothing chosen that only a minority shows", () => {
@@ -79,12 +77,12 @@ describe("what the stores of a cluster come to", () => {
     const { chosen, standings, next } = explainRegister(three, all);
     expect(chosen).toBeUndefined();
     expect(standings).toEqual(["unconfirmed", "silent", "behind"]);
-    expect(next).toContain("settles what n1 alone accepted last");
+    expect(next).toContain("only n1 accepted");
   });
 
   it("says who is missing where no quorum answers", () => {
     const { next } = explainRegister(three, [says("n1", "3.9.p1"), silent("n2"), silent("n3")]);
-    expect(next).toMatch(/^it takes 2 of n1, n2, n3, and only n1 answers here: .* NO_QUORUM/);
+    expect(next).toMatch(/2 of n1, n2, n3.*only n1 .*NO_QUORUM/);
   });
 
   it("does not count a store that took the place of the member's", () => {
@@ -100,13 +98,13 @@ describe("what the stores of a cluster come to", () => {
     const all = [says("n1", "3.9.p1"), says("n2", "3.9.p1"), silent("n3")];
     const { chosen, next } = explainRegister(joint, all);
     expect(chosen).toBeUndefined();
-    expect(next).toContain("it takes 1 of n1, and 2 of n2, n3, and only n1 and n2 answer here");
+    expect(next).toContain("1 of n1, and 2 of n2, n3, but only n1 and n2");
   });
 
   it("knows that a value from before a change of members is written anew (R8)", () => {
     const all = ["n1", "n2", "n3"].map((name) => says(name, "2.9.p1"));
     const { next } = explainRegister(three, all);
-    expect(next).toContain("returns version 4 after it has written that anew, because the configuration changed since");
+    expect(next).toContain("returns version 4 after rewriting");
   });
 
   it("finds nothing where nothing is, nor where the key is deleted", () => {
@@ -114,16 +112,16 @@ describe("what the stores of a cluster come to", () => {
     expect(explainRegister(three, names.map(nothing))).toMatchObject({
       chosen: undefined,
       standings: ["empty", "empty", "empty"],
-      next: "the next read finds nothing, and the next write creates it",
+      next: "the next read finds no value, and the next write creates one",
     });
     const deleted = names.map((name) => says(name, "3.4.p1", "3.4.p1", { kind: "deleted", version: undefined }));
-    expect(explainRegister(three, deleted).next).toMatch(/^the next read finds nothing, and the next write takes two/);
+    expect(explainRegister(three, deleted).next).toMatch(/^the next read finds no value, and the next write takes two/);
   });
 
   it("names the transaction that holds it, and the key that decides", () => {
     const hold = { transaction: "t1", home: "kv/a\nb" };
     const all = ["n1", "n2", "n3"].map((name) => says(name, "3.4.p1", "3.4.p1", { hold }));
-    expect(explainRegister(three, all).next).toMatch(/asks key "a\\nb" what became of transaction t1/);
+    expect(explainRegister(three, all).next).toMatch(/transaction t1.*key "a\\nb"/);
   });
 });
 

@@ -15,7 +15,7 @@ import {
   zeroBallot,
 } from "@quorate/synod";
 
-/** A member, and what it said of its own store, or why it said nothing. */
+/** A member with its response, or with the reason why it gave none. */
 export interface Witness {
   readonly member: Member;
   readonly answer: Inspected | undefined;
@@ -23,23 +23,26 @@ export interface Witness {
 }
 
 /**
- * How a member stands to the others: it accepted what a quorum did, or something that no quorum shows, or it lacks the
- * newest; `empty` where nobody holds anything.
+ * A member's state for one register. `chosen`: it has the value that a quorum accepted. `unconfirmed`: it has a value
+ * that no visible quorum accepted. `behind`: it lacks the latest value. `empty`: no member has a value. `silent`: it
+ * did not respond.
  */
 export type Standing = "chosen" | "unconfirmed" | "behind" | "empty" | "silent";
 
-/** What the stores of a cluster come to for one register. */
+/** The analysis of all members' copies of one register. */
 export interface Explanation {
-  /** The newest ballot that a quorum shows as accepted, and who does; undefined if there is none. */
+  /**
+   * The highest ballot that a quorum reports as accepted, and the members that report it. Undefined if there is none.
+   */
   readonly chosen: { readonly ballot: string; readonly members: readonly string[] } | undefined;
   readonly standings: readonly Standing[];
-  /** The register as the member has it that accepted the newest ballot. */
+  /** The copy with the highest accepted ballot. */
   readonly newest: StoredRegister | undefined;
-  /** One sentence on what the next read or write will do. */
+  /** A sentence that predicts the next read or write. */
   readonly next: string;
 }
 
-/** What the store of a member said that can vote. */
+/** The ballots that one voting member reported. */
 interface Vote {
   readonly name: string;
   readonly store: StoreId;
@@ -49,7 +52,7 @@ interface Vote {
   readonly register: StoredRegister | undefined;
 }
 
-/** Judges what the members of `configuration` said. Pure; the words are for people. */
+/** Analyzes the members' copies of a register under the given configuration. Pure. */
 export function explainRegister(
   { epoch, joint, members, joining }: Pick<Inspected, "epoch" | "joint" | "members" | "joining">,
   witnesses: readonly Witness[],
@@ -94,33 +97,33 @@ function nextStep(situation: Situation): string {
   if (!isQuorum(quorum, storesIn(votes))) return lackOfQuorum(situation);
   if (newest?.hold !== undefined) {
     const { transaction, home } = newest.hold;
-    return `the next read or write asks ${registerName(home)} what became of transaction ${transaction}, which holds this, and waits for its end or brings it about`;
+    return `the register is locked by transaction ${transaction}; the next read or write looks up its outcome in ${registerName(home)}, and waits for it or resolves it`;
   }
   const answers = votes.map(({ store, accepted, register }) => {
     const value = register?.accepted === undefined ? undefined : new Uint8Array();
     return { from: store, reply: { kind: "observed", accepted, value } as const };
   });
   const verdict = readVerdict(quorum, epoch, answers);
-  const found = newest?.kind === "value" ? `returns version ${newest.version}` : "finds nothing";
-  if (verdict.kind === "absent") return `the next read finds nothing, and the next write creates it`;
+  const found = newest?.kind === "value" ? `returns version ${newest.version}` : "finds no value";
+  if (verdict.kind === "absent") return `the next read finds no value, and the next write creates one`;
   if (verdict.kind === "value") return `the next read ${found}, and the next write ${wayOfWrite(quorum, votes)}`;
   if (chosen !== undefined && sameBallot(chosen, highest)) {
-    return `the next read ${found} after it has written that anew, because the configuration changed since (epoch ${highest.epoch}, now ${epoch})`;
+    return `the next read ${found} after rewriting the register, because the configuration has changed (epoch ${highest.epoch}, now ${epoch})`;
   }
   const few = namesOf(votes, highest).join(" and ");
-  const otherwise = chosen === undefined ? "from the newest that the others show" : "from what the quorum holds";
-  return `the next read or write settles what ${few} alone accepted last: it goes on from that if it hears ${few} in time, else ${otherwise}`;
+  const otherwise =
+    chosen === undefined ? "the latest value that the other members report" : "the value that the quorum accepted";
+  return `only ${few} accepted the latest write; the next read or write adopts it if it hears from ${few} in time, and otherwise uses ${otherwise}`;
 }
 
 function lackOfQuorum({ sets, votes }: Situation): string {
   const needs = sets.map((set) => `${majority(set.length)} of ${set.map(({ name }) => name).join(", ")}`);
   const names = votes.map(({ name }) => name);
-  const answer = names.length === 1 ? "answers" : "answer";
-  const who = names.length === 0 ? "none of them answers" : `only ${names.join(" and ")} ${answer}`;
-  return `it takes ${needs.join(", and ")}, and ${who} here: the next read or write fails with NO_QUORUM, unless the members reach each other`;
+  const who = names.length === 0 ? "none of them responded" : `only ${names.join(" and ")} responded`;
+  return `a quorum needs ${needs.join(", and ")}, but ${who}; the next read or write fails with NO_QUORUM, unless the members can reach each other`;
 }
 
-/** Whoever has the promise of a quorum needs no prepare. */
+/** A proposer that holds a quorum's promise can skip the prepare phase. */
 function wayOfWrite(quorum: Quorum, votes: readonly Vote[]): string {
   const promised = votes.reduce((found, vote) => maxBallot(found, vote.promised), zeroBallot);
   const promising = votes.filter((vote) => sameBallot(vote.promised, promised));
@@ -129,10 +132,10 @@ function wayOfWrite(quorum: Quorum, votes: readonly Vote[]): string {
   if (!isOpen || holder === undefined || !isQuorum(quorum, storesIn(promising))) {
     return "takes two round trips, a prepare and an accept";
   }
-  return `takes one round trip through ${holder.name}, which has the promise for it`;
+  return `takes one round trip through ${holder.name}, which already holds a promise from a quorum`;
 }
 
-/** The newest ballot that a quorum shows as accepted. */
+/** The highest ballot that a quorum reports as accepted. */
 function chosenIn(quorum: Quorum, votes: readonly Vote[]): Ballot | undefined {
   const accepted = votes.filter(({ register }) => register?.accepted !== undefined).map((vote) => vote.accepted);
   const newestFirst = accepted.toSorted((a, b) => compareBallots(b, a));
@@ -142,7 +145,7 @@ function chosenIn(quorum: Quorum, votes: readonly Vote[]): Ballot | undefined {
   });
 }
 
-/** Nothing of a member that does not answer, or does not vote. */
+/** Returns no vote if the member did not respond, or if another store responded in its place. */
 function voteOf({ member: { name, storeId }, answer }: Witness): readonly Vote[] {
   if (answer === undefined || answer.storeId !== storeId) return [];
   const { register, process } = answer;
@@ -150,14 +153,14 @@ function voteOf({ member: { name, storeId }, answer }: Witness): readonly Vote[]
   return [{ name, store: storeId as StoreId, process, promised, accepted: ballotIn(register?.accepted), register }];
 }
 
-/** Reads a ballot as it is printed. */
+/** Parses a ballot in the form `EPOCH.COUNTER.PROCESS`. */
 function ballotIn(text: string | undefined): Ballot {
   const [, epoch, counter, proposer] = /^(\d+)\.(\d+)\.(.*)$/.exec(text ?? "") ?? [];
   if (proposer === undefined) return zeroBallot;
   return { epoch: Number(epoch), counter: Number(counter), proposer: proposer as ProposerId };
 }
 
-/** The name of a register as a user knows it: a key, or a machine and the id of its instance. */
+/** Formats a register name for users: as a key, or as a machine with an instance ID. */
 export function registerName(register: string): string {
   const [, machine, id] = /^machine\/([^/]*)\/(.*)$/s.exec(register) ?? [];
   if (machine !== undefined) return `machine ${JSON.stringify(machine)}, id ${JSON.stringify(id)}`;

@@ -1,10 +1,10 @@
 import type { CertificateFacts, HostFacts } from "@quorate/client";
 import { endsSoon } from "../net/tls/expiry.ts";
 
-/** One thing that was looked at. `must`: something has to be done, and `todo` says what. */
+/** The result of one check. With urgency `must`, action is required and `todo` describes it. */
 export interface Finding {
   readonly urgency: "must" | "note" | "ok";
-  /** The node that it is about, or `cluster`. */
+  /** The name of the node, or `cluster`. */
   readonly about: string;
   readonly check: string;
   readonly found: string;
@@ -36,38 +36,46 @@ export class Findings {
 const mebibyte = 1024 ** 2;
 const gibibyte = 1024 ** 3;
 
-/** Every write waits for a sync: beyond the first number it is felt, beyond the second other programs take the disk. */
+/** Sync latencies that cause a note and a required action. Every write waits for a sync. */
 const slowSyncUs = 20_000;
 const lateSyncUs = 100_000;
 
-/** Below it a node takes no more data soon (docs/operations/sizing.md). */
+/** Below this much free space, a node is close to rejecting writes (docs/operations/sizing.md). */
 const littleRoom = gibibyte;
 const usualFiles = 1_024;
-/** The share of a limit that is taken when it is worth a word. */
+/** The fraction of a limit above which usage is reported. */
 const nearly = 0.9;
 
-/** What is to be said of the machine of a node, wherever it was looked at. */
+/** Checks a host's disk, file descriptor limit and memory. */
 export function hostFindings(about: string, facts: HostFacts): readonly Finding[] {
   const findings = new Findings(about);
   diskFindings(findings, facts);
   const { filesOpen, filesMax, memoryBytes, memoryBytesMax, memoryBytesNeeded } = facts;
-  const files = `${filesOpen === 0 ? "" : `${filesOpen} files open of `}${filesMax === 0 ? "any number" : filesMax}`;
-  const raise = "raise `ulimit -n`, or LimitNOFILE of the service, to 1024 or more, and restart the node";
+  const files = `${filesOpen === 0 ? "" : `${filesOpen} open, `}file descriptor limit: ${filesMax === 0 ? "none" : filesMax}`;
+  const raise = "raise `ulimit -n`, or the service's LimitNOFILE, to at least 1024, and restart the node";
   if (filesMax > 0 && filesOpen > nearly * filesMax)
-    findings.must("files", `${files}: clients are refused soon`, raise);
-  else if (filesMax > 0 && filesMax < usualFiles) findings.note("files", `${files}, one for each connection`, raise);
+    findings.must("files", `${files}; new connections will soon be refused`, raise);
+  else if (filesMax > 0 && filesMax < usualFiles) findings.note("files", `${files}; each connection needs one`, raise);
   else findings.ok("files", files);
   const memory = `${memoryBytes === 0 ? "" : `${inWords(memoryBytes)} used of `}${inWords(memoryBytesMax)}`;
   if (memoryBytesMax < memoryBytesNeeded) {
-    const needs = `it needs ${inWords(memoryBytesNeeded)}`;
-    findings.must("memory", `${memory}: ${needs}`, "give it more, or lower --max-value-bytes, and restart the node");
+    const needs = `the node needs ${inWords(memoryBytesNeeded)}`;
+    findings.must(
+      "memory",
+      `${memory}: ${needs}`,
+      "raise the memory limit or lower --max-value-bytes, and restart the node",
+    );
   } else if (memoryBytes > nearly * memoryBytesMax) {
-    findings.note("memory", `${memory}: the system may end it`, "give it more, or fewer clients with large values");
+    findings.note(
+      "memory",
+      `${memory}: the node risks being killed for lack of memory`,
+      "raise the memory limit, or reduce concurrent requests with large values",
+    );
   } else findings.ok("memory", memory);
   return findings.all;
 }
 
-/** What is to be said of the certificates that a node shows; `nowMs` is the time of day. */
+/** Checks the validity period and host names of a node's certificates. `nowMs` is the wall-clock time. */
 export function certificateFindings(
   about: string,
   certificates: readonly CertificateFacts[],
@@ -76,16 +84,20 @@ export function certificateFindings(
   const findings = new Findings(about);
   for (const { name, fromMs, untilMs, unnamed } of certificates) {
     const end = new Date(untilMs).toISOString().slice(0, 10);
-    const renew = "renew it: the node reads the new one by itself";
-    if (nowMs > untilMs) findings.must("certificate", `${name} ended on ${end}`, renew);
+    const renew = "renew the certificate; the node reloads it automatically";
+    if (nowMs > untilMs) findings.must("certificate", `${name} expired on ${end}`, renew);
     else if (nowMs < fromMs)
-      findings.must("certificate", `${name} does not count yet`, "correct the clock that is wrong");
+      findings.must(
+        "certificate",
+        `${name} is not valid yet`,
+        "check the clocks of this node and of the host that issued the certificate",
+      );
     else if (endsSoon(fromMs, untilMs, nowMs)) {
-      findings.must("certificate", `${name} ends on ${end}`, renew);
-    } else if (unnamed === "") findings.ok("certificate", `${name} counts until ${end}`);
+      findings.must("certificate", `${name} expires on ${end}`, renew);
+    } else if (unnamed === "") findings.ok("certificate", `${name} is valid until ${end}`);
     if (unnamed !== "") {
-      const todo = `have one made for ${unnamed}, or name another --advertise-url: \`quorate cert --help\``;
-      findings.must("certificate", `${name} does not name ${unnamed}, by which others call the node`, todo);
+      const todo = `issue a certificate for ${unnamed} (see \`quorate cert --help\`), or change --advertise-url`;
+      findings.must("certificate", `${name} is not valid for the node's advertised host ${unnamed}`, todo);
     }
   }
   return findings.all;
@@ -96,22 +108,22 @@ function diskFindings(findings: Findings, { directory, syncUs, syncUsMax = 0, pr
   if (syncUs === undefined) {
     findings.must(
       "disk",
-      `nothing can be written to ${directory}: ${problem}`,
-      "make it writable for the node's user, and make room",
+      `cannot write to ${directory}: ${problem}`,
+      "make the directory writable for the node's user, and check its free space",
     );
     return;
   }
-  const sync = `a sync takes ${milliseconds(syncUs)}, at worst ${milliseconds(syncUsMax)}`;
-  const who = "find out who else writes to this disk, or use a faster one: every write waits for a sync";
+  const sync = `sync latency is ${milliseconds(syncUs)} (median), ${milliseconds(syncUsMax)} (max)`;
+  const who = "reduce other I/O on this disk, or use a faster one: every write waits for a sync";
   if (syncUs >= lateSyncUs) findings.must("disk", sync, who);
   else if (syncUs >= slowSyncUs) findings.note("disk", sync, who);
   else findings.ok("disk", sync);
   if (freeBytes < littleRoom)
-    findings.note("space", free, "make room: the node refuses new data when its reserve is reached");
+    findings.note("space", free, "free disk space: the node rejects new data when only its reserve is left");
   else findings.ok("space", free);
 }
 
-/** Bytes for people: two digits are enough. */
+/** Formats a size in MiB or GiB, with about two significant digits. */
 function inWords(bytes: number): string {
   const [unit, size] = bytes >= gibibyte ? (["GiB", gibibyte] as const) : (["MiB", mebibyte] as const);
   const count = bytes / size;

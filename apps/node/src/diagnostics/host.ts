@@ -7,7 +7,7 @@ import { leastMemory } from "../base/memory-budget.ts";
 import { memoryBytes } from "../base/memory-limit.ts";
 import type { HostDiagnostics, HostReport } from "@quorate/services/cluster/host";
 
-/** The same, for whoever asks while others do: the disk is tried once for all of them. */
+/** Makes concurrent callers share one measurement. */
 export function onceAtATime(host: HostDiagnostics["host"]): HostDiagnostics["host"] {
   let running: Promise<HostReport> | undefined;
   return () => {
@@ -18,20 +18,20 @@ export function onceAtATime(host: HostDiagnostics["host"]): HostDiagnostics["hos
   };
 }
 
-/** What a node is to have room for. */
+/** The settings that determine a node's resource needs. */
 export interface Needs {
   readonly directory: string;
   readonly valueBytesMax: number;
   readonly hasMachines: boolean;
 }
 
-/** A store lets a file of this name lie beside it, should this process end before it is removed. */
+/** The store tolerates a leftover file with this name, in case the process dies before removing it. */
 const trialName = "quorate-trial.json.new";
 const trialBytes = 4_096;
 const syncsMax = 50;
 const trialMsMax = 500;
 
-/** Looks at the disk and at the limits of this process. Takes up to a second, and never rejects. */
+/** Measures the disk and reads this process's limits. Takes up to a second, and never rejects. */
 export async function examineHost({ directory, valueBytesMax, hasMachines }: Needs): Promise<HostFacts> {
   const disk = await trySyncs(directory);
   const free = await statfs(directory).then(
@@ -51,7 +51,7 @@ export async function examineHost({ directory, valueBytesMax, hasMachines }: Nee
   };
 }
 
-/** Writes as a store does: a little at the end of a file, made durable each time. */
+/** Measures small synced appends, which is how the store writes. */
 async function trySyncs(directory: string): Promise<Pick<HostFacts, "syncUs" | "syncUsMax" | "problem">> {
   const path = join(directory, trialName);
   try {
@@ -65,7 +65,7 @@ async function trySyncs(directory: string): Promise<Pick<HostFacts, "syncUs" | "
         await file.datasync();
         took.push(Math.round((performance.now() - startedAt) * 1_000));
       }
-      // The first one also makes the file.
+      // The first sync also creates the file, so it is not representative.
       const usual = (took.length > 1 ? took.slice(1) : took).toSorted((a, b) => a - b);
       return { syncUs: usual[Math.floor(usual.length / 2)], syncUsMax: usual.at(-1), problem: "" };
     } finally {
@@ -85,13 +85,13 @@ function filesOpen(): number {
   }
 }
 
-/** Without what is mapped from files, which the system takes back when it needs the room. */
+/** The resident memory without file mappings, which the kernel can reclaim. */
 function ownMemory(): number {
   try {
     const [, kibibytes] = /^RssAnon:\s+(\d+) kB$/m.exec(readFileSync("/proc/self/status", "utf8")) ?? [];
     if (kibibytes !== undefined) return Number(kibibytes) * 1_024;
   } catch {
-    // Only Linux tells it apart.
+    // Only Linux reports anonymous memory separately.
   }
   return process.memoryUsage.rss();
 }

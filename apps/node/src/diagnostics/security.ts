@@ -5,7 +5,7 @@ import { authoritiesInUse, issuersOf, missingUsage, parseCertificates, sharesAut
 import { authorityEndsSoon } from "../net/tls/expiry.ts";
 import { type Finding, Findings } from "./finding.ts";
 
-/** What a node reports of its TLS setup, beside its own certificates. */
+/** What a node reports about its TLS setup, apart from its own certificates. */
 export type TrustFacts = Required<Pick<Examined, "security" | "peerChain" | "peerAuthorities">>;
 
 export function trustFacts({ now, settings }: Pick<Certificates, "now" | "settings">, nowMs: number): TrustFacts {
@@ -43,7 +43,7 @@ export function trustFacts({ now, settings }: Pick<Certificates, "now" | "settin
 }
 
 const trustIt =
-  "renew it with a trusted CA, or add its CA to the trusted CA file of every node: open connections go on, and new ones fail";
+  "renew the certificate with a trusted CA, or add its CA to every node's trusted CA file; open connections keep working, but new ones fail";
 
 export function securityFindings(about: string, security: readonly SecurityFinding[] = []): readonly Finding[] {
   return security.map(({ urgent, check, found, todo }) => {
@@ -54,8 +54,8 @@ export function securityFindings(about: string, security: readonly SecurityFindi
 type Peer = Pick<Examined, "member" | "peerChain" | "peerAuthorities">;
 
 /**
- * Finds a node that the other members would refuse: its certificate and CA file were both replaced, so that it looks right
- * only to itself, or its chain does not allow the key usages of a node.
+ * Detects a node that the other members would reject: either its certificate and CA file were both replaced, so that
+ * only it trusts itself, or its chain lacks a key usage that a node needs.
  */
 export function mutualTrustFindings({ member, peerChain = "" }: Peer, all: readonly Peer[]): readonly Finding[] {
   const findings = new Findings(member);
@@ -64,7 +64,7 @@ export function mutualTrustFindings({ member, peerChain = "" }: Peer, all: reado
   });
   if (distrusting.length > 0) {
     const names = distrusting.map((other) => other.member).join(", ");
-    findings.must("certificate", `the CA of its peer certificate is not trusted by ${names}`, trustIt);
+    findings.must("certificate", `the CA of the node's peer certificate is not trusted by ${names}`, trustIt);
   }
   const missing = all
     .filter((other) => other.member !== member)
@@ -72,8 +72,8 @@ export function mutualTrustFindings({ member, peerChain = "" }: Peer, all: reado
     .find((each) => each !== undefined);
   if (missing !== undefined) {
     const todo =
-      "renew it with serverAuth and clientAuth, from a CA that allows both: open connections go on, and new ones fail";
-    findings.must("certificate", `other members refuse its peer certificate, because ${missing}`, todo);
+      "renew the certificate with serverAuth and clientAuth, from a CA that allows both; open connections keep working, but new ones fail";
+    findings.must("certificate", `other members reject the node's peer certificate, because ${missing}`, todo);
   }
   return findings.all;
 }

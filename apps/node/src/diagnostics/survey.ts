@@ -1,7 +1,7 @@
 import type { Member, QuorateError } from "@quorate/client";
 import { isAboutTls, isQuorateError } from "./client-errors.ts";
 
-/** What the answer of a node says of the cluster, whatever else was asked. */
+/** The cluster configuration that every diagnostic response includes. */
 export interface Voice {
   readonly clusterId: string;
   readonly epoch: number;
@@ -11,27 +11,27 @@ export interface Voice {
   readonly joining: readonly Member[];
 }
 
-/** A node that did not answer, or refused to. */
+/** An endpoint that did not respond, or that rejected the request. */
 export interface Silent {
   readonly endpoint: string;
   readonly error: QuorateError;
 }
 
-/** What all nodes said that could be found. */
+/** The responses of all nodes that could be discovered. */
 export interface Survey<Answer extends Voice> {
-  /** One of each store. */
+  /** One response per store. */
   readonly answers: readonly { readonly endpoint: string; readonly answer: Answer }[];
   readonly silent: readonly Silent[];
-  /** The answer that knows the newest configuration. */
+  /** The response with the highest configuration epoch. */
   readonly newest: Answer;
 }
 
-/** No cluster has so many; what answers names more may be anything. */
+/** More than any cluster has. It bounds the work that a faulty response can cause. */
 const endpointsMax = 128;
 
 /**
- * Asks some endpoints, and all members that they name, each once and all at the same time. Needs no quorum. Rejects if
- * nobody answers who belongs to a cluster.
+ * Queries the endpoints and every member that they report, concurrently and once each. Needs no quorum. Rejects if no
+ * cluster member responds.
  */
 export async function survey<Answer extends Voice>(
   endpoints: readonly string[],
@@ -59,10 +59,10 @@ export async function survey<Answer extends Voice>(
   return { answers: found, silent, newest };
 }
 
-/** A refusal says more than silence, and so does a node that wants another certificate. */
+/** Picks the most informative error: a rejection, then a TLS failure, then any other. */
 function mostTelling(errors: readonly QuorateError[]): Error {
   const refusal = errors.find(({ reason }) => reason !== "UNREACHABLE" && reason !== "DEADLINE");
   return (
-    refusal ?? errors.find(({ message }) => isAboutTls(message)) ?? errors[0] ?? new Error("no endpoint was asked")
+    refusal ?? errors.find(({ message }) => isAboutTls(message)) ?? errors[0] ?? new Error("no endpoint was contacted")
   );
 }

@@ -26,7 +26,7 @@ it("needs the token file to join, and not to restart", async () => {
 
   const early = start();
   expect(await early.ended()).toBe(ExitCode.usage);
-  expect(early.stderr()).toContain("the token cannot be read");
+  expect(early.stderr()).toContain("cannot read the token file");
 
   writeFileSync(file, token);
   const joined = start();

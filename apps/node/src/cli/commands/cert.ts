@@ -6,14 +6,14 @@ import type { Shell } from "../shell.ts";
 import { writeOutArgument } from "../arguments.ts";
 
 const epilogue = `
-Nodes are given as NAME=HOST[,HOST]: the names and addresses by which others reach them. Each certificate is good for
-localhost, too. The folder's authority is made once and used again, so to renew certificates, or to add some, run it again:
-nodes read what has changed by themselves. Keep ca.key to yourself; no node needs it.
+Specify each node as NAME=HOST[,HOST], with the host names and IP addresses at which it is reached. Every certificate is also
+valid for localhost. The CA in the output directory is created once and then reused, so run the command again to renew or add
+certificates. Nodes reload changed files automatically. Keep ca.key secret; no node needs it.
 
 Examples:
-  $ quorate cert n1 n2 n3                                    # all on this machine
+  $ quorate cert n1 n2 n3                                    # all on this host
   $ quorate cert n1=10.0.0.1 n2=10.0.0.2,db2.example.com
-  $ quorate cert --client alice --client backup              # certificates for clients alone
+  $ quorate cert --client alice --client backup              # client certificates only
 `;
 
 interface Options {
@@ -23,33 +23,37 @@ interface Options {
   readonly writeOut?: string;
 }
 
-/** `quorate cert`: a small authority, and certificates for nodes and clients. Asks no node. */
+/** `quorate cert`: creates a CA and certificates for nodes and clients, without contacting a node. */
 export function certCommand(shell: Shell): Command {
   const command = new Command("cert")
-    .description("make an authority, and certificates for nodes and clients")
-    .argument("[nodes...]", "NAME or NAME=HOST[,HOST]", (text, before: readonly NodeWanted[] | undefined) => [
-      ...(before ?? []),
-      nodeArgument(text),
-    ])
+    .description("create a CA and TLS certificates for nodes and clients")
+    .argument(
+      "[nodes...]",
+      "the nodes, each as NAME or NAME=HOST[,HOST]",
+      (text, before: readonly NodeWanted[] | undefined) => [...(before ?? []), nodeArgument(text)],
+    )
     .option(
       "--client <name>",
-      "a client's certificate; repeatable (default: client, with nodes)",
+      'create a client certificate with this name; repeatable (default: "client" if nodes are given)',
       (name, before: string[] | undefined) => [...(before ?? []), nameArgument(name)],
     )
-    .option("--out <folder>", "where the files are, and go", "certs")
-    .option("--days <number>", "how long the certificates count", daysArgument, 365)
-    .option("-w, --write-out <format>", "simple or json (default simple)", writeOutArgument)
+    .option("--out <folder>", "the output directory; an existing CA there is reused", "certs")
+    .option("--days <number>", "the validity period of the certificates, in days", daysArgument, 365)
+    .option("-w, --write-out <format>", "output format: simple or json (default simple)", writeOutArgument)
     .addHelpText("after", epilogue);
   return command.action(async (nodes: readonly NodeWanted[], { out, client, days, ...own }: Options) => {
     const writeOut = own.writeOut ?? command.optsWithGlobals<Options>().writeOut;
     const clients = client ?? (nodes.length > 0 ? ["client"] : []);
     if (clients.length === 0) {
-      command.error("error: name the nodes, as in `quorate cert n1=10.0.0.1 n2=10.0.0.2`", { code: "quorate.usage" });
+      command.error("error: at least one node or --client is required, as in `quorate cert n1=10.0.0.1 n2=10.0.0.2`", {
+        code: "quorate.usage",
+      });
     }
     const names = [...nodes.map(({ name }) => name), ...clients];
     const twice = names.find((name, index) => names.indexOf(name) !== index);
-    if (twice !== undefined) command.error(`error: "${twice}" is named twice`, { code: "quorate.usage" });
-    // Loaded only now: every other verb starts without it.
+    if (twice !== undefined)
+      command.error(`error: certificate names must be unique, got "${twice}" twice`, { code: "quorate.usage" });
+    // Imported lazily to keep the startup of other commands fast.
     const { writeCertificates } = await import("../../net/tls/issuing.ts");
     try {
       const written = await writeCertificates({ folder: out, nodes, clients, days });
@@ -62,7 +66,7 @@ export function certCommand(shell: Shell): Command {
   });
 }
 
-/** A node and the names and addresses that lead to it. */
+/** A node with the host names and IP addresses for its certificate. */
 interface NodeWanted {
   readonly name: string;
   readonly hosts: readonly string[];
@@ -98,7 +102,7 @@ const hostPattern = /^(\*\.)?[A-Za-z0-9._-]{1,253}$/;
 function nameArgument(text: string): string {
   if (namePattern.test(text) && text !== "ca") return text;
   throw new InvalidArgumentError(
-    `"${text}" is no name for a certificate: use letters, digits, dots and dashes, and not "ca"`,
+    `A certificate name must be 1 to 64 letters, digits or ._@- characters, start with a letter or digit, and not be "ca", got "${text}".`,
   );
 }
 
@@ -110,11 +114,13 @@ function nodeArgument(text: string): NodeWanted {
     .filter((host) => host !== "");
   const wrong = hosts.find((host) => isIP(host) === 0 && !hostPattern.test(host));
   if (wrong === undefined) return { name: nameArgument(name), hosts };
-  throw new InvalidArgumentError(`"${wrong}" is neither a host name nor an address: write it without scheme and port`);
+  throw new InvalidArgumentError(
+    `A host must be a host name or an IP address, without a scheme or port, got "${wrong}".`,
+  );
 }
 
 function daysArgument(text: string): number {
   const days = /^\d{1,5}$/.test(text) ? Number(text) : 0;
-  if (days < 1) throw new InvalidArgumentError(`"${text}" is not a whole number of days from 1`);
+  if (days < 1) throw new InvalidArgumentError(`It must be a positive number of days, got "${text}".`);
   return days;
 }

@@ -6,44 +6,44 @@ import { type ChangeProgress, type PhaseWords, progressLine } from "../progress.
 import type { Shell } from "../shell.ts";
 import { CHANGE, run, type Session } from "../command.ts";
 
-/** The options every change of the members has. */
+/** The flags of every membership change. */
 export interface ChangeFlags {
   readonly dryRun?: true;
   readonly expectedEpoch?: number;
   readonly allowDegraded?: true;
 }
 
-/** Adds the options that every change of the set has to a command. */
+/** Adds the flags of a membership change to a command. */
 export function withChangeFlags(command: Command): Command {
   return withCommonFlags(
     command.option(
       "--allow-degraded",
-      "change the set even if a new member dies before it has all data, or if one more failure would stop the cluster then",
+      "proceed even if a new member fails before it has all data, or if the resulting cluster could not tolerate another failure",
     ),
   );
 }
 
-/** Adds the options of whatever all members take part in. */
+/** Adds the flags that membership changes share with `upgrade`. */
 export function withCommonFlags(command: Command): Command {
   return command
-    .option("--dry-run", "probe the members and check the change, but change nothing")
+    .option("--dry-run", "probe the members and validate the change without applying it")
     .addOption(
       new Option(
         "--expected-epoch <epoch>",
-        "refuse, exit code 4, unless the set of members in force has this epoch",
+        "proceed only if the current configuration has this epoch; otherwise exit with code 4",
       ).argParser(epochArgument),
     );
 }
 
-/** What is said of a change. `phases` are those that it went through. */
+/** The messages for a change. `done` receives the phases that the change went through. */
 interface ChangeWords {
   readonly subject: string;
   readonly done: string | ((last: ChangeProgress, phases: ReadonlySet<string>) => string);
-  /** What happens in the phases that are not those of a change of the set. */
+  /** Overrides the default descriptions of the phases. */
   readonly phases?: PhaseWords;
 }
 
-/** Runs a change of the members, with progress on standard error and the result on standard output. */
+/** Runs a membership change, with progress on standard error and the result on standard output. */
 export async function runChange(
   command: Command,
   shell: Shell,

@@ -82,7 +82,7 @@ describe("put, del and cas", () => {
     ]) {
       const { code, stderr, calls } = await quorate(argv);
       expect([code, calls]).toEqual([3, []]);
-      expect(stderr).toContain("not UTF-8");
+      expect(stderr).toContain("UTF-8");
     }
   });
 
@@ -121,7 +121,7 @@ describe("execute", () => {
   it("refuses an input that is not JSON with exit code 3 and sends nothing", async () => {
     const { code, stderr, calls } = await quorate(["execute", "icbm", "l1", "sign", "{general"]);
     expect([code, calls]).toEqual([3, []]);
-    expect(stderr).toContain("the input is not JSON");
+    expect(stderr).toContain("the input is not valid JSON");
   });
 
   it("names the command that shows why the machine said no", async () => {
@@ -246,7 +246,7 @@ describe("endpoint health", () => {
     const answers = { health: "serving", status: { storeId: "s1", standings: [behind("s1", 7)] } };
     const { code, stdout } = await quorate(["endpoint", "health"], { answers });
     expect(code).toBe(5);
-    expect(stdout).toContain("7 registers to go [CATCHING_UP]");
+    expect(stdout).toContain("7 registers remaining [CATCHING_UP]");
   });
 
   it("names each endpoint and exits 5 if any is not healthy", async () => {
@@ -271,14 +271,14 @@ describe("endpoint health", () => {
   });
 
   it.each([
-    ["member", "reaches no quorum of the cluster's 3 members"],
-    ["blank", "belongs to no cluster yet, its stage is blank"],
-    ["joining", "belongs to no cluster yet, its stage is joining"],
-    ["retired", "is no longer a member"],
+    ["member", "cannot reach a quorum of the 3 members"],
+    ["blank", "has not joined a cluster yet (stage: blank)"],
+    ["joining", "has not joined a cluster yet (stage: joining)"],
+    ["retired", "was removed"],
   ])("says of a %s that answers but does not serve that it %s", async (stage, words) => {
     const answers = { health: "not-serving", status: { stage, members: 3 } };
     const { code, stdout } = await quorate(["endpoint", "health"], { answers });
     expect(code).toBe(5);
-    expect(stdout).toContain(`is unhealthy: it ${words}`);
+    expect(stdout).toContain(`is unhealthy: the node ${words}`);
   });
 });

@@ -1,24 +1,24 @@
-/** What may follow a flag: nothing of its own, a path, one of some words, or anything. */
+/** The value that a flag takes: none, anything, a path, or one of a fixed set. */
 export type Values = "none" | "any" | "files" | "folders" | readonly string[];
 
 export interface Flag {
-  /** With their dashes. */
+  /** The flag's names, including their dashes. */
   readonly names: readonly string[];
   readonly about: string;
   readonly values: Values;
 }
 
-/** Where a command line may go on. */
+/** The completions that are available after one command path. */
 export interface Place {
-  /** The verbs that lead here, each with a space before it; empty for the program itself. */
+  /** The command names that lead here, each preceded by a space. Empty for the top level. */
   readonly path: string;
   readonly words: readonly { readonly word: string; readonly about: string }[];
   readonly flags: readonly Flag[];
   readonly takesFiles: boolean;
 }
 
-// Each script finds its place by the words before the cursor: a value of a flag is no verb, and after -- comes a command
-// of the user's.
+// Each script derives the command path from the words before the cursor. It skips flag values, and treats everything
+// after -- as the user's own command.
 
 /** A script for bash 3.2 and later. */
 export function bashScript(places: readonly Place[]): string {
@@ -70,7 +70,7 @@ complete -F _quorate quorate
 `;
 }
 
-/** A script for zsh, to be sourced or found in a folder of \`fpath\`. */
+/** A script for zsh, to be sourced or placed in a directory in `fpath`. */
 export function zshScript(places: readonly Place[]): string {
   const { valued, verbs } = patternsOf(places);
   const values = distinctFlags(places).flatMap(({ names, values }) => {
@@ -160,7 +160,7 @@ function fishValues(values: Values): string {
   return values === "folders" ? " -x -a '(__fish_complete_directories)'" : ` -x -a ${quoted(values.join(" "))}`;
 }
 
-/** Patterns of a \`case\`: the flags that a value follows, and the paths that a verb leads to. */
+/** Builds `case` patterns for the flags that take a value, and for the command paths. */
 function patternsOf(places: readonly Place[]): { readonly valued: string; readonly verbs: string } {
   const valued = distinctFlags(places).filter(({ values }) => values !== "none");
   return { valued: valued.flatMap(({ names }) => names).join("|"), verbs: verbPaths(places).map(quoted).join("|") };
@@ -170,7 +170,7 @@ function verbPaths(places: readonly Place[]): readonly string[] {
   return places.map(({ path }) => path).filter((path) => path !== "");
 }
 
-/** Each flag once. One that names a file at one verb and a folder at another may name either. */
+/** Merges flags by name. A flag that takes a file in one command and a directory in another completes both. */
 function distinctFlags(places: readonly Place[]): readonly Flag[] {
   const found = new Map<string, Flag>();
   for (const flag of places.flatMap(({ flags }) => flags)) {
@@ -181,7 +181,7 @@ function distinctFlags(places: readonly Place[]): readonly Flag[] {
   return [...found.values()];
 }
 
-/** A word that each of the shells takes as it is. */
+/** Quotes a word in a way that all three shells accept. */
 function quoted(text: string): string {
   return `'${text.replaceAll("'", "’")}'`;
 }

@@ -7,7 +7,7 @@ import { type Flag, type Place, type Values, bashScript, fishScript, zshScript }
 const scripts = { bash: bashScript, zsh: zshScript, fish: fishScript } as const;
 const shells = Object.keys(scripts) as (keyof typeof scripts)[];
 
-/** Values that a user chooses from a few words, by the flag. */
+/** The values of flags that accept a fixed set. */
 const words: Readonly<Record<string, readonly string[]>> = {
   "--write-out": ["simple", "json", "table"],
   "--order": ["ascend", "descend"],
@@ -15,21 +15,21 @@ const words: Readonly<Record<string, readonly string[]>> = {
   "--log-format": logFormats,
 };
 
-/** `quorate completion bash|zsh|fish`: a script that completes what the program has; `program` is the whole of it. */
+/** `quorate completion bash|zsh|fish`: prints a completion script for the command tree `program`. */
 export function completionCommand(shell: Shell, program: Command): Command {
-  const command = verb("completion", "print a script by which a shell completes verbs and flags", [
+  const command = verb("completion", "print a shell completion script", [
     "completion bash >/etc/bash_completion.d/quorate   # or in ~/.bashrc: source <(quorate completion bash)",
-    "completion zsh >~/.zfunc/_quorate                 # in a folder of $fpath",
+    "completion zsh >~/.zfunc/_quorate                 # a directory in $fpath",
     "completion fish >~/.config/fish/completions/quorate.fish",
   ]);
   return command
-    .addArgument(new Argument("<shell>", "the shell").choices(shells))
+    .addArgument(new Argument("<shell>", "the shell to generate the script for").choices(shells))
     .action((name: keyof typeof scripts) => {
       shell.stdout.write(scripts[name](placesIn(program)));
     });
 }
 
-/** Every place of the command line where a word may follow, made from the commands themselves. */
+/** Collects the subcommands and flags of a command and of all its descendants. */
 function placesIn(command: Command, path = ""): readonly Place[] {
   const help = command.createHelp();
   const verbs = help.visibleCommands(command);

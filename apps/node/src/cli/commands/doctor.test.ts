@@ -39,12 +39,12 @@ const answers: Given["answers"] = {
 };
 
 describe("doctor", () => {
-  it("exits with 0 where nothing must be done, with a line for each thing that it looked at", async () => {
+  it("exits with 0 where no action required, with a line for each thing that it looked at", async () => {
     const { code, stdout } = await quorate(["doctor", "--endpoints", "http://n1:1"], { answers });
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^note {2}cluster spare: .*\n {6}do: have three members/);
-    expect(stdout).toMatch(/\nok {4}n1 disk: a sync takes 0.8 ms, at worst 2 ms\n/);
-    expect(stdout).toMatch(/\nnothing must be done\n$/);
+    expect(stdout).toMatch(/^note {2}cluster spare: .*\n {6}fix: .*three members/);
+    expect(stdout).toMatch(/\nok {4}n1 disk: .*0.8 ms.* 2 ms.*\n/);
+    expect(stdout).toMatch(/\nno action required\n$/);
   });
 
   it("exits with 5 where something must, and says the same to programs", async () => {
@@ -60,7 +60,7 @@ describe("doctor", () => {
     const silent = { examine: failure("UNREACHABLE", "not-applied", 14) };
     const { code, stdout } = await quorate(["doctor", "--endpoints", "http://n1:1"], { answers: silent });
     expect(code).toBe(5);
-    expect(stdout).toMatch(/^must {2}cluster endpoints: no node of a cluster answers/);
+    expect(stdout).toMatch(/^must {2}cluster endpoints: no cluster member responded/);
   });
 
   it("sends nobody to look for a node that only wants another certificate", async () => {
@@ -68,9 +68,7 @@ describe("doctor", () => {
     const shut = { examine: failureThat(wants, "UNREACHABLE", "not-applied", 14) };
     const { code, stdout } = await quorate(["doctor", "--endpoints", "https://n1:1"], { answers: shut });
     expect(code).toBe(5);
-    expect(stdout).toMatch(
-      /it wants a certificate from this end\n {6}do: correct what the message names; `quorate cert/,
-    );
+    expect(stdout).toMatch(/it wants a certificate from this end\n {6}fix: .*`quorate cert/);
   });
 });
 
@@ -107,9 +105,9 @@ describe("doctor before the first start", () => {
       "http://127.0.0.1:1",
     ]);
     expect([code, calls]).toEqual([0, []]);
-    expect(stdout).toContain(`n1 directory: ${fresh} is not there yet`);
+    expect(stdout).toContain(`n1 directory: ${fresh} does not exist yet`);
     expect(stdout).toContain("n1 port: --listen-url http://127.0.0.1:0 is free");
-    expect(stdout).toContain("n1 disk: a sync takes");
+    expect(stdout).toContain("n1 disk: sync latency");
   });
 
   it("names a port that is taken, a directory of somebody else's, and flags that `start` refuses", async () => {
@@ -125,7 +123,7 @@ describe("doctor before the first start", () => {
     ]);
     expect(code).toBe(5);
     expect(stdout).toMatch(
-      /must {2}n1 port: --listen-url .* cannot be listened at\n {6}do: the port is already in use/,
+      /must {2}n1 port: cannot listen on --listen-url .*\n {6}fix: the port is already in use/,
     );
     expect(stdout).toMatch(/must {2}n1 directory: .*letter\.txt/);
     const refused = await quorate([...flags, "--listen-url", "http://0.0.0.0:0"]);
@@ -158,8 +156,8 @@ describe("doctor before the first start", () => {
     const refused = { answers: { examine: failure("UNAUTHENTICATED", "not-applied", 16) } };
     const joining = await quorate([...flags, "--data-dir", fresh, "--join", "http://127.0.0.1:1"], refused);
     expect([joining.code, joining.stderr]).toEqual([5, ""]);
-    expect(joining.stdout).toContain(`ok    n1 directory: ${fresh} is not there yet`);
-    expect(joining.stdout).toMatch(/\nmust {2}cluster access: it went UNAUTHENTICATED\n {6}do: .*--token-file FILE/);
+    expect(joining.stdout).toContain(`ok    n1 directory: ${fresh} does not exist yet`);
+    expect(joining.stdout).toMatch(/\nmust {2}cluster access: it went UNAUTHENTICATED\n {6}fix: .*--token-file FILE/);
     // A member needs no token to go on, only to be told more.
     const member = await quorate([...flags, "--data-dir", begun, "--join", "http://127.0.0.1:1"], refused);
     expect([member.code, member.stdout]).toEqual([0, expect.stringContaining("note  cluster access: ")]);
@@ -184,9 +182,9 @@ describe("doctor before the first start", () => {
       "50ms",
     ]);
     expect(code).toBe(5);
-    expect(stdout).toMatch(/must {2}n1 address: silent\.example does not resolve: no answer within 50ms/);
+    expect(stdout).toMatch(/must {2}n1 address: silent\.example does not resolve: no DNS response within 50ms/);
     expect(stdout).toMatch(
-      /must {2}n1 port: --listen-http-url .* cannot be listened at\n {6}do: .*no answer within 50ms/,
+      /must {2}n1 port: cannot listen on --listen-http-url .*\n {6}fix: .*no DNS response within 50ms/,
     );
   });
 
@@ -201,6 +199,6 @@ describe("doctor before the first start", () => {
     const told = await quorate([...flags, ...data, ...tls, ...other, "--join", "https://n1:1"], { answers });
     expect(told.connected.at(-1)?.tls).toEqual({ ca: "other.pem" });
     const { code, stdout } = await quorate([...flags, ...data, "--form"]);
-    expect([code, stdout]).toEqual([0, expect.stringContaining("nothing must be done")]);
+    expect([code, stdout]).toEqual([0, expect.stringContaining("no action required")]);
   });
 });

@@ -17,18 +17,18 @@ import { permitted } from "../permitted-urls.ts";
 
 const mayNotAsk: ReadonlySet<string> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED"]);
 
-/** `quorate doctor`: what is wrong with a cluster, or would be with a node that is yet to be started. */
+/** `quorate doctor`: diagnoses a running cluster, or the configuration of a node before it starts. */
 export function doctorCommand(shell: Shell): Command {
   const command = verb(
     "doctor",
-    "find out what is wrong, and what to do: with a running cluster, or with the flags of `start` before that; exit code 5 if something must be done",
+    "diagnose a running cluster, or check the flags of `start` before starting a node; exits with code 5 if action is required",
     [
       "doctor --endpoints http://127.0.0.1:4270",
       "doctor --data-dir /var/lib/quorate --listen-url http://127.0.0.1:4270   # before the first start",
     ],
   );
   for (const flag of flags) command.addOption(optionOf(flag));
-  command.option("--config-file <file>", "the file that `start` is to have");
+  command.option("--config-file <file>", "the configuration file that `start` will use");
   return command.action(async () => {
     await run(command, shell, READ, "", async (session) => {
       const given = byFlag(command, command.opts());
@@ -60,14 +60,17 @@ async function examineCluster(
   try {
     return clusterFindings(await survey(endpoints, permitted(endpoints, discovery, ask)), here);
   } catch (error) {
-    // Whoever may not ask is told so, as by any verb: that is no fault of the cluster.
+    // An authentication failure is not a problem of the cluster, so it is reported as in any other command.
     if (!isQuorateError(error) || mayNotAsk.has(error.reason)) throw error;
-    const found = `no node of a cluster answers: ${error.message}`;
+    const found = `no cluster member responded: ${error.message}`;
     return [{ urgency: "must", about: "cluster", check: "endpoints", found, todo: wayToConnect(error.message) }];
   }
 }
 
-/** The same beside what was found here: a refusal is one finding more, of this urgency, and hides no other. */
+/**
+ * Examines the cluster after local checks. A rejected request becomes a finding, so that it does not hide the local
+ * ones.
+ */
 async function examineOthers(
   session: Session,
   endpoints: readonly string[],
@@ -84,7 +87,7 @@ async function examineOthers(
   }
 }
 
-/** What the start would meet on this machine, and how the nodes are that it has to find. */
+/** Checks this host, and the nodes that the new node must contact. */
 async function beforeStart(session: Session, given: Readonly<Record<string, unknown>>): Promise<readonly Finding[]> {
   const [{ findingsBeforeStart, neighboursOf, tlsOfNode }, { readOptions }, { UsageError, gather }] = await Promise.all(
     [
@@ -102,11 +105,11 @@ async function beforeStart(session: Session, given: Readonly<Record<string, unkn
     return [...found, ...(options.word.kind === "initial-cluster" ? others.map(perhapsLater) : others)];
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    return [{ urgency: "must", about: "start", check: "flags", found: error.message, todo: "correct the flags" }];
+    return [{ urgency: "must", about: "start", check: "flags", found: error.message, todo: "fix the flags" }];
   }
 }
 
-/** Asks the nodes that the start has to find, with the certificates that it would use. */
+/** Examines the nodes that the new node must contact, using the certificates that it would use. */
 async function examineNeighbours(
   session: Session,
   endpoints: readonly string[],
@@ -117,11 +120,11 @@ async function examineNeighbours(
   let client: Client | undefined;
   try {
     client = await shell.connect({ endpoints, timeoutMs, tls, token });
-    // Only who is yet to be admitted has to say who asks.
+    // Only a node that has yet to join needs credentials.
     const urgency = word.kind === "join" && isEmpty(dataDirectory) ? "must" : "note";
     return await examineOthers({ ...session, client }, endpoints, urgency, name);
   } catch (error) {
-    // Files that cannot be used are among the findings already.
+    // Unusable TLS files have already been reported as findings.
     if (client !== undefined || !(error instanceof TypeError)) throw error;
     return [];
   } finally {
@@ -129,9 +132,9 @@ async function examineNeighbours(
   }
 }
 
-/** The others of an initial cluster need not run yet. */
+/** The other nodes of an initial cluster may not have been started yet. */
 function perhapsLater(finding: Finding): Finding {
-  return finding.check === "endpoints" ? { ...finding, urgency: "note", todo: "start the others, too" } : finding;
+  return finding.check === "endpoints" ? { ...finding, urgency: "note", todo: "start the other nodes too" } : finding;
 }
 
 function print({ shell, writeOut }: Session, findings: readonly Finding[]): void {
@@ -143,10 +146,10 @@ function print({ shell, writeOut }: Session, findings: readonly Finding[]): void
     return writeRows(shell.stdout, writeOut, { columns: ["", "ABOUT", "CHECK", "FOUND", "DO"], rows }, undefined);
   }
   for (const { urgency, about, check, found, todo } of findings) {
-    const advice = todo === undefined ? "" : `      do: ${cellOf(todo)}\n`;
+    const advice = todo === undefined ? "" : `      fix: ${cellOf(todo)}\n`;
     shell.stdout.write(`${urgency.padEnd(4)}  ${about} ${check}: ${cellOf(found)}\n${advice}`);
   }
   const summary =
-    toDo === 0 ? "nothing must be done" : toDo === 1 ? "1 thing must be done" : `${toDo} things must be done`;
+    toDo === 0 ? "no action required" : toDo === 1 ? "1 problem requires action" : `${toDo} problems require action`;
   shell.stdout.write(`${summary}\n`);
 }

@@ -12,7 +12,7 @@ interface Health {
   readonly endpoint: string;
   readonly healthy: boolean;
   readonly tookMs: number;
-  /** Why it is not healthy; empty if it is. */
+  /** The reason why the endpoint is unhealthy. Empty if it is healthy. */
   readonly error: string;
 }
 
@@ -34,9 +34,9 @@ const STATUS_COLUMNS = [
   "LEVEL",
 ] as const;
 
-/** `quorate endpoint health|status`: asks each endpoint for itself. */
+/** `quorate endpoint health|status`: queries each endpoint individually. */
 export function endpointCommand(shell: Shell): Command {
-  const command = verb("endpoint", "ask each endpoint for itself", [
+  const command = verb("endpoint", "show the health or status of each endpoint", [
     "endpoint health",
     "--endpoints http://127.0.0.1:4271,http://127.0.0.1:4272 endpoint status",
   ]);
@@ -44,10 +44,11 @@ export function endpointCommand(shell: Shell): Command {
 }
 
 function healthCommand(shell: Shell): Command {
-  const command = verb("health", "whether each endpoint can serve and has caught up; exit code 5 if any has not", [
-    "endpoint health",
-    "endpoint health --endpoints http://127.0.0.1:4271,http://127.0.0.1:4272 -w json",
-  ]);
+  const command = verb(
+    "health",
+    "check that each endpoint can serve requests and has caught up; exits with code 5 otherwise",
+    ["endpoint health", "endpoint health --endpoints http://127.0.0.1:4271,http://127.0.0.1:4272 -w json"],
+  );
   return command.action(async () => {
     await run(command, shell, READ, "", async (session) => {
       const all = await Promise.all(session.endpoints.map((endpoint) => healthOf(session, endpoint)));
@@ -67,7 +68,7 @@ function healthCommand(shell: Shell): Command {
 }
 
 function statusCommand(shell: Shell): Command {
-  const command = verb("status", "what each endpoint knows of itself, and which members are behind", [
+  const command = verb("status", "show each endpoint's status, including the members that it sees lagging", [
     "endpoint status",
     "endpoint status --endpoints http://127.0.0.1:4271,http://127.0.0.1:4272 -w table",
   ]);
@@ -101,9 +102,9 @@ function statusCommand(shell: Shell): Command {
   });
 }
 
-/** Where a store has noted more than the cluster uses, an upgrade has begun, and is to be asked for again. */
+/** A store level above the cluster's means that `quorate upgrade` was interrupted and must be run again. */
 function levelInWords({ level, storeLevel }: NodeStatus): string {
-  // It belongs to no cluster, or is of release 0.1.0.
+  // The node has no cluster yet, or runs release 0.1.0.
   if (level === 0) return "-";
   return storeLevel > level ? `${level} (store ${storeLevel})` : String(level);
 }
@@ -128,15 +129,15 @@ async function healthOf({ client, shell }: Session, endpoint: string): Promise<H
   }
 }
 
-/** A node that answers serves once it is a member and reaches a quorum. */
+/** Explains why a responding node does not serve: it must be a member and reach a quorum. */
 function whyNotServing(stage: string, members: number): string {
   switch (stage) {
     case "member":
-      return `it reaches no quorum of the cluster's ${members} members, or is stopping [NO_QUORUM]`;
+      return `the node cannot reach a quorum of the ${members} members, or is shutting down [NO_QUORUM]`;
     case "retired":
-      return "it is no longer a member of its cluster [NOT_A_MEMBER]";
+      return "the node was removed from its cluster [NOT_A_MEMBER]";
     default:
-      return `it belongs to no cluster yet, its stage is ${stage} [NOT_READY]`;
+      return `the node has not joined a cluster yet (stage: ${stage}) [NOT_READY]`;
   }
 }
 
@@ -144,10 +145,10 @@ function isBehind({ state }: MemberStanding): boolean {
   return state === "catching up";
 }
 
-/** It answers clients like any other, but one copy of what it lacks is missing (R29). */
+/** A lagging node serves clients normally, but the data that it lacks has one replica fewer (R29). */
 function whyBehind({ missing }: MemberStanding): string {
-  const known = missing === 0 ? "" : `, ${missing} ${missing === 1 ? "register" : "registers"} to go`;
-  return `it serves, and still copies what it missed from the other members${known} [CATCHING_UP]`;
+  const known = missing === 0 ? "" : `, ${missing} ${missing === 1 ? "register" : "registers"} remaining`;
+  return `the node is serving, but is still catching up with the other members${known} [CATCHING_UP]`;
 }
 
 async function statusOf(session: Session, endpoint: string) {

@@ -5,20 +5,20 @@ import { writeJson, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
 import { run, verb, WRITE } from "../command.ts";
 
-/** What to do about an input that is no JSON. */
-export const inputAdvice = `quote it for the shell, for example '{"general":"Lee"}'`;
+/** The hint for a transition input that is not valid JSON. */
+export const inputAdvice = `quote the JSON for the shell, for example '{"general":"Lee"}'`;
 
 /** `quorate execute MACHINE ID TRANSITION [JSON]`: runs one transition and prints its output as JSON. */
 export function executeCommand(shell: Shell): Command {
-  const command = verb("execute", "run one transition of a state machine: prints its output as JSON", [
+  const command = verb("execute", "run a transition of a state machine instance and print its output as JSON", [
     `execute icbm launch-1 sign '{"general":"Lee"}'`,
     "execute counter hits increment",
   ]);
   return command
-    .argument("<machine>", "a machine the nodes were started with (--machines)")
-    .argument("<id>", "which one of them")
-    .argument("<transition>", "what it should do")
-    .argument("[json]", "the transition's input")
+    .argument("<machine>", "the name of a state machine that the nodes loaded with --machines")
+    .argument("<id>", "the instance ID")
+    .argument("<transition>", "the name of the transition")
+    .argument("[json]", "the transition's input, as JSON")
     .addOption(idempotencyOption())
     .action(
       async (machine: string, id: string, transition: string, json: string | undefined, flags: IdempotencyFlag) => {
@@ -44,7 +44,7 @@ export function executeCommand(shell: Shell): Command {
     );
 }
 
-/** As a shell takes it for one word. */
+/** Quotes a word for a POSIX shell. */
 function quoted(word: string): string {
   return /^[\w./:@-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -46,9 +46,9 @@ describe("explain", () => {
       "n1, 3.8 n1, 3.7 n1, value, 2, chosen",
       "n2, 3.8 n1, 3.7 n1, value, 2, chosen",
       "n3, ?, ?, ?, ?, silent",
-      "n3 does not answer: it went UNREACHABLE [UNREACHABLE]",
+      "n3 did not respond: it went UNREACHABLE [UNREACHABLE]",
       "accepted by a quorum: 3.7 n1, by n1, n2",
-      "it lives as long as the lease l1",
+      "the key is attached to lease l1",
       expect.stringMatching(/^next: the next read returns version 2/),
       "",
     ]);

@@ -13,24 +13,27 @@ interface ExplainOptions {
   readonly showValues?: true;
 }
 
-/** Characters of a value in a table. */
+/** The maximum number of characters of a value in a table. */
 const shownMax = 40;
 
-/** `quorate explain KEY` or `MACHINE ID`: what each member holds of it, and what comes next. */
+/**
+ * `quorate explain KEY` or `MACHINE ID`: prints each member's Paxos state for a register, and predicts the next
+ * operation.
+ */
 export function explainCommand(shell: Shell): Command {
   const command = verb(
     "explain",
-    "show what each member promised and accepted for a key, who is behind, and what the next read or write will do",
+    "show each member's promised and accepted ballots for a key, which members lag, and what the next read or write will do",
     [
       "explain greeting",
-      "explain icbm launch-1             # an instance of a machine",
+      "explain icbm launch-1             # a state machine instance",
       "explain greeting --show-values -w json",
     ],
   );
   return command
-    .argument("<key>", "a key; with an id after it, the name of a machine")
-    .argument("[id]", "the instance of that machine")
-    .option("--show-values", "show what each member holds, too, and not only of which ballot it is")
+    .argument("<key>", "the key, or a state machine name if an ID follows")
+    .argument("[id]", "the instance ID")
+    .option("--show-values", "also show the value that each member stores")
     .action(async (name: string, id: string | undefined, { showValues }: ExplainOptions) => {
       const what = id === undefined ? { key: name } : { machine: name, id };
       const subject = id === undefined ? `key ${JSON.stringify(name)}` : `machine "${name}", id ${JSON.stringify(id)}`;
@@ -48,7 +51,7 @@ async function explainAll(
     endpoints,
     permitted(endpoints, discovery, (endpoint) => client.inspect(endpoint, what, { withValue, timeoutMs })),
   );
-  // Loaded only now: other verbs know nothing of ballots.
+  // Imported lazily, because no other command needs the Paxos code.
   const { explainRegister, registerName } = await import("../../diagnostics/explanation.ts");
   const { epoch, joint, members, joining } = newest;
   const witnesses = memberRows(members, joining, joint).map(({ status, ...member }): Seen => {
@@ -64,7 +67,7 @@ async function explainAll(
     return writeJson(shell.stdout, { ...what, epoch, joint, members: shown, chosen, next });
   }
   const count = `${seen.length} ${seen.length === 1 ? "member" : "members"}`;
-  shell.stdout.write(`${cellOf(subject)}: ${count}, epoch ${epoch}${joint ? ", while the members change" : ""}\n`);
+  shell.stdout.write(`${cellOf(subject)}: ${count}, epoch ${epoch}${joint ? ", membership change in progress" : ""}\n`);
   const ballot = ballotsWith(answers);
   writeRows(shell.stdout, writeOut, rowsOf(seen, ballot, withValue), undefined);
   const { chosen, newest: register, next } = explained;
@@ -91,9 +94,10 @@ function whySilent(
   silent: Survey<Inspected>["silent"],
 ): string {
   const other = answers.find(({ endpoint }) => endpoint === peerUrl)?.answer;
-  if (other !== undefined) return `${peerUrl} is store ${other.storeId} of ${other.member}, not ${storeId} of ${name}`;
+  if (other !== undefined)
+    return `expected store ${storeId} of ${name} at ${peerUrl}, found store ${other.storeId} of ${other.member}`;
   const error = silent.find(({ endpoint }) => endpoint === peerUrl)?.error;
-  return error === undefined ? `${peerUrl} was not asked` : `${error.message} [${error.reason}]`;
+  return error === undefined ? `${peerUrl} was not contacted` : `${error.message} [${error.reason}]`;
 }
 
 function asJson({ member, status, answer, error, standing }: Judged): object {
@@ -104,7 +108,7 @@ function asJson({ member, status, answer, error, standing }: Judged): object {
   return { ...member, status, standing, ...said };
 }
 
-/** Shows a ballot with the name of its node in place of the number at its end, which means something to nobody. */
+/** Formats ballots with the proposer's node name in place of its opaque process ID. */
 function ballotsWith(answers: Survey<Inspected>["answers"]): (ballot?: string) => string {
   const names = new Map(answers.map(({ answer: { process, member } }) => [process, member]));
   return (ballot = "") => {
@@ -132,11 +136,11 @@ function valueInCell(value: Uint8Array): string {
 
 function silences(seen: readonly Judged[]): readonly string[] {
   return seen.flatMap(({ member: { name }, error }) =>
-    error === undefined ? [] : [`${name} does not answer: ${error}`],
+    error === undefined ? [] : [`${name} did not respond: ${error}`],
   );
 }
 
-/** What is kept beside a value. */
+/** Describes a register's metadata: lease, transaction state, alarms and garbage collection. */
 function carried(register: StoredRegister | undefined, nameOf: (register: string) => string): readonly string[] {
   if (register === undefined) return [];
   const { lease, hold, note, alarms, collection } = register;
@@ -144,17 +148,19 @@ function carried(register: StoredRegister | undefined, nameOf: (register: string
     ...(lease === undefined ? [] : [leaseInWords(lease)]),
     ...(hold === undefined
       ? []
-      : [`held by transaction ${hold.transaction}, which ${nameOf(hold.home)} decides about`]),
+      : [`locked by transaction ${hold.transaction}, whose outcome is recorded in ${nameOf(hold.home)}`]),
     ...(note === undefined
       ? []
-      : [`transaction ${note.transaction} is decided, and may still write ${note.registers.map(nameOf).join(", ")}`]),
+      : [
+          `transaction ${note.transaction} has committed, and may not have updated ${note.registers.map(nameOf).join(", ")} yet`,
+        ]),
     ...alarms.map(({ name, at, transition }) => `alarm ${name}: ${transition} at ${at.toISOString()}`),
     ...(collection === undefined
       ? []
-      : [`deleted; its room is given back when every member has answered (${collection})`]),
+      : [`deleted; the tombstone is garbage-collected once every member has responded (state: ${collection})`]),
   ];
 }
 
 function leaseInWords(lease: string): string {
-  return lease.startsWith("~") ? "it has a time to live of its own" : `it lives as long as the lease ${lease}`;
+  return lease.startsWith("~") ? "the key has a TTL" : `the key is attached to lease ${lease}`;
 }

@@ -10,7 +10,7 @@ import type { Shell } from "../shell.ts";
 import { type Shown, deleteAll, printAll, printTogether } from "./lists.ts";
 import { READ, checkPrefix, run, type Session, verb, WRITE } from "../command.ts";
 
-/** The most that --max-value-bytes can be. */
+/** The upper bound of --max-value-bytes. */
 const valueBytesMax = 2 * 1024 ** 2;
 
 interface Written {
@@ -18,43 +18,41 @@ interface Written {
   readonly version: number;
 }
 
-/**
- * `quorate get KEY`: the key, then the value as raw bytes; a missing key prints nothing and exits 4. Several keys are read
- * at one instant. With `--prefix` the same for every key that begins with it.
- */
+/** `quorate get KEY...` and `quorate get --prefix PREFIX`. Values are printed as raw bytes. */
 export function getCommand(shell: Shell): Command {
   const command = verb(
     "get",
-    "read keys, or all with a prefix: prints each key, then its value; a missing key prints nothing, exit code 4",
+    "read keys and print each key and its value; a missing key prints nothing and exits with code 4",
     [
       "get config/limit",
       "get config/limit --print-value-only",
       "get config/limit -w json",
-      "get account/1 account/2           # both as they were at one instant",
-      "get --prefix config/              # every key that begins so",
+      "get account/1 account/2           # reads both atomically",
+      "get --prefix config/              # all keys with this prefix",
       "get --prefix config/ --count-only",
-      "get --prefix account/ --snapshot  # all as they were at one instant",
+      "get --prefix account/ --snapshot  # one consistent snapshot",
     ],
   );
   return command
-    .argument("[key...]", "1 to 1024 bytes of UTF-8; 128 keys at most")
-    .option("--print-value-only", "print the value alone, byte for byte; of several each on lines of its own")
-    .option("--prefix <prefix>", 'read all keys that begin with this; "" for all there are')
+    .argument("[key...]", "up to 128 keys, each 1 to 1024 bytes of UTF-8")
+    .option("--print-value-only", "print only the value, as raw bytes; with several keys, a newline follows each value")
+    .option("--prefix <prefix>", 'read all keys with this prefix; "" reads every key')
+    .addOption(new Option("--keys-only", "with --prefix: print only the keys").conflicts("printValueOnly"))
     .addOption(
-      new Option("--keys-only", "with --prefix: print the keys without their values").conflicts("printValueOnly"),
+      new Option("--count-only", "with --prefix: print only the number of keys").conflicts([
+        "keysOnly",
+        "printValueOnly",
+      ]),
     )
-    .addOption(
-      new Option("--count-only", "with --prefix: print how many there are").conflicts(["keysOnly", "printValueOnly"]),
-    )
-    .option("--limit <count>", "with --prefix: no more than so many", countArgument)
-    .option("--order <order>", "with --prefix: ascend, or descend from the last key to the first", orderArgument)
-    .option("--snapshot", "with --prefix: all as they were at one instant; they are held in memory until all have come")
+    .option("--limit <count>", "with --prefix: the maximum number of keys", countArgument)
+    .option("--order <order>", "with --prefix: sort by key, ascend (default) or descend", orderArgument)
+    .option("--snapshot", "with --prefix: read one consistent snapshot, which is buffered in memory")
     .action(async (keys: readonly string[], { prefix, ...shown }: Shown & { readonly prefix?: string }) => {
       const [key, ...others] = keys;
       checkPrefix(command, shell, prefix);
       checkChoice(command, key, prefix, shown);
       if (shown.snapshot === true && shown.limit !== undefined) {
-        command.error("error: --snapshot is of all keys with a prefix, without --limit", { code: "quorate.usage" });
+        command.error("error: --snapshot cannot be used with --limit", { code: "quorate.usage" });
       }
       if (key === undefined) {
         await run(command, shell, READ, `keys "${prefix}…"`, (session) => printAll(session, prefix ?? "", shown));
@@ -66,31 +64,40 @@ export function getCommand(shell: Shell): Command {
     });
 }
 
-/** `quorate put KEY VALUE|-`: prints `OK` and the new revision on one line. */
+/** `quorate put KEY VALUE|-`. */
 export function putCommand(shell: Shell): Command {
-  const command = verb("put", "write one key: prints OK and the new revision on one line", [
+  const command = verb("put", "write a key and print OK with the new revision (only OK with --idempotency-key)", [
     "put config/limit 10",
-    "put motd - < motd.txt             # the value from standard input, byte for byte",
-    "put config/limit 11 --if-revision REVISION   # only if it is unchanged since",
-    "put leader n1 --if-absent         # only if there is no such key",
-    "put session/7 here --ttl 30s      # until 30 s after it was written last",
-    "put offset -- -5                  # a value that begins with a dash",
+    "put motd - < motd.txt             # reads the value from standard input",
+    "put config/limit 11 --if-revision REVISION   # only if the key is unchanged",
+    "put leader n1 --if-absent         # only if the key does not exist",
+    "put session/7 here --ttl 30s      # expires 30s after this write",
+    "put offset -- -5                  # a value that starts with a dash",
   ]);
   return command
-    .argument("<key>", "1 to 1024 bytes of UTF-8")
-    .argument("<value>", 'the value; "-" reads it from standard input; put "--" before one that begins with a dash')
-    .addOption(
-      new Option("--if-revision <revision>", "write only if the key has this revision, else exit code 4").conflicts(
-        "ifAbsent",
-      ),
+    .argument("<key>", "the key, 1 to 1024 bytes of UTF-8")
+    .argument(
+      "<value>",
+      'the value, or "-" to read it from standard input; put "--" before a value that starts with a dash',
     )
-    .option("--if-absent", "write only if there is no such key, else exit code 4")
     .addOption(
-      new Option("--ttl <duration>", "delete the key so long after it was written last")
+      new Option(
+        "--if-revision <revision>",
+        "write only if the key has this revision; otherwise exit with code 4",
+      ).conflicts("ifAbsent"),
+    )
+    .option("--if-absent", "write only if the key does not exist; otherwise exit with code 4")
+    .addOption(
+      new Option("--ttl <duration>", "delete the key after this TTL, between 1s and 24h, unless it is written again")
         .argParser(durationArgument)
         .conflicts(["lease", "ifRevision", "ifAbsent"]),
     )
-    .addOption(new Option("--lease <id>", "delete the key when this lease ends").conflicts(["ifRevision", "ifAbsent"]))
+    .addOption(
+      new Option(
+        "--lease <id>",
+        "attach the key to this lease; the key is deleted when the lease expires or is revoked",
+      ).conflicts(["ifRevision", "ifAbsent"]),
+    )
     .addOption(idempotencyOption())
     .action(async (key: string, value: string, { ifRevision, ifAbsent, ttl, lease, idempotencyKey }: PutFlags) => {
       await run(command, shell, WRITE, `key "${key}"`, async (session) => {
@@ -108,24 +115,24 @@ export function putCommand(shell: Shell): Command {
     });
 }
 
-/** `quorate del KEY`: prints how many keys were deleted, 0 or 1; with `--prefix` all that begin with it. */
+/** `quorate del KEY` and `quorate del --prefix PREFIX`. */
 export function delCommand(shell: Shell): Command {
-  const command = verb("del", "delete one key, or all with a prefix: prints how many were deleted", [
+  const command = verb("del", "delete a key, or all keys with a prefix, and print the number of deleted keys", [
     "del config/limit",
-    "del --prefix config/              # every key that begins so",
-    "del config/limit --if-revision REVISION   # only if it is unchanged since",
+    "del --prefix config/              # all keys with this prefix",
+    "del config/limit --if-revision REVISION   # only if the key is unchanged",
   ]);
   return command
-    .argument("[key]", "1 to 1024 bytes of UTF-8")
-    .option("--if-revision <revision>", "delete only if the key has this revision, else exit code 4")
-    .option("--prefix <prefix>", "delete all keys that begin with this")
-    .option("--yes", 'with --prefix "": delete all keys there are')
+    .argument("[key]", "the key, 1 to 1024 bytes of UTF-8")
+    .option("--if-revision <revision>", "delete only if the key has this revision; otherwise exit with code 4")
+    .option("--prefix <prefix>", "delete all keys with this prefix, one by one and not atomically")
+    .option("--yes", 'confirm that --prefix "" should delete every key')
     .addOption(idempotencyOption().conflicts("prefix"))
     .action(async (key: string | undefined, { ifRevision, prefix, yes, idempotencyKey }: DeleteFlags) => {
       checkPrefix(command, shell, prefix);
       checkChoice(command, key, prefix, { ifRevision });
       if (prefix === "" && yes !== true) {
-        command.error("error: an empty prefix means every key there is; add --yes if you want that", {
+        command.error("error: an empty prefix matches every key; add --yes to delete them all", {
           code: "quorate.usage",
         });
       }
@@ -144,14 +151,21 @@ export function delCommand(shell: Shell): Command {
 
 /** `quorate cas KEY REVISION VALUE`: the same as `put --if-revision`. */
 export function casCommand(shell: Shell): Command {
-  const command = verb("cas", "write one key if it has this revision: prints OK and the new revision on one line", [
-    "cas config/limit REVISION 11",
-    "cas motd REVISION - < motd.txt    # the value from standard input, byte for byte",
-  ]);
+  const command = verb(
+    "cas",
+    "compare and set: write a key only if it has the given revision; the same as put --if-revision",
+    ["cas config/limit REVISION 11", "cas motd REVISION - < motd.txt    # reads the value from standard input"],
+  );
   return command
-    .argument("<key>", "1 to 1024 bytes of UTF-8")
-    .argument("<revision>", "the revision it must have, as get, put and cas print it; else exit code 4")
-    .argument("<value>", 'the value; "-" reads it from standard input; put "--" before one that begins with a dash')
+    .argument("<key>", "the key, 1 to 1024 bytes of UTF-8")
+    .argument(
+      "<revision>",
+      "the expected revision, as printed by put, cas or get -w json; a mismatch exits with code 4",
+    )
+    .argument(
+      "<value>",
+      'the value, or "-" to read it from standard input; put "--" before a value that starts with a dash',
+    )
     .addOption(idempotencyOption())
     .action(async (key: string, revision: string, value: string, { idempotencyKey }: IdempotencyFlag) => {
       await run(command, shell, WRITE, `key "${key}"`, async (session) => {
@@ -182,15 +196,15 @@ const flagsOfLists: Readonly<Record<string, string>> = {
   snapshot: "--snapshot",
 };
 
-/** One key, or a prefix; what is meant for the other would be ignored. */
+/** Requires either a key or a prefix, and rejects flags that apply only to the other. */
 function checkChoice(command: Command, key: string | undefined, prefix: string | undefined, flags: object): void {
   const refuse = (why: string): never => command.error(`error: ${why}`, { code: "quorate.usage" });
   if (key === undefined && prefix === undefined) refuse("missing required argument 'key', or --prefix");
-  if (key !== undefined && prefix !== undefined) refuse("give a key or --prefix, not both");
+  if (key !== undefined && prefix !== undefined) refuse("a key and --prefix cannot be used together");
   const names = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [name]));
   const forLists = Object.entries(flagsOfLists).find(([name]) => names.includes(name));
-  if (key !== undefined && forLists !== undefined) refuse(`${forLists[1]} has to go with --prefix`);
-  if (key === undefined && names.includes("ifRevision")) refuse("--if-revision goes with one key");
+  if (key !== undefined && forLists !== undefined) refuse(`${forLists[1]} requires --prefix`);
+  if (key === undefined && names.includes("ifRevision")) refuse("--if-revision cannot be used with --prefix");
 }
 
 async function get({ client, shell, writeOut }: Session, key: string, valueOnly: boolean): Promise<void> {
@@ -227,7 +241,7 @@ async function valueArgument(shell: Shell, value: string): Promise<Uint8Array> {
 
 async function refuseTooLarge(): Promise<never> {
   const { QuorateError } = await import("@quorate/client");
-  throw new QuorateError(`standard input has more than the ${valueBytesMax} bytes that any node takes`, {
+  throw new QuorateError(`the value must be at most ${valueBytesMax} bytes, but standard input has more`, {
     reason: "VALUE_TOO_LARGE",
     outcome: "not-applied",
     retryable: false,

@@ -8,11 +8,11 @@ import { READ, WRITE, run, verb } from "../command.ts";
 
 /** `quorate lease grant|keep-alive|revoke|timetolive|list`. */
 export function leaseCommand(shell: Shell): Command {
-  const command = verb("lease", "what lives as long as it is renewed: keys that were written with it, and locks", [
-    "lease grant 30s",
-    "put session/7 here --lease ID",
-    "lease keep-alive ID",
-  ]);
+  const command = verb(
+    "lease",
+    "manage leases, which delete their keys and release their locks unless they are renewed",
+    ["lease grant 30s", "put session/7 here --lease ID", "lease keep-alive ID"],
+  );
   for (const one of [grant(shell), keepAlive(shell), revoke(shell), timeToLive(shell), list(shell)]) {
     command.addCommand(one);
   }
@@ -20,9 +20,9 @@ export function leaseCommand(shell: Shell): Command {
 }
 
 function grant(shell: Shell): Command {
-  const command = verb("grant", "begin a lease: prints its id", ["lease grant 30s"]);
+  const command = verb("grant", "create a lease and print its ID", ["lease grant 30s"]);
   return command
-    .argument("<ttl>", "how long it outlives its last renewal, 1s to 24h", durationArgument)
+    .argument("<ttl>", "the TTL, between 1s and 24h; each renewal restarts it", durationArgument)
     .action(async (ttlMs: number) => {
       await run(command, shell, WRITE, "a new lease", async ({ client, writeOut }) => {
         const { id, ttlMs: granted } = await client.leases.grant(ttlMs);
@@ -33,13 +33,13 @@ function grant(shell: Shell): Command {
 }
 
 function keepAlive(shell: Shell): Command {
-  const command = verb("keep-alive", "begin the time of a lease anew, again and again until Ctrl-C", [
+  const command = verb("keep-alive", "renew a lease periodically until Ctrl-C", [
     "lease keep-alive ID",
     "lease keep-alive ID --once",
   ]);
   return command
-    .argument("<id>", "as lease grant printed it")
-    .option("--once", "do it once")
+    .argument("<id>", "the lease ID")
+    .option("--once", "renew once and exit")
     .action(async (id: string, { once }: { readonly once?: true }) => {
       await run(command, shell, WRITE, `lease ${id}`, async ({ client, writeOut }) => {
         for (let livesUntil = 0; ; ) {
@@ -47,11 +47,11 @@ function keepAlive(shell: Shell): Command {
             if (performance.now() < livesUntil && error instanceof QuorateError && error.retryable) return undefined;
             throw error;
           });
-          // It may be renewed yet.
+          // The lease has not expired yet, so retry.
           if (ttlMs === undefined) continue;
           livesUntil = performance.now() + ttlMs;
           if (writeOut === "json") writeJson(shell.stdout, { id, ttlMs });
-          else shell.stdout.write(`lease ${id} lives for ${formatDurationMs(ttlMs)} more\n`);
+          else shell.stdout.write(`lease ${id} renewed, TTL ${formatDurationMs(ttlMs)}\n`);
           if (once === true || shell.unread?.aborted === true) return;
           await shell.pause(ttlMs / 3);
         }
@@ -60,21 +60,19 @@ function keepAlive(shell: Shell): Command {
 }
 
 function revoke(shell: Shell): Command {
-  const command = verb("revoke", "end a lease now, and delete the keys that were written with it", ["lease revoke ID"]);
-  return command.argument("<id>", "as lease grant printed it").action(async (id: string) => {
+  const command = verb("revoke", "revoke a lease, deleting its keys and releasing its locks", ["lease revoke ID"]);
+  return command.argument("<id>", "the lease ID").action(async (id: string) => {
     await run(command, shell, WRITE, `lease ${id}`, async ({ client, writeOut }) => {
       const revoked = await client.leases.revoke(id);
       if (writeOut === "json") writeJson(shell.stdout, { id, revoked });
-      else shell.stdout.write(revoked ? `lease ${id} has ended\n` : `there was no lease ${id}\n`);
+      else shell.stdout.write(revoked ? `lease ${id} revoked\n` : `lease ${id} not found\n`);
     });
   });
 }
 
 function timeToLive(shell: Shell): Command {
-  const command = verb("timetolive", "show what is left of a lease's time, and what goes with it", [
-    "lease timetolive ID",
-  ]);
-  return command.argument("<id>", "as lease grant printed it").action(async (id: string) => {
+  const command = verb("timetolive", "show a lease's TTL, remaining time and attached keys", ["lease timetolive ID"]);
+  return command.argument("<id>", "the lease ID").action(async (id: string) => {
     await run(command, shell, READ, `lease ${id}`, async ({ client, writeOut }) => {
       const { ttlMs, remainingMs, keys } = await client.leases.status(id);
       const columns = ["ID", "TTL", "REMAINING", "KEYS"];
@@ -85,7 +83,7 @@ function timeToLive(shell: Shell): Command {
 }
 
 function list(shell: Shell): Command {
-  const command = verb("list", "list the ids of all leases", ["lease list"]);
+  const command = verb("list", "list the IDs of all leases", ["lease list"]);
   return command.action(async () => {
     await run(command, shell, READ, "", async ({ client, writeOut }) => {
       const ids: string[] = [];

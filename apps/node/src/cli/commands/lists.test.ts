@@ -52,12 +52,12 @@ describe("get --prefix", () => {
 
   it.each([
     [["get"], "--prefix"],
-    [["get", "a", "--prefix", "a"], "not both"],
-    [["get", "a", "--count-only"], "go with --prefix"],
-    [["get", "--prefix", "a", "--limit", "0"], "whole number"],
-    [["get", "--prefix", "a", "--limit", "2", "--snapshot"], "without --limit"],
-    [["get", "a", "b", "--order", "descend"], "go with --prefix"],
-    [["get", "--prefix", "a", "--order", "up"], "ascend, descend"],
+    [["get", "a", "--prefix", "a"], "cannot be used together"],
+    [["get", "a", "--count-only"], "requires --prefix"],
+    [["get", "--prefix", "a", "--limit", "0"], "positive integer"],
+    [["get", "--prefix", "a", "--limit", "2", "--snapshot"], "with --limit"],
+    [["get", "a", "b", "--order", "descend"], "requires --prefix"],
+    [["get", "--prefix", "a", "--order", "up"], "ascend or descend"],
     [["get", "--prefix", "a", "--keys-only", "--count-only"], "--count-only"],
     [["get", "--prefix", "a", "--keys-only", "--print-value-only"], "--print-value-only"],
     [["get", "--prefix", "a", "--count-only", "--print-value-only"], "--print-value-only"],
@@ -66,7 +66,7 @@ describe("get --prefix", () => {
     [["del", "--prefix", "--timeout"], "--prefix=--timeout"],
     [["watch", "--prefix", "--machine"], "--prefix=--machine"],
     [["del", "--prefix", ""], "--yes"],
-    [["del", "--prefix", "a", "--if-revision", "r"], "one key"],
+    [["del", "--prefix", "a", "--if-revision", "r"], "--if-revision"],
   ])("refuses %o, and asks nobody", async (argv, why) => {
     const { code, stderr, calls } = await quorate(argv, { answers });
     expect({ code, calls }).toEqual({ code: 64, calls: [] });
@@ -95,7 +95,7 @@ describe("get of several keys", () => {
     const facts = { reason: "VALUE_TOO_LARGE", outcome: "not-applied", retryable: false, code: 3 } as const;
     const snapshot = new QuorateError("these keys hold more than is answered at once", facts);
     const { code, stderr } = await quorate(["get", "a/1", "a/2"], { answers: { snapshot } });
-    expect([code, stderr]).toEqual([3, expect.stringContaining("next: ask for fewer keys")]);
+    expect([code, stderr]).toEqual([3, expect.stringContaining("fewer keys")]);
   });
 });
 
@@ -140,9 +140,9 @@ describe("state without an id", () => {
   });
 
   it.each([
-    [["state", "tally", "--delete"], "needs an id"],
-    [["state", "tally", "--if-revision", "r"], "needs --delete"],
-    [["state", "tally", "a", "--limit", "1"], "without an id"],
+    [["state", "tally", "--delete"], "requires an instance ID"],
+    [["state", "tally", "--if-revision", "r"], "requires --delete"],
+    [["state", "tally", "a", "--limit", "1"], "with an instance ID"],
     [["state", "tally", "--snapshot", "--limit", "1"], "--limit"],
     [["state"], "machine"],
   ])("refuses %o, and asks nobody", async (argv, why) => {

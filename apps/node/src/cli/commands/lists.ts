@@ -7,7 +7,7 @@ import { valueAsJson, writeJson, writeRows } from "../output.ts";
 import type { Shell, Sink } from "../shell.ts";
 import type { Session } from "../command.ts";
 
-/** What `get --prefix` prints of each key. */
+/** The flags that select what `get --prefix` prints. */
 export interface Shown {
   readonly keysOnly?: true;
   readonly countOnly?: true;
@@ -19,10 +19,10 @@ export interface Shown {
 
 const entryColumns = ["KEY", "VALUE", "REVISION", "VERSION"];
 
-/** Deletes that are under way at a time. */
+/** The maximum number of concurrent deletes. */
 const deletesMax = 256;
 
-/** Prints every key with a prefix, as it comes: there may be more than fit into memory. */
+/** Streams all keys with a prefix, because they may not fit in memory. */
 export async function printAll(session: Session, prefix: string, shown: Shown): Promise<void> {
   const { client, shell, writeOut } = session;
   const { limit, order, snapshot } = shown;
@@ -42,7 +42,7 @@ export async function printAll(session: Session, prefix: string, shown: Shown): 
   );
 }
 
-/** Prints the instances of a machine that hold a state: each id, then the state as JSON. */
+/** Prints the ID and the JSON state of each instance that has a stored state. */
 export async function printStates(session: Session, machine: string, prefix: string, shown: Shown): Promise<void> {
   const { client, shell, writeOut } = session;
   const { limit, order, snapshot } = shown;
@@ -59,7 +59,7 @@ export async function printStates(session: Session, machine: string, prefix: str
   writeRows(shell.stdout, "table", { columns: ["ID", "STATE", "REVISION", "VERSION"], rows }, undefined);
 }
 
-/** Prints some keys as they were at one instant; exit code 4 if any is missing. */
+/** Reads several keys atomically and prints them. Exits with code 4 if any is missing. */
 export async function printTogether(session: Session, keys: readonly string[], shown: Shown): Promise<void> {
   const { client, shell, writeOut } = session;
   const found = await client.snapshot(keys);
@@ -78,7 +78,7 @@ export async function printTogether(session: Session, keys: readonly string[], s
   for (const entry of entries) writeListed(shell.stdout, entry, shown);
 }
 
-/** A value alone ends its line here, too: with others behind it nobody could tell them apart. */
+/** In a list, even a bare value needs a newline to separate it from the next. */
 function writeListed(sink: Sink, { key, value }: ListedEntry, { printValueOnly }: Shown): void {
   if (printValueOnly !== true) return writeEntry(sink, key, value, false);
   sink.write(value);
@@ -93,8 +93,8 @@ function writeTable(shell: Shell, entries: readonly ListedEntry[]): void {
 }
 
 /**
- * Deletes every key with a prefix that is there when it comes by. Resolves with how many there were; rejects with an error
- * that tells it, too, if some were deleted before.
+ * Deletes each key that a listing of the prefix returns, and resolves with their number. If it fails after deleting
+ * some keys, the error includes that number.
  */
 export async function deleteAll({ client }: Session, prefix: string): Promise<number> {
   let deleted = 0;
@@ -102,7 +102,7 @@ export async function deleteAll({ client }: Session, prefix: string): Promise<nu
   const flush = async (): Promise<void> => {
     const failures: unknown[] = [];
     const count = (answer: { readonly deleted: number }): void => void (deleted += answer.deleted);
-    // Those that are under way are counted whatever becomes of the others.
+    // Wait for all deletes in flight, so that the count includes them even if one fails.
     await Promise.all(some.map((key) => client.delete(key).then(count, (error: unknown) => failures.push(error))));
     if (failures.length > 0) throw failures.find(isUnknown) ?? failures[0];
     some = [];
@@ -117,11 +117,11 @@ export async function deleteAll({ client }: Session, prefix: string): Promise<nu
     if (deleted === 0 || !isQuorateError(error)) throw error;
     const { QuorateError } = await import("@quorate/client");
     const { message, reason, retryable, code, metadata } = error;
-    throw new QuorateError(`${deleted} keys were deleted, then: ${message}`, {
+    throw new QuorateError(`failed after deleting ${deleted} keys: ${message}`, {
       reason,
       retryable,
       code,
-      // Neither of the two certain ones is true of all keys.
+      // Neither "applied" nor "not-applied" is true of all keys.
       outcome: "unknown",
       metadata: { ...metadata, deleted: String(deleted) },
       cause: error,
@@ -151,7 +151,7 @@ async function printTable({ client, shell }: Session, options: ListOptions, keys
   writeRows(shell.stdout, "table", { columns: ["KEY"], rows }, undefined);
 }
 
-/** In JSON they are the entries of one document, or what else its field is called. */
+/** With JSON output, the items form the array `field` of one document. */
 async function printEach<Listed>(
   { shell, writeOut }: Session,
   listed: AsyncIterable<Listed>,

@@ -58,7 +58,7 @@ describe("lock", () => {
       ["elect", "job", "me"],
     ]) {
       const { code, stderr } = await quorate(words, { answers: { lock: lockOf(true) } });
-      expect([code, stderr]).toEqual([6, "quorate: the lock job was lost; somebody else may have it\n"]);
+      expect([code, stderr]).toEqual([6, expect.stringContaining("lock job was lost")]);
     }
   });
 
@@ -83,9 +83,9 @@ describe("lease", () => {
 
   it.each([
     [["grant", "30s"], "abc\n"],
-    [["keep-alive", "abc", "--once"], "lease abc lives for 30s more\n"],
-    [["revoke", "abc"], "lease abc has ended\n"],
-    [["revoke", "def"], "there was no lease def\n"],
+    [["keep-alive", "abc", "--once"], "lease abc renewed, TTL 30s\n"],
+    [["revoke", "abc"], "lease abc revoked\n"],
+    [["revoke", "def"], "lease def not found\n"],
     [["timetolive", "abc"], "abc, 30s, 12.3s, a,b\n"],
     [["list"], "abc\n"],
     [["list", "-w", "json"], '{"leases":["abc"]}\n'],

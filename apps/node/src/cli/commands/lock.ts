@@ -9,7 +9,7 @@ import { READ, type Session, type VerbKind, run, verb } from "../command.ts";
 
 const ttlMsDefault = 10_000;
 
-/** They wait for their turn, however long that takes, unless `--timeout` says otherwise. */
+/** `lock` and `elect` wait indefinitely unless `--timeout` is set. */
 const WAIT: VerbKind = { effect: "write", timeoutMs: Number.POSITIVE_INFINITY, findMsMax: 5_000 };
 
 interface Flags {
@@ -23,20 +23,20 @@ interface LockFlags extends Flags {
 
 /** `quorate lock NAME [-- COMMAND]`. */
 export function lockCommand(shell: Shell): Command {
-  const command = verb("lock", "wait for a lock, and run a command with it, or hold it until Ctrl-C", [
-    "lock nightly-report -- ./report.sh   # it finds the lock's number in QUORATE_FENCE",
-    "lock nightly-report                  # prints the number",
+  const command = verb("lock", "acquire a distributed lock, then run a command or hold the lock until Ctrl-C", [
+    "lock nightly-report -- ./report.sh   # the fencing token is in QUORATE_FENCE",
+    "lock nightly-report                  # prints the fencing token",
     "lock nightly-report --timeout 1s -- ./report.sh",
     "lock nightly-report --try -- ./report.sh   # exits with 4 if the lock is held",
   ]);
   return command
-    .argument("<name>", "1 to 512 bytes of UTF-8")
+    .argument("<name>", "the lock name, 1 to 512 bytes of UTF-8")
     .argument(
       "[command...]",
-      "after --; the lock is held until its whole process group has exited, which gets SIGTERM if the lock is lost",
+      "the command to run, after --; the lock is held until its process group exits, and the group gets SIGTERM if the lock is lost",
     )
     .addOption(ttlOption())
-    .addOption(new Option("--try", "fail at once if the lock is held").conflicts("timeout"))
+    .addOption(new Option("--try", "exit with code 4 instead of waiting if the lock is held").conflicts("timeout"))
     .option("--foreground", "let the command prompt on /dev/tty; its children are then not signalled or awaited")
     .action(async (name: string, program: readonly string[], flags: LockFlags) => {
       const { ttl: ttlMs = ttlMsDefault, foreground: isForeground = false } = flags;
@@ -63,19 +63,20 @@ export function lockCommand(shell: Shell): Command {
 
 /** `quorate elect NAME [PROPOSAL]`. */
 export function electCommand(shell: Shell): Command {
-  const command = verb("elect", "wait until this process leads, and lead until Ctrl-C; or listen who does", [
-    "elect scheduler http://10.0.0.7:8080",
-    "elect scheduler --listen              # prints each leader's proposal",
-  ]);
+  const command = verb(
+    "elect",
+    "campaign in a leader election and lead until Ctrl-C, or observe the election with --listen",
+    ["elect scheduler http://10.0.0.7:8080", "elect scheduler --listen              # prints each leader's proposal"],
+  );
   return command
-    .argument("<name>", "of the lock that the leader has: 1 to 512 bytes of UTF-8")
-    .argument("[proposal]", "what the others see of this process, such as its address", "")
-    .addOption(new Option("--listen", "print the current leader, and then each new one").conflicts("ttl"))
+    .argument("<name>", "the election name, 1 to 512 bytes of UTF-8; the leader holds the lock of this name")
+    .argument("[proposal]", "the value that observers see while this process leads, such as its address", "")
+    .addOption(new Option("--listen", "print the proposal of the current leader and of each new one").conflicts("ttl"))
     .addOption(ttlOption())
     .action(async (name: string, proposal: string, flags: Flags & { readonly listen?: true }) => {
       const { ttl: ttlMs = ttlMsDefault, listen } = flags;
       if (listen === true && proposal !== "")
-        command.error("error: --listen takes no proposal", { code: "quorate.usage" });
+        command.error("error: --listen cannot be used with a proposal", { code: "quorate.usage" });
       await run(command, shell, listen === true ? READ : WAIT, `election ${name}`, async (session) => {
         const { client, timeoutMs } = session;
         const stop = shell.interruption();
@@ -93,7 +94,10 @@ export function electCommand(shell: Shell): Command {
     });
 }
 
-/** The lock; undefined if somebody had this process end while it waited, which its exit code says as a shell would. */
+/**
+ * Resolves with the lock, or with undefined if a signal ended the wait. The exit code is then 128 plus the signal
+ * number.
+ */
 async function unlessStopped(shell: Shell, stop: AbortSignal, lock: Promise<Lock>): Promise<Lock | undefined> {
   try {
     return await lock;
@@ -105,9 +109,10 @@ async function unlessStopped(shell: Shell, stop: AbortSignal, lock: Promise<Lock
 }
 
 function ttlOption(): Option {
-  return new Option("--ttl <duration>", "how long it outlives a process that has died (default 10s)").argParser(
-    durationArgument,
-  );
+  return new Option(
+    "--ttl <duration>",
+    "the lease TTL: how long the lock stays held if this process dies (default 10s)",
+  ).argParser(durationArgument);
 }
 
 async function follow(session: Session, name: string, stop: AbortSignal): Promise<void> {
@@ -130,7 +135,7 @@ function writeLeader(
   else shell.stdout.write(`${proposal}\n`);
 }
 
-/** Until Ctrl-C, or the lock is lost. */
+/** Waits until a signal arrives or the lock is lost. */
 async function held(shell: Shell, { signal, name }: Lock, stop: AbortSignal): Promise<void> {
   await new Promise<void>((resolve) => {
     for (const either of [signal, stop]) {
@@ -160,6 +165,6 @@ async function runWith(
 }
 
 function lost(shell: Shell, name: string): void {
-  shell.stderr.write(`quorate: the lock ${name} was lost; somebody else may have it\n`);
+  shell.stderr.write(`quorate: the lock ${name} was lost; another client may hold it now\n`);
   shell.exitCode = ExitCode.outcomeUnknown;
 }

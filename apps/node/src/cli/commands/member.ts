@@ -13,7 +13,7 @@ interface PeerUrlFlags extends ChangeFlags {
 
 /** `quorate member list|add|remove|replace`. */
 export function memberCommand(shell: Shell): Command {
-  const command = verb("member", "list the members, add, remove or replace one", [
+  const command = verb("member", "list, add, remove or replace cluster members", [
     "member list",
     "member add n4 --peer-urls http://127.0.0.1:4274",
     "member replace n2 n5 --peer-urls http://127.0.0.1:4275",
@@ -26,10 +26,11 @@ export function memberCommand(shell: Shell): Command {
 }
 
 function listCommand(shell: Shell): Command {
-  const command = verb("list", "list the members, who is catching up, and while a change runs who joins and leaves", [
-    "member list",
-    "member list -w json",
-  ]);
+  const command = verb(
+    "list",
+    "list the members and their status, including those that are joining, leaving or catching up",
+    ["member list", "member list -w json"],
+  );
   return command.action(async () => {
     await run(command, shell, READ, "", async ({ client, endpoints, writeOut }) => {
       const { clusterId, epoch, joint, members, joining } = await client.members();
@@ -44,13 +45,13 @@ function listCommand(shell: Shell): Command {
 }
 
 function addCommand(shell: Shell): Command {
-  const command = verb("add", "add a member: probes it, copies the data, then lets it vote", [
-    "start --name n4 --data-dir n4 --listen-url http://127.0.0.1:4274 --standby   # on the new machine",
+  const command = verb("add", "add a member: check that it is ready, copy the data to it, then make it a voter", [
+    "start --name n4 --data-dir n4 --listen-url http://127.0.0.1:4274 --standby   # on the new host",
     "member add n4 --peer-urls http://127.0.0.1:4274",
     "member add n4 --peer-urls http://127.0.0.1:4274 --dry-run",
   ]);
   return withChangeFlags(
-    withPeerUrl(command.argument("<name>", "the --name of the node, which runs with --standby")),
+    withPeerUrl(command.argument("<name>", "the --name of the new node, which must be running with --standby")),
   ).action(async (name: string, flags: PeerUrlFlags) => {
     const change = { subject: `member "${name}" at ${flags.peerUrls}`, done: `member ${name} added` };
     await runChange(command, shell, flags, change, ({ client }, options) =>
@@ -60,7 +61,7 @@ function addCommand(shell: Shell): Command {
 }
 
 function removeCommand(shell: Shell): Command {
-  const command = verb("remove", "remove a member, whether it runs or not", [
+  const command = verb("remove", "remove a member; it does not have to be running", [
     "member remove n2",
     "member remove n2 --expected-epoch 5",
   ]);
@@ -75,16 +76,16 @@ function removeCommand(shell: Shell): Command {
 function replaceCommand(shell: Shell): Command {
   const command = verb(
     "replace",
-    "replace a member by a new one in one change, also by itself with a new data directory",
+    "replace a member with a new node in one membership change; the new node may reuse the name",
     [
-      "start --name n5 --data-dir n5 --listen-url http://127.0.0.1:4275 --standby   # on the new machine",
+      "start --name n5 --data-dir n5 --listen-url http://127.0.0.1:4275 --standby   # on the new host",
       "member replace n2 n5 --peer-urls http://127.0.0.1:4275",
       "member replace n2 n2 --peer-urls http://127.0.0.1:4272   # n2 lost its disk and runs with --standby",
     ],
   );
   const named = command
-    .argument("<old>", "the member that leaves; it need not run")
-    .argument("<new>", "the --name of the node that comes, which runs with --standby");
+    .argument("<old>", "the member to remove; it does not have to be running")
+    .argument("<new>", "the --name of the new node, which must be running with --standby");
   return withChangeFlags(withPeerUrl(named)).action(async (oldName: string, newName: string, flags: PeerUrlFlags) => {
     const change = {
       subject: `member "${oldName}", to be replaced by "${newName}" at ${flags.peerUrls}`,
@@ -98,6 +99,8 @@ function replaceCommand(shell: Shell): Command {
 
 function withPeerUrl(command: Command): Command {
   return command.addOption(
-    new Option("--peer-urls <url>", "where the other members reach it").argParser(urlArgument).makeOptionMandatory(),
+    new Option("--peer-urls <url>", "the URL at which the other members reach the new node")
+      .argParser(urlArgument)
+      .makeOptionMandatory(),
   );
 }

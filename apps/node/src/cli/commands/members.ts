@@ -8,10 +8,10 @@ export interface ListedMember {
   readonly peerUrl: string;
 }
 
-/** What a member is in the present configuration. `joining` and `leaving` exist while a change runs. */
+/** A member's role in the current configuration. `joining` and `leaving` occur only during a membership change. */
 export type MemberStatus = "member" | "joining" | "leaving";
 
-/** Both sets of a configuration as one list: the members in force, then those that are about to join. */
+/** Merges both member sets of a configuration: the current members first, then those that are joining. */
 export function memberRows(
   members: readonly ListedMember[],
   joining: readonly ListedMember[],
@@ -27,10 +27,10 @@ export function memberRows(
   ];
 }
 
-/** A row of the list, with how far the member is behind, where that is asked for and known. */
+/** A row of the member list. `data` is the member's replica lag, if it was requested and is known. */
 type MemberRow = ReturnType<typeof memberRows>[number] & { readonly data?: string };
 
-/** The table of a list of members. The epoch is the same in every row, so that each line says all of a member. */
+/** Builds the member table. Every row repeats the epoch, so that each line can be parsed alone. */
 export function memberTable(rows: readonly MemberRow[], epoch: number): Rows {
   return {
     columns: ["NAME", "STATUS", "PEER URL", "STORE ID", "EPOCH"],
@@ -44,7 +44,7 @@ export function memberTable(rows: readonly MemberRow[], epoch: number): Rows {
   };
 }
 
-/** How far each store is behind, as the endpoint that answers first knows it; nothing if none does. */
+/** Returns the replica lag by store ID, from the first endpoint that responds. Empty if none does. */
 export async function dataByStore(
   client: Pick<Client, "status">,
   endpoints: readonly string[],

@@ -14,27 +14,32 @@ interface ReconfigFlags extends ChangeFlags {
 
 /** `quorate reconfig --members …`, `reconfig status`, `reconfig abort`. */
 export function reconfigCommand(shell: Shell): Command {
-  const command = verb("reconfig", "change to an arbitrary set of members in one joint change", [
+  const command = verb("reconfig", "replace the member set with any other in one joint-consensus change", [
     "reconfig --members n1=http://127.0.0.1:4271,n4=http://127.0.0.1:4274,n5=http://127.0.0.1:4275",
     "reconfig status",
     "reconfig abort",
   ]);
   withChangeFlags(
     command.addOption(
-      new Option("--members <list>", "the whole new set as NAME=URL, separated by commas").argParser(membersArgument),
+      new Option("--members <list>", "the complete new member set, as comma-separated NAME=URL pairs").argParser(
+        membersArgument,
+      ),
     ),
   );
   command.addCommand(statusCommand(shell)).addCommand(abortCommand(shell));
   command.hook("preSubcommand", (_, subcommand) => {
     if (command.getOptionValue("members") === undefined) return;
-    command.error(`error: --members starts a change; it does not go with \`reconfig ${subcommand.name()}\``, {
-      code: "quorate.conflictingSubcommand",
-    });
+    command.error(
+      `error: --members starts a membership change and cannot be used with \`reconfig ${subcommand.name()}\``,
+      {
+        code: "quorate.conflictingSubcommand",
+      },
+    );
   });
   return command.action(async (flags: ReconfigFlags) => {
     const { members } = flags;
     if (members === undefined) {
-      return command.error("error: name the new set with --members, or use `reconfig status` or `reconfig abort`", {
+      return command.error("error: --members is required, unless you run `reconfig status` or `reconfig abort`", {
         code: "commander.missingMandatoryOptionValue",
       });
     }
@@ -45,7 +50,7 @@ export function reconfigCommand(shell: Shell): Command {
 }
 
 function statusCommand(shell: Shell): Command {
-  const command = verb("status", "show the change that is running, if any", [
+  const command = verb("status", "show the membership change in progress, if any", [
     "reconfig status",
     "reconfig status -w json",
   ]);
@@ -54,9 +59,9 @@ function statusCommand(shell: Shell): Command {
       const status = await session.client.reconfigurationStatus();
       if (session.writeOut === "json") return writeJson(shell.stdout, status);
       if (!status.inProgress) {
-        // Scripts compare the line on stdout; what release 0.1.0 did not say goes beside it.
+        // Scripts compare the line on stdout, so additional information goes to stderr.
         if (status.lastEnd !== undefined)
-          shell.stderr.write(`the last change that this node made: ${status.lastEnd}\n`);
+          shell.stderr.write(`result of the last change that this node coordinated: ${status.lastEnd}\n`);
         return void shell.stdout.write("no change is running\n");
       }
       shell.stdout.write(
@@ -68,14 +73,12 @@ function statusCommand(shell: Shell): Command {
 }
 
 function abortCommand(shell: Shell): Command {
-  const command = verb("abort", "abandon the change that is running; the old members stay in force", [
-    "reconfig abort",
-  ]);
+  const command = verb("abort", "abort the membership change in progress and keep the old members", ["reconfig abort"]);
   return command.action(async () => {
     await run(command, shell, CHANGE, "", async (session) => {
       const { members, epoch } = await session.client.abortReconfiguration({ timeoutMs: session.timeoutMs });
       if (session.writeOut === "json") return writeJson(shell.stdout, { members });
-      shell.stdout.write("the change is aborted; these members are in force\n");
+      shell.stdout.write("the membership change was aborted; the current members are:\n");
       return writeMembers(session, members, [], { epoch, inProgress: false });
     });
   });

@@ -3,10 +3,10 @@ import { environmentName, flags } from "../../start/settings/flags.ts";
 import { type CommandLine, type Environment, UsageError } from "../../start/settings/sources.ts";
 
 const epilogue = `
-Every flag is also an environment variable (--data-dir is ${environmentName("data-dir")}) and a key of the JSON object in
---config-file ({"data-dir": "…", "machines": ["a.ts"]}). Flags win over the environment, and both over the file.
-Relative paths in the file are resolved against its folder.
-Durations are written 250ms, 10s, 1m; sizes 64KiB, 1MiB. When the node is ready it prints one line of JSON on stdout:
+Every flag can also be set as an environment variable (--data-dir is ${environmentName("data-dir")}) or as a key of the JSON
+object in --config-file ({"data-dir": "…", "machines": ["a.ts"]}). Flags override the environment, which overrides the file.
+Relative paths in the file are resolved against its directory.
+Durations have the form 250ms, 10s or 1m, and sizes 64KiB or 1MiB. When the node is ready, it prints one line of JSON on stdout:
 {"ready":true,"name":…,"grpcUrl":…,"httpUrl":…,"clusterId":…,"storeId":…}. Logs go to stderr.
 
 Examples:
@@ -15,21 +15,21 @@ Examples:
       --join http://127.0.0.1:4270
 `;
 
-/** The verb `quorate start`: runs a node in the foreground until it is stopped. Usage problems are CommanderErrors. */
+/** `quorate start`: runs a node in the foreground until it is stopped. Usage errors are thrown as CommanderErrors. */
 export function startCommand(): Command {
   const command = new Command("start").description("run a node").allowExcessArguments(false);
   for (const flag of flags) command.addOption(optionOf(flag));
-  command.option("--config-file <file>", `a JSON file with any of these flags (env ${environmentName("config-file")})`);
-  command.option("--list-failpoints", "print the names a test may give in QUORATE_FAILPOINT, and exit");
+  command.option("--config-file <file>", `read flags from this JSON file (env ${environmentName("config-file")})`);
+  command.option("--list-failpoints", "print the failpoint names that tests can set in QUORATE_FAILPOINT, and exit");
   command.addHelpText("after", epilogue);
   command.action((parsed: Record<string, unknown>) => runStart(command, byFlag(command, parsed), process.env));
   return command;
 }
 
 async function runStart(command: Command, commandLine: CommandLine, environment: Environment): Promise<void> {
-  // Each copy of grpc-js in the tree would write lines of its own to stderr, between the log's.
+  // Otherwise each copy of grpc-js would write unstructured lines into the log on stderr.
   process.env["GRPC_NODE_VERBOSITY"] = "NONE";
-  // Loaded only now, so that the client's verbs start without a server's dependencies.
+  // Imported lazily, so that client commands do not load the server.
   const { start } = await import("../run-node.ts");
   try {
     await start(commandLine, environment);
@@ -39,7 +39,7 @@ async function runStart(command: Command, commandLine: CommandLine, environment:
   }
 }
 
-/** A flag of the server as an option of a command. */
+/** Converts a server flag to a commander option. */
 export function optionOf(flag: (typeof flags)[number]): Option {
   const option = new Option(
     flag.value === undefined ? `--${flag.name}` : `--${flag.name} ${flag.value}`,
@@ -50,7 +50,7 @@ export function optionOf(flag: (typeof flags)[number]): Option {
   return option;
 }
 
-/** What commander read, by the names of the flags. */
+/** Returns the parsed options, keyed by flag name. */
 export function byFlag(command: Command, parsed: Record<string, unknown>): CommandLine {
   return Object.fromEntries(command.options.map((option) => [option.name(), parsed[option.attributeName()]]));
 }

@@ -14,41 +14,49 @@ interface StateOptions extends Shown, IdempotencyFlag {
   readonly ifRevision?: string;
 }
 
-/** `quorate state MACHINE [ID]`: prints the state of an instance as JSON, or deletes it; without an id those of all. */
+/** `quorate state MACHINE [ID]`: prints or deletes the state of an instance. Without an ID it lists all instances. */
 export function stateCommand(shell: Shell): Command {
-  const command = verb("state", "read the state of a state machine, or of all its instances: prints it as JSON", [
-    "state icbm launch-1",
-    "state icbm launch-1 -w json       # with its revision and version",
-    "state icbm launch-1 --delete      # it has its initial state again",
-    "state icbm                        # each instance that holds a state, and the state",
-    "state icbm --prefix launch- --limit 10 -w json",
-  ]);
+  const command = verb(
+    "state",
+    "print the state of a state machine instance as JSON, list all instances, or delete a state",
+    [
+      "state icbm launch-1",
+      "state icbm launch-1 -w json       # with its revision and version",
+      "state icbm launch-1 --delete      # resets it to the initial state",
+      "state icbm                        # all instances that have a stored state",
+      "state icbm --prefix launch- --limit 10 -w json",
+    ],
+  );
   return command
-    .argument("<machine>", "a machine the nodes were started with (--machines)")
-    .argument("[id]", "which one of them; all that hold a state unless given")
-    .option("--prefix <prefix>", "only the instances whose id begins with this")
-    .option("--count-only", "print how many instances there are")
-    .option("--limit <count>", "no more than so many instances", countArgument)
-    .option("--order <order>", "ascend, or descend from the last id to the first", orderArgument)
-    .option("--snapshot", "all as they were at one instant, without --limit; held in memory until all have come")
-    .option("--delete", "delete the state instead: prints how many were deleted, 0 or 1")
-    .option("--if-revision <revision>", "delete only if it has this revision, else exit code 4")
+    .argument("<machine>", "the name of a state machine that the nodes loaded with --machines")
+    .argument("[id]", "the instance ID; omit it to list all instances that have a stored state")
+    .option("--prefix <prefix>", "list only instances whose ID has this prefix")
+    .option("--count-only", "print only the number of instances")
+    .option("--limit <count>", "the maximum number of instances", countArgument)
+    .option("--order <order>", "sort by ID, ascend (default) or descend", orderArgument)
+    .option("--snapshot", "list one consistent snapshot, which is buffered in memory; cannot be used with --limit")
+    .option("--delete", "delete the instance's state and print the number deleted, 0 or 1")
+    .option(
+      "--if-revision <revision>",
+      "with --delete: delete only if the state has this revision; otherwise exit with code 4",
+    )
     .addOption(idempotencyOption())
     .action(async (machine: string, id: string | undefined, options: StateOptions) => {
       const { prefix, countOnly, limit, order, snapshot } = options;
       const refuse = (why: string): never => command.error(`error: ${why}`, { code: "quorate.usage" });
       checkPrefix(command, shell, prefix);
-      if (options.ifRevision !== undefined && options.delete !== true) refuse("--if-revision needs --delete");
-      if (options.idempotencyKey !== undefined && options.delete !== true) refuse("--idempotency-key needs --delete");
+      if (options.ifRevision !== undefined && options.delete !== true) refuse("--if-revision requires --delete");
+      if (options.idempotencyKey !== undefined && options.delete !== true)
+        refuse("--idempotency-key requires --delete");
       if (id === undefined) {
-        if (options.delete === true) refuse("--delete needs an id");
-        if (snapshot === true && limit !== undefined) refuse("--snapshot is of all instances, without --limit");
+        if (options.delete === true) refuse("--delete requires an instance ID");
+        if (snapshot === true && limit !== undefined) refuse("--snapshot cannot be used with --limit");
         return await run(command, shell, READ, `machine "${machine}"`, (session) =>
           printStates(session, machine, prefix ?? "", options),
         );
       }
       if ([prefix, countOnly, limit, order, snapshot].some((given) => given !== undefined)) {
-        refuse("--prefix, --count-only, --limit, --order and --snapshot are of all instances, without an id");
+        refuse("--prefix, --count-only, --limit, --order and --snapshot cannot be used with an instance ID");
       }
       const subject = `machine "${machine}", id "${id}"`;
       if (options.delete === true) {
@@ -68,7 +76,7 @@ async function show({ client, shell, writeOut }: Session, machine: string, id: s
   }
   if (writeOut !== "table") {
     writeJson(shell.stdout, state);
-    // Beside the state, which programs read.
+    // Alarms go to stderr, because scripts parse the state on stdout.
     for (const { name, at, transition } of alarms) {
       shell.stderr.write(`alarm ${name}: ${transition} at ${at.toISOString()}\n`);
     }
@@ -78,7 +86,7 @@ async function show({ client, shell, writeOut }: Session, machine: string, id: s
   writeRows(shell.stdout, "table", { columns: ["STATE", "REVISION", "VERSION"], rows: [row] }, undefined);
 }
 
-/** None from a node of an older release, which knows no alarms. */
+/** Returns no alarms for a node whose release does not support them. */
 async function alarmsOf(client: Client, machine: string, id: string): Promise<readonly PendingAlarm[]> {
   try {
     return await client.alarms(machine, id);

@@ -81,20 +81,20 @@ describe("txn", () => {
     const refused = failure("REJECTED_BY_TRANSITION", "not-applied", 9);
     await expect(quorate(["txn", "-"], { stdin: typed(lines), answers: { txn: refused } })).resolves.toMatchObject({
       code: 4,
-      stderr: expect.stringContaining("the machine said no and nothing changed"),
+      stderr: expect.stringContaining("rejected the transition"),
     });
   });
 
   it.each([
     ["nothing", "", "is empty"],
-    ["broken JSON", '{"then":[', "not JSON"],
+    ["broken JSON", '{"then":[', "not valid JSON"],
     ["JSON that says a name twice", '{"then":[],"then":[]}', "twice"],
-    ["a comparison that is none", 'size("a") = "1"\n\n', "no comparison"],
-    ["an option of another store", "\nget --prefix a\n", "no operation"],
+    ["a comparison that is none", 'size("a") = "1"\n\n', "invalid comparison"],
+    ["an option of another store", "\nget --prefix a\n", "invalid operation"],
     ["quotes that are not right", '\nput a "\\x"\n', "quotes"],
-    ["an input that is no JSON", "\nexecute m 1 t {\n", "not JSON"],
-    ["a fourth part", "\n\n\n\nput a 1\n", "behind the transaction"],
-    ["what is not UTF-8", Buffer.from([0x0a, 0xff]), "not UTF-8"],
+    ["an input that is no JSON", "\nexecute m 1 t {\n", "not valid JSON"],
+    ["a fourth part", "\n\n\n\nput a 1\n", "after the end of the transaction"],
+    ["what is not UTF-8", Buffer.from([0x0a, 0xff]), "not valid UTF-8"],
   ])("refuses %s, and asks nobody", async (_, written, why) => {
     const { code, stderr, calls } = await quorate(["txn", "-"], { stdin: [Buffer.from(written)] });
     expect({ code, calls }).toEqual({ code: 3, calls: [] });

@@ -13,19 +13,19 @@ import { type Part, TxnText } from "../txn-text.ts";
 import { type Session, WRITE, run, verb } from "../command.ts";
 import { inputAdvice } from "./execute.ts";
 
-/** More than a message to a node may have, whatever is escaped in it. */
+/** Larger than any valid transaction, even if every byte is escaped. */
 const bytesMax = 16 * 1024 ** 2;
 
-const jsonAdvice = 'write it like {"compare":[{"key":"a","absent":true}],"then":[{"put":{"key":"a","value":"1"}}]}';
+const jsonAdvice = 'use the form {"compare":[{"key":"a","absent":true}],"then":[{"put":{"key":"a","value":"1"}}]}';
 
-/** What somebody at a terminal is asked for. */
+/** The prompts of interactive mode. */
 const prompts: Readonly<Record<Part, string>> = {
   compare: "compares:\n",
   then: "success requests (get, put, del, execute):\n",
   else: "failure requests (get, put, del, execute):\n",
 };
 
-/** A transaction, and whether it was written as JSON. */
+/** A parsed transaction, and whether its source was JSON. */
 interface Written {
   readonly request: TxnRequest;
   readonly isJson: boolean;
@@ -35,25 +35,25 @@ interface TxnFlags extends IdempotencyFlag {
   readonly interactive?: true;
 }
 
-/** `quorate txn [FILE|-]`: prints whether every comparison held, and what each operation answered. */
+/** `quorate txn [FILE|-]`: prints whether all comparisons succeeded, and the result of each operation. */
 export function txnCommand(shell: Shell): Command {
   const command = verb(
     "txn",
-    "compare, then do one of two lists of operations, all at one instant: prints what each answered; a comparison that fails is a result",
+    "atomically evaluate comparisons and run either the success or the failure operations; a failed comparison is not an error",
     [
-      "txn                               # asks for each part; an empty line ends it",
+      "txn                               # prompts for each part; an empty line ends a part",
       "txn transfer.json",
       `txn - <<<'{"compare":[{"key":"a","value":"1"}],"then":[{"put":{"key":"a","value":"2"}}]}'`,
-      String.raw`txn - <<<$'value("a") = "1"\n\nput a 2\n\nget a\n'   # the same lines as those that txn asks for`,
+      String.raw`txn - <<<$'value("a") = "1"\n\nput a 2\n\nget a\n'   # etcdctl's syntax`,
     ],
   );
   return command
-    .argument("[file]", 'a file with the transaction, in JSON or in the lines of etcdctl; "-" is standard input')
-    .option("-i, --interactive", "ask for each part, as without a file")
+    .argument("[file]", 'a file with the transaction, in JSON or in etcdctl\'s syntax; "-" reads standard input')
+    .option("-i, --interactive", "prompt for each part (the default without a file)")
     .addOption(idempotencyOption())
     .action(async (file: string | undefined, { interactive, idempotencyKey }: TxnFlags) => {
       if (file !== undefined && interactive === true) {
-        command.error("error: give a file or --interactive, not both", { code: "quorate.usage" });
+        command.error("error: a file and --interactive cannot be used together", { code: "quorate.usage" });
       }
       await run(command, shell, WRITE, "transaction", async (session) => {
         const { request, isJson } = file === undefined ? await ask(shell) : await read(shell, file);
@@ -62,7 +62,7 @@ export function txnCommand(shell: Shell): Command {
     });
 }
 
-/** Reads the three parts as they are typed, and no further. */
+/** Prompts for the three parts, and stops reading after the last. */
 async function ask(shell: Shell): Promise<Written> {
   const text = await emptyText();
   let asked: Part | undefined;
@@ -97,13 +97,17 @@ async function textIn(stream: AsyncIterable<string | Uint8Array>, file: string):
   try {
     bytes = await readAll(stream, bytesMax);
   } catch (error) {
-    throw new InvalidInput(`${source} cannot be read: ${(error as Error).message}`, "name a file that is there, or -");
+    throw new InvalidInput(
+      `cannot read ${source}: ${(error as Error).message}`,
+      'check the path, or pass "-" to read standard input',
+    );
   }
-  if (bytes === undefined) throw new InvalidInput(`${source} has more than ${bytesMax} bytes`, "do less in one");
+  if (bytes === undefined)
+    throw new InvalidInput(`${source} must be at most ${bytesMax} bytes`, "split it into smaller transactions");
   try {
     return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
   } catch {
-    throw new InvalidInput(`${source} is not UTF-8`, 'write a value of other bytes as "valueBase64" in JSON');
+    throw new InvalidInput(`${source} is not valid UTF-8`, 'for binary values, use JSON with "valueBase64"');
   }
 }
 
@@ -112,13 +116,13 @@ async function emptyText(): Promise<TxnText> {
   return new TxnText((json) => readJson("the input", json, inputAdvice, inexactNumber));
 }
 
-/** Whoever wrote nothing wanted something else. */
+/** An empty transaction is almost certainly a mistake. */
 function requestIn({ request }: TxnText): TxnRequest {
   if (Object.values(request).some((part) => part.length > 0)) return request;
-  throw new InvalidInput("the transaction is empty", "see `quorate txn --help` for how it is written");
+  throw new InvalidInput("the transaction is empty", "see `quorate txn --help` for the syntax");
 }
 
-/** The lines as they come; the last one may lack its end. */
+/** Yields lines as they arrive. The last one needs no newline. */
 async function* linesOf(stream: AsyncIterable<string | Uint8Array>): AsyncGenerator<string, void> {
   const decoder = new TextDecoder();
   let rest = "";
@@ -151,7 +155,7 @@ function nameOf(operation: TxnOperation | undefined): string {
   return Object.keys(operation ?? {}).join("");
 }
 
-/** As the verb for the same operation prints it. */
+/** Prints a result in the format of the corresponding command. */
 function writeResult(sink: Sink, { key, value, created, deleted, output, state }: TxnResult): void {
   if (created !== undefined) sink.write("OK\n");
   else if (deleted !== undefined) sink.write(`${deleted}\n`);

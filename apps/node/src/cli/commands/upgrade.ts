@@ -5,26 +5,26 @@ import { verb } from "../command.ts";
 import { type ChangeFlags, runChange, withCommonFlags } from "./change.ts";
 
 const phases = {
-  PROBING: "asking every member which formats it knows, and to note the newest",
-  COMMITTING: "deciding on the newest formats",
+  PROBING: "checking that every member supports the latest format level, and recording it in each store",
+  COMMITTING: "committing the new format level",
 };
 
 /** `quorate upgrade`. */
 export function upgradeCommand(shell: Shell): Command {
   const command = verb(
     "upgrade",
-    "let the cluster use the newest formats, once every member runs a new release; there is no way back to an older one",
+    "raise the cluster's storage format level once every member runs the new release; older releases cannot be used afterwards",
     ["upgrade --dry-run", "upgrade"],
   );
   return withCommonFlags(command).action(async (flags: ChangeFlags) => {
-    const change = { subject: "the formats of the cluster", done: inWords, phases };
+    const change = { subject: "the cluster's format level", done: inWords, phases };
     await runChange(command, shell, flags, change, ({ client }, options) => client.upgrade(options));
   });
 }
 
-/** Only what was decided on just now has to be adopted. */
+/** The ADOPTING phase occurs only if this call raised the level. */
 function inWords({ level }: ChangeProgress, phases: ReadonlySet<string>): string {
   return phases.has("ADOPTING")
-    ? `the cluster uses formats of level ${level} from now on`
-    : `the cluster uses formats of level ${level} already, the newest`;
+    ? `the cluster now uses format level ${level}`
+    : `the cluster already uses the latest format level, ${level}`;
 }

@@ -4,7 +4,7 @@ import { writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
 import { common, READ, verb } from "../command.ts";
 
-/** `quorate version`: the version of this program; asks no node. */
+/** `quorate version`: prints the version of this program without contacting a node. */
 export function versionCommand(shell: Shell): Command {
   const command = verb("version", "print the version of this program", ["version", "version -w json"]);
   return command.action(() => {

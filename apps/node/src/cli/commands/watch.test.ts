@@ -64,16 +64,16 @@ describe("watch", () => {
     ]);
     // The command may be quorate itself.
     expect(misspeltIn(variables("PUT", "a/1", "one", "r1"))).toBeUndefined();
-    const failed = await quorate(["watch", "a", "--", "false"], { answers, ends: () => "ended with 1" });
-    expect(failed).toMatchObject({ code: 1, stderr: "quorate watch: false ended with 1, for a/1\n" });
+    const failed = await quorate(["watch", "a", "--", "false"], { answers, ends: () => "exited with code 1" });
+    expect(failed).toMatchObject({ code: 1, stderr: expect.stringMatching(/false exited with code 1.*a\/1/) });
     expect(failed.calls).toHaveLength(2);
   });
 
   it.each([
     [["watch"], "--prefix"],
     [["watch", "--", "true"], "--prefix"],
-    [["watch", "a", "true"], "behind --"],
-    [["watch", "a", "--prefix", "a"], "not both"],
+    [["watch", "a", "true"], "after --"],
+    [["watch", "a", "--prefix", "a"], "cannot be used together"],
   ])("refuses %o, and asks nobody", async (argv, why) => {
     const { code, stderr, calls } = await quorate(argv, { answers });
     expect({ code, calls }).toEqual({ code: 64, calls: [] });

@@ -13,30 +13,30 @@ interface WatchFlags {
 }
 
 type AnyEvent = KeyEvent | StateEvent<unknown>;
-/** One that is printed, and for which a command runs. */
+/** An event that is printed, or that triggers the command. */
 type Change = Exclude<AnyEvent, { readonly type: "synced" }>;
 
-/** An environment holds no longer text than this, and none with a zero in it. */
+/** Longer values are left out of the environment, whose size is limited. So are values with a NUL character. */
 const variableLengthMax = 100_000;
 
-/** `quorate watch KEY|--prefix P [-- COMMAND]`: prints what there is, then every change, until it is ended. */
+/** `quorate watch KEY|--prefix P [-- COMMAND]`: prints the current values, then every change until interrupted. */
 export function watchCommand(shell: Shell): Command {
   const command = verb(
     "watch",
-    "print what there is, then every change as it comes: PUT or DELETE, the key, its value",
+    "print the current values, then stream changes as PUT or DELETE, the key and the value",
     [
       "watch config/limit",
       "watch --prefix config/",
-      "watch --prefix config/ -w json    # an event to a line",
-      "watch config/limit -- ./reload    # runs it for each event, which is in QUORATE_WATCH_KEY and others",
-      "watch --machine orders            # the states of all instances, or of one: watch --machine orders o-17",
+      "watch --prefix config/ -w json    # one event per line",
+      "watch config/limit -- ./reload    # runs for each event, with QUORATE_WATCH_KEY and related variables set",
+      "watch --machine orders            # all instances; for one: watch --machine orders o-17",
     ],
   );
   return command
     .usage("[options] [key] [-- command...]")
-    .argument("[words...]", "the key, or with --machine the id of an instance; behind -- a command and its arguments")
-    .option("--prefix <prefix>", 'all keys, or ids, that begin with this; "" for all there are')
-    .option("--machine <name>", "the states of this machine's instances instead of keys")
+    .argument("[words...]", "the key, or with --machine an instance ID; after --, a command to run for each event")
+    .option("--prefix <prefix>", 'watch all keys or instance IDs with this prefix; "" watches all')
+    .option("--machine <name>", "watch the instances of this state machine instead of keys")
     .action(async (words: readonly string[], { prefix, machine }: WatchFlags) => {
       const separator = shell.argv.indexOf("--");
       const program = separator < 0 ? [] : shell.argv.slice(separator + 1);
@@ -44,8 +44,8 @@ export function watchCommand(shell: Shell): Command {
       const refuse = (why: string): never => command.error(`error: ${why}`, { code: "quorate.usage" });
       const [name] = names;
       checkPrefix(command, shell, prefix);
-      if (names.length > 1) refuse("give one key; a command comes behind --, as in `quorate watch KEY -- COMMAND`");
-      if (name !== undefined && prefix !== undefined) refuse("give a key or --prefix, not both");
+      if (names.length > 1) refuse("watch takes one key; put a command after --, as in `quorate watch KEY -- COMMAND`");
+      if (name !== undefined && prefix !== undefined) refuse("a key and --prefix cannot be used together");
       if (name === undefined && prefix === undefined && machine === undefined) {
         refuse("missing required argument 'key', or --prefix");
       }
@@ -90,13 +90,13 @@ async function runEach({ shell }: Session, events: Watching<AnyEvent>, program: 
     if (event.type === "synced") continue;
     const problem = await shell.execute(program, variablesOf(event), valueOf(event));
     if (problem === undefined) continue;
-    shell.stderr.write(`quorate watch: ${program.join(" ")} ${problem}, for ${nameOf(event)}\n`);
+    shell.stderr.write(`quorate watch: ${program.join(" ")} ${problem} while handling ${nameOf(event)}\n`);
     shell.exitCode = ExitCode.error;
     return;
   }
 }
 
-/** A table without an end cannot know how wide its columns are to be. */
+/** Uses fixed column widths, because the rows of a stream are not known in advance. */
 function rowOf(cells: readonly string[]): string {
   const widths = [6, 24, 24];
   return `${cells
@@ -111,7 +111,7 @@ function inJson(event: AnyEvent): object {
   return { type, key, ...valueInJson(value), revision, version };
 }
 
-/** As etcdctl names them, with another beginning; the value is on standard input, too, byte for byte. */
+/** The same variables as etcdctl sets, with the prefix QUORATE. The exact value is also passed on standard input. */
 function variablesOf(event: Change): Readonly<Record<string, string>> {
   const all = {
     QUORATE_WATCH_EVENT_TYPE: event.type.toUpperCase(),

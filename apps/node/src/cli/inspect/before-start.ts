@@ -18,7 +18,10 @@ import { type Finding, Findings, certificateFindings, hostFindings } from "../..
 import { examineHost } from "../../diagnostics/host.ts";
 import { securityFindings, trustFacts } from "../../diagnostics/security.ts";
 
-/** Looks at what `quorate start` would find with these options. Changes nothing. A name server has so much time to answer. */
+/**
+ * Checks the conditions that `quorate start` would meet with these options, without changing anything. `timeoutMs`
+ * limits each DNS lookup.
+ */
 export async function findingsBeforeStart(options: StartOptions, timeoutMs: number): Promise<readonly Finding[]> {
   const findings = new Findings(options.name);
   const { dataDirectory, valueBytesMax, machineFiles } = options;
@@ -30,28 +33,28 @@ export async function findingsBeforeStart(options: StartOptions, timeoutMs: numb
   await addressFindings(findings, options, timeoutMs);
   const shown = await certificatesBeforeStart(findings, options);
   wordFindings(findings, options);
-  // Where there is no directory yet, its disk is that of the next one above.
+  // If the directory does not exist yet, measure the disk of its nearest existing ancestor.
   const hasMachines = machineFiles.length > 0;
   const host = await examineHost({ directory: existing(dataDirectory), valueBytesMax, hasMachines });
-  // What this process uses says nothing of the node.
+  // This process's resource usage says nothing about the node's.
   return [...findings.all, ...shown, ...hostFindings(options.name, { ...host, filesOpen: 0, memoryBytes: 0 })];
 }
 
-/** The nodes that it will have to find: those that are to admit it, or the rest of its initial cluster. */
+/** The URLs that the node must contact: those of --join, or the other nodes of --initial-cluster. */
 export function neighboursOf({ word, name }: StartOptions): readonly string[] {
   if (word.kind === "join") return word.urls;
   if (word.kind !== "initial-cluster") return [];
   return word.members.filter(({ node }) => node !== name).map(({ address }) => address);
 }
 
-/** What it shows and believes when it calls them; undefined where it was told of no certificates. */
+/** The TLS options with which the node would contact its peers. Undefined if it has no TLS settings. */
 export function tlsOfNode({ tls }: StartOptions): TlsOptions | undefined {
   const { certFile: cert, keyFile: key, trustedCaFile: ca, auto } = sideOfPeers(tls);
   if (cert === undefined && ca === undefined && !auto) return undefined;
   return { cert, key, ca, insecureSkipVerify: auto && ca === undefined };
 }
 
-/** Reads the certificates as the start would. */
+/** Loads the certificates in the same way as `quorate start`. */
 async function certificatesBeforeStart(findings: Findings, options: StartOptions): Promise<readonly Finding[]> {
   try {
     const certificates = await openCertificates(options, createLogger(options.name, "silent", "json"));
@@ -60,35 +63,39 @@ async function certificatesBeforeStart(findings: Findings, options: StartOptions
       ...securityFindings(options.name, trustFacts(certificates, Date.now()).security),
     ];
   } catch (error) {
-    findings.must("certificate", messageOf(error), "correct the file: `quorate cert --help` makes new ones");
+    findings.must(
+      "certificate",
+      messageOf(error),
+      "fix the file, or create new certificates; see `quorate cert --help`",
+    );
     return [];
   }
 }
 
-/** Whether the start would know how to begin; who only asks about the machine need not have said it yet. */
+/** Checks the bootstrap flags. Their absence is only a note, because the user may only be checking the host. */
 function wordFindings(findings: Findings, options: StartOptions): void {
   try {
     requireBootstrapModeIfEmpty(options);
   } catch (error) {
     if (options.word.kind === "none") findings.note("flags", messageOf(error));
-    else findings.must("flags", messageOf(error), "correct the flags");
+    else findings.must("flags", messageOf(error), "fix the flags");
   }
 }
 
 function directoryFindings(findings: Findings, { dataDirectory }: StartOptions): void {
   const say = (what: string): void => findings.ok("directory", `${dataDirectory} ${what}`);
-  if (!existsSync(dataDirectory)) return say("is not there yet: the start makes it");
+  if (!existsSync(dataDirectory)) return say("does not exist yet and will be created");
   try {
     const names = readdirSync(dataDirectory);
-    if (names.includes("CURRENT")) return say("holds a store: the node goes on with it");
+    if (names.includes("CURRENT")) return say("contains an existing store, which the node will use");
     refuseLeftovers(dataDirectory, names);
     say("is empty");
   } catch (error) {
-    findings.must("directory", messageOf(error), "name another --data-dir, or an empty one");
+    findings.must("directory", messageOf(error), "use an empty or different --data-dir");
   }
 }
 
-/** Takes the port for a moment, as the start would. */
+/** Binds the port briefly, as `quorate start` would. */
 async function portFindings(findings: Findings, flag: string, url: NodeUrl, timeoutMs: number): Promise<void> {
   const listener = new Listener((socket) => socket.destroy(), { allowHalfOpen: false });
   try {
@@ -96,40 +103,49 @@ async function portFindings(findings: Findings, flag: string, url: NodeUrl, time
     await listener.listen(url);
     findings.ok("port", `${flag} ${formatUrl(url)} is free`);
   } catch (error) {
-    const todo = `${listenProblem(error)}; if this very node listens there, ask it: \`quorate doctor --endpoints URL\``;
-    findings.must("port", `${flag} ${formatUrl(url)} cannot be listened at`, todo);
+    const todo = `${listenProblem(error)}; if this node is already running, use \`quorate doctor --endpoints URL\``;
+    findings.must("port", `cannot listen on ${flag} ${formatUrl(url)}`, todo);
   } finally {
     listener.close();
   }
 }
 
-/** Whether the other nodes will find this one. */
+/** Checks that the other nodes can reach the advertised URL. */
 async function addressFindings(findings: Findings, options: StartOptions, timeoutMs: number): Promise<void> {
   const others = neighboursOf(options).map(parseListenUrl);
   const address = initialAddress(options);
   const url = parseListenUrl(address);
-  const advertise = "give an --advertise-url that the other machines reach";
-  if (isWildcard(url)) return findings.must("address", `${address} names no address that others can use`, advertise);
+  const advertise = "set an --advertise-url that the other hosts can reach";
+  if (isWildcard(url))
+    return findings.must(
+      "address",
+      `the node would advertise the wildcard address ${address}, which other nodes cannot connect to`,
+      advertise,
+    );
   if (isLoopback(url) && others.some((other) => !isLoopback(other))) {
     return findings.must(
       "address",
-      `the others would look for it at ${address}, which leads each of them to itself`,
+      `the node would advertise the loopback URL ${address}, which nodes on other hosts cannot reach`,
       advertise,
     );
   }
   try {
     await resolve(url, timeoutMs);
-    findings.ok("address", `others reach it at ${address}`);
+    findings.ok("address", `the node will advertise ${address}`);
   } catch (error) {
-    findings.must("address", `${url.host} does not resolve: ${messageOf(error)}`, "correct the name, or the DNS");
+    findings.must(
+      "address",
+      `${url.host} does not resolve: ${messageOf(error)}`,
+      "fix the host name or its DNS record",
+    );
   }
 }
 
-/** Throws unless the host has an address that is found in time. */
+/** Rejects unless the host name resolves within the timeout. */
 async function resolve({ host }: NodeUrl, timeoutMs: number): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`no answer within ${formatDurationMs(timeoutMs)}`)), timeoutMs);
+    timer = setTimeout(() => reject(new Error(`no DNS response within ${formatDurationMs(timeoutMs)}`)), timeoutMs);
   });
   try {
     await Promise.race([addressesOf(host), late]);

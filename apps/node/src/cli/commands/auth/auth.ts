@@ -8,7 +8,7 @@ import { permissionText } from "./role.ts";
 
 /** `quorate auth enable|disable|status`. */
 export function authCommand(shell: Shell): Command {
-  const command = verb("auth", "ask users who they are, or not", [
+  const command = verb("auth", "enable or disable authentication", [
     "user add alice --role admin --out alice.token",
     "auth enable --token-file alice.token",
     "auth status",
@@ -18,19 +18,22 @@ export function authCommand(shell: Shell): Command {
 }
 
 function enable(shell: Shell): Command {
-  const command = verb("enable", "from now on every call says who makes it; to be asked for by an administrator", [
+  const command = verb("enable", "enable authentication; must be run with an administrator's credentials", [
     "auth enable --token-file alice.token",
   ]);
   return command.action(() => set(command, shell, true));
 }
 
 function disable(shell: Shell): Command {
-  const command = verb("disable", "nobody is asked who he is any more; users and roles stay", [
+  const command = verb("disable", "disable authentication; users and roles are kept", [
     "auth disable",
     "auth disable --data-dir n1",
   ]);
   return command
-    .option("--data-dir <directory>", "without a token: have the node that keeps its data there do it when it starts")
+    .option(
+      "--data-dir <directory>",
+      "recover without a token: the node with this data directory disables authentication at its next start",
+    )
     .action(async ({ dataDir }: { readonly dataDir?: string }) => {
       if (dataDir === undefined) return await set(command, shell, false);
       return await leaving(shell, dataDir, () => leaveNote(dataDir, { kind: "disable" }));
@@ -42,24 +45,24 @@ async function set(command: Command, shell: Shell, enabled: boolean): Promise<vo
     const { warning } = await client.auth.change({ enabled });
     if (warning !== undefined) shell.stderr.write(`warning: ${warning}\n`);
     if (writeOut === "json") writeJson(shell.stdout, { enabled });
-    else shell.stdout.write(enabled ? "users are enabled\n" : "users are disabled\n");
+    else shell.stdout.write(enabled ? "authentication is enabled\n" : "authentication is disabled\n");
   });
 }
 
 function status(shell: Shell): Command {
-  const command = verb("status", "tell whether users are asked who they are", ["auth status"]);
+  const command = verb("status", "show whether authentication is enabled", ["auth status"]);
   return command.action(async () => {
     await run(command, shell, READ, "", async ({ client, writeOut }) => {
       const enabled = await client.auth.isEnabled();
       if (writeOut === "json") writeJson(shell.stdout, { enabled });
-      else shell.stdout.write(enabled ? "users are enabled\n" : "users are disabled\n");
+      else shell.stdout.write(enabled ? "authentication is enabled\n" : "authentication is disabled\n");
     });
   });
 }
 
 /** `quorate whoami`. */
 export function whoAmICommand(shell: Shell): Command {
-  const command = verb("whoami", "tell who you are to the cluster, and what you may do", [
+  const command = verb("whoami", "show the authenticated user with its roles and permissions", [
     "whoami --token-file alice.token",
   ]);
   return command.action(async () => {

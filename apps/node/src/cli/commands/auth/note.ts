@@ -1,15 +1,22 @@
 import { ExitCode } from "../../../base/exit-code.ts";
 import type { Shell } from "../../shell.ts";
 
-/** Runs what leaves a change of the users in a node's directory, for whoever has no token that is good for it. */
+/**
+ * Runs `leave`, which writes a pending authentication change to a data directory. This is the recovery path for an
+ * operator without a valid token.
+ */
 export async function leaving(shell: Shell, directory: string, leave: () => Promise<void>): Promise<void> {
   try {
     await leave();
   } catch (error) {
     const why = (error as Error).message;
-    shell.stderr.write(`quorate: nothing is left in ${directory}, which has to be a node's --data-dir: ${why}\n`);
+    shell.stderr.write(
+      `quorate: cannot write the request to ${directory}, which must be a node's --data-dir: ${why}\n`,
+    );
     shell.exitCode = ExitCode.invalidInput;
     return;
   }
-  shell.stderr.write("the node does it when it is started next, within a day, and reaches a majority of the members\n");
+  shell.stderr.write(
+    "request saved; restart the node within 24 hours, and it will apply the change once it reaches a quorum\n",
+  );
 }

@@ -7,7 +7,7 @@ import { READ, WRITE, run, verb } from "../../command.ts";
 
 /** `quorate role add|list|show|delete|grant|revoke`. */
 export function roleCommand(shell: Shell): Command {
-  const command = verb("role", "what users may do", [
+  const command = verb("role", "manage roles and their permissions", [
     "role add reader",
     "role grant reader read --prefix config/",
     "role grant reader execute --machine counter",
@@ -25,7 +25,7 @@ export function roleCommand(shell: Shell): Command {
   return command;
 }
 
-/** Makes one change, and says that it is done. */
+/** Applies one change to users or roles, and prints a confirmation. */
 export async function change(
   command: Command,
   shell: Shell,
@@ -40,22 +40,22 @@ export async function change(
   });
 }
 
-/** For an option that may be given more than once. */
+/** Collects the values of a repeatable option. */
 export function repeated(text: string, before: readonly string[]): readonly string[] {
   return [...before, text];
 }
 
 function simple(shell: Shell, name: "add" | "delete"): Command {
-  const what = name === "add" ? "add a role that allows nothing yet" : "delete a role, and take it from all users";
+  const what = name === "add" ? "add a role with no permissions" : "delete a role and revoke it from all users";
   const command = verb(name, what, [`role ${name} reader`]);
-  return command.argument("<role>", "its name").action((role: string) => {
+  return command.argument("<role>", "the role name").action((role: string) => {
     const wanted = name === "add" ? { addRole: role } : { deleteRole: role };
     return change(command, shell, `role ${role}`, wanted, `role ${role} ${name === "add" ? "added" : "deleted"}`);
   });
 }
 
 function list(shell: Shell): Command {
-  const command = verb("list", "list the roles with what they allow", ["role list"]);
+  const command = verb("list", "list the roles with their permissions", ["role list"]);
   return command.action(async () => {
     await run(command, shell, READ, "", async ({ client, writeOut }) => {
       const { roles } = await client.auth.list();
@@ -66,11 +66,12 @@ function list(shell: Shell): Command {
 }
 
 function show(shell: Shell): Command {
-  const command = verb("show", "show what a role allows, a line each", ["role show reader"]).alias("get");
-  return command.argument("<role>", "its name").action(async (name: string) => {
+  const command = verb("show", "show a role's permissions, one per line", ["role show reader"]).alias("get");
+  return command.argument("<role>", "the role name").action(async (name: string) => {
     await run(command, shell, READ, `role ${name}`, async ({ client, writeOut }) => {
       const role = (await client.auth.list()).roles.find((each) => each.name === name.normalize("NFC"));
-      if (role === undefined) throw new InvalidInput(`there is no role ${name}`, "`quorate role list` shows them");
+      if (role === undefined)
+        throw new InvalidInput(`role ${name} does not exist`, "run `quorate role list` to see the roles");
       const rows = role.permissions.map((each) => [each.right, placeText(each)]);
       writeRows(shell.stdout, writeOut, { columns: ["RIGHT", "ON"], rows }, role);
     });
@@ -85,30 +86,30 @@ interface Place {
 
 function permission(shell: Shell, name: "grant" | "revoke"): Command {
   const isGranted = name === "grant";
-  const command = verb(name, isGranted ? "let a role do something more" : "take a permission from a role", [
+  const command = verb(name, isGranted ? "grant a permission to a role" : "revoke a permission from a role", [
     `role ${name} reader read --prefix config/`,
     `role ${name} reader write config/colour`,
     `role ${name} reader execute --machine counter visits`,
   ]).alias(`${name}-permission`);
   return command
-    .argument("<role>", "its name")
-    .argument("<right>", "read, write, readwrite, execute, or admin for all of them")
-    .argument("[key]", "one key, or one instance of the machine")
-    .option("--prefix <prefix>", "all keys, or instances, that begin so")
-    .option("--machine <name>", "of this machine, instead of keys")
-    .option("--everything", "all keys and all machines")
+    .argument("<role>", "the role name")
+    .argument("<right>", "read, write, readwrite, execute, or admin (all rights)")
+    .argument("[key]", "a single key, or with --machine a single instance ID")
+    .option("--prefix <prefix>", "all keys, or with --machine all instance IDs, with this prefix")
+    .option("--machine <name>", "apply to instances of this state machine instead of keys")
+    .option("--everything", "all keys and all state machines")
     .action(async (role: string, right: string, key: string | undefined, place: Place) => {
       const on = placeOf(command, key, place);
       const rights = right.toLowerCase() === "readwrite" ? ["read", "write"] : [right.toLowerCase()];
       if (isGranted && on.prefix && /[\p{L}\p{N}]$/u.test(on.on)) {
         const wider = `${place.prefix}s`;
         shell.stderr.write(
-          `note: this is for ${wider} as well; end the prefix with a separator, such as /, if it should not be\n`,
+          `note: this prefix also matches ${wider}; end it with a separator such as / to avoid that\n`,
         );
       }
       for (const each of rights) {
         const wanted = { role, permission: { right: each, ...on } };
-        const done = `role ${role} may ${isGranted ? "" : "not "}${permissionText(wanted.permission)}${isGranted ? "" : " any more"}`;
+        const done = `permission ${permissionText(wanted.permission)} ${isGranted ? "granted to" : "revoked from"} role ${role}`;
         await change(command, shell, `role ${role}`, isGranted ? { grant: wanted } : { revoke: wanted }, done);
         if (shell.exitCode !== 0) return;
       }
@@ -122,8 +123,8 @@ function placeOf(
 ): Pick<Permission, "on" | "prefix"> {
   const given = [key, prefix, everything].filter((one) => one !== undefined);
   if (given.length > 1 || (given.length === 0 && machine === undefined) || (everything && machine !== undefined)) {
-    const how = "give a key, --prefix, --machine or --everything";
-    command.error(`error: what is the permission on? ${how}`, { code: "quorate.usage" });
+    const how = "pass one of a key, --prefix and --everything, or --machine with an optional ID or --prefix";
+    command.error(`error: a permission must have exactly one target; ${how}`, { code: "quorate.usage" });
   }
   if (everything) return { on: "", prefix: true };
   const room = machine === undefined ? "kv/" : `machine/${machine}/`;

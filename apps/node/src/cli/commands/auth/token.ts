@@ -11,7 +11,7 @@ import { change } from "./role.ts";
 
 /** `quorate token add|list|revoke`. */
 export function tokenCommand(shell: Shell): Command {
-  const command = verb("token", "the secrets by which users say who they are", [
+  const command = verb("token", "manage authentication tokens", [
     "token add alice --out alice.token",
     "token list alice",
     "token revoke ID",
@@ -21,14 +21,17 @@ export function tokenCommand(shell: Shell): Command {
 }
 
 function add(shell: Shell): Command {
-  const command = verb("add", "make one more token for a user: it is shown now, and never again", [
+  const command = verb("add", "create a token for a user and print it; it cannot be retrieved later", [
     "token add alice --out alice.token",
     "token add alice",
   ]);
   return command
-    .argument("<user>", "whose it is")
-    .option("--out <file>", "keep it in this new file, which nobody else can read, and do not print it")
-    .option("--data-dir <directory>", "without a token: have the node that keeps its data there add it when it starts")
+    .argument("<user>", "the user name")
+    .option("--out <file>", "save the token in this new file, readable only by you, instead of printing it")
+    .option(
+      "--data-dir <directory>",
+      "recover without a token: the node with this data directory adds the new token at its next start",
+    )
     .action(async (user: string, { out, dataDir }: { readonly out?: string; readonly dataDir?: string }) => {
       if (dataDir !== undefined) return await addOffline(shell, user, dataDir, out);
       await run(command, shell, WRITE, `user ${user}`, async ({ client, writeOut }) => {
@@ -51,7 +54,7 @@ function add(shell: Shell): Command {
     });
 }
 
-/** The token is made here, and the node is told no more of it than the cluster keeps. */
+/** The token is generated locally, and only its stored form is written to the data directory. */
 async function addOffline(shell: Shell, user: string, directory: string, out: string | undefined): Promise<void> {
   const token = newToken(systemRandom);
   await leaving(shell, directory, async () => {
@@ -65,8 +68,11 @@ async function addOffline(shell: Shell, user: string, directory: string, out: st
 }
 
 function list(shell: Shell): Command {
-  const command = verb("list", "list the ids of tokens, with when they were made", ["token list", "token list alice"]);
-  return command.argument("[user]", "whose tokens; all unless given").action(async (user: string | undefined) => {
+  const command = verb("list", "list token IDs with their users and creation times", [
+    "token list",
+    "token list alice",
+  ]);
+  return command.argument("[user]", "list only this user's tokens").action(async (user: string | undefined) => {
     await run(command, shell, READ, "", async ({ client, writeOut }) => {
       const { users } = await client.auth.list();
       const tokens = users
@@ -79,8 +85,8 @@ function list(shell: Shell): Command {
 }
 
 function revoke(shell: Shell): Command {
-  const command = verb("revoke", "end a token, and all that it holds open", ["token revoke ID"]);
+  const command = verb("revoke", "revoke a token and close the streams that use it", ["token revoke ID"]);
   return command
-    .argument("<id>", "as token list shows it")
+    .argument("<id>", "the token ID, as shown by token list")
     .action((id: string) => change(command, shell, `token ${id}`, { revokeToken: id }, `token ${id} revoked`));
 }

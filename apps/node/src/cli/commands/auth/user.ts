@@ -8,7 +8,7 @@ import { change, repeated } from "./role.ts";
 
 /** `quorate user add|list|show|delete|grant-role|revoke-role`. */
 export function userCommand(shell: Shell): Command {
-  const command = verb("user", "who may use the cluster", [
+  const command = verb("user", "manage users", [
     "user add alice --role admin --out alice.token",
     "user grant-role bob reader",
     "user list",
@@ -26,14 +26,14 @@ export function userCommand(shell: Shell): Command {
 }
 
 function add(shell: Shell): Command {
-  const command = verb("add", "add a user; who has a client certificate goes by its common name", [
+  const command = verb("add", "add a user; a client certificate authenticates the user whose name is its common name", [
     "user add alice --role admin --out alice.token",
     "user add billing.example.com --role billing",
   ]);
   return command
-    .argument("<name>", "of the user")
-    .option("--role <role>", "a role to give, once or more often", repeated, [])
-    .option("--out <file>", "make a token as well, and keep it in this new file")
+    .argument("<name>", "the user name")
+    .option("--role <role>", "grant this role; repeatable", repeated, [])
+    .option("--out <file>", "also create a token, and save it in this new file")
     .action(async (name: string, { role: roles, out }: { readonly role: readonly string[]; readonly out?: string }) => {
       await run(command, shell, WRITE, `user ${name}`, async ({ client, writeOut }) => {
         const make = async (): Promise<string> => {
@@ -42,7 +42,7 @@ function add(shell: Shell): Command {
             for (const each of roles) await client.auth.change({ giveRole: { user: name, role: each } });
             return out === undefined ? "" : ((await client.auth.change({ addToken: name })).token ?? "");
           } catch (error) {
-            // Whoever tries again would hear that the name is taken. What went wrong first is said.
+            // Roll back, or a retry would fail with NAME_EXISTS. The original error is the one reported.
             await client.auth.change({ deleteUser: name }).catch(() => undefined);
             throw error;
           }
@@ -66,13 +66,12 @@ function list(shell: Shell): Command {
 }
 
 function show(shell: Shell): Command {
-  const command = verb("show", "show a user with its roles and the ids of its tokens", ["user show alice"]).alias(
-    "get",
-  );
-  return command.argument("<name>", "of the user").action(async (name: string) => {
+  const command = verb("show", "show a user's roles and token IDs", ["user show alice"]).alias("get");
+  return command.argument("<name>", "the user name").action(async (name: string) => {
     await run(command, shell, READ, `user ${name}`, async ({ client, writeOut }) => {
       const user = (await client.auth.list()).users.find((each) => each.name === name.normalize("NFC"));
-      if (user === undefined) throw new InvalidInput(`there is no user ${name}`, "`quorate user list` shows them");
+      if (user === undefined)
+        throw new InvalidInput(`user ${name} does not exist`, "run `quorate user list` to see the users");
       const rows = [[user.name, user.roles.join(" "), user.tokens.map(({ id }) => id).join(" ")]];
       writeRows(shell.stdout, writeOut, { columns: ["USER", "ROLES", "TOKENS"], rows }, user);
     });
@@ -80,21 +79,23 @@ function show(shell: Shell): Command {
 }
 
 function remove(shell: Shell): Command {
-  const command = verb("delete", "delete a user with all its tokens", ["user delete bob"]);
+  const command = verb("delete", "delete a user and revoke all its tokens", ["user delete bob"]);
   return command
-    .argument("<name>", "of the user")
+    .argument("<name>", "the user name")
     .action((name: string) => change(command, shell, `user ${name}`, { deleteUser: name }, `user ${name} deleted`));
 }
 
 function role(shell: Shell, name: "grant-role" | "revoke-role"): Command {
   const isGiven = name === "grant-role";
-  const command = verb(name, isGiven ? "give a user a role" : "take a role from a user", [`user ${name} bob reader`]);
+  const command = verb(name, isGiven ? "grant a role to a user" : "revoke a role from a user", [
+    `user ${name} bob reader`,
+  ]);
   return command
-    .argument("<user>", "its name")
-    .argument("<role>", "as role list shows it")
+    .argument("<user>", "the user name")
+    .argument("<role>", "the role name")
     .action((user: string, given: string) => {
       const pair = { user, role: given };
-      const done = isGiven ? `user ${user} has the role ${given}` : `user ${user} has the role ${given} no more`;
+      const done = isGiven ? `role ${given} granted to user ${user}` : `role ${given} revoked from user ${user}`;
       return change(command, shell, `user ${user}`, isGiven ? { giveRole: pair } : { takeRole: pair }, done);
     });
 }

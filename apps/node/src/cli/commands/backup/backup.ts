@@ -7,7 +7,7 @@ import { getCommand, putCommand } from "./restore-key.ts";
 
 /** `quorate backup save|inspect|get|put`. */
 export function backupCommand(shell: Shell): Command {
-  const command = verb("backup", "files with all that a cluster holds", [
+  const command = verb("backup", "save and inspect backups, and restore single keys from them", [
     "backup save monday.backup",
     "backup inspect monday.backup",
     "backup put monday.backup config/color",

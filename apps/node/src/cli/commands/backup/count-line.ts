@@ -1,13 +1,13 @@
 import type { Shell } from "../../shell.ts";
 
-/** How often it says how far it is: on a terminal, and where each is a line of its own. */
+/** The interval between updates on a terminal, and between lines elsewhere. */
 const everyMs = 100;
 const plainEveryMs = 10_000;
 
-/** Says on standard error how far something is. */
+/** Reports progress on standard error. */
 export interface CountLine {
   show(count: number, total: number | undefined): void;
-  /** Leaves nothing on a terminal. */
+  /** Erases the progress line from a terminal. */
   finish(): void;
 }
 

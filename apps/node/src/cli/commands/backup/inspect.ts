@@ -4,22 +4,22 @@ import { verb } from "../../command.ts";
 import { offline } from "./offline.ts";
 import { writeBackup } from "./summary.ts";
 
-/** The flag of whatever reads or writes a backup that may be encrypted. */
+/** The flag of commands that read or write an encrypted backup. */
 export interface Passphrase {
   readonly passphraseFile?: string;
 }
 
 export function withPassphrase(command: Command): Command {
-  return command.option("--passphrase-file <file>", "where the passphrase, or a key, of an encrypted backup is");
+  return command.option("--passphrase-file <file>", "a file with the passphrase or key that encrypts the backup");
 }
 
 /** `quorate backup inspect FILE`. */
 export function inspectCommand(shell: Shell): Command {
-  const command = verb("inspect", "say what a backup has in it, and check it to its end; asks no node", [
+  const command = verb("inspect", "verify a backup file and summarize its contents, without contacting a node", [
     "backup inspect monday.backup",
     "backup inspect monday.backup -w json",
   ]);
-  withPassphrase(command).argument("<file>", 'the backup; "-" is standard input');
+  withPassphrase(command).argument("<file>", 'the backup file; "-" reads standard input');
   return command.action(async (file: string, { passphraseFile }: Passphrase) => {
     await offline(command, shell, `backup ${file}`, async (writeOut) => {
       const [{ bytesOf, passphraseIn }, { openBackup }] = await Promise.all([

@@ -4,7 +4,7 @@ import { explain, writeFailure } from "../../failure.ts";
 import type { Shell } from "../../shell.ts";
 import { READ, checkEncoding, common, verbName } from "../../command.ts";
 
-/** Runs a verb that asks no node. Any failure is written in words and becomes the exit code. */
+/** Runs a command that contacts no node. A failure is printed and sets the exit code. */
 export async function offline(
   command: Command,
   shell: Shell,

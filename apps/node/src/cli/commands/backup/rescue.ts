@@ -17,25 +17,28 @@ interface RescueFlags extends Passphrase, OutputFlags {
 }
 
 const whyUnsafe =
-  "a majority of the members is needed to know what was acknowledged; from fewer stores it may be missing. " +
-  "Add --unsafe if the others are lost for good";
+  "without the data of a majority of the members, acknowledged writes may be missing from the backup. " +
+  "Add --unsafe if the other members are permanently lost";
 
 /** `quorate rescue DIR… --unsafe --out FILE`. */
 export function rescueCommand(shell: Shell): Command {
   const command = verb(
     "rescue",
-    "make a backup of the data directories that are left when a majority of the members is lost for good",
+    "create a backup from the surviving data directories after a majority of the members is permanently lost",
     ["rescue n3 --unsafe --out rescued.backup", "start --form --restore rescued.backup --name n1 --data-dir n1-new"],
   );
   withOverwrite(withPassphrase(command))
-    .argument("<directories...>", "the data directories that are left, of nodes that do not run; they stay as they are")
-    .option("--unsafe", "say that what is missing may be lost")
-    .option("--out <file>", 'the backup to write; "-" is standard output');
+    .argument(
+      "<directories...>",
+      "the surviving data directories; their nodes must be stopped, and their data is not modified",
+    )
+    .option("--unsafe", "confirm that acknowledged writes may be lost (required)")
+    .option("--out <file>", 'the backup file to write (required); "-" is standard output');
   return command.action(async (given: readonly string[], flags: RescueFlags) => {
     const { unsafe, passphraseFile } = flags;
     const refuse = (why: string): never => command.error(`error: ${why}`, { code: "quorate.usage" });
     if (unsafe !== true) refuse(whyUnsafe);
-    if (flags.out === undefined) return refuse("--out is missing: the file for the backup");
+    if (flags.out === undefined) return refuse("--out is required: the backup file to write");
     let { out } = flags;
     await offline(command, shell, `directories ${given.join(", ")}`, async (writeOut) => {
       const [{ passphraseIn }, { rescue }, { StoreError }] = await Promise.all([
@@ -81,9 +84,9 @@ export function rescueCommand(shell: Shell): Command {
 }
 
 function nextFor(code: string): string {
-  if (code === "LOCKED") return "stop the node first: a rescue reads only what nobody writes";
-  if (code === "CORRUPT") return "nothing in this directory can be read any more; leave it out, if there are others";
-  return "name the data directories of members, as --data-dir had them";
+  if (code === "LOCKED") return "stop the node that uses this directory first";
+  if (code === "CORRUPT") return "this directory is unreadable; omit it if you have others";
+  return "pass the --data-dir directories of cluster members";
 }
 
 function storesOf({ survey, isWhole }: Rescued): string {
@@ -92,8 +95,8 @@ function storesOf({ survey, isWhole }: Rescued): string {
     ...members.map(({ member, store }) => {
       return `${member.node}: ${store.directory}, last written ${store.writtenAt.toISOString()}`;
     }),
-    ...strangers.map(({ directory }) => `left out: ${directory}, whose store is no member any more, or never was`),
-    ...(isWhole ? ["these are a majority: nothing that was acknowledged is missing"] : []),
+    ...strangers.map(({ directory }) => `left out: ${directory}, which does not belong to a current member`),
+    ...(isWhole ? ["these directories are a majority, so no acknowledged write is missing"] : []),
   ];
   return lines.map((line) => `${line}\n`).join("");
 }

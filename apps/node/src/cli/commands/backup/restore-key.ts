@@ -21,18 +21,19 @@ interface PutFlags extends WhichFlags {
 
 function withWhich(command: Command): Command {
   return withPassphrase(command)
-    .argument("<file>", "the backup; one that was made --since another needs both: FILE,FILE")
-    .argument("<key>", "the key, or with --machine the id of an instance")
-    .option("--machine <name>", "the state of this machine's instance, instead of a key");
+    .argument("<file>", "the backup file; for a differential backup (--since), both files as FILE,FILE")
+    .argument("<key>", "the key, or with --machine an instance ID")
+    .option("--machine <name>", "use an instance of this state machine instead of a key");
 }
 
-/** `quorate backup get FILE KEY`: prints what a backup has, as `get` and `state` do. */
+/** `quorate backup get FILE KEY`: prints an entry of a backup in the format of `get` or `state`. */
 export function getCommand(shell: Shell): Command {
-  const command = verb("get", "read a key, or the state of a machine, in a backup; exit code 4 if it is not in it", [
-    "backup get monday.backup config/color",
-    "backup get monday.backup launch-1 --machine icbm",
-  ]);
-  withWhich(command).option("--print-value-only", "print the bytes of the value and nothing else");
+  const command = verb(
+    "get",
+    "read a key or state machine instance from a backup; exits with code 4 if it is not there",
+    ["backup get monday.backup config/color", "backup get monday.backup launch-1 --machine icbm"],
+  );
+  withWhich(command).option("--print-value-only", "print only the value, as raw bytes");
   return command.action(async (file: string, key: string, flags: WhichFlags & { readonly printValueOnly?: true }) => {
     await offline(command, shell, `${key} in ${file}`, async (writeOut) => {
       const found = await find(file, key, flags);
@@ -50,26 +51,32 @@ export function getCommand(shell: Shell): Command {
   });
 }
 
-/** `quorate backup put FILE KEY`: writes it into the cluster, as it was. */
+/** `quorate backup put FILE KEY`: restores one entry of a backup. */
 export function putCommand(shell: Shell): Command {
-  const command = verb("put", "write a key, or the state of a machine, back into the cluster as a backup has it", [
+  const command = verb("put", "restore one key or state machine instance from a backup into the cluster", [
     "backup put monday.backup config/color",
     "backup put monday.backup config/color --if-absent",
     "backup put monday.backup launch-1 --machine icbm",
   ]);
   withWhich(command)
-    .option("--if-revision <revision>", "write only if it has this revision, else exit code 4")
-    .option("--if-absent", "write only if there is none, else exit code 4");
+    .option(
+      "--if-revision <revision>",
+      "write only if the key or instance has this revision; otherwise exit with code 4",
+    )
+    .option("--if-absent", "write only if the key or instance does not exist; otherwise exit with code 4");
   return command.action(async (file: string, key: string, flags: PutFlags) => {
     const { ifRevision, ifAbsent } = flags;
     if (ifRevision !== undefined && ifAbsent === true) {
-      command.error("error: --if-revision and --if-absent exclude each other", { code: "quorate.usage" });
+      command.error("error: --if-revision and --if-absent cannot be used together", { code: "quorate.usage" });
     }
     const expected = expectedBy(flags);
     await run(command, shell, WRITE, `${key} from ${file}`, async ({ client, timeoutMs, writeOut }) => {
       const found = await find(file, key, flags);
       if (found?.payload === undefined) {
-        throw new InvalidInput(`the backup does not have ${key}`, "`quorate backup inspect` says what it has");
+        throw new InvalidInput(
+          `the backup does not contain ${key}`,
+          "run `quorate backup inspect FILE` for a summary of its contents",
+        );
       }
       const { key: register, payload: value, tag } = found;
       const put = (): Promise<Written> => {

@@ -15,23 +15,19 @@ interface SaveFlags extends Passphrase, OutputFlags {
   readonly since?: string;
 }
 
-/** Its patience is for the beginning: how long the rest takes depends on how much there is. */
+/** The timeout covers only the start of the backup, because its duration depends on the amount of data. */
 const SAVE: VerbKind = { effect: "read", timeoutMs: 60_000, findMsMax: 5_000 };
 
 /** `quorate backup save FILE [--since FILE]`. */
 export function saveCommand(shell: Shell): Command {
-  const command = verb(
-    "save",
-    "write all that the cluster holds, as of one instant, to a file; clients go on meanwhile",
-    [
-      "backup save monday.backup",
-      "backup save tuesday.backup --since monday.backup",
-      "backup save - --passphrase-file secret | ssh elsewhere 'cat >monday.backup'",
-    ],
-  );
+  const command = verb("save", "save a consistent snapshot of all data to a file while the cluster keeps serving", [
+    "backup save monday.backup",
+    "backup save tuesday.backup --since monday.backup",
+    "backup save - --passphrase-file secret | ssh elsewhere 'cat >monday.backup'",
+  ]);
   withOverwrite(withPassphrase(command))
     .argument("<file>", 'the file to write; "-" is standard output')
-    .option("--since <file>", "write only what differs from this whole backup; a restore needs both then");
+    .option("--since <file>", "save only the differences from this full backup; a restore then needs both files");
   return command.action(async (file: string, flags: SaveFlags) => {
     await run(command, shell, SAVE, `backup ${file}`, async ({ client, timeoutMs, writeOut }) => {
       const { passphraseIn } = await import("../../../backup/files.ts");

@@ -4,16 +4,16 @@ import type { WriteOut } from "../../arguments.ts";
 import { cellOf, writeJson, writeRows } from "../../output.ts";
 import type { Sink } from "../../shell.ts";
 
-/** A backup that was written or read to its end. */
+/** A backup that was written or read completely. */
 export interface Described {
   readonly about: About;
   readonly totals: Totals;
   readonly isEncrypted: boolean;
-  /** Of the file itself. */
+  /** The size of the file, after compression. */
   readonly fileBytes: number;
 }
 
-/** Says what a backup has in it, and what not. `more` is for programs. */
+/** Prints a summary of a backup. `more` adds fields to the JSON output. */
 export function writeBackup(
   sink: Sink,
   writeOut: WriteOut | undefined,
@@ -81,12 +81,12 @@ function linesOf({ about, totals, isEncrypted, fileBytes }: Described): readonly
   return [
     `cluster ${cluster} as of ${takenAt}${ago}`,
     `epoch ${epoch}, from ${members.join(", ")}, by quorate ${writtenBy}${isEncrypted ? ", encrypted" : ""}`,
-    ...(since === undefined ? [] : [`only what differs from the backup ${since.id} of ${since.takenAt}`]),
+    ...(since === undefined ? [] : [`differential backup, based on backup ${since.id} of ${since.takenAt}`]),
     `${what.join(", ")}: ${size(bytes)} in a file of ${size(fileBytes)}`,
     ...groupLines("", totals.prefixes),
     ...groupLines("machine ", totals.instances),
     ...(rescued ?? []).map((doubt) => `may be missing: ${doubt}`),
-    "not in it: the members and their addresses, revisions, and the code of machines",
+    "not included: the membership, revisions, and state machine code",
   ];
 }
 
@@ -97,12 +97,12 @@ function groupLines(what: string, groups: readonly Group[]): readonly string[] {
   );
 }
 
-/** A number with its noun. */
+/** Formats a count with its singular or plural noun. */
 function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-/** Bytes as a person reads them. */
+/** Formats a size with a binary unit. */
 function size(bytes: number): string {
   const units = ["B", "KiB", "MiB", "GiB", "TiB"];
   const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
