@@ -34,7 +34,7 @@ function nodeRow([reason, remedy]: readonly [string, string]): readonly string[]
 
 function backupRow([reason, remedy]: readonly [string, string]): readonly string[] {
   const error = new BackupError(reason as BackupReason, "", "");
-  const { exitCode } = explain(error, { verb: "backup", subject: "", effect: "read", endpoints: [], timeoutMs: 0 });
+  const { exitCode } = explain(error, { command: "backup", subject: "", effect: "read", endpoints: [], timeoutMs: 0 });
   return [code(reason), String(exitCode), remedy];
 }
 

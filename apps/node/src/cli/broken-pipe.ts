@@ -4,7 +4,7 @@ import { ExitCode } from "../base/exit-code.ts";
  * Handles write errors on stdout or stderr. A closed pipe, as in `quorate … | head`, is not an error and only calls
  * `onGone`. Any other error sets the exit code, but never stops a node.
  */
-export function outliveItsReader(stream: NodeJS.WriteStream, onGone?: () => void): void {
+export function handleWriteErrors(stream: NodeJS.WriteStream, onGone?: () => void): void {
   stream.on("error", (error: NodeJS.ErrnoException) => {
     if (error.code === "EPIPE") return onGone?.();
     process.exitCode = ExitCode.error;

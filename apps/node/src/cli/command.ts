@@ -8,21 +8,21 @@ import { peerServerName } from "../net/tls/names.ts";
 import { tokenFor, tokenOptions } from "./token.ts";
 
 /** Whether a command writes, and its default timeout. */
-export interface VerbKind {
+export interface CommandKind {
   readonly effect: "read" | "write";
   readonly timeoutMs: number;
   /** The timeout for finding a node that accepts the request. */
-  readonly findMsMax: number;
+  readonly connectTimeoutMs: number;
   /** The command that shows the state of the affected machine, for hints. */
-  readonly look?: string;
+  readonly stateCommand?: string;
 }
 
 /** Read-only commands. */
-export const READ: VerbKind = { effect: "read", timeoutMs: 5_000, findMsMax: Number.POSITIVE_INFINITY };
+export const READ: CommandKind = { effect: "read", timeoutMs: 5_000, connectTimeoutMs: Number.POSITIVE_INFINITY };
 /** Commands that write one key or instance. */
-export const WRITE: VerbKind = { effect: "write", timeoutMs: 5_000, findMsMax: Number.POSITIVE_INFINITY };
+export const WRITE: CommandKind = { effect: "write", timeoutMs: 5_000, connectTimeoutMs: Number.POSITIVE_INFINITY };
 /** Membership changes copy data and need a long timeout, but an unreachable cluster should still fail quickly. */
-export const CHANGE: VerbKind = { effect: "write", timeoutMs: 60_000, findMsMax: 5_000 };
+export const CHANGE: CommandKind = { effect: "write", timeoutMs: 60_000, connectTimeoutMs: 5_000 };
 
 /** The options of every client command. A flag overrides the environment, which overrides the default. */
 export interface Common {
@@ -49,7 +49,7 @@ const DEFAULT_ENDPOINT = "http://127.0.0.1:4270";
 const DEFAULT_TLS_ENDPOINT = "https://127.0.0.1:4270";
 
 /** Creates a command with the common options, and with examples at the end of its help. */
-export function verb(name: string, description: string, examples: readonly string[]): Command {
+export function defineCommand(name: string, description: string, examples: readonly string[]): Command {
   const command = new Command(name).description(description);
   command.enablePositionalOptions();
   command.addOption(
@@ -82,7 +82,7 @@ export function verb(name: string, description: string, examples: readonly strin
 }
 
 /** Resolves the common options. A flag after the command name overrides the same flag before it. */
-export function common(command: Command, shell: Shell, kind: VerbKind): Common {
+export function common(command: Command, shell: Shell, kind: CommandKind): Common {
   const tls = tlsFor(command, shell);
   return {
     endpoints: flag<string[]>(command, "endpoints") ??
@@ -122,7 +122,7 @@ function booleanArgument(text: string): boolean {
 export async function run(
   command: Command,
   shell: Shell,
-  kind: VerbKind,
+  kind: CommandKind,
   subject: string,
   act: (session: Session) => Promise<void>,
 ): Promise<void> {
@@ -134,7 +134,7 @@ export async function run(
     const token = await tokenFor((name) => flag(command, name), shell);
     client = await connected(shell, {
       endpoints,
-      timeoutMs: Math.min(timeoutMs, kind.findMsMax),
+      timeoutMs: Math.min(timeoutMs, kind.connectTimeoutMs),
       ...(options.discovery ? {} : { discovery: false }),
       ...(tls === undefined ? {} : { tls }),
       ...(token === undefined ? {} : { token }),
@@ -142,9 +142,9 @@ export async function run(
     await act({ ...options, client, token, shell });
   } catch (error) {
     const { endpoints, timeoutMs } = options;
-    const name = verbName(command);
-    const { effect, look } = kind;
-    const failure = explain(error, { verb: name, subject, effect, endpoints, timeoutMs, look });
+    const name = commandName(command);
+    const { effect, stateCommand } = kind;
+    const failure = explain(error, { command: name, subject, effect, endpoints, timeoutMs, stateCommand });
     writeFailure(shell.stderr, options.writeOut, name, failure);
     shell.exitCode = failure.exitCode;
   } finally {
@@ -183,9 +183,9 @@ export function checkEncoding(argv: readonly string[]): void {
 }
 
 /** The full command name, for example `member add`. */
-export function verbName(command: Command): string {
+export function commandName(command: Command): string {
   const parent = command.parent;
-  return parent === null || parent.parent === null ? command.name() : `${verbName(parent)} ${command.name()}`;
+  return parent === null || parent.parent === null ? command.name() : `${commandName(parent)} ${command.name()}`;
 }
 
 function flag<Value>(command: Command, name: string): Value | undefined {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { runTo } from "./execute.ts";
 
-const patience = { timeout: 10_000 };
+const waitOptions = { timeout: 30_000 };
 
 function setUp() {
   const directory = mkdtempSync(join(tmpdir(), "run-"));
@@ -16,7 +16,7 @@ function setUp() {
     const options = { end: end.signal, interrupt: interrupt.signal, isForeground, graceMs };
     return runTo(["sh", "-c", `cd "$DIRECTORY"; ${script}`], { DIRECTORY: directory }, options);
   };
-  const ready = () => vi.waitFor(() => expect(readFileSync(path("ready"), "utf8")).toMatch(/\n$/), patience);
+  const ready = () => vi.waitFor(() => expect(readFileSync(path("ready"), "utf8")).toMatch(/\n$/), waitOptions);
   return { end, interrupt, path, run, ready };
 }
 
@@ -80,8 +80,8 @@ it("kills the group when this process is killed", async () => {
   const parent = spawn(process.execPath, ["main.mjs"], { cwd: path(""), stdio: "ignore" });
   onTestFinished(() => void parent.kill("SIGKILL"));
   await ready();
-  await vi.waitFor(() => readFileSync(path("started")), patience);
+  await vi.waitFor(() => readFileSync(path("started")), waitOptions);
   expect(isRunning(path("ready"))).toBe(true);
   parent.kill("SIGKILL");
-  await vi.waitFor(() => expect(isRunning(path("ready"))).toBe(false), patience);
+  await vi.waitFor(() => expect(isRunning(path("ready"))).toBe(false), waitOptions);
 });

@@ -10,14 +10,14 @@ import type { Sink } from "./shell.ts";
 /** The context of a failed command, for its error message. */
 export interface Attempt {
   /** The full command name, for example `member add`. */
-  readonly verb: string;
+  readonly command: string;
   /** The target of the command, for example `key "a"`. Empty for the cluster as a whole. */
   readonly subject: string;
   readonly effect: "read" | "write";
   readonly endpoints: readonly string[];
   readonly timeoutMs: number;
   /** The command that shows the state of the affected machine, for hints. */
-  readonly look?: string | undefined;
+  readonly stateCommand?: string | undefined;
 }
 
 /** A failure as it is printed: the message, the target (`to`), the next step, and the codes for scripts. */
@@ -146,17 +146,17 @@ export function explain(error: unknown, attempt: Attempt): Explanation {
 }
 
 /** Prints a failure as three lines of text, or as one JSON object. */
-export function writeFailure(sink: Sink, writeOut: WriteOut | undefined, verb: string, failure: Explanation): void {
+export function writeFailure(sink: Sink, writeOut: WriteOut | undefined, command: string, failure: Explanation): void {
   if (writeOut === "json") return writeJson(sink, { error: failure });
   const facts = Object.entries(failure.metadata).map(([name, value]) => `${name}: ${value}`);
   const whom = facts.length === 0 ? failure.to : `${failure.to} (${facts.join(", ")})`;
   const codes = `[${failure.reason}, outcome: ${failure.outcome}]`;
-  const lines = [`quorate ${verb}: ${failure.message} ${codes}`, `  target: ${whom}`, `  next: ${failure.next}`];
+  const lines = [`quorate ${command}: ${failure.message} ${codes}`, `  target: ${whom}`, `  next: ${failure.next}`];
   sink.write(lines.map((line) => `${line.replaceAll(/\s*\n\s*/g, " ")}\n`).join(""));
 }
 
 /** The next step after a connection failure with this message. */
-export function wayToConnect(message: string): string {
+export function connectionHint(message: string): string {
   return isAboutTls(message)
     ? "fix the TLS setting named in the message; see `quorate cert --help` to create certificates"
     : "check --endpoints (or QUORATE_ENDPOINTS) and that a node is running there; see `quorate start --help`";
@@ -165,27 +165,27 @@ export function wayToConnect(message: string): string {
 function nextStep({ reason, message }: QuorateError, exitCode: ExitCode, attempt: Attempt): string {
   const known = Object.hasOwn(NEXT_BY_REASON, reason) ? NEXT_BY_REASON[reason] : undefined;
   if (exitCode === ExitCode.outcomeUnknown) {
-    return /^(member|reconfig)/.test(attempt.verb)
+    return /^(member|reconfig)/.test(attempt.command)
       ? "the change may still complete; check `quorate reconfig status` and `quorate member list` before you retry"
       : "the write may still be applied; read the current state before you retry";
   }
-  if (reason === "EPOCH_MISMATCH" && attempt.verb === "reconfig abort") {
+  if (reason === "EPOCH_MISMATCH" && attempt.command === "reconfig abort") {
     return "there is no membership change to abort; `quorate member list` shows the current members";
   }
   if (reason === "RECONFIG_ABORTED" && !message.includes(AUTOMATIC_ABORT)) {
     return "`quorate member list` shows the current members; repeat the change if you still need it";
   }
-  if (reason === "MEMBER_OUTDATED" && /^(txn|backup)/.test(attempt.verb)) {
+  if (reason === "MEMBER_OUTDATED" && /^(txn|backup)/.test(attempt.command)) {
     return "run `quorate upgrade` once every member runs the latest release";
   }
   if (reason === "REJECTED_BY_TRANSITION") {
-    return `the state machine rejected the transition and is unchanged; \`quorate ${attempt.look ?? "state MACHINE ID"}\` shows its state`;
+    return `the state machine rejected the transition and is unchanged; \`quorate ${attempt.stateCommand ?? "state MACHINE ID"}\` shows its state`;
   }
   if (reason === "VALUE_TOO_LARGE" && attempt.effect === "read") return "read fewer keys at a time";
   if (known !== undefined) return known;
   switch (exitCode) {
     case ExitCode.cannotConnect:
-      return wayToConnect(message);
+      return connectionHint(message);
     case ExitCode.timedOut:
       if (attempt.timeoutMs === Number.POSITIVE_INFINITY) return "nothing was changed; retry";
       return `nothing was changed; retry, or set --timeout to more than ${formatDurationMs(attempt.timeoutMs)}`;

@@ -2,14 +2,14 @@ import { performance } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startCommand } from "./commands/start.ts";
 import { execute, interruption, runTo } from "./execute.ts";
-import { outliveItsReader } from "./broken-pipe.ts";
+import { handleWriteErrors } from "./broken-pipe.ts";
 import { runProgram } from "./program.ts";
 
 /** Runs the command line of this process and sets its exit code. */
 export async function main(): Promise<void> {
   const unread = new AbortController();
-  outliveItsReader(process.stdout, () => unread.abort());
-  outliveItsReader(process.stderr);
+  handleWriteErrors(process.stdout, () => unread.abort());
+  handleWriteErrors(process.stderr);
   const exitCode = await runProgram(
     {
       argv: process.argv.slice(2),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { misspeltIn } from "./misspelt.ts";
+import { findMisspelledVariable } from "./misspelt.ts";
 
 describe("a variable of the environment", () => {
   it.each([
@@ -13,7 +13,7 @@ describe("a variable of the environment", () => {
     ["QUORATE_ENDPOINT", "QUORATE_ENDPOINTS"],
     ["quorate_data_dir", "QUORATE_DATA_DIR"],
   ])("%s is refused as %s", (name, meant) => {
-    expect(misspeltIn({ [name]: "x" })).toContain(`did you mean ${meant}?`);
+    expect(findMisspelledVariable({ [name]: "x" })).toContain(`did you mean ${meant}?`);
   });
 
   it.each([
@@ -30,6 +30,6 @@ describe("a variable of the environment", () => {
     "QUORATE_TIMEOUT",
     "DATADIR",
   ])("%s is let be", (name) => {
-    expect(misspeltIn({ [name]: "x" })).toBeUndefined();
+    expect(findMisspelledVariable({ [name]: "x" })).toBeUndefined();
   });
 });

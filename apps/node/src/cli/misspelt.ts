@@ -26,7 +26,7 @@ const known: ReadonlySet<string> = new Set(
  * Returns an error message if a QUORATE_ variable looks like a misspelling of a known one. Other unknown variables are
  * ignored, because Kubernetes defines some for every service, and images and scripts have their own.
  */
-export function misspeltIn(environment: Readonly<Record<string, string | undefined>>): string | undefined {
+export function findMisspelledVariable(environment: Readonly<Record<string, string | undefined>>): string | undefined {
   for (const [name, value] of Object.entries(environment)) {
     if (!prefix.test(name) || value === undefined || value === "") continue;
     // Variable names are case-insensitive on Windows.
@@ -48,11 +48,11 @@ function bare(name: string): string {
 function isLike(given: string, meant: string): boolean {
   if (given.length >= 4 && meant.startsWith(given)) return true;
   if (meant.length >= 6 && given.startsWith(meant)) return true;
-  return slips(given, meant) <= Math.floor(meant.length / 4);
+  return editDistance(given, meant) <= Math.floor(meant.length / 4);
 }
 
 /** The edit distance, counting insertions, deletions, substitutions and transpositions. */
-function slips(from: string, to: string): number {
+function editDistance(from: string, to: string): number {
   const rows: number[][] = [Array.from({ length: to.length + 1 }, (_, column) => column)];
   const at = (row: number, column: number): number => rows[row]?.[column] ?? Number.POSITIVE_INFINITY;
   for (let row = 1; row <= from.length; row++) {

@@ -4,7 +4,7 @@ import { failure, failureThat, quorate } from "./fake-cluster.test-support.ts";
 const FOUND = { value: Buffer.from("v"), revision: "r", version: 1 };
 
 describe("the common options", () => {
-  it("stand before the verb, after it, or in the environment, the nearest to the verb first", async () => {
+  it("stand before the command, after it, or in the environment, the nearest to the command first", async () => {
     const env = { QUORATE_ENDPOINTS: "http://env:1", QUORATE_TIMEOUT: "3s" };
     const answers = { get: FOUND };
     const connected = async (argv: readonly string[]) => (await quorate(argv, { env, answers })).connected[0];
@@ -17,7 +17,7 @@ describe("the common options", () => {
     });
   });
 
-  it("allow a verb as long as they say", async () => {
+  it("allow a command as long as they say", async () => {
     const { connected } = await quorate(["get", "k", "--timeout", "30s"], { answers: { get: FOUND } });
     expect(connected[0]?.timeoutMs).toBe(30_000);
   });
@@ -80,8 +80,8 @@ describe("help", () => {
     ["reconfig"],
     ["endpoint", "health"],
     ["version"],
-  ])("of %s %s has examples and exits 0", async (...verb) => {
-    const { code, stdout, stderr } = await quorate([...verb.filter((word) => word !== undefined), "--help"]);
+  ])("of %s %s has examples and exits 0", async (...command) => {
+    const { code, stdout, stderr } = await quorate([...command.filter((word) => word !== undefined), "--help"]);
     expect([code, stderr]).toEqual([0, ""]);
     expect(stdout).toContain("Examples:\n  $ quorate ");
   });

@@ -14,7 +14,7 @@ import { leaseCommand } from "./commands/lease.ts";
 import { electCommand, lockCommand } from "./commands/lock.ts";
 import { casCommand, delCommand, getCommand, putCommand } from "./commands/keys.ts";
 import { memberCommand } from "./commands/member.ts";
-import { misspeltIn } from "./misspelt.ts";
+import { findMisspelledVariable } from "./misspelt.ts";
 import { writeJson } from "./output.ts";
 import { reconfigCommand } from "./commands/reconfig.ts";
 import { roleCommand } from "./commands/auth/role.ts";
@@ -26,7 +26,7 @@ import { importCommand } from "./commands/transfer/import.ts";
 import { txnCommand } from "./commands/txn.ts";
 import { upgradeCommand } from "./commands/upgrade.ts";
 import { userCommand } from "./commands/auth/user.ts";
-import { verb } from "./command.ts";
+import { defineCommand } from "./command.ts";
 import { packageVersion } from "../base/version.ts";
 import { versionCommand } from "./commands/version.ts";
 import { watchCommand } from "./commands/watch.ts";
@@ -60,15 +60,14 @@ export async function runProgram(surroundings: Surroundings, start: Command): Pr
 
 /** Builds the command tree. `start` has its own options; the client commands share the common ones. */
 export function buildProgram(shell: Shell, { env }: Surroundings, start: Command): Command {
-  const program = verb("quorate", "a replicated key-value store and state machine runtime with dynamic membership", [
-    "start --name n1 --data-dir n1 --form",
-    "put greeting hello",
-    "get greeting",
-    "member list",
-  ]);
+  const program = defineCommand(
+    "quorate",
+    "a replicated key-value store and state machine runtime with dynamic membership",
+    ["start --name n1 --data-dir n1 --form", "put greeting hello", "get greeting", "member list"],
+  );
   program.addHelpText("after", EXIT_CODES).helpCommand(true);
   program.version(`quorate ${packageVersion()}`, "--version", "print the version");
-  const verbs = [
+  const subcommands = [
     start,
     memberCommand(shell),
     reconfigCommand(shell),
@@ -100,10 +99,10 @@ export function buildProgram(shell: Shell, { env }: Surroundings, start: Command
     whoAmICommand(shell),
     versionCommand(shell),
   ];
-  for (const command of verbs) program.addCommand(command);
+  for (const command of subcommands) program.addCommand(command);
   checkFlags(program, start);
   program.hook("preAction", (_, command) => {
-    const problem = misspeltIn(env);
+    const problem = findMisspelledVariable(env);
     if (problem !== undefined) command.error(`error: ${problem}`, { code: "quorate.usage" });
   });
   return program;

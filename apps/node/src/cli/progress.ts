@@ -26,9 +26,9 @@ const PLAIN_LINE_INTERVAL_MS = 1_000;
 const MEBIBYTE = 1024 * 1024;
 
 /** A description for each phase. */
-export type PhaseWords = Readonly<Record<string, string>>;
+export type PhaseDescriptions = Readonly<Record<string, string>>;
 
-const IN_WORDS: PhaseWords = {
+const DESCRIPTIONS: PhaseDescriptions = {
   PROBING: "checking that the new members are ready",
   JOINT: "writes need a majority of both the old and the new members",
   CATCH_UP: "copying data to the new members",
@@ -39,7 +39,7 @@ const IN_WORDS: PhaseWords = {
 };
 
 /** Updates one line in place on a terminal. Otherwise prints at most one line per second for each phase. */
-export function progressLine(sink: Sink, now: () => number, words: PhaseWords = {}): ProgressLine {
+export function progressLine(sink: Sink, now: () => number, words: PhaseDescriptions = {}): ProgressLine {
   let shown: { readonly phase: string; readonly at: number } | undefined;
   return {
     show(progress) {
@@ -61,10 +61,10 @@ export function progressLine(sink: Sink, now: () => number, words: PhaseWords = 
 /** Formats progress as one line, without a newline. */
 export function describeProgress(
   { phase, keysDone, keysTotal, bytesDone, epoch }: ChangeProgress,
-  words: PhaseWords = {},
+  words: PhaseDescriptions = {},
 ): string {
   const keys =
     phase === "CATCH_UP" || keysTotal > 0 ? `, ${keysDone} of about ${Math.max(keysTotal, keysDone)} keys` : "";
   const bytes = bytesDone > 0 ? `, ${(bytesDone / MEBIBYTE).toFixed(1)} MiB` : "";
-  return `[epoch ${epoch}] ${phase}: ${words[phase] ?? IN_WORDS[phase] ?? phase.toLowerCase()}${keys}${bytes}`;
+  return `[epoch ${epoch}] ${phase}: ${words[phase] ?? DESCRIPTIONS[phase] ?? phase.toLowerCase()}${keys}${bytes}`;
 }

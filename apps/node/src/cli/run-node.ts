@@ -42,7 +42,7 @@ export async function start(commandLine: CommandLine, environment: Environment):
   requireBootstrapModeIfEmpty(options);
   const log = createLogger(options.name, options.logLevel, options.logFormat);
   process.on("uncaughtException", (error) => {
-    if (!isOfOneAnswer(error)) dieOf(error, log);
+    if (!isOfOneAnswer(error)) exitOnError(error, log);
     log.error({ err: error }, "failed to send a response; the node keeps running");
   });
   if (options.insecure) {
@@ -71,10 +71,10 @@ export async function start(commandLine: CommandLine, environment: Environment):
     // The web UI is available before the node has joined a cluster.
     log.info({ url: `${node.httpUrl}/ui/` }, "serving the web UI");
     const waitsForOthers = node.options.word.kind === "standby";
-    if (waitsForOthers) sayReady(node);
+    if (waitsForOthers) printReady(node);
     // The listeners keep the process alive until the node stops.
     await live(node, log, () => {
-      if (!waitsForOthers) sayReady(node);
+      if (!waitsForOthers) printReady(node);
     });
   } catch (error) {
     // A signal arrived during startup, and its handler exits the process.
@@ -86,7 +86,7 @@ export async function start(commandLine: CommandLine, environment: Environment):
       process.stderr.write(`error: ${error.message}\n`);
       process.exit(ExitCode.usage);
     }
-    if (!(error instanceof StartRefusal)) dieOf(error, log);
+    if (!(error instanceof StartRefusal)) exitOnError(error, log);
     process.stderr.write(`quorate start: ${error.reason}: ${error.message}\n`);
     process.exit(error.exitCode);
   }
@@ -98,7 +98,7 @@ function mustJoin({ replica, options }: RunningNode): boolean {
 }
 
 /** Prints the one line on stdout that tells a script that the node is ready. */
-function sayReady({ replica, options, address, httpUrl }: RunningNode): void {
+function printReady({ replica, options, address, httpUrl }: RunningNode): void {
   const { cluster, store } = replica.status();
   const line = {
     ready: true,
@@ -112,7 +112,7 @@ function sayReady({ replica, options, address, httpUrl }: RunningNode): void {
 }
 
 /** A node must not serve requests after an unexpected error (R18). */
-function dieOf(error: unknown, log: ProcessLogger): never {
+function exitOnError(error: unknown, log: ProcessLogger): never {
   log.fatal({ err: error }, "unexpected error; the node is exiting");
   process.exit(ExitCode.error);
 }

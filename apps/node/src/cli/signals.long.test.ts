@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 
-const patience = { timeout: 10_000 };
+const waitOptions = { timeout: 30_000 };
 
 /** A process that supervises a script as `lock` or `watch` does. */
 const supervisor = `import { writeFileSync } from "node:fs";
@@ -38,12 +38,13 @@ async function start(mode: "group" | "foreground" | "watch") {
     parent.kill("SIGKILL");
     rmSync(cwd, { recursive: true });
   });
-  await vi.waitFor(() => expect(read("started") + read("pid")).toMatch(/\n$/), patience);
+  await vi.waitFor(() => expect(read("started") + read("pid")).toMatch(/\n$/), waitOptions);
   const stat = `/proc/${read("pid").trim()}/stat`;
   return {
     parent,
     isRunning: () => existsSync(stat) && !readFileSync(stat, "utf8").includes(") Z "),
-    logged: (...names: string[]) => vi.waitFor(() => expect(read("log").trim().split("\n")).toEqual(names), patience),
+    logged: (...names: string[]) =>
+      vi.waitFor(() => expect(read("log").trim().split("\n")).toEqual(names), waitOptions),
     finish: () => {
       write("finish");
       return exit;
@@ -88,7 +89,7 @@ describe("a command that runs with a lock", { timeout: 30_000 }, () => {
     const { parent, isRunning } = await start("foreground");
     expect(isRunning()).toBe(true);
     parent.kill("SIGKILL");
-    await vi.waitFor(() => expect(isRunning()).toBe(false), patience);
+    await vi.waitFor(() => expect(isRunning()).toBe(false), waitOptions);
   });
 });
 

@@ -2,7 +2,7 @@ import type { Member, NodeStatus } from "@quorate/client";
 import { describe, expect, it } from "vitest";
 import { failure } from "../cli/fake-cluster.test-support.ts";
 import { hostFacts } from "@quorate/services/testing/fake-node.test-support";
-import { type Patient, clusterFindings } from "./cluster-findings.ts";
+import { type NodeReport, clusterFindings } from "./cluster-findings.ts";
 import type { Survey } from "./survey.ts";
 
 const member = (name: string): Member => ({
@@ -12,7 +12,7 @@ const member = (name: string): Member => ({
 });
 const three = ["n1", "n2", "n3"].map(member);
 
-function patient(name: string, more: Partial<Patient> = {}, status: Partial<NodeStatus> = {}): Patient {
+function report(name: string, more: Partial<NodeReport> = {}, status: Partial<NodeStatus> = {}): NodeReport {
   const { storeId } = member(name);
   const shared = { clusterId: "c1", member: name, epoch: 3, storeId, stage: "member", joint: false };
   return {
@@ -48,10 +48,10 @@ function patient(name: string, more: Partial<Patient> = {}, status: Partial<Node
   };
 }
 
-function surveyOf(patients: readonly Patient[], silent: Readonly<Record<string, string>> = {}): Survey<Patient> {
-  const [newest = expect.unreachable()] = patients;
+function surveyOf(reports: readonly NodeReport[], silent: Readonly<Record<string, string>> = {}): Survey<NodeReport> {
+  const [newest = expect.unreachable()] = reports;
   return {
-    answers: patients.map((answer) => ({ endpoint: member(answer.member).peerUrl, answer })),
+    answers: reports.map((answer) => ({ endpoint: member(answer.member).peerUrl, answer })),
     silent: Object.entries(silent).map(([name, reason]) => {
       return { endpoint: member(name).peerUrl, error: failure(reason, "not-applied", 14) };
     }),
@@ -60,47 +60,47 @@ function surveyOf(patients: readonly Patient[], silent: Readonly<Record<string, 
 }
 
 /** What is said besides that all is well. */
-const worries = (...given: Parameters<typeof clusterFindings>): readonly string[] =>
+const problems = (...given: Parameters<typeof clusterFindings>): readonly string[] =>
   clusterFindings(...given)
     .filter(({ urgency }) => urgency !== "ok")
     .map(({ urgency, about, check, found }) => `${urgency} ${about} ${check}: ${found}`);
 
-const healthy = ["n1", "n2", "n3"].map((name) => patient(name));
-const but = (name: string, more: Partial<Patient>, status?: Partial<NodeStatus>): readonly Patient[] =>
-  healthy.map((each) => (each.member === name ? patient(name, more, status) : each));
+const healthy = ["n1", "n2", "n3"].map((name) => report(name));
+const but = (name: string, more: Partial<NodeReport>, status?: Partial<NodeStatus>): readonly NodeReport[] =>
+  healthy.map((each) => (each.member === name ? report(name, more, status) : each));
 
 describe("what is said of a cluster", () => {
   it("is that all is well, only where all is", () => {
-    expect(worries(surveyOf(healthy))).toEqual([]);
+    expect(problems(surveyOf(healthy))).toEqual([]);
   });
 
   it("names who is dead once, and not as unreached by each of the others", () => {
     const unreached = [member("n3").peerUrl];
-    const alive = ["n1", "n2"].map((name) => patient(name, { unreached }));
-    expect(worries(surveyOf(alive, { n3: "UNREACHABLE" }))).toEqual([
+    const alive = ["n1", "n2"].map((name) => report(name, { unreached }));
+    expect(problems(surveyOf(alive, { n3: "UNREACHABLE" }))).toEqual([
       "must cluster members: n3 did not respond: it went UNREACHABLE",
     ]);
   });
 
   it("says that nothing works where too few answer, whatever the last ones say of themselves", () => {
-    const [first] = worries(surveyOf([patient("n1")], { n2: "DEADLINE", n3: "DEADLINE" })).filter((each) =>
+    const [first] = problems(surveyOf([report("n1")], { n2: "DEADLINE", n3: "DEADLINE" })).filter((each) =>
       each.includes("quorum"),
     );
     expect(first).toBe("must cluster quorum: 1 of 3 members responded, but a quorum is 2: reads and writes fail");
   });
 
   it("names the way back for a majority that is lost for good, which no change of members is", () => {
-    const found = clusterFindings(surveyOf([patient("n1")], { n2: "DEADLINE", n3: "DEADLINE" }));
+    const found = clusterFindings(surveyOf([report("n1")], { n2: "DEADLINE", n3: "DEADLINE" }));
     const quorum = found.find(({ about, check }) => about === "cluster" && check === "quorum");
     expect(quorum?.todo).toContain("quorate rescue");
   });
 
   it("tells a member that only this command does not reach from a dead one, and one of an older release", () => {
-    const alive = ["n1", "n2"].map((name) => patient(name));
-    expect(worries(surveyOf(alive, { n3: "UNREACHABLE" }))).toEqual([
+    const alive = ["n1", "n2"].map((name) => report(name));
+    expect(problems(surveyOf(alive, { n3: "UNREACHABLE" }))).toEqual([
       expect.stringMatching(/^note cluster members: n3 .*not from here/),
     ]);
-    expect(worries(surveyOf(alive, { n3: "UNIMPLEMENTED" }))).toEqual([
+    expect(problems(surveyOf(alive, { n3: "UNIMPLEMENTED" }))).toEqual([
       "note cluster members: n3 runs an older release that does not support diagnostics",
     ]);
   });
@@ -108,11 +108,11 @@ describe("what is said of a cluster", () => {
   it.each(["UNREACHABLE", "UNIMPLEMENTED"])(
     "misses no quorum where the others are alive all the same: %s",
     (reason) => {
-      const said = worries(surveyOf([patient("n1")], { n2: reason, n3: reason }));
+      const said = problems(surveyOf([report("n1")], { n2: reason, n3: reason }));
       expect(said).toHaveLength(2);
       expect(said.filter((each) => !each.startsWith("note cluster members"))).toEqual([]);
-      const joint = patient("n1", { joint: true, joining: three });
-      expect(worries(surveyOf([joint], { n2: reason, n3: reason })).filter((each) => each.startsWith("must"))).toEqual(
+      const joint = report("n1", { joint: true, joining: three });
+      expect(problems(surveyOf([joint], { n2: reason, n3: reason })).filter((each) => each.startsWith("must"))).toEqual(
         [],
       );
     },
@@ -122,61 +122,61 @@ describe("what is said of a cluster", () => {
     const joining = ["n3", "n4", "n5"].map(member);
     const peers = ["n4", "n5"].map((name) => member(name).peerUrl);
     const changing = healthy.map((each) => ({ ...each, joint: true, joining, unreached: peers }));
-    expect(worries(surveyOf(changing, { n4: "UNREACHABLE", n5: "UNREACHABLE" }))).toContain(
+    expect(problems(surveyOf(changing, { n4: "UNREACHABLE", n5: "UNREACHABLE" }))).toContain(
       "must cluster quorum: 1 of 3 members of the new configuration responded, but a quorum is 2: reads and writes fail",
     );
   });
 
   it("names the wall between two that are alive", () => {
-    expect(worries(surveyOf(but("n2", { unreached: [member("n3").peerUrl] })))).toEqual([
+    expect(problems(surveyOf(but("n2", { unreached: [member("n3").peerUrl] })))).toEqual([
       "must n2 peers: the node cannot reach n3 at http://10.0.0.3:4270",
     ]);
   });
 
   it("names the clock that differs from the others', as far as the way there lets it be known", () => {
-    expect(worries(surveyOf(but("n2", { aheadMs: 5_000 })))).toEqual([
+    expect(problems(surveyOf(but("n2", { aheadMs: 5_000 })))).toEqual([
       "must cluster clocks: the clock of n2 is 5 s ahead of that of n3",
     ]);
-    expect(worries(surveyOf(but("n2", { aheadMs: -500 })))).toEqual([
+    expect(problems(surveyOf(but("n2", { aheadMs: -500 })))).toEqual([
       "note cluster clocks: the clock of n2 is 0.5 s behind that of n1",
     ]);
-    expect(worries(surveyOf(but("n2", { aheadMs: 5_000, unsureMs: 5_000 })))).toEqual([]);
+    expect(problems(surveyOf(but("n2", { aheadMs: 5_000, unsureMs: 5_000 })))).toEqual([]);
     const ahead = healthy.map((each) => ({ ...each, aheadMs: 60_000 }));
-    expect(worries(surveyOf(ahead))).toEqual([]);
-    expect(worries(surveyOf(ahead), "n4")).toEqual(["must cluster clocks: the clock of n4 is 60 s behind that of n2"]);
+    expect(problems(surveyOf(ahead))).toEqual([]);
+    expect(problems(surveyOf(ahead), "n4")).toEqual(["must cluster clocks: the clock of n4 is 60 s behind that of n2"]);
   });
 
   it("tells of half-done changes, of members and of formats", () => {
     const joint = { joint: true, joining: [...three, member("n4")] };
     const changing = healthy.map((each) => ({ ...each, ...joint }));
-    expect(worries(surveyOf([...changing, patient("n4", joint)]))).toEqual([
+    expect(problems(surveyOf([...changing, report("n4", joint)]))).toEqual([
       "note cluster change: the membership is changing from n1, n2, n3 to n1, n2, n3, n4",
     ]);
-    expect(worries(surveyOf(changing, { n4: "DEADLINE" }))).toContain(
+    expect(problems(surveyOf(changing, { n4: "DEADLINE" }))).toContain(
       "must cluster change: the membership is changing from n1, n2, n3 to n1, n2, n3, n4, and n4 did not respond",
     );
-    expect(worries(surveyOf(but("n1", {}, { level: 1, storeLevel: 2 })))).toEqual([
+    expect(problems(surveyOf(but("n1", {}, { level: 1, storeLevel: 2 })))).toEqual([
       "must cluster formats: a format upgrade was started on n1 but not completed",
     ]);
   });
 
   it("tells who is behind, full, without a quorum, other than the rest, or open to everybody", () => {
     const standings = [{ name: "n1", storeId: "s-n1", state: "catching up", missing: 7, comparedMs: 1 }];
-    expect(worries(surveyOf(but("n1", {}, { standings })))).toEqual([
+    expect(problems(surveyOf(but("n1", {}, { standings })))).toEqual([
       expect.stringMatching(/^must n1 behind: .*7 registers/),
     ]);
-    expect(worries(surveyOf(but("n1", { room: "low" })))).toEqual([expect.stringMatching(/^must n1 space: .*full/)]);
-    expect(worries(surveyOf(but("n1", { isServing: false })))).toEqual([expect.stringMatching(/^must n1 quorum: /)]);
-    expect(worries(surveyOf(but("n1", {}, { machines: [] })))).toEqual([
+    expect(problems(surveyOf(but("n1", { room: "low" })))).toEqual([expect.stringMatching(/^must n1 space: .*full/)]);
+    expect(problems(surveyOf(but("n1", { isServing: false })))).toEqual([expect.stringMatching(/^must n1 quorum: /)]);
+    expect(problems(surveyOf(but("n1", {}, { machines: [] })))).toEqual([
       expect.stringMatching(/^must cluster machines: .*icbm.*n1/),
     ]);
-    expect(worries(surveyOf(but("n1", {}, { version: "2.0.0" })))).toEqual([
+    expect(problems(surveyOf(but("n1", {}, { version: "2.0.0" })))).toEqual([
       "note cluster versions: n1: 2.0.0; n2, n3: 1.0.0",
     ]);
-    expect(worries(surveyOf(but("n1", {}, { insecure: true })))).toEqual([
+    expect(problems(surveyOf(but("n1", {}, { insecure: true })))).toEqual([
       expect.stringMatching(/^note n1 encryption: .*TLS/),
     ]);
-    expect(worries(surveyOf(but("n2", { clusterId: "c2" })))).toContain(
+    expect(problems(surveyOf(but("n2", { clusterId: "c2" })))).toContain(
       "must n2 cluster: the node belongs to cluster c2, but n1 belongs to c1",
     );
   });
@@ -186,6 +186,6 @@ describe("what is said of a cluster", () => {
     const members = [local, ...three.slice(1)];
     const all = healthy.map((each) => ({ ...each, members }));
     const survey = { ...surveyOf(all), answers: all.map((answer) => ({ endpoint: "x", answer })) };
-    expect(worries(survey)).toEqual([expect.stringMatching(/^must n1 address: .*127\.0\.0\.1:4270/)]);
+    expect(problems(survey)).toEqual([expect.stringMatching(/^must n1 address: .*127\.0\.0\.1:4270/)]);
   });
 });

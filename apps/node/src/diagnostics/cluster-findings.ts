@@ -6,7 +6,7 @@ import { mutualTrustFindings, securityFindings } from "./security.ts";
 import type { Survey } from "./survey.ts";
 
 /** Everything that one node reported about itself. */
-export interface Patient extends Examined {
+export interface NodeReport extends Examined {
   readonly status: NodeStatus;
   /** Whether the node can reach a quorum. */
   readonly isServing: boolean;
@@ -26,16 +26,16 @@ const aheadMsNoted = 200;
  * Derives findings from the nodes' reports, most urgent first. Pure. `here` names a node that will be started on this
  * host, so that the local clock is compared too.
  */
-export function clusterFindings(survey: Survey<Patient>, here?: string): readonly Finding[] {
-  const patients = survey.answers.map(({ answer }) => answer).toSorted((a, b) => (a.member < b.member ? -1 : 1));
-  const own = patients.filter(({ clusterId }) => clusterId === survey.newest.clusterId);
+export function clusterFindings(survey: Survey<NodeReport>, here?: string): readonly Finding[] {
+  const reports = survey.answers.map(({ answer }) => answer).toSorted((a, b) => (a.member < b.member ? -1 : 1));
+  const own = reports.filter(({ clusterId }) => clusterId === survey.newest.clusterId);
   const alive = aliveIn(survey, own);
   const all = [
     ...memberFindings(survey, own, alive),
     ...changeFindings(survey.newest, own, alive),
     ...clockFindings(own, here === undefined ? [] : [{ member: here, aheadMs: 0, unsureMs: 0 }]),
-    ...likenessFindings(own),
-    ...patients.flatMap((patient) => nodeFindings(patient, survey.newest, own)),
+    ...uniformityFindings(own),
+    ...reports.flatMap((report) => nodeFindings(report, survey.newest, own)),
   ];
   const order = ["must", "note", "ok"];
   return all.toSorted((a, b) => order.indexOf(a.urgency) - order.indexOf(b.urgency));
@@ -45,7 +45,7 @@ export function clusterFindings(survey: Survey<Patient>, here?: string): readonl
  * The stores that are running: those that responded, those that only their peers can reach, and those of an older
  * release.
  */
-function aliveIn({ newest, silent }: Survey<Patient>, own: readonly Patient[]): ReadonlySet<string> {
+function aliveIn({ newest, silent }: Survey<NodeReport>, own: readonly NodeReport[]): ReadonlySet<string> {
   const unheard = everyone(newest).filter(({ peerUrl }) => {
     const reason = silent.find(({ endpoint }) => endpoint === peerUrl)?.error.reason;
     const isReached = own.every(({ unreached }) => !unreached.includes(peerUrl));
@@ -55,8 +55,8 @@ function aliveIn({ newest, silent }: Survey<Patient>, own: readonly Patient[]): 
 }
 
 function memberFindings(
-  { newest, answers, silent }: Survey<Patient>,
-  own: readonly Patient[],
+  { newest, answers, silent }: Survey<NodeReport>,
+  own: readonly NodeReport[],
   alive: ReadonlySet<string>,
 ): readonly Finding[] {
   const findings = new Findings("cluster");
@@ -119,7 +119,11 @@ function majorityFindings(
   } else findings.ok("spare", `${said}; a quorum is ${needed}`);
 }
 
-function changeFindings(newest: Patient, own: readonly Patient[], alive: ReadonlySet<string>): readonly Finding[] {
+function changeFindings(
+  newest: NodeReport,
+  own: readonly NodeReport[],
+  alive: ReadonlySet<string>,
+): readonly Finding[] {
   const findings = new Findings("cluster");
   const { joint, epoch, members, joining } = newest;
   if (joint) {
@@ -139,7 +143,7 @@ function changeFindings(newest: Patient, own: readonly Patient[], alive: Readonl
   return findings.all;
 }
 
-type Clock = Pick<Patient, "member" | "aheadMs" | "unsureMs">;
+type Clock = Pick<NodeReport, "member" | "aheadMs" | "unsureMs">;
 
 /** Compares every clock with the median of the members' clocks. */
 function clockFindings(own: readonly Clock[], others: readonly Clock[]): readonly Finding[] {
@@ -162,7 +166,7 @@ function clockFindings(own: readonly Clock[], others: readonly Clock[]): readonl
 }
 
 /** Checks that all members run the same version and the same state machines. */
-function likenessFindings(own: readonly Patient[]): readonly Finding[] {
+function uniformityFindings(own: readonly NodeReport[]): readonly Finding[] {
   const findings = new Findings("cluster");
   const versions = grouped(own, ({ status }) => status.version);
   if (versions.size > 1) {
@@ -182,8 +186,8 @@ function likenessFindings(own: readonly Patient[]): readonly Finding[] {
   return findings.all;
 }
 
-function nodeFindings(patient: Patient, newest: Patient, own: readonly Patient[]): readonly Finding[] {
-  const { member, clusterId, status, host, stage, isServing, room } = patient;
+function nodeFindings(report: NodeReport, newest: NodeReport, own: readonly NodeReport[]): readonly Finding[] {
+  const { member, clusterId, status, host, stage, isServing, room } = report;
   const findings = new Findings(member);
   if (clusterId !== newest.clusterId) {
     const found = `the node belongs to cluster ${clusterId}, but ${newest.member} belongs to ${newest.clusterId}`;
@@ -202,7 +206,7 @@ function nodeFindings(patient: Patient, newest: Patient, own: readonly Patient[]
       "restart a majority of the members, and check the network between them",
     );
   } else findings.ok("quorum", "the node can reach a quorum");
-  reachFindings(findings, patient, everyone(newest), own);
+  reachFindings(findings, report, everyone(newest), own);
   const standing = status.standings.find(({ storeId }) => storeId === status.storeId);
   if (standing?.state === "catching up") {
     const todo =
@@ -229,8 +233,8 @@ function nodeFindings(patient: Patient, newest: Patient, own: readonly Patient[]
       "the node listens on a non-loopback address without TLS",
       "enable TLS, or restrict access to the cluster's network",
     );
-  const shown = certificateFindings(member, patient.certificates, patient.wallMs);
-  const security = [...securityFindings(member, patient.security), ...mutualTrustFindings(patient, own)];
+  const shown = certificateFindings(member, report.certificates, report.wallMs);
+  const security = [...securityFindings(member, report.security), ...mutualTrustFindings(report, own)];
   return [...findings.all, ...shown, ...security, ...(host === undefined ? [] : hostFindings(member, host))];
 }
 
@@ -240,11 +244,11 @@ function nodeFindings(patient: Patient, newest: Patient, own: readonly Patient[]
  */
 function reachFindings(
   findings: Findings,
-  { unreached, storeId }: Patient,
+  { unreached, storeId }: NodeReport,
   members: readonly Member[],
-  own: readonly Patient[],
+  own: readonly NodeReport[],
 ): void {
-  const alive = members.filter((member) => own.some((patient) => patient.storeId === member.storeId));
+  const alive = members.filter((member) => own.some((report) => report.storeId === member.storeId));
   const missed = alive.filter(({ peerUrl }) => unreached.includes(peerUrl));
   if (missed.length > 0) {
     const whom = missed.map(({ name, peerUrl }) => `${name} at ${peerUrl}`).join(", ");
@@ -270,9 +274,12 @@ function everyone({ members, joining }: Examined): readonly Member[] {
   return [...members, ...joining.filter(({ storeId }) => !present.has(storeId))];
 }
 
-function grouped(own: readonly Patient[], key: (patient: Patient) => string): ReadonlyMap<string, readonly string[]> {
+function grouped(
+  own: readonly NodeReport[],
+  key: (report: NodeReport) => string,
+): ReadonlyMap<string, readonly string[]> {
   const groups = new Map<string, string[]>();
-  for (const patient of own) groups.set(key(patient), [...(groups.get(key(patient)) ?? []), patient.member]);
+  for (const report of own) groups.set(key(report), [...(groups.get(key(report)) ?? []), report.member]);
   return groups;
 }
 

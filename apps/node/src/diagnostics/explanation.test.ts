@@ -1,6 +1,6 @@
 import type { Inspected, Member, StoredRegister } from "@quorate/client";
 import { describe, expect, it } from "vitest";
-import { type Witness, explainRegister, registerName } from "./explanation.ts";
+import { type MemberResponse, explainRegister, registerName } from "./explanation.ts";
 
 const member = (name: string): Member => ({ name, storeId: `s-${name}`, peerUrl: `http://${name}:1` });
 const of = (...names: string[]) => ({ epoch: 3, joint: false, members: names.map(member), joining: [] as Member[] });
@@ -23,7 +23,7 @@ function says(
   accepted?: string,
   promised = accepted ?? "3.1.p9",
   more: Partial<StoredRegister> = {},
-): Witness {
+): MemberResponse {
   const kind = accepted === undefined ? "promise" : "value";
   const register = { ...empty, kind, promised, accepted, version: 4, ...more } as const;
   const process = name.replace("n", "p");
@@ -39,11 +39,11 @@ function says(
   return { member: member(name), answer, error: undefined };
 }
 
-const nothing = (name: string): Witness => {
-  const { answer, ...witness } = says(name);
-  return { ...witness, answer: answer && { ...answer, register: undefined } };
+const nothing = (name: string): MemberResponse => {
+  const { answer, ...response } = says(name);
+  return { ...response, answer: answer && { ...answer, register: undefined } };
 };
-const silent = (name: string): Witness => ({ member: member(name), answer: undefined, error: "gone" });
+const silent = (name: string): MemberResponse => ({ member: member(name), answer: undefined, error: "gone" });
 
 const three = of("n1", "n2", "n3");
 

@@ -16,7 +16,7 @@ import {
 } from "@quorate/synod";
 
 /** A member with its response, or with the reason why it gave none. */
-export interface Witness {
+export interface MemberResponse {
   readonly member: Member;
   readonly answer: Inspected | undefined;
   readonly error: string | undefined;
@@ -55,11 +55,11 @@ interface Vote {
 /** Analyzes the members' copies of a register under the given configuration. Pure. */
 export function explainRegister(
   { epoch, joint, members, joining }: Pick<Inspected, "epoch" | "joint" | "members" | "joining">,
-  witnesses: readonly Witness[],
+  responses: readonly MemberResponse[],
 ): Explanation {
   const sets = joint ? [members, joining] : [members];
   const quorum = quorumOf(...sets.map((set) => set.map(({ storeId }) => storeId as StoreId)));
-  const votes = witnesses.flatMap(voteOf);
+  const votes = responses.flatMap(voteOf);
   const highest = votes.reduce((found, { accepted }) => maxBallot(found, accepted), zeroBallot);
   const chosen = chosenIn(quorum, votes);
   const newest = votes.find(({ accepted }) => sameBallot(accepted, highest))?.register;
@@ -68,7 +68,7 @@ export function explainRegister(
       ballot: votes.find(({ accepted }) => sameBallot(accepted, chosen))?.register?.accepted ?? "",
       members: namesOf(votes, chosen),
     },
-    standings: witnesses.map((witness) => standingOf(voteOf(witness)[0], highest, chosen)),
+    standings: responses.map((response) => standingOf(voteOf(response)[0], highest, chosen)),
     newest,
     next: nextStep({ quorum, epoch, sets, votes, highest, chosen, newest }),
   };
@@ -106,7 +106,7 @@ function nextStep(situation: Situation): string {
   const verdict = readVerdict(quorum, epoch, answers);
   const found = newest?.kind === "value" ? `returns version ${newest.version}` : "finds no value";
   if (verdict.kind === "absent") return `the next read finds no value, and the next write creates one`;
-  if (verdict.kind === "value") return `the next read ${found}, and the next write ${wayOfWrite(quorum, votes)}`;
+  if (verdict.kind === "value") return `the next read ${found}, and the next write ${describeNextWrite(quorum, votes)}`;
   if (chosen !== undefined && sameBallot(chosen, highest)) {
     return `the next read ${found} after rewriting the register, because the configuration has changed (epoch ${highest.epoch}, now ${epoch})`;
   }
@@ -124,7 +124,7 @@ function lackOfQuorum({ sets, votes }: Situation): string {
 }
 
 /** A proposer that holds a quorum's promise can skip the prepare phase. */
-function wayOfWrite(quorum: Quorum, votes: readonly Vote[]): string {
+function describeNextWrite(quorum: Quorum, votes: readonly Vote[]): string {
   const promised = votes.reduce((found, vote) => maxBallot(found, vote.promised), zeroBallot);
   const promising = votes.filter((vote) => sameBallot(vote.promised, promised));
   const isOpen = promising.every(({ accepted }) => compareBallots(accepted, promised) < 0);
@@ -146,7 +146,7 @@ function chosenIn(quorum: Quorum, votes: readonly Vote[]): Ballot | undefined {
 }
 
 /** Returns no vote if the member did not respond, or if another store responded in its place. */
-function voteOf({ member: { name, storeId }, answer }: Witness): readonly Vote[] {
+function voteOf({ member: { name, storeId }, answer }: MemberResponse): readonly Vote[] {
   if (answer === undefined || answer.storeId !== storeId) return [];
   const { register, process } = answer;
   const promised = ballotIn(register?.promised);

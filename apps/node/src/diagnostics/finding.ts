@@ -41,7 +41,7 @@ const slowSyncUs = 20_000;
 const lateSyncUs = 100_000;
 
 /** Below this much free space, a node is close to rejecting writes (docs/operations/sizing.md). */
-const littleRoom = gibibyte;
+const lowSpaceBytes = gibibyte;
 const usualFiles = 1_024;
 /** The fraction of a limit above which usage is reported. */
 const nearly = 0.9;
@@ -57,9 +57,9 @@ export function hostFindings(about: string, facts: HostFacts): readonly Finding[
     findings.must("files", `${files}; new connections will soon be refused`, raise);
   else if (filesMax > 0 && filesMax < usualFiles) findings.note("files", `${files}; each connection needs one`, raise);
   else findings.ok("files", files);
-  const memory = `${memoryBytes === 0 ? "" : `${inWords(memoryBytes)} used of `}${inWords(memoryBytesMax)}`;
+  const memory = `${memoryBytes === 0 ? "" : `${formatBytes(memoryBytes)} used of `}${formatBytes(memoryBytesMax)}`;
   if (memoryBytesMax < memoryBytesNeeded) {
-    const needs = `the node needs ${inWords(memoryBytesNeeded)}`;
+    const needs = `the node needs ${formatBytes(memoryBytesNeeded)}`;
     findings.must(
       "memory",
       `${memory}: ${needs}`,
@@ -104,7 +104,7 @@ export function certificateFindings(
 }
 
 function diskFindings(findings: Findings, { directory, syncUs, syncUsMax = 0, problem, freeBytes }: HostFacts): void {
-  const free = `${inWords(freeBytes)} free in ${directory}`;
+  const free = `${formatBytes(freeBytes)} free in ${directory}`;
   if (syncUs === undefined) {
     findings.must(
       "disk",
@@ -118,13 +118,13 @@ function diskFindings(findings: Findings, { directory, syncUs, syncUsMax = 0, pr
   if (syncUs >= lateSyncUs) findings.must("disk", sync, who);
   else if (syncUs >= slowSyncUs) findings.note("disk", sync, who);
   else findings.ok("disk", sync);
-  if (freeBytes < littleRoom)
+  if (freeBytes < lowSpaceBytes)
     findings.note("space", free, "free disk space: the node rejects new data when only its reserve is left");
   else findings.ok("space", free);
 }
 
 /** Formats a size in MiB or GiB, with about two significant digits. */
-function inWords(bytes: number): string {
+function formatBytes(bytes: number): string {
   const [unit, size] = bytes >= gibibyte ? (["GiB", gibibyte] as const) : (["MiB", mebibyte] as const);
   const count = bytes / size;
   return `${count < 10 ? Number(count.toFixed(1)) : Math.round(count)} ${unit}`;

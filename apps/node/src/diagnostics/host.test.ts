@@ -42,8 +42,8 @@ describe("the machine of a node", () => {
     [{ memoryBytesMax: 1e8 }, "must memory"],
     [{ memoryBytes: 2e9 }, "note memory"],
   ])("is judged: %j", (facts, judgement) => {
-    const worries = hostFindings("n1", { ...hostFacts, ...facts }).filter(({ urgency }) => urgency !== "ok");
-    expect(worries.map(({ urgency, check }) => `${urgency} ${check}`)).toEqual([judgement]);
-    expect(worries[0]?.todo).toBeTruthy();
+    const problems = hostFindings("n1", { ...hostFacts, ...facts }).filter(({ urgency }) => urgency !== "ok");
+    expect(problems.map(({ urgency, check }) => `${urgency} ${check}`)).toEqual([judgement]);
+    expect(problems[0]?.todo).toBeTruthy();
   });
 });

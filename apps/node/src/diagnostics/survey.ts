@@ -2,7 +2,7 @@ import type { Member, QuorateError } from "@quorate/client";
 import { isAboutTls, isQuorateError } from "./client-errors.ts";
 
 /** The cluster configuration that every diagnostic response includes. */
-export interface Voice {
+export interface ConfigurationView {
   readonly clusterId: string;
   readonly epoch: number;
   readonly storeId: string;
@@ -18,7 +18,7 @@ export interface Silent {
 }
 
 /** The responses of all nodes that could be discovered. */
-export interface Survey<Answer extends Voice> {
+export interface Survey<Answer extends ConfigurationView> {
   /** One response per store. */
   readonly answers: readonly { readonly endpoint: string; readonly answer: Answer }[];
   readonly silent: readonly Silent[];
@@ -33,7 +33,7 @@ const endpointsMax = 128;
  * Queries the endpoints and every member that they report, concurrently and once each. Needs no quorum. Rejects if no
  * cluster member responds.
  */
-export async function survey<Answer extends Voice>(
+export async function survey<Answer extends ConfigurationView>(
   endpoints: readonly string[],
   ask: (endpoint: string) => Promise<Answer>,
 ): Promise<Survey<Answer>> {
@@ -55,12 +55,12 @@ export async function survey<Answer extends Voice>(
   await Promise.all(endpoints.map(visit));
   const found = [...answers.values()];
   const [newest] = found.map(({ answer }) => answer).toSorted((a, b) => b.epoch - a.epoch);
-  if (newest === undefined) throw mostTelling(silent.map(({ error }) => error));
+  if (newest === undefined) throw mostInformative(silent.map(({ error }) => error));
   return { answers: found, silent, newest };
 }
 
 /** Picks the most informative error: a rejection, then a TLS failure, then any other. */
-function mostTelling(errors: readonly QuorateError[]): Error {
+function mostInformative(errors: readonly QuorateError[]): Error {
   const refusal = errors.find(({ reason }) => reason !== "UNREACHABLE" && reason !== "DEADLINE");
   return (
     refusal ?? errors.find(({ message }) => isAboutTls(message)) ?? errors[0] ?? new Error("no endpoint was contacted")

@@ -58,7 +58,7 @@ export function certCommand(shell: Shell): Command {
     try {
       const written = await writeCertificates({ folder: out, nodes, clients, days });
       if (writeOut === "json") writeJson(shell.stdout, written);
-      else shell.stdout.write(inWords(written.authority, written.certificates, nodes[0]));
+      else shell.stdout.write(describeResult(written.authority, written.certificates, nodes[0]));
     } catch (error) {
       shell.stderr.write(`quorate cert: ${error instanceof Error ? error.message : String(error)}\n`);
       shell.exitCode = ExitCode.error;
@@ -79,7 +79,7 @@ interface Written {
   readonly until: string;
 }
 
-function inWords(authority: string, certificates: readonly Written[], first: NodeWanted | undefined): string {
+function describeResult(authority: string, certificates: readonly Written[], first: NodeWanted | undefined): string {
   const lines = certificates.map(
     ({ name, cert, key, until }) => `${name}: ${cert}, ${key}, until ${until.slice(0, 10)}`,
   );

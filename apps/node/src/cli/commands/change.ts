@@ -2,7 +2,7 @@ import type { ChangeOptions } from "@quorate/client";
 import { type Command, Option } from "commander";
 import { epochArgument } from "../arguments.ts";
 import { writeRows } from "../output.ts";
-import { type ChangeProgress, type PhaseWords, progressLine } from "../progress.ts";
+import { type ChangeProgress, type PhaseDescriptions, progressLine } from "../progress.ts";
 import type { Shell } from "../shell.ts";
 import { CHANGE, run, type Session } from "../command.ts";
 
@@ -36,11 +36,11 @@ export function withCommonFlags(command: Command): Command {
 }
 
 /** The messages for a change. `done` receives the phases that the change went through. */
-interface ChangeWords {
+interface ChangeMessages {
   readonly subject: string;
   readonly done: string | ((last: ChangeProgress, phases: ReadonlySet<string>) => string);
   /** Overrides the default descriptions of the phases. */
-  readonly phases?: PhaseWords;
+  readonly phases?: PhaseDescriptions;
 }
 
 /** Runs a membership change, with progress on standard error and the result on standard output. */
@@ -48,7 +48,7 @@ export async function runChange(
   command: Command,
   shell: Shell,
   flags: ChangeFlags,
-  change: ChangeWords,
+  change: ChangeMessages,
   act: (session: Session, options: ChangeOptions) => Promise<ChangeProgress>,
 ): Promise<void> {
   await run(command, shell, CHANGE, change.subject, async (session) => {

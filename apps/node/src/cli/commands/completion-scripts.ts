@@ -22,7 +22,7 @@ export interface Place {
 
 /** A script for bash 3.2 and later. */
 export function bashScript(places: readonly Place[]): string {
-  const { valued, verbs } = patternsOf(places);
+  const { valued, subcommands } = patternsOf(places);
   const values = distinctFlags(places).map(({ names, values }) => {
     if (values === "none" || values === "any") return [];
     const found =
@@ -32,8 +32,8 @@ export function bashScript(places: readonly Place[]): string {
     return [`    ${names.join("|")}) ${found}; return ;;`];
   });
   const cases = places.map(({ path, words, flags, takesFiles }) => {
-    const [verbs, options] = [words.map(({ word }) => word), flags.flatMap(({ names }) => names)];
-    return `    ${quoted(path)}) words=${quoted(verbs.join(" "))} flags=${quoted(options.join(" "))} files=${takesFiles ? 1 : ""} ;;`;
+    const [subcommands, options] = [words.map(({ word }) => word), flags.flatMap(({ names }) => names)];
+    return `    ${quoted(path)}) words=${quoted(subcommands.join(" "))} flags=${quoted(options.join(" "))} files=${takesFiles ? 1 : ""} ;;`;
   });
   return `# bash completion for quorate
 _quorate_files() {
@@ -51,7 +51,7 @@ _quorate() {
     ${valued}) flag="$word"; continue ;;
     esac
     case "$path $word" in
-    ${verbs}) path="$path $word" ;;
+    ${subcommands}) path="$path $word" ;;
     esac
   done
   if [[ $current == = ]]; then current=''; fi
@@ -72,7 +72,7 @@ complete -F _quorate quorate
 
 /** A script for zsh, to be sourced or placed in a directory in `fpath`. */
 export function zshScript(places: readonly Place[]): string {
-  const { valued, verbs } = patternsOf(places);
+  const { valued, subcommands } = patternsOf(places);
   const values = distinctFlags(places).flatMap(({ names, values }) => {
     if (values === "none" || values === "any") return [];
     const found =
@@ -83,12 +83,12 @@ export function zshScript(places: readonly Place[]): string {
   const cases = places.map(({ path, words, flags, takesFiles }) => {
     const found = words.map(({ word, about }) => entry(word, about)).join(" ");
     const options = flags.flatMap(({ names, about }) => names.map((name) => entry(name, about))).join(" ");
-    return `    (${quoted(path)}) verbs=(${found}); flags=(${options}); files=${takesFiles ? 1 : "''"} ;;`;
+    return `    (${quoted(path)}) subcommands=(${found}); flags=(${options}); files=${takesFiles ? 1 : "''"} ;;`;
   });
   return `#compdef quorate
 _quorate() {
   local at='' flag='' files='' word i
-  local -a verbs flags
+  local -a subcommands flags
   for ((i = 2; i < CURRENT; i++)); do
     word="\${words[i]}"
     if [[ -n $flag ]]; then flag=''; continue; fi
@@ -97,7 +97,7 @@ _quorate() {
     (${valued}) flag="$word"; continue ;;
     esac
     case "$at $word" in
-    (${verbs}) at="$at $word" ;;
+    (${subcommands}) at="$at $word" ;;
     esac
   done
   if [[ -z $flag && $PREFIX == --*=* ]]; then flag="\${PREFIX%%=*}"; compset -P '*='; fi
@@ -109,7 +109,7 @@ ${values.join("\n")}
 ${cases.join("\n")}
   esac
   if [[ $PREFIX == -* ]]; then _describe -o flag flags; return; fi
-  _describe verb verbs
+  _describe command subcommands
   if [[ -n $files ]]; then _files; fi
 }
 if [[ $funcstack[1] == _quorate ]]; then _quorate "$@"; else compdef _quorate quorate; fi
@@ -142,7 +142,7 @@ function __quorate_at
       return 1
     else if contains -- "$word" ${flags.flatMap(({ names }) => names).join(" ")}
       set flag "$word"
-    else if contains -- "$at $word" ${verbPaths(places).map(quoted).join(" ")}
+    else if contains -- "$at $word" ${commandPaths(places).map(quoted).join(" ")}
       set at "$at $word"
     end
   end
@@ -161,12 +161,15 @@ function fishValues(values: Values): string {
 }
 
 /** Builds `case` patterns for the flags that take a value, and for the command paths. */
-function patternsOf(places: readonly Place[]): { readonly valued: string; readonly verbs: string } {
+function patternsOf(places: readonly Place[]): { readonly valued: string; readonly subcommands: string } {
   const valued = distinctFlags(places).filter(({ values }) => values !== "none");
-  return { valued: valued.flatMap(({ names }) => names).join("|"), verbs: verbPaths(places).map(quoted).join("|") };
+  return {
+    valued: valued.flatMap(({ names }) => names).join("|"),
+    subcommands: commandPaths(places).map(quoted).join("|"),
+  };
 }
 
-function verbPaths(places: readonly Place[]): readonly string[] {
+function commandPaths(places: readonly Place[]): readonly string[] {
   return places.map(({ path }) => path).filter((path) => path !== "");
 }
 

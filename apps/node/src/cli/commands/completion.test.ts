@@ -26,7 +26,7 @@ describe("completion", () => {
     expect([code, stderr]).toEqual([64, expect.stringContaining("bash, zsh, fish")]);
   });
 
-  it("knows verbs, those below them, flags and the words that some of them take", () => {
+  it("knows subcommands, those below them, flags and the words that some of them take", () => {
     expect(offered("mem")).toEqual(["member"]);
     expect(offered("member", "re")).toEqual(["remove", "replace"]);
     expect(offered("completion", "")).toEqual(["bash", "zsh", "fish"]);
@@ -34,7 +34,7 @@ describe("completion", () => {
     expect(offered("get", "-w", "")).toEqual(["simple", "json", "table"]);
   });
 
-  it("takes the value of a flag for no verb, and offers nothing for one that may be anything", () => {
+  it("takes the value of a flag for no command, and offers nothing for one that may be anything", () => {
     expect(offered("--endpoints", "member", "endp")).toEqual(["endpoint"]);
     expect(offered("member", "--timeout", "")).toEqual([""]);
   });

@@ -1,7 +1,7 @@
 import { type Command, Argument, type Option } from "commander";
 import { logFormats, logLevels } from "../../base/log-options.ts";
 import type { Shell } from "../shell.ts";
-import { verb } from "../command.ts";
+import { defineCommand } from "../command.ts";
 import { type Flag, type Place, type Values, bashScript, fishScript, zshScript } from "./completion-scripts.ts";
 
 const scripts = { bash: bashScript, zsh: zshScript, fish: fishScript } as const;
@@ -17,7 +17,7 @@ const words: Readonly<Record<string, readonly string[]>> = {
 
 /** `quorate completion bash|zsh|fish`: prints a completion script for the command tree `program`. */
 export function completionCommand(shell: Shell, program: Command): Command {
-  const command = verb("completion", "print a shell completion script", [
+  const command = defineCommand("completion", "print a shell completion script", [
     "completion bash >/etc/bash_completion.d/quorate   # or in ~/.bashrc: source <(quorate completion bash)",
     "completion zsh >~/.zfunc/_quorate                 # a directory in $fpath",
     "completion fish >~/.config/fish/completions/quorate.fish",
@@ -32,12 +32,12 @@ export function completionCommand(shell: Shell, program: Command): Command {
 /** Collects the subcommands and flags of a command and of all its descendants. */
 function placesIn(command: Command, path = ""): readonly Place[] {
   const help = command.createHelp();
-  const verbs = help.visibleCommands(command);
+  const subcommands = help.visibleCommands(command);
   const [first] = command.registeredArguments;
   const place = {
     path,
     words: [
-      ...verbs.map((each) => ({ word: each.name(), about: each.description() })),
+      ...subcommands.map((each) => ({ word: each.name(), about: each.description() })),
       ...(first?.argChoices ?? []).map((word) => ({ word, about: first?.description ?? "" })),
     ],
     flags: help.visibleOptions(command).map(flagOf),

@@ -72,7 +72,7 @@ describe("doctor", () => {
   });
 });
 
-it("leaves it to the failure of any verb to say that its caller may not ask", async () => {
+it("leaves it to the failure of any command to say that its caller may not ask", async () => {
   const refused = { examine: failure("PERMISSION_DENIED", "not-applied", 7) };
   const { stdout, stderr } = await quorate(["doctor", "--endpoints", "http://n1:1"], { answers: refused });
   expect([stdout, stderr]).toEqual(["", expect.stringContaining("PERMISSION_DENIED")]);

@@ -1,6 +1,6 @@
 import type { Client, TlsOptions } from "@quorate/client";
 import type { Command } from "commander";
-import type { Patient } from "../../diagnostics/cluster-findings.ts";
+import type { NodeReport } from "../../diagnostics/cluster-findings.ts";
 import type { Finding } from "../../diagnostics/finding.ts";
 import { survey } from "../../diagnostics/survey.ts";
 import { byFlag, optionOf } from "./start.ts";
@@ -9,17 +9,17 @@ import type { StartOptions } from "../../start/settings/options.ts";
 import { isEmpty } from "../../start/settings/bootstrap-mode.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
-import { explain, wayToConnect } from "../failure.ts";
+import { explain, connectionHint } from "../failure.ts";
 import { cellOf, writeJson, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, run, type Session, verb } from "../command.ts";
+import { READ, run, type Session, defineCommand } from "../command.ts";
 import { permitted } from "../permitted-urls.ts";
 
-const mayNotAsk: ReadonlySet<string> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED"]);
+const authFailures: ReadonlySet<string> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED"]);
 
 /** `quorate doctor`: diagnoses a running cluster, or the configuration of a node before it starts. */
 export function doctorCommand(shell: Shell): Command {
-  const command = verb(
+  const command = defineCommand(
     "doctor",
     "diagnose a running cluster, or check the flags of `start` before starting a node; exits with code 5 if action is required",
     [
@@ -49,7 +49,7 @@ async function examineCluster(
 ): Promise<readonly Finding[]> {
   const { clusterFindings } = await import("../../diagnostics/cluster-findings.ts");
   const options = { timeoutMs };
-  const ask = async (endpoint: string): Promise<Patient> => {
+  const ask = async (endpoint: string): Promise<NodeReport> => {
     const sentAt = shell.now();
     const examined = await client.examine(endpoint, options);
     const onTheWayMs = Math.max(0, shell.now() - sentAt - examined.tookMs);
@@ -61,9 +61,9 @@ async function examineCluster(
     return clusterFindings(await survey(endpoints, permitted(endpoints, discovery, ask)), here);
   } catch (error) {
     // An authentication failure is not a problem of the cluster, so it is reported as in any other command.
-    if (!isQuorateError(error) || mayNotAsk.has(error.reason)) throw error;
+    if (!isQuorateError(error) || authFailures.has(error.reason)) throw error;
     const found = `no cluster member responded: ${error.message}`;
-    return [{ urgency: "must", about: "cluster", check: "endpoints", found, todo: wayToConnect(error.message) }];
+    return [{ urgency: "must", about: "cluster", check: "endpoints", found, todo: connectionHint(error.message) }];
   }
 }
 
@@ -82,7 +82,7 @@ async function examineOthers(
   } catch (error) {
     if (!isQuorateError(error)) throw error;
     const { timeoutMs } = session;
-    const { message, next } = explain(error, { verb: "doctor", subject: "", effect: "read", endpoints, timeoutMs });
+    const { message, next } = explain(error, { command: "doctor", subject: "", effect: "read", endpoints, timeoutMs });
     return [{ urgency, about: "cluster", check: "access", found: message, todo: next }];
   }
 }
@@ -102,7 +102,7 @@ async function beforeStart(session: Session, given: Readonly<Record<string, unkn
     const neighbours = neighboursOf(options);
     const tls = session.tls ?? tlsOfNode(options);
     const others = neighbours.length === 0 ? [] : await examineNeighbours(session, neighbours, tls, options);
-    return [...found, ...(options.word.kind === "initial-cluster" ? others.map(perhapsLater) : others)];
+    return [...found, ...(options.word.kind === "initial-cluster" ? others.map(allowNotStarted) : others)];
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     return [{ urgency: "must", about: "start", check: "flags", found: error.message, todo: "fix the flags" }];
@@ -133,7 +133,7 @@ async function examineNeighbours(
 }
 
 /** The other nodes of an initial cluster may not have been started yet. */
-function perhapsLater(finding: Finding): Finding {
+function allowNotStarted(finding: Finding): Finding {
   return finding.check === "endpoints" ? { ...finding, urgency: "note", todo: "start the other nodes too" } : finding;
 }
 

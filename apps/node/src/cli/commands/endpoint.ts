@@ -6,7 +6,7 @@ import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { explain, writeFailure } from "../failure.ts";
 import { writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, run, type Session, verb } from "../command.ts";
+import { READ, run, type Session, defineCommand } from "../command.ts";
 
 interface Health {
   readonly endpoint: string;
@@ -36,7 +36,7 @@ const STATUS_COLUMNS = [
 
 /** `quorate endpoint health|status`: queries each endpoint individually. */
 export function endpointCommand(shell: Shell): Command {
-  const command = verb("endpoint", "show the health or status of each endpoint", [
+  const command = defineCommand("endpoint", "show the health or status of each endpoint", [
     "endpoint health",
     "--endpoints http://127.0.0.1:4271,http://127.0.0.1:4272 endpoint status",
   ]);
@@ -44,7 +44,7 @@ export function endpointCommand(shell: Shell): Command {
 }
 
 function healthCommand(shell: Shell): Command {
-  const command = verb(
+  const command = defineCommand(
     "health",
     "check that each endpoint can serve requests and has caught up; exits with code 5 otherwise",
     ["endpoint health", "endpoint health --endpoints http://127.0.0.1:4271,http://127.0.0.1:4272 -w json"],
@@ -54,7 +54,7 @@ function healthCommand(shell: Shell): Command {
       const all = await Promise.all(session.endpoints.map((endpoint) => healthOf(session, endpoint)));
       if (all.some(({ healthy }) => !healthy)) shell.exitCode = ExitCode.notHealthy;
       if (session.writeOut === undefined || session.writeOut === "simple") {
-        return void shell.stdout.write(all.map(inWords).join(""));
+        return void shell.stdout.write(all.map(formatHealth).join(""));
       }
       const rows = all.map((one) => [one.endpoint, String(one.healthy), formatDurationMs(one.tookMs), one.error]);
       return writeRows(
@@ -68,7 +68,7 @@ function healthCommand(shell: Shell): Command {
 }
 
 function statusCommand(shell: Shell): Command {
-  const command = verb("status", "show each endpoint's status, including the members that it sees lagging", [
+  const command = defineCommand("status", "show each endpoint's status, including the members that it sees lagging", [
     "endpoint status",
     "endpoint status --endpoints http://127.0.0.1:4271,http://127.0.0.1:4272 -w table",
   ]);
@@ -94,7 +94,7 @@ function statusCommand(shell: Shell): Command {
           .filter(isBehind)
           .map(({ name, missing }) => `${name}:${missing}`)
           .join(" ") || "-",
-        levelInWords(status),
+        formatLevel(status),
       ]);
       const documents = found.map(({ endpoint, status }) => ({ endpoint, ...status }));
       writeRows(shell.stdout, session.writeOut, { columns: STATUS_COLUMNS, rows }, documents);
@@ -103,7 +103,7 @@ function statusCommand(shell: Shell): Command {
 }
 
 /** A store level above the cluster's means that `quorate upgrade` was interrupted and must be run again. */
-function levelInWords({ level, storeLevel }: NodeStatus): string {
+function formatLevel({ level, storeLevel }: NodeStatus): string {
   // The node has no cluster yet, or runs release 0.1.0.
   if (level === 0) return "-";
   return storeLevel > level ? `${level} (store ${storeLevel})` : String(level);
@@ -156,15 +156,21 @@ async function statusOf(session: Session, endpoint: string) {
     return { endpoint, status: await session.client.status(endpoint) };
   } catch (error) {
     const { shell, timeoutMs, writeOut } = session;
-    const attempt = { verb: "endpoint status", subject: "", effect: "read", endpoints: [endpoint], timeoutMs } as const;
+    const attempt = {
+      command: "endpoint status",
+      subject: "",
+      effect: "read",
+      endpoints: [endpoint],
+      timeoutMs,
+    } as const;
     const failure = explain(error, attempt);
-    writeFailure(shell.stderr, writeOut, attempt.verb, failure);
+    writeFailure(shell.stderr, writeOut, attempt.command, failure);
     shell.exitCode = failure.exitCode;
     return undefined;
   }
 }
 
-function inWords({ endpoint, healthy, tookMs, error }: Health): string {
+function formatHealth({ endpoint, healthy, tookMs, error }: Health): string {
   const took = formatDurationMs(tookMs);
   return healthy ? `${endpoint} is healthy: took ${took}\n` : `${endpoint} is unhealthy: ${error} (after ${took})\n`;
 }

@@ -3,17 +3,18 @@ import { type IdempotencyFlag, idempotencyOption, optionsArgument } from "../ide
 import { readJson } from "../json-input.ts";
 import { writeJson, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { run, verb, WRITE } from "../command.ts";
+import { run, defineCommand, WRITE } from "../command.ts";
 
 /** The hint for a transition input that is not valid JSON. */
 export const inputAdvice = `quote the JSON for the shell, for example '{"general":"Lee"}'`;
 
 /** `quorate execute MACHINE ID TRANSITION [JSON]`: runs one transition and prints its output as JSON. */
 export function executeCommand(shell: Shell): Command {
-  const command = verb("execute", "run a transition of a state machine instance and print its output as JSON", [
-    `execute icbm launch-1 sign '{"general":"Lee"}'`,
-    "execute counter hits increment",
-  ]);
+  const command = defineCommand(
+    "execute",
+    "run a transition of a state machine instance and print its output as JSON",
+    [`execute icbm launch-1 sign '{"general":"Lee"}'`, "execute counter hits increment"],
+  );
   return command
     .argument("<machine>", "the name of a state machine that the nodes loaded with --machines")
     .argument("<id>", "the instance ID")
@@ -23,8 +24,8 @@ export function executeCommand(shell: Shell): Command {
     .action(
       async (machine: string, id: string, transition: string, json: string | undefined, flags: IdempotencyFlag) => {
         const subject = `machine "${machine}", id "${id}", transition "${transition}"`;
-        const look = `state ${quoted(machine)} ${quoted(id)}`;
-        await run(command, shell, { ...WRITE, look }, subject, async ({ client, writeOut }) => {
+        const stateCommand = `state ${quoted(machine)} ${quoted(id)}`;
+        await run(command, shell, { ...WRITE, stateCommand }, subject, async ({ client, writeOut }) => {
           const input = json === undefined ? undefined : await parseInput(json);
           const options = optionsArgument({ idempotencyKey: flags.idempotencyKey });
           const { output, revision, version } = await client

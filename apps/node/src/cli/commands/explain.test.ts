@@ -86,7 +86,7 @@ describe("explain", () => {
     expect(stdout).toMatch(/^machine "icbm", id "launch-1": 3 members/);
   });
 
-  it("fails as other verbs do where nobody answers", async () => {
+  it("fails as other commands do where nobody answers", async () => {
     const { code, stdout, stderr } = await quorate(["--endpoints", "http://n9:1", "explain", "k"], {
       answers: { inspect },
     });

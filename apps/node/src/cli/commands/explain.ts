@@ -1,11 +1,11 @@
 import type { Inspectable, Inspected, Member, StoredRegister } from "@quorate/client";
 import type { Command } from "commander";
-import type { Standing, Witness } from "../../diagnostics/explanation.ts";
+import type { Standing, MemberResponse } from "../../diagnostics/explanation.ts";
 import { type Survey, survey } from "../../diagnostics/survey.ts";
 import { valueInJson } from "../../base/json-value.ts";
 import { type Rows, cellOf, writeJson, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, run, type Session, verb } from "../command.ts";
+import { READ, run, type Session, defineCommand } from "../command.ts";
 import { permitted } from "../permitted-urls.ts";
 import { type MemberStatus, memberRows } from "./members.ts";
 
@@ -21,7 +21,7 @@ const shownMax = 40;
  * operation.
  */
 export function explainCommand(shell: Shell): Command {
-  const command = verb(
+  const command = defineCommand(
     "explain",
     "show each member's promised and accepted ballots for a key, which members lag, and what the next read or write will do",
     [
@@ -54,13 +54,13 @@ async function explainAll(
   // Imported lazily, because no other command needs the Paxos code.
   const { explainRegister, registerName } = await import("../../diagnostics/explanation.ts");
   const { epoch, joint, members, joining } = newest;
-  const witnesses = memberRows(members, joining, joint).map(({ status, ...member }): Seen => {
+  const responses = memberRows(members, joining, joint).map(({ status, ...member }): Seen => {
     const answer = answers.find(({ answer: { storeId } }) => storeId === member.storeId)?.answer;
     const error = answer === undefined ? whySilent(member, answers, silent) : undefined;
     return { member, status, answer, error };
   });
-  const explained = explainRegister(newest, witnesses);
-  const seen = witnesses.map((witness, index) => ({ ...witness, standing: explained.standings[index] ?? "silent" }));
+  const explained = explainRegister(newest, responses);
+  const seen = responses.map((response, index) => ({ ...response, standing: explained.standings[index] ?? "silent" }));
   if (writeOut === "json") {
     const shown = seen.map(asJson);
     const { chosen = null, next } = explained;
@@ -82,7 +82,7 @@ async function explainAll(
   shell.stdout.write(lines.map((line) => `${cellOf(line)}\n`).join(""));
 }
 
-interface Seen extends Witness {
+interface Seen extends MemberResponse {
   readonly status: MemberStatus;
 }
 
@@ -145,7 +145,7 @@ function carried(register: StoredRegister | undefined, nameOf: (register: string
   if (register === undefined) return [];
   const { lease, hold, note, alarms, collection } = register;
   return [
-    ...(lease === undefined ? [] : [leaseInWords(lease)]),
+    ...(lease === undefined ? [] : [describeLease(lease)]),
     ...(hold === undefined
       ? []
       : [`locked by transaction ${hold.transaction}, whose outcome is recorded in ${nameOf(hold.home)}`]),
@@ -161,6 +161,6 @@ function carried(register: StoredRegister | undefined, nameOf: (register: string
   ];
 }
 
-function leaseInWords(lease: string): string {
+function describeLease(lease: string): string {
   return lease.startsWith("~") ? "the key has a TTL" : `the key is attached to lease ${lease}`;
 }

@@ -8,7 +8,7 @@ import { valueAsJson, writeJson, writeRows } from "../output.ts";
 import { readAll } from "../read-all.ts";
 import type { Shell } from "../shell.ts";
 import { type Shown, deleteAll, printAll, printTogether } from "./lists.ts";
-import { READ, checkPrefix, run, type Session, verb, WRITE } from "../command.ts";
+import { READ, checkPrefix, run, type Session, defineCommand, WRITE } from "../command.ts";
 
 /** The upper bound of --max-value-bytes. */
 const valueBytesMax = 2 * 1024 ** 2;
@@ -20,7 +20,7 @@ interface Written {
 
 /** `quorate get KEY...` and `quorate get --prefix PREFIX`. Values are printed as raw bytes. */
 export function getCommand(shell: Shell): Command {
-  const command = verb(
+  const command = defineCommand(
     "get",
     "read keys and print each key and its value; a missing key prints nothing and exits with code 4",
     [
@@ -66,14 +66,18 @@ export function getCommand(shell: Shell): Command {
 
 /** `quorate put KEY VALUE|-`. */
 export function putCommand(shell: Shell): Command {
-  const command = verb("put", "write a key and print OK with the new revision (only OK with --idempotency-key)", [
-    "put config/limit 10",
-    "put motd - < motd.txt             # reads the value from standard input",
-    "put config/limit 11 --if-revision REVISION   # only if the key is unchanged",
-    "put leader n1 --if-absent         # only if the key does not exist",
-    "put session/7 here --ttl 30s      # expires 30s after this write",
-    "put offset -- -5                  # a value that starts with a dash",
-  ]);
+  const command = defineCommand(
+    "put",
+    "write a key and print OK with the new revision (only OK with --idempotency-key)",
+    [
+      "put config/limit 10",
+      "put motd - < motd.txt             # reads the value from standard input",
+      "put config/limit 11 --if-revision REVISION   # only if the key is unchanged",
+      "put leader n1 --if-absent         # only if the key does not exist",
+      "put session/7 here --ttl 30s      # expires 30s after this write",
+      "put offset -- -5                  # a value that starts with a dash",
+    ],
+  );
   return command
     .argument("<key>", "the key, 1 to 1024 bytes of UTF-8")
     .argument(
@@ -117,11 +121,15 @@ export function putCommand(shell: Shell): Command {
 
 /** `quorate del KEY` and `quorate del --prefix PREFIX`. */
 export function delCommand(shell: Shell): Command {
-  const command = verb("del", "delete a key, or all keys with a prefix, and print the number of deleted keys", [
-    "del config/limit",
-    "del --prefix config/              # all keys with this prefix",
-    "del config/limit --if-revision REVISION   # only if the key is unchanged",
-  ]);
+  const command = defineCommand(
+    "del",
+    "delete a key, or all keys with a prefix, and print the number of deleted keys",
+    [
+      "del config/limit",
+      "del --prefix config/              # all keys with this prefix",
+      "del config/limit --if-revision REVISION   # only if the key is unchanged",
+    ],
+  );
   return command
     .argument("[key]", "the key, 1 to 1024 bytes of UTF-8")
     .option("--if-revision <revision>", "delete only if the key has this revision; otherwise exit with code 4")
@@ -151,7 +159,7 @@ export function delCommand(shell: Shell): Command {
 
 /** `quorate cas KEY REVISION VALUE`: the same as `put --if-revision`. */
 export function casCommand(shell: Shell): Command {
-  const command = verb(
+  const command = defineCommand(
     "cas",
     "compare and set: write a key only if it has the given revision; the same as put --if-revision",
     ["cas config/limit REVISION 11", "cas motd REVISION - < motd.txt    # reads the value from standard input"],

@@ -4,11 +4,11 @@ import { formatDurationMs } from "@quorate/services/base/units";
 import { durationArgument } from "../arguments.ts";
 import { writeJson, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, WRITE, run, verb } from "../command.ts";
+import { READ, WRITE, run, defineCommand } from "../command.ts";
 
 /** `quorate lease grant|keep-alive|revoke|timetolive|list`. */
 export function leaseCommand(shell: Shell): Command {
-  const command = verb(
+  const command = defineCommand(
     "lease",
     "manage leases, which delete their keys and release their locks unless they are renewed",
     ["lease grant 30s", "put session/7 here --lease ID", "lease keep-alive ID"],
@@ -20,7 +20,7 @@ export function leaseCommand(shell: Shell): Command {
 }
 
 function grant(shell: Shell): Command {
-  const command = verb("grant", "create a lease and print its ID", ["lease grant 30s"]);
+  const command = defineCommand("grant", "create a lease and print its ID", ["lease grant 30s"]);
   return command
     .argument("<ttl>", "the TTL, between 1s and 24h; each renewal restarts it", durationArgument)
     .action(async (ttlMs: number) => {
@@ -33,7 +33,7 @@ function grant(shell: Shell): Command {
 }
 
 function keepAlive(shell: Shell): Command {
-  const command = verb("keep-alive", "renew a lease periodically until Ctrl-C", [
+  const command = defineCommand("keep-alive", "renew a lease periodically until Ctrl-C", [
     "lease keep-alive ID",
     "lease keep-alive ID --once",
   ]);
@@ -60,7 +60,9 @@ function keepAlive(shell: Shell): Command {
 }
 
 function revoke(shell: Shell): Command {
-  const command = verb("revoke", "revoke a lease, deleting its keys and releasing its locks", ["lease revoke ID"]);
+  const command = defineCommand("revoke", "revoke a lease, deleting its keys and releasing its locks", [
+    "lease revoke ID",
+  ]);
   return command.argument("<id>", "the lease ID").action(async (id: string) => {
     await run(command, shell, WRITE, `lease ${id}`, async ({ client, writeOut }) => {
       const revoked = await client.leases.revoke(id);
@@ -71,7 +73,9 @@ function revoke(shell: Shell): Command {
 }
 
 function timeToLive(shell: Shell): Command {
-  const command = verb("timetolive", "show a lease's TTL, remaining time and attached keys", ["lease timetolive ID"]);
+  const command = defineCommand("timetolive", "show a lease's TTL, remaining time and attached keys", [
+    "lease timetolive ID",
+  ]);
   return command.argument("<id>", "the lease ID").action(async (id: string) => {
     await run(command, shell, READ, `lease ${id}`, async ({ client, writeOut }) => {
       const { ttlMs, remainingMs, keys } = await client.leases.status(id);
@@ -83,7 +87,7 @@ function timeToLive(shell: Shell): Command {
 }
 
 function list(shell: Shell): Command {
-  const command = verb("list", "list the IDs of all leases", ["lease list"]);
+  const command = defineCommand("list", "list the IDs of all leases", ["lease list"]);
   return command.action(async () => {
     await run(command, shell, READ, "", async ({ client, writeOut }) => {
       const ids: string[] = [];

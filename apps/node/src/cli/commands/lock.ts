@@ -5,12 +5,12 @@ import { exitCodeOfSignal } from "../execute.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { writeJson } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, type Session, type VerbKind, run, verb } from "../command.ts";
+import { READ, type Session, type CommandKind, run, defineCommand } from "../command.ts";
 
 const ttlMsDefault = 10_000;
 
 /** `lock` and `elect` wait indefinitely unless `--timeout` is set. */
-const WAIT: VerbKind = { effect: "write", timeoutMs: Number.POSITIVE_INFINITY, findMsMax: 5_000 };
+const WAIT: CommandKind = { effect: "write", timeoutMs: Number.POSITIVE_INFINITY, connectTimeoutMs: 5_000 };
 
 interface Flags {
   readonly ttl?: number;
@@ -23,12 +23,16 @@ interface LockFlags extends Flags {
 
 /** `quorate lock NAME [-- COMMAND]`. */
 export function lockCommand(shell: Shell): Command {
-  const command = verb("lock", "acquire a distributed lock, then run a command or hold the lock until Ctrl-C", [
-    "lock nightly-report -- ./report.sh   # the fencing token is in QUORATE_FENCE",
-    "lock nightly-report                  # prints the fencing token",
-    "lock nightly-report --timeout 1s -- ./report.sh",
-    "lock nightly-report --try -- ./report.sh   # exits with 4 if the lock is held",
-  ]);
+  const command = defineCommand(
+    "lock",
+    "acquire a distributed lock, then run a command or hold the lock until Ctrl-C",
+    [
+      "lock nightly-report -- ./report.sh   # the fencing token is in QUORATE_FENCE",
+      "lock nightly-report                  # prints the fencing token",
+      "lock nightly-report --timeout 1s -- ./report.sh",
+      "lock nightly-report --try -- ./report.sh   # exits with 4 if the lock is held",
+    ],
+  );
   return command
     .argument("<name>", "the lock name, 1 to 512 bytes of UTF-8")
     .argument(
@@ -63,7 +67,7 @@ export function lockCommand(shell: Shell): Command {
 
 /** `quorate elect NAME [PROPOSAL]`. */
 export function electCommand(shell: Shell): Command {
-  const command = verb(
+  const command = defineCommand(
     "elect",
     "campaign in a leader election and lead until Ctrl-C, or observe the election with --listen",
     ["elect scheduler http://10.0.0.7:8080", "elect scheduler --listen              # prints each leader's proposal"],

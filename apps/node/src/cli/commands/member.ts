@@ -5,7 +5,7 @@ import { type ChangeFlags, runChange, withChangeFlags } from "./change.ts";
 import { dataByStore, memberRows, memberTable } from "./members.ts";
 import { writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, run, verb } from "../command.ts";
+import { READ, run, defineCommand } from "../command.ts";
 
 interface PeerUrlFlags extends ChangeFlags {
   readonly peerUrls: string;
@@ -13,7 +13,7 @@ interface PeerUrlFlags extends ChangeFlags {
 
 /** `quorate member list|add|remove|replace`. */
 export function memberCommand(shell: Shell): Command {
-  const command = verb("member", "list, add, remove or replace cluster members", [
+  const command = defineCommand("member", "list, add, remove or replace cluster members", [
     "member list",
     "member add n4 --peer-urls http://127.0.0.1:4274",
     "member replace n2 n5 --peer-urls http://127.0.0.1:4275",
@@ -26,7 +26,7 @@ export function memberCommand(shell: Shell): Command {
 }
 
 function listCommand(shell: Shell): Command {
-  const command = verb(
+  const command = defineCommand(
     "list",
     "list the members and their status, including those that are joining, leaving or catching up",
     ["member list", "member list -w json"],
@@ -45,11 +45,15 @@ function listCommand(shell: Shell): Command {
 }
 
 function addCommand(shell: Shell): Command {
-  const command = verb("add", "add a member: check that it is ready, copy the data to it, then make it a voter", [
-    "start --name n4 --data-dir n4 --listen-url http://127.0.0.1:4274 --standby   # on the new host",
-    "member add n4 --peer-urls http://127.0.0.1:4274",
-    "member add n4 --peer-urls http://127.0.0.1:4274 --dry-run",
-  ]);
+  const command = defineCommand(
+    "add",
+    "add a member: check that it is ready, copy the data to it, then make it a voter",
+    [
+      "start --name n4 --data-dir n4 --listen-url http://127.0.0.1:4274 --standby   # on the new host",
+      "member add n4 --peer-urls http://127.0.0.1:4274",
+      "member add n4 --peer-urls http://127.0.0.1:4274 --dry-run",
+    ],
+  );
   return withChangeFlags(
     withPeerUrl(command.argument("<name>", "the --name of the new node, which must be running with --standby")),
   ).action(async (name: string, flags: PeerUrlFlags) => {
@@ -61,7 +65,7 @@ function addCommand(shell: Shell): Command {
 }
 
 function removeCommand(shell: Shell): Command {
-  const command = verb("remove", "remove a member; it does not have to be running", [
+  const command = defineCommand("remove", "remove a member; it does not have to be running", [
     "member remove n2",
     "member remove n2 --expected-epoch 5",
   ]);
@@ -74,7 +78,7 @@ function removeCommand(shell: Shell): Command {
 }
 
 function replaceCommand(shell: Shell): Command {
-  const command = verb(
+  const command = defineCommand(
     "replace",
     "replace a member with a new node in one membership change; the new node may reuse the name",
     [

@@ -6,7 +6,7 @@ import { type ListedMember, memberRows, memberTable } from "./members.ts";
 import { writeJson, writeRows } from "../output.ts";
 import { describeProgress } from "../progress.ts";
 import type { Shell } from "../shell.ts";
-import { CHANGE, READ, run, type Session, verb } from "../command.ts";
+import { CHANGE, READ, run, type Session, defineCommand } from "../command.ts";
 
 interface ReconfigFlags extends ChangeFlags {
   readonly members?: readonly NamedUrl[];
@@ -14,7 +14,7 @@ interface ReconfigFlags extends ChangeFlags {
 
 /** `quorate reconfig --members …`, `reconfig status`, `reconfig abort`. */
 export function reconfigCommand(shell: Shell): Command {
-  const command = verb("reconfig", "replace the member set with any other in one joint-consensus change", [
+  const command = defineCommand("reconfig", "replace the member set with any other in one joint-consensus change", [
     "reconfig --members n1=http://127.0.0.1:4271,n4=http://127.0.0.1:4274,n5=http://127.0.0.1:4275",
     "reconfig status",
     "reconfig abort",
@@ -50,7 +50,7 @@ export function reconfigCommand(shell: Shell): Command {
 }
 
 function statusCommand(shell: Shell): Command {
-  const command = verb("status", "show the membership change in progress, if any", [
+  const command = defineCommand("status", "show the membership change in progress, if any", [
     "reconfig status",
     "reconfig status -w json",
   ]);
@@ -73,7 +73,9 @@ function statusCommand(shell: Shell): Command {
 }
 
 function abortCommand(shell: Shell): Command {
-  const command = verb("abort", "abort the membership change in progress and keep the old members", ["reconfig abort"]);
+  const command = defineCommand("abort", "abort the membership change in progress and keep the old members", [
+    "reconfig abort",
+  ]);
   return command.action(async () => {
     await run(command, shell, CHANGE, "", async (session) => {
       const { members, epoch } = await session.client.abortReconfiguration({ timeoutMs: session.timeoutMs });

@@ -5,7 +5,7 @@ import { writeJson, writeRows } from "../output.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { type IdempotencyFlag, idempotencyOption } from "../idempotency-flag.ts";
 import type { Shell } from "../shell.ts";
-import { READ, checkPrefix, run, type Session, verb, WRITE } from "../command.ts";
+import { READ, checkPrefix, run, type Session, defineCommand, WRITE } from "../command.ts";
 import { type Shown, printStates } from "./lists.ts";
 
 interface StateOptions extends Shown, IdempotencyFlag {
@@ -16,7 +16,7 @@ interface StateOptions extends Shown, IdempotencyFlag {
 
 /** `quorate state MACHINE [ID]`: prints or deletes the state of an instance. Without an ID it lists all instances. */
 export function stateCommand(shell: Shell): Command {
-  const command = verb(
+  const command = defineCommand(
     "state",
     "print the state of a state machine instance as JSON, list all instances, or delete a state",
     [

@@ -10,7 +10,7 @@ import { writeJson, writeRows } from "../output.ts";
 import { readAll } from "../read-all.ts";
 import type { Shell, Sink } from "../shell.ts";
 import { type Part, TxnText } from "../txn-text.ts";
-import { type Session, WRITE, run, verb } from "../command.ts";
+import { type Session, WRITE, run, defineCommand } from "../command.ts";
 import { inputAdvice } from "./execute.ts";
 
 /** Larger than any valid transaction, even if every byte is escaped. */
@@ -37,7 +37,7 @@ interface TxnFlags extends IdempotencyFlag {
 
 /** `quorate txn [FILE|-]`: prints whether all comparisons succeeded, and the result of each operation. */
 export function txnCommand(shell: Shell): Command {
-  const command = verb(
+  const command = defineCommand(
     "txn",
     "atomically evaluate comparisons and run either the success or the failure operations; a failed comparison is not an error",
     [

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import type { ChangeProgress } from "../progress.ts";
 import type { Shell } from "../shell.ts";
-import { verb } from "../command.ts";
+import { defineCommand } from "../command.ts";
 import { type ChangeFlags, runChange, withCommonFlags } from "./change.ts";
 
 const phases = {
@@ -11,19 +11,19 @@ const phases = {
 
 /** `quorate upgrade`. */
 export function upgradeCommand(shell: Shell): Command {
-  const command = verb(
+  const command = defineCommand(
     "upgrade",
     "raise the cluster's storage format level once every member runs the new release; older releases cannot be used afterwards",
     ["upgrade --dry-run", "upgrade"],
   );
   return withCommonFlags(command).action(async (flags: ChangeFlags) => {
-    const change = { subject: "the cluster's format level", done: inWords, phases };
+    const change = { subject: "the cluster's format level", done: describeResult, phases };
     await runChange(command, shell, flags, change, ({ client }, options) => client.upgrade(options));
   });
 }
 
 /** The ADOPTING phase occurs only if this call raised the level. */
-function inWords({ level }: ChangeProgress, phases: ReadonlySet<string>): string {
+function describeResult({ level }: ChangeProgress, phases: ReadonlySet<string>): string {
   return phases.has("ADOPTING")
     ? `the cluster now uses format level ${level}`
     : `the cluster already uses the latest format level, ${level}`;

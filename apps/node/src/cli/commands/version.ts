@@ -2,11 +2,11 @@ import type { Command } from "commander";
 import { packageVersion } from "../../base/version.ts";
 import { writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { common, READ, verb } from "../command.ts";
+import { common, READ, defineCommand } from "../command.ts";
 
 /** `quorate version`: prints the version of this program without contacting a node. */
 export function versionCommand(shell: Shell): Command {
-  const command = verb("version", "print the version of this program", ["version", "version -w json"]);
+  const command = defineCommand("version", "print the version of this program", ["version", "version -w json"]);
   return command.action(() => {
     const version = packageVersion();
     const { writeOut } = common(command, shell, READ);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { quorate } from "../fake-cluster.test-support.ts";
-import { misspeltIn } from "../misspelt.ts";
+import { findMisspelledVariable } from "../misspelt.ts";
 
 const register = { revision: "r1", version: 1 };
 const put = { type: "put", key: "a/1", value: Buffer.from("one"), ...register };
@@ -63,7 +63,7 @@ describe("watch", () => {
       [variables("DELETE", "a/1", "", ""), ""],
     ]);
     // The command may be quorate itself.
-    expect(misspeltIn(variables("PUT", "a/1", "one", "r1"))).toBeUndefined();
+    expect(findMisspelledVariable(variables("PUT", "a/1", "one", "r1"))).toBeUndefined();
     const failed = await quorate(["watch", "a", "--", "false"], { answers, ends: () => "exited with code 1" });
     expect(failed).toMatchObject({ code: 1, stderr: expect.stringMatching(/false exited with code 1.*a\/1/) });
     expect(failed.calls).toHaveLength(2);

@@ -5,7 +5,7 @@ import { writeEntry } from "../entry.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { cellOf, valueAsJson, writeJson } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, checkPrefix, run, type Session, verb } from "../command.ts";
+import { READ, checkPrefix, run, type Session, defineCommand } from "../command.ts";
 
 interface WatchFlags {
   readonly prefix?: string;
@@ -21,7 +21,7 @@ const variableLengthMax = 100_000;
 
 /** `quorate watch KEY|--prefix P [-- COMMAND]`: prints the current values, then every change until interrupted. */
 export function watchCommand(shell: Shell): Command {
-  const command = verb(
+  const command = defineCommand(
     "watch",
     "print the current values, then stream changes as PUT or DELETE, the key and the value",
     [

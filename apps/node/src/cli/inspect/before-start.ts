@@ -32,7 +32,7 @@ export async function findingsBeforeStart(options: StartOptions, timeoutMs: numb
   }
   await addressFindings(findings, options, timeoutMs);
   const shown = await certificatesBeforeStart(findings, options);
-  wordFindings(findings, options);
+  bootstrapFindings(findings, options);
   // If the directory does not exist yet, measure the disk of its nearest existing ancestor.
   const hasMachines = machineFiles.length > 0;
   const host = await examineHost({ directory: existing(dataDirectory), valueBytesMax, hasMachines });
@@ -73,7 +73,7 @@ async function certificatesBeforeStart(findings: Findings, options: StartOptions
 }
 
 /** Checks the bootstrap flags. Their absence is only a note, because the user may only be checking the host. */
-function wordFindings(findings: Findings, options: StartOptions): void {
+function bootstrapFindings(findings: Findings, options: StartOptions): void {
   try {
     requireBootstrapModeIfEmpty(options);
   } catch (error) {

@@ -2,13 +2,13 @@ import type { Command } from "commander";
 import { leaveNote } from "../../../start/security/auth-recovery-file.ts";
 import { writeJson, writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
-import { READ, WRITE, run, verb } from "../../command.ts";
-import { leaving } from "./note.ts";
+import { READ, WRITE, run, defineCommand } from "../../command.ts";
+import { runOffline } from "./note.ts";
 import { permissionText } from "./role.ts";
 
 /** `quorate auth enable|disable|status`. */
 export function authCommand(shell: Shell): Command {
-  const command = verb("auth", "enable or disable authentication", [
+  const command = defineCommand("auth", "enable or disable authentication", [
     "user add alice --role admin --out alice.token",
     "auth enable --token-file alice.token",
     "auth status",
@@ -18,14 +18,14 @@ export function authCommand(shell: Shell): Command {
 }
 
 function enable(shell: Shell): Command {
-  const command = verb("enable", "enable authentication; must be run with an administrator's credentials", [
+  const command = defineCommand("enable", "enable authentication; must be run with an administrator's credentials", [
     "auth enable --token-file alice.token",
   ]);
   return command.action(() => set(command, shell, true));
 }
 
 function disable(shell: Shell): Command {
-  const command = verb("disable", "disable authentication; users and roles are kept", [
+  const command = defineCommand("disable", "disable authentication; users and roles are kept", [
     "auth disable",
     "auth disable --data-dir n1",
   ]);
@@ -36,7 +36,7 @@ function disable(shell: Shell): Command {
     )
     .action(async ({ dataDir }: { readonly dataDir?: string }) => {
       if (dataDir === undefined) return await set(command, shell, false);
-      return await leaving(shell, dataDir, () => leaveNote(dataDir, { kind: "disable" }));
+      return await runOffline(shell, dataDir, () => leaveNote(dataDir, { kind: "disable" }));
     });
 }
 
@@ -50,7 +50,7 @@ async function set(command: Command, shell: Shell, enabled: boolean): Promise<vo
 }
 
 function status(shell: Shell): Command {
-  const command = verb("status", "show whether authentication is enabled", ["auth status"]);
+  const command = defineCommand("status", "show whether authentication is enabled", ["auth status"]);
   return command.action(async () => {
     await run(command, shell, READ, "", async ({ client, writeOut }) => {
       const enabled = await client.auth.isEnabled();
@@ -62,7 +62,7 @@ function status(shell: Shell): Command {
 
 /** `quorate whoami`. */
 export function whoAmICommand(shell: Shell): Command {
-  const command = verb("whoami", "show the authenticated user with its roles and permissions", [
+  const command = defineCommand("whoami", "show the authenticated user with its roles and permissions", [
     "whoami --token-file alice.token",
   ]);
   return command.action(async () => {

@@ -5,7 +5,7 @@ import type { Shell } from "../../shell.ts";
  * Runs `leave`, which writes a pending authentication change to a data directory. This is the recovery path for an
  * operator without a valid token.
  */
-export async function leaving(shell: Shell, directory: string, leave: () => Promise<void>): Promise<void> {
+export async function runOffline(shell: Shell, directory: string, leave: () => Promise<void>): Promise<void> {
   try {
     await leave();
   } catch (error) {

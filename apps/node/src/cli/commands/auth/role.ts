@@ -3,17 +3,17 @@ import type { Command } from "commander";
 import { InvalidInput } from "../../failure.ts";
 import { writeJson, writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
-import { READ, WRITE, run, verb } from "../../command.ts";
+import { READ, WRITE, run, defineCommand } from "../../command.ts";
 
 /** `quorate role add|list|show|delete|grant|revoke`. */
 export function roleCommand(shell: Shell): Command {
-  const command = verb("role", "manage roles and their permissions", [
+  const command = defineCommand("role", "manage roles and their permissions", [
     "role add reader",
     "role grant reader read --prefix config/",
     "role grant reader execute --machine counter",
     "role list",
   ]);
-  const verbs = [
+  const subcommands = [
     simple(shell, "add"),
     simple(shell, "delete"),
     list(shell),
@@ -21,7 +21,7 @@ export function roleCommand(shell: Shell): Command {
     permission(shell, "grant"),
     permission(shell, "revoke"),
   ];
-  for (const one of verbs) command.addCommand(one);
+  for (const one of subcommands) command.addCommand(one);
   return command;
 }
 
@@ -47,7 +47,7 @@ export function repeated(text: string, before: readonly string[]): readonly stri
 
 function simple(shell: Shell, name: "add" | "delete"): Command {
   const what = name === "add" ? "add a role with no permissions" : "delete a role and revoke it from all users";
-  const command = verb(name, what, [`role ${name} reader`]);
+  const command = defineCommand(name, what, [`role ${name} reader`]);
   return command.argument("<role>", "the role name").action((role: string) => {
     const wanted = name === "add" ? { addRole: role } : { deleteRole: role };
     return change(command, shell, `role ${role}`, wanted, `role ${role} ${name === "add" ? "added" : "deleted"}`);
@@ -55,7 +55,7 @@ function simple(shell: Shell, name: "add" | "delete"): Command {
 }
 
 function list(shell: Shell): Command {
-  const command = verb("list", "list the roles with their permissions", ["role list"]);
+  const command = defineCommand("list", "list the roles with their permissions", ["role list"]);
   return command.action(async () => {
     await run(command, shell, READ, "", async ({ client, writeOut }) => {
       const { roles } = await client.auth.list();
@@ -66,7 +66,7 @@ function list(shell: Shell): Command {
 }
 
 function show(shell: Shell): Command {
-  const command = verb("show", "show a role's permissions, one per line", ["role show reader"]).alias("get");
+  const command = defineCommand("show", "show a role's permissions, one per line", ["role show reader"]).alias("get");
   return command.argument("<role>", "the role name").action(async (name: string) => {
     await run(command, shell, READ, `role ${name}`, async ({ client, writeOut }) => {
       const role = (await client.auth.list()).roles.find((each) => each.name === name.normalize("NFC"));
@@ -86,7 +86,7 @@ interface Place {
 
 function permission(shell: Shell, name: "grant" | "revoke"): Command {
   const isGranted = name === "grant";
-  const command = verb(name, isGranted ? "grant a permission to a role" : "revoke a permission from a role", [
+  const command = defineCommand(name, isGranted ? "grant a permission to a role" : "revoke a permission from a role", [
     `role ${name} reader read --prefix config/`,
     `role ${name} reader write config/colour`,
     `role ${name} reader execute --machine counter visits`,

@@ -5,13 +5,13 @@ import { leaveNote } from "../../../start/security/auth-recovery-file.ts";
 import { writeJson, writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import { keepToken } from "../../token.ts";
-import { READ, WRITE, run, verb } from "../../command.ts";
-import { leaving } from "./note.ts";
+import { READ, WRITE, run, defineCommand } from "../../command.ts";
+import { runOffline } from "./note.ts";
 import { change } from "./role.ts";
 
 /** `quorate token add|list|revoke`. */
 export function tokenCommand(shell: Shell): Command {
-  const command = verb("token", "manage authentication tokens", [
+  const command = defineCommand("token", "manage authentication tokens", [
     "token add alice --out alice.token",
     "token list alice",
     "token revoke ID",
@@ -21,7 +21,7 @@ export function tokenCommand(shell: Shell): Command {
 }
 
 function add(shell: Shell): Command {
-  const command = verb("add", "create a token for a user and print it; it cannot be retrieved later", [
+  const command = defineCommand("add", "create a token for a user and print it; it cannot be retrieved later", [
     "token add alice --out alice.token",
     "token add alice",
   ]);
@@ -57,7 +57,7 @@ function add(shell: Shell): Command {
 /** The token is generated locally, and only its stored form is written to the data directory. */
 async function addOffline(shell: Shell, user: string, directory: string, out: string | undefined): Promise<void> {
   const token = newToken(systemRandom);
-  await leaving(shell, directory, async () => {
+  await runOffline(shell, directory, async () => {
     const leave = async (): Promise<string> => {
       await leaveNote(directory, { kind: "addToken", user, token: storedToken(token, Date.now()) });
       return token;
@@ -68,7 +68,7 @@ async function addOffline(shell: Shell, user: string, directory: string, out: st
 }
 
 function list(shell: Shell): Command {
-  const command = verb("list", "list token IDs with their users and creation times", [
+  const command = defineCommand("list", "list token IDs with their users and creation times", [
     "token list",
     "token list alice",
   ]);
@@ -85,7 +85,7 @@ function list(shell: Shell): Command {
 }
 
 function revoke(shell: Shell): Command {
-  const command = verb("revoke", "revoke a token and close the streams that use it", ["token revoke ID"]);
+  const command = defineCommand("revoke", "revoke a token and close the streams that use it", ["token revoke ID"]);
   return command
     .argument("<id>", "the token ID, as shown by token list")
     .action((id: string) => change(command, shell, `token ${id}`, { revokeToken: id }, `token ${id} revoked`));

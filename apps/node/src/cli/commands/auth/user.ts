@@ -3,17 +3,17 @@ import { InvalidInput } from "../../failure.ts";
 import { writeJson, writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import { keepToken } from "../../token.ts";
-import { READ, WRITE, run, verb } from "../../command.ts";
+import { READ, WRITE, run, defineCommand } from "../../command.ts";
 import { change, repeated } from "./role.ts";
 
 /** `quorate user add|list|show|delete|grant-role|revoke-role`. */
 export function userCommand(shell: Shell): Command {
-  const command = verb("user", "manage users", [
+  const command = defineCommand("user", "manage users", [
     "user add alice --role admin --out alice.token",
     "user grant-role bob reader",
     "user list",
   ]);
-  const verbs = [
+  const subcommands = [
     add(shell),
     list(shell),
     show(shell),
@@ -21,15 +21,16 @@ export function userCommand(shell: Shell): Command {
     role(shell, "grant-role"),
     role(shell, "revoke-role"),
   ];
-  for (const one of verbs) command.addCommand(one);
+  for (const one of subcommands) command.addCommand(one);
   return command;
 }
 
 function add(shell: Shell): Command {
-  const command = verb("add", "add a user; a client certificate authenticates the user whose name is its common name", [
-    "user add alice --role admin --out alice.token",
-    "user add billing.example.com --role billing",
-  ]);
+  const command = defineCommand(
+    "add",
+    "add a user; a client certificate authenticates the user whose name is its common name",
+    ["user add alice --role admin --out alice.token", "user add billing.example.com --role billing"],
+  );
   return command
     .argument("<name>", "the user name")
     .option("--role <role>", "grant this role; repeatable", repeated, [])
@@ -55,7 +56,7 @@ function add(shell: Shell): Command {
 }
 
 function list(shell: Shell): Command {
-  const command = verb("list", "list the users with their roles", ["user list"]);
+  const command = defineCommand("list", "list the users with their roles", ["user list"]);
   return command.action(async () => {
     await run(command, shell, READ, "", async ({ client, writeOut }) => {
       const { users } = await client.auth.list();
@@ -66,7 +67,7 @@ function list(shell: Shell): Command {
 }
 
 function show(shell: Shell): Command {
-  const command = verb("show", "show a user's roles and token IDs", ["user show alice"]).alias("get");
+  const command = defineCommand("show", "show a user's roles and token IDs", ["user show alice"]).alias("get");
   return command.argument("<name>", "the user name").action(async (name: string) => {
     await run(command, shell, READ, `user ${name}`, async ({ client, writeOut }) => {
       const user = (await client.auth.list()).users.find((each) => each.name === name.normalize("NFC"));
@@ -79,7 +80,7 @@ function show(shell: Shell): Command {
 }
 
 function remove(shell: Shell): Command {
-  const command = verb("delete", "delete a user and revoke all its tokens", ["user delete bob"]);
+  const command = defineCommand("delete", "delete a user and revoke all its tokens", ["user delete bob"]);
   return command
     .argument("<name>", "the user name")
     .action((name: string) => change(command, shell, `user ${name}`, { deleteUser: name }, `user ${name} deleted`));
@@ -87,7 +88,7 @@ function remove(shell: Shell): Command {
 
 function role(shell: Shell, name: "grant-role" | "revoke-role"): Command {
   const isGiven = name === "grant-role";
-  const command = verb(name, isGiven ? "grant a role to a user" : "revoke a role from a user", [
+  const command = defineCommand(name, isGiven ? "grant a role to a user" : "revoke a role from a user", [
     `user ${name} bob reader`,
   ]);
   return command

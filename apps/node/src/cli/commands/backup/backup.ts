@@ -1,13 +1,13 @@
 import type { Command } from "commander";
 import type { Shell } from "../../shell.ts";
-import { verb } from "../../command.ts";
+import { defineCommand } from "../../command.ts";
 import { inspectCommand } from "./inspect.ts";
 import { saveCommand } from "./save.ts";
 import { getCommand, putCommand } from "./restore-key.ts";
 
 /** `quorate backup save|inspect|get|put`. */
 export function backupCommand(shell: Shell): Command {
-  const command = verb("backup", "save and inspect backups, and restore single keys from them", [
+  const command = defineCommand("backup", "save and inspect backups, and restore single keys from them", [
     "backup save monday.backup",
     "backup inspect monday.backup",
     "backup put monday.backup config/color",

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import type { Shell } from "../../shell.ts";
-import { verb } from "../../command.ts";
+import { defineCommand } from "../../command.ts";
 import { offline } from "./offline.ts";
 import { writeBackup } from "./summary.ts";
 
@@ -15,10 +15,11 @@ export function withPassphrase(command: Command): Command {
 
 /** `quorate backup inspect FILE`. */
 export function inspectCommand(shell: Shell): Command {
-  const command = verb("inspect", "verify a backup file and summarize its contents, without contacting a node", [
-    "backup inspect monday.backup",
-    "backup inspect monday.backup -w json",
-  ]);
+  const command = defineCommand(
+    "inspect",
+    "verify a backup file and summarize its contents, without contacting a node",
+    ["backup inspect monday.backup", "backup inspect monday.backup -w json"],
+  );
   withPassphrase(command).argument("<file>", 'the backup file; "-" reads standard input');
   return command.action(async (file: string, { passphraseFile }: Passphrase) => {
     await offline(command, shell, `backup ${file}`, async (writeOut) => {

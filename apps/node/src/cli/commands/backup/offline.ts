@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import type { WriteOut } from "../../arguments.ts";
 import { explain, writeFailure } from "../../failure.ts";
 import type { Shell } from "../../shell.ts";
-import { READ, checkEncoding, common, verbName } from "../../command.ts";
+import { READ, checkEncoding, common, commandName } from "../../command.ts";
 
 /** Runs a command that contacts no node. A failure is printed and sets the exit code. */
 export async function offline(
@@ -16,9 +16,9 @@ export async function offline(
     checkEncoding(shell.argv);
     await act(writeOut);
   } catch (error) {
-    const verb = verbName(command);
-    const failure = explain(error, { verb, subject, effect: "read", endpoints: [], timeoutMs });
-    writeFailure(shell.stderr, writeOut, verb, failure);
+    const name = commandName(command);
+    const failure = explain(error, { command: name, subject, effect: "read", endpoints: [], timeoutMs });
+    writeFailure(shell.stderr, writeOut, name, failure);
     shell.exitCode = failure.exitCode;
   }
 }

@@ -3,7 +3,7 @@ import type { Rescued } from "../../../backup/rescue.ts";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { InvalidInput } from "../../failure.ts";
 import type { Shell } from "../../shell.ts";
-import { verb } from "../../command.ts";
+import { defineCommand } from "../../command.ts";
 import { packageVersion } from "../../../base/version.ts";
 import { countLine } from "./count-line.ts";
 import { type Passphrase, withPassphrase } from "./inspect.ts";
@@ -22,7 +22,7 @@ const whyUnsafe =
 
 /** `quorate rescue DIR… --unsafe --out FILE`. */
 export function rescueCommand(shell: Shell): Command {
-  const command = verb(
+  const command = defineCommand(
     "rescue",
     "create a backup from the surviving data directories after a majority of the members is permanently lost",
     ["rescue n3 --unsafe --out rescued.backup", "start --form --restore rescued.backup --name n1 --data-dir n1-new"],

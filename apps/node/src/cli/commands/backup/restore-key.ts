@@ -6,7 +6,7 @@ import { ExitCode } from "../../../base/exit-code.ts";
 import { InvalidInput } from "../../failure.ts";
 import { valueAsJson, writeJson } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
-import { WRITE, run, verb } from "../../command.ts";
+import { WRITE, run, defineCommand } from "../../command.ts";
 import { type Passphrase, withPassphrase } from "./inspect.ts";
 import { offline } from "./offline.ts";
 
@@ -28,7 +28,7 @@ function withWhich(command: Command): Command {
 
 /** `quorate backup get FILE KEY`: prints an entry of a backup in the format of `get` or `state`. */
 export function getCommand(shell: Shell): Command {
-  const command = verb(
+  const command = defineCommand(
     "get",
     "read a key or state machine instance from a backup; exits with code 4 if it is not there",
     ["backup get monday.backup config/color", "backup get monday.backup launch-1 --machine icbm"],
@@ -53,7 +53,7 @@ export function getCommand(shell: Shell): Command {
 
 /** `quorate backup put FILE KEY`: restores one entry of a backup. */
 export function putCommand(shell: Shell): Command {
-  const command = verb("put", "restore one key or state machine instance from a backup into the cluster", [
+  const command = defineCommand("put", "restore one key or state machine instance from a backup into the cluster", [
     "backup put monday.backup config/color",
     "backup put monday.backup config/color --if-absent",
     "backup put monday.backup launch-1 --machine icbm",

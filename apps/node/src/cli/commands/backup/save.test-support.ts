@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { Backup, Client } from "@quorate/client";
 import { Command } from "commander";
 import { execute, interruption, runTo } from "../../execute.ts";
-import { outliveItsReader } from "../../broken-pipe.ts";
+import { handleWriteErrors } from "../../broken-pipe.ts";
 import { runProgram } from "../../program.ts";
 
 /** A backup of incompressible values. */
@@ -20,7 +20,7 @@ export function backup(keys: number): Backup {
 // As a script, this is the command line with real standard streams and a backup that is larger than a pipe's buffer.
 if (process.argv[1] === import.meta.filename) {
   const { stdin, stdout, stderr } = process;
-  outliveItsReader(stdout);
+  handleWriteErrors(stdout);
   const client = { backup: async () => backup(2_000), close: () => {} } as unknown as Client;
   const streams = { argv: process.argv.slice(2), env: {}, stdin, stdout, stderr };
   const rest = { now: () => 0, pause: async () => {}, connect: () => client, execute, runTo, interruption };

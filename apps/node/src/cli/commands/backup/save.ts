@@ -4,7 +4,7 @@ import type { About, Totals } from "../../../backup/format/about.ts";
 import type { Entry } from "../../../backup/format/block.ts";
 import type { BackupTarget } from "../../../backup/target.ts";
 import type { Shell } from "../../shell.ts";
-import { type VerbKind, run, verb } from "../../command.ts";
+import { type CommandKind, run, defineCommand } from "../../command.ts";
 import { packageVersion } from "../../../base/version.ts";
 import { countLine } from "./count-line.ts";
 import { type Passphrase, withPassphrase } from "./inspect.ts";
@@ -16,15 +16,19 @@ interface SaveFlags extends Passphrase, OutputFlags {
 }
 
 /** The timeout covers only the start of the backup, because its duration depends on the amount of data. */
-const SAVE: VerbKind = { effect: "read", timeoutMs: 60_000, findMsMax: 5_000 };
+const SAVE: CommandKind = { effect: "read", timeoutMs: 60_000, connectTimeoutMs: 5_000 };
 
 /** `quorate backup save FILE [--since FILE]`. */
 export function saveCommand(shell: Shell): Command {
-  const command = verb("save", "save a consistent snapshot of all data to a file while the cluster keeps serving", [
-    "backup save monday.backup",
-    "backup save tuesday.backup --since monday.backup",
-    "backup save - --passphrase-file secret | ssh elsewhere 'cat >monday.backup'",
-  ]);
+  const command = defineCommand(
+    "save",
+    "save a consistent snapshot of all data to a file while the cluster keeps serving",
+    [
+      "backup save monday.backup",
+      "backup save tuesday.backup --since monday.backup",
+      "backup save - --passphrase-file secret | ssh elsewhere 'cat >monday.backup'",
+    ],
+  );
   withOverwrite(withPassphrase(command))
     .argument("<file>", 'the file to write; "-" is standard output')
     .option("--since <file>", "save only the differences from this full backup; a restore then needs both files");

@@ -70,7 +70,7 @@ function linesOf({ about, totals, isEncrypted, fileBytes }: Described): readonly
   const { takenAt, cluster, epoch, members, writtenBy, since, rescued } = about;
   const { keys, machines, leases, locks, deleted, bytes } = totals;
   const agoMs = Date.now() - Date.parse(takenAt);
-  const ago = agoMs > 0 ? ` (${agoInWords(agoMs)} ago)` : "";
+  const ago = agoMs > 0 ? ` (${formatAge(agoMs)} ago)` : "";
   const what = [
     counted(keys, "key"),
     counted(machines, "machine"),
@@ -109,7 +109,7 @@ function size(bytes: number): string {
   return `${Number((bytes / 1024 ** power).toFixed(1))} ${units[power]}`;
 }
 
-function agoInWords(ms: number): string {
+function formatAge(ms: number): string {
   const [hourMs, dayMs] = [60 * 60 * 1_000, 24 * 60 * 60 * 1_000];
   if (ms < hourMs) return formatDurationMs(ms);
   return ms < 2 * dayMs ? `${Math.floor(ms / hourMs)}h` : `${Math.floor(ms / dayMs)} days`;

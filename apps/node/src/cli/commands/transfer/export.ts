@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { valueInJson } from "../../../base/json-value.ts";
-import { type Session, type VerbKind, checkPrefix, run, verb } from "../../command.ts";
+import { type Session, type CommandKind, checkPrefix, run, defineCommand } from "../../command.ts";
 import { isQuorateError } from "../../../diagnostics/client-errors.ts";
 import { CommandError } from "../../failure.ts";
 import { writeRows } from "../../output.ts";
@@ -17,18 +17,22 @@ interface ExportFlags {
 }
 
 /** The timeout applies to each page, and is long enough for the failure of a node. */
-const EXPORT: VerbKind = { effect: "read", timeoutMs: 30_000, findMsMax: 10_000 };
+const EXPORT: CommandKind = { effect: "read", timeoutMs: 30_000, connectTimeoutMs: 10_000 };
 
 /** Lines are written in batches of about this length. */
 const batchChars = 64 * 1024;
 
 /** `quorate export [FILE]`. */
 export function exportCommand(shell: Shell): Command {
-  const command = verb("export", "export keys, values and remaining TTLs as JSON Lines, for `quorate import`", [
-    "export keys.jsonl",
-    "export --prefix config/ > config.jsonl",
-    "export --prefix account/ --snapshot accounts.jsonl",
-  ]);
+  const command = defineCommand(
+    "export",
+    "export keys, values and remaining TTLs as JSON Lines, for `quorate import`",
+    [
+      "export keys.jsonl",
+      "export --prefix config/ > config.jsonl",
+      "export --prefix account/ --snapshot accounts.jsonl",
+    ],
+  );
   return command
     .argument("[file]", 'the file to write; "-" is standard output', "-")
     .option("--prefix <prefix>", "export only keys with this prefix (default: all keys)")

@@ -1,13 +1,13 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { durationArgument } from "../../arguments.ts";
-import { type Session, type VerbKind, checkPrefix, run, verb } from "../../command.ts";
+import { type Session, type CommandKind, checkPrefix, run, defineCommand } from "../../command.ts";
 import { writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import type { Counts, ImportResult } from "./importer.ts";
 import type { ImportFlags } from "./validate.ts";
 
 /** The timeout applies to each key, and is long enough for the failure of a node. */
-const IMPORT: VerbKind = { effect: "write", timeoutMs: 30_000, findMsMax: 10_000 };
+const IMPORT: CommandKind = { effect: "write", timeoutMs: 30_000, connectTimeoutMs: 10_000 };
 
 const labels: Readonly<Record<keyof Counts, string>> = {
   written: "written",
@@ -20,7 +20,7 @@ const labels: Readonly<Record<keyof Counts, string>> = {
 
 /** `quorate import FILE`. */
 export function importCommand(shell: Shell): Command {
-  const command = verb(
+  const command = defineCommand(
     "import",
     "import keys from `quorate export`, `etcdctl get -w json` or `consul kv export`; validates all input before writing",
     [
