@@ -2,7 +2,7 @@ import { performance } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startCommand } from "./commands/start.ts";
 import { execute, interruption, runTo } from "./execute.ts";
-import { handleWriteErrors } from "./broken-pipe.ts";
+import { handleWriteErrors } from "./write-errors.ts";
 import { runProgram } from "./program.ts";
 
 /** Runs the command line of this process and sets its exit code. */

@@ -14,7 +14,7 @@ import { leaseCommand } from "./commands/lease.ts";
 import { electCommand, lockCommand } from "./commands/lock.ts";
 import { casCommand, delCommand, getCommand, putCommand } from "./commands/keys.ts";
 import { memberCommand } from "./commands/member.ts";
-import { findMisspelledVariable } from "./misspelt.ts";
+import { findMisspelledVariable } from "./misspelled-variables.ts";
 import { writeJson } from "./output.ts";
 import { reconfigCommand } from "./commands/reconfig.ts";
 import { roleCommand } from "./commands/auth/role.ts";

@@ -91,7 +91,7 @@ async function examineOthers(
 async function beforeStart(session: Session, given: Readonly<Record<string, unknown>>): Promise<readonly Finding[]> {
   const [{ findingsBeforeStart, neighboursOf, tlsOfNode }, { readOptions }, { UsageError, gather }] = await Promise.all(
     [
-      import("../inspect/before-start.ts"),
+      import("../preflight.ts"),
       import("../../start/settings/options.ts"),
       import("../../start/settings/sources.ts"),
     ],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { quorate } from "../fake-cluster.test-support.ts";
-import { findMisspelledVariable } from "../misspelt.ts";
+import { findMisspelledVariable } from "../misspelled-variables.ts";
 
 const register = { revision: "r1", version: 1 };
 const put = { type: "put", key: "a/1", value: Buffer.from("one"), ...register };

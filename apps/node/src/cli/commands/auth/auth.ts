@@ -3,7 +3,7 @@ import { leaveNote } from "../../../start/security/auth-recovery-file.ts";
 import { writeJson, writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import { READ, WRITE, run, defineCommand } from "../../command.ts";
-import { runOffline } from "./note.ts";
+import { runOffline } from "./offline.ts";
 import { permissionText } from "./role.ts";
 
 /** `quorate auth enable|disable|status`. */

@@ -6,7 +6,7 @@ import { writeJson, writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import { keepToken } from "../../token.ts";
 import { READ, WRITE, run, defineCommand } from "../../command.ts";
-import { runOffline } from "./note.ts";
+import { runOffline } from "./offline.ts";
 import { change } from "./role.ts";
 
 /** `quorate token add|list|revoke`. */

@@ -5,7 +5,7 @@ import { InvalidInput } from "../../failure.ts";
 import type { Shell } from "../../shell.ts";
 import { defineCommand } from "../../command.ts";
 import { packageVersion } from "../../../base/version.ts";
-import { countLine } from "./count-line.ts";
+import { countLine } from "../../count-line.ts";
 import { type Passphrase, withPassphrase } from "./inspect.ts";
 import { offline } from "./offline.ts";
 import { type OutputFlags, checkOutput, withOverwrite, writeTo } from "./output-file.ts";

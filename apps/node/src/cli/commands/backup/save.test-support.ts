@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { Backup, Client } from "@quorate/client";
 import { Command } from "commander";
 import { execute, interruption, runTo } from "../../execute.ts";
-import { handleWriteErrors } from "../../broken-pipe.ts";
+import { handleWriteErrors } from "../../write-errors.ts";
 import { runProgram } from "../../program.ts";
 
 /** A backup of incompressible values. */

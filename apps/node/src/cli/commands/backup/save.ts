@@ -6,7 +6,7 @@ import type { BackupTarget } from "../../../backup/target.ts";
 import type { Shell } from "../../shell.ts";
 import { type CommandKind, run, defineCommand } from "../../command.ts";
 import { packageVersion } from "../../../base/version.ts";
-import { countLine } from "./count-line.ts";
+import { countLine } from "../../count-line.ts";
 import { type Passphrase, withPassphrase } from "./inspect.ts";
 import { type OutputFlags, checkOutput, withOverwrite, writeTo } from "./output-file.ts";
 import { writeBackup } from "./summary.ts";

@@ -6,7 +6,7 @@ import { isQuorateError } from "../../../diagnostics/client-errors.ts";
 import { CommandError } from "../../failure.ts";
 import { writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
-import { countLine } from "../backup/count-line.ts";
+import { countLine } from "../../count-line.ts";
 import { isStandardOutput, writeTo } from "../backup/output-file.ts";
 
 interface ExportFlags {

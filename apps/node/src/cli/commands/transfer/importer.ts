@@ -2,7 +2,7 @@ import { ExitCode } from "../../../base/exit-code.ts";
 import type { Session } from "../../command.ts";
 import { isQuorateError } from "../../../diagnostics/client-errors.ts";
 import { CommandError, InvalidInput } from "../../failure.ts";
-import { countLine } from "../backup/count-line.ts";
+import { countLine } from "../../count-line.ts";
 import { concurrently } from "./concurrently.ts";
 import type { Format } from "./formats.ts";
 import { type Input, openInput } from "./input.ts";

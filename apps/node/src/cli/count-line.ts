@@ -1,4 +1,4 @@
-import type { Shell } from "../../shell.ts";
+import type { Shell } from "./shell.ts";
 
 /** The interval between updates on a terminal, and between lines elsewhere. */
 const everyMs = 100;

@@ -2,21 +2,21 @@ import { existsSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";
 import type { TlsOptions } from "@quorate/client";
 import { refuseLeftovers } from "@quorate/store-level";
-import { addressesOf } from "../../net/listen-all.ts";
-import { Listener } from "../../net/listener.ts";
-import { listenProblem } from "../../net/listen-error.ts";
-import { initialAddress } from "../../start/joining/address.ts";
-import { createLogger } from "../../base/log.ts";
-import { openCertificates } from "../../net/tls/open.ts";
-import { sideOfPeers } from "../../net/tls/settings.ts";
-import type { StartOptions } from "../../start/settings/options.ts";
-import { requireBootstrapModeIfEmpty } from "../../start/settings/bootstrap-mode.ts";
+import { addressesOf } from "../net/listen-all.ts";
+import { Listener } from "../net/listener.ts";
+import { listenProblem } from "../net/listen-error.ts";
+import { initialAddress } from "../start/joining/address.ts";
+import { createLogger } from "../base/log.ts";
+import { openCertificates } from "../net/tls/open.ts";
+import { sideOfPeers } from "../net/tls/settings.ts";
+import type { StartOptions } from "../start/settings/options.ts";
+import { requireBootstrapModeIfEmpty } from "../start/settings/bootstrap-mode.ts";
 import { type NodeUrl, formatUrl, isLoopback, isWildcard, parseListenUrl } from "@quorate/services/base/url";
 import { formatDurationMs } from "@quorate/services/base/units";
-import { certificateFacts } from "../../diagnostics/certificates.ts";
-import { type Finding, Findings, certificateFindings, hostFindings } from "../../diagnostics/finding.ts";
-import { examineHost } from "../../diagnostics/host.ts";
-import { securityFindings, trustFacts } from "../../diagnostics/security.ts";
+import { certificateFacts } from "../diagnostics/certificates.ts";
+import { type Finding, Findings, certificateFindings, hostFindings } from "../diagnostics/finding.ts";
+import { examineHost } from "../diagnostics/host.ts";
+import { securityFindings, trustFacts } from "../diagnostics/security.ts";
 
 /**
  * Checks the conditions that `quorate start` would meet with these options, without changing anything. `timeoutMs`

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { findMisspelledVariable } from "./misspelt.ts";
+import { findMisspelledVariable } from "./misspelled-variables.ts";
 
 describe("a variable of the environment", () => {
   it.each([
