@@ -1,14 +1,7 @@
-import { born } from "../birth.ts";
-import { runPhase } from "../phase.ts";
-import { planWith } from "../plan-with.ts";
-import { type Stream, streamOf } from "../random.ts";
-import { birthMsMax, planOfSeed } from "../run-seed.ts";
-import { Storm } from "../storm.ts";
-import { Trace } from "../trace.ts";
-import { type Violation, Watch } from "../watching/watch.ts";
-import { Cluster } from "../world/cluster.ts";
+import type { Stream } from "../random.ts";
+import type { Violation } from "../watching/watch.ts";
 import type { GuestOf } from "../world/guest.ts";
-import { VirtualTime } from "../world/virtual-time.ts";
+import { Simulation } from "./simulation.ts";
 
 /** What surrounds the clients of a service. */
 export interface Surroundings {
@@ -39,35 +32,24 @@ const calmMsMax = 120_000;
 
 /** Runs a service that is built on replicas, with its clients, through the storm of a seed; resolves with what broke. */
 export async function runService(seed: number, service: Service): Promise<Violation | undefined> {
-  const plan = planWith(planOfSeed(seed), service.plan);
-  const stream = streamOf(seed).fork("service");
-  const time = new VirtualTime();
-  const now = () => time.nowMs;
-  const trace = new Trace(now, 0);
-  const watch = new Watch(trace, now);
-  const shared = { plan, time, trace, watch };
-  const { guestOf } = service;
-  const cluster = new Cluster({ ...shared, stream: stream.fork("cluster"), carry: undefined, guestOf });
-  const storm = new Storm({ ...shared, cluster, asked: () => [], stream: stream.fork("storm") });
+  const simulation = new Simulation(seed, service);
+  const { plan, stream, time, watch, cluster } = simulation;
   let isCalm = false;
   const surroundings: Surroundings = {
     stream: stream.fork("clients"),
-    now,
+    now: () => time.nowMs,
     sleep: (ms) => time.sleep(ms),
     serving: () => cluster.nodes.filter((node) => node.isUp).map(({ name }) => name),
     ask: (node, act) => cluster.call(cluster.node(node), act),
     isCalm: () => isCalm,
     accuse: (invariant, rule, detail) => watch.accuse(invariant, rule, detail),
   };
-  const isBorn = await runPhase(shared, "birth", birthMsMax, () =>
-    born({ ...shared, cluster, stream: stream.fork("birth") }),
-  );
-  if (!isBorn) return watch.violation;
-  storm.start();
+  if (!(await simulation.bootstrap())) return watch.violation;
+  simulation.startFaults();
   time.after(plan.calmAtMs, () => {
     isCalm = true;
-    storm.stop();
+    simulation.stopFaults();
   });
-  await runPhase(shared, "service", plan.calmAtMs + calmMsMax, () => service.clients(surroundings));
+  await simulation.run("service", plan.calmAtMs + calmMsMax, () => service.clients(surroundings));
   return watch.violation;
 }

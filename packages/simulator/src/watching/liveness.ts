@@ -11,13 +11,16 @@ import type { Watch } from "./watch.ts";
 import type { Bank } from "../bank.ts";
 import type { Workload } from "../workload.ts";
 
-export interface FinishOptions {
+export interface ClusterUnderTest {
   readonly cluster: Cluster;
+  readonly time: VirtualTime;
+  readonly watch: Watch;
+}
+
+export interface FinishOptions extends ClusterUnderTest {
   readonly workload: Workload;
   readonly spectators: readonly Pick<Spectator, "differenceTo">[];
   readonly bank: Bank;
-  readonly time: VirtualTime;
-  readonly watch: Watch;
 }
 
 /** How long the traces of deleted keys may stay once all is calm. */
@@ -50,8 +53,15 @@ export async function finish(options: FinishOptions): Promise<void> {
   checkAtRest(await rested(options), watch);
 }
 
+/** Checks that the replicas clean up: no transaction lock, commit record, tombstone or pending operation remains. */
+export async function checkCleanup(options: ClusterUnderTest): Promise<void> {
+  await unmarked(options);
+  await untraced(options);
+  while (pendingIn(await rested(options)) > 0) await options.time.sleep(lookMs);
+}
+
 /** The members with a disk, once one stable configuration is in force on all of them. */
-async function rested({ cluster, time }: FinishOptions): Promise<readonly SimNode[]> {
+export async function rested({ cluster, time }: ClusterUnderTest): Promise<readonly SimNode[]> {
   for (;;) {
     // The way from one wait to the next is a long chain of reactions.
     time.stir();
@@ -86,7 +96,7 @@ async function readAll({ workload, time, watch }: FinishOptions, node: SimNode):
 }
 
 /** Every member comes to hold every register, and nothing older than the others do, though nobody asks for it (R29). */
-async function repaired(options: FinishOptions): Promise<void> {
+async function repaired(options: ClusterUnderTest): Promise<void> {
   const { time, watch } = options;
   const untilMs = time.nowMs + lackMsMax;
   for (;;) {
@@ -137,7 +147,7 @@ async function told(options: FinishOptions): Promise<void> {
 }
 
 /** Transactions leave nothing behind, though nobody asks for their keys (R23). */
-async function unmarked(options: FinishOptions): Promise<void> {
+async function unmarked(options: ClusterUnderTest): Promise<void> {
   const { time, watch } = options;
   const untilMs = time.nowMs + lackMsMax;
   for (;;) {
@@ -172,7 +182,7 @@ async function audited(options: FinishOptions): Promise<void> {
 }
 
 /** Deleted keys, and keys that were only asked for, leave nothing behind where all members have a disk (R14). */
-async function untraced(options: FinishOptions): Promise<void> {
+async function untraced(options: ClusterUnderTest): Promise<void> {
   const { time, watch } = options;
   const untilMs = time.nowMs + traceMsMax;
   for (;;) {

@@ -22,10 +22,12 @@ export interface ClusterOptions {
   /** Takes frames on their way; undefined for the network's own delay. */
   readonly carry: Carry | undefined;
   readonly guestOf?: GuestOf;
+  /** Returns the address that a node advertises; `sim://NAME` by default. */
+  readonly addressOf?: ((node: string) => string) | undefined;
 }
 
 /** What is given to whoever does something to a cluster; the stream is theirs alone. */
-export interface ActorOptions extends Omit<ClusterOptions, "carry" | "guestOf"> {
+export interface ActorOptions extends Omit<ClusterOptions, "carry" | "guestOf" | "addressOf"> {
   readonly cluster: Cluster;
 }
 
@@ -78,9 +80,9 @@ export class Cluster {
 
   /** A new node with an empty disk, started. */
   add(): SimNode {
-    const { watch } = this.#options;
+    const { watch, addressOf } = this.#options;
     const name = `n${this.nodes.length + 1}`;
-    const node = new SimNode(name, new Disk(name, (disk, batch) => watch.durable(disk, batch)));
+    const node = new SimNode(name, new Disk(name, (disk, batch) => watch.durable(disk, batch)), addressOf?.(name));
     this.nodes.push(node);
     this.start(node);
     return node;

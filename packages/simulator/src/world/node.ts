@@ -28,9 +28,9 @@ export class SimNode {
   /** Whoever waits for this process. */
   readonly callers: Set<(error: ProcessDied) => void> = new Set();
 
-  constructor(name: string, disk: Disk) {
+  constructor(name: string, disk: Disk, address: string = `sim://${name}`) {
     this.name = name as NodeId;
-    this.address = `sim://${name}`;
+    this.address = address;
     this.disk = disk;
     this.owner = new Owner(name);
     this.owner.alive = false;

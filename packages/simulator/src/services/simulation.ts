@@ -1,0 +1,100 @@
+import { Administrator } from "../administrator.ts";
+import { born } from "../birth.ts";
+import { runPhase } from "../phase.ts";
+import { planWith } from "../plan-with.ts";
+import type { WholePlan } from "../plan.ts";
+import { type Stream, streamOf } from "../random.ts";
+import { birthMsMax, planOfSeed } from "../run-seed.ts";
+import { Storm } from "../storm.ts";
+import { Trace } from "../trace.ts";
+import { checkCleanup, rested } from "../watching/liveness.ts";
+import { Watch } from "../watching/watch.ts";
+import { type ActorOptions, Cluster } from "../world/cluster.ts";
+import type { GuestOf } from "../world/guest.ts";
+import type { SimNode } from "../world/node.ts";
+import { type Settle, VirtualTime } from "../world/virtual-time.ts";
+
+/** The options of a {@link Simulation}. */
+export interface SimulationOptions {
+  /** Overrides for the plan that the seed generates. */
+  readonly plan: Readonly<Record<string, unknown>>;
+  /** Creates the services of each node process. */
+  readonly guestOf: GuestOf;
+  /** Returns the address that a node advertises; `sim://NAME` by default. */
+  readonly addressOf?: (node: string) => string;
+  /** Waits until the microtask queue is empty. The default is portable, but assumes short promise chains. */
+  readonly settle?: Settle;
+  /** The number of most recent events that the trace keeps; 0 by default. */
+  readonly traceEvents?: number;
+}
+
+/** A simulated cluster with fault injection and the replica's invariants, for workloads defined outside this package. */
+export class Simulation {
+  readonly plan: WholePlan;
+  readonly stream: Stream;
+  readonly time: VirtualTime;
+  readonly trace: Trace;
+  /** Checks the invariants and keeps the first violation. */
+  readonly watch: Watch;
+  readonly cluster: Cluster;
+  readonly #storm: Storm;
+  readonly #administrator: Administrator;
+  #areFaultsOver = false;
+
+  constructor(seed: number, { plan: overrides, guestOf, addressOf, settle, traceEvents = 0 }: SimulationOptions) {
+    const plan = planWith(planOfSeed(seed), overrides);
+    const time = new VirtualTime(settle);
+    const trace = new Trace(() => time.nowMs, traceEvents);
+    const watch = new Watch(trace, () => time.nowMs, plan.retainedLinks);
+    this.plan = plan;
+    this.time = time;
+    this.trace = trace;
+    this.watch = watch;
+    this.stream = streamOf(seed).fork("service");
+    const stream = this.stream.fork("cluster");
+    this.cluster = new Cluster({ plan, time, trace, watch, stream, carry: undefined, guestOf, addressOf });
+    this.#administrator = new Administrator({ ...this.#actor("administrator"), name: "administrator" });
+    this.#storm = new Storm({ ...this.#actor("storm"), asked: () => this.#administrator.asked });
+  }
+
+  /** Forms the initial cluster. Resolves with false if an invariant was violated. */
+  bootstrap(): Promise<boolean> {
+    return this.run("bootstrap", birthMsMax, () => born(this.#actor("birth")));
+  }
+
+  /** Advances virtual time until `script` ends. Resolves with false on a violation, which includes exceeding `limitMs`. */
+  run(phase: string, limitMs: number, script: () => Promise<void>): Promise<boolean> {
+    return runPhase(this, phase, limitMs, script);
+  }
+
+  /** Starts injecting the plan's network, process and disk faults. */
+  startFaults(): void {
+    this.#storm.start();
+  }
+
+  /** Stops injecting faults, heals the network and restarts the nodes. */
+  stopFaults(): void {
+    this.#areFaultsOver = true;
+    this.#storm.stop();
+  }
+
+  /** Requests the plan's membership changes until the faults stop. Resolves when the last one has ended. */
+  changeMembers(): Promise<void> {
+    return this.#administrator.run(() => this.#areFaultsOver);
+  }
+
+  /** Resolves with the members once all of them have adopted the same stable configuration. */
+  stableMembers(): Promise<readonly SimNode[]> {
+    return rested(this);
+  }
+
+  /** Checks that no transaction lock, commit record, tombstone or pending operation remains on any member. */
+  checkCleanup(): Promise<void> {
+    return checkCleanup(this);
+  }
+
+  #actor(name: string): ActorOptions {
+    const { plan, time, trace, watch, cluster } = this;
+    return { plan, time, trace, watch, cluster, stream: this.stream.fork(name) };
+  }
+}
