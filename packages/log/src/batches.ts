@@ -39,14 +39,19 @@ export class Batches<Item extends Weighed, Result> {
   async ask(item: Item, options: CallOptions): Promise<Result> {
     const { signal } = options;
     const timeoutMs = timeoutOf(options);
-    return await new Promise((resolve) => {
+    return await new Promise((resolve, reject) => {
       const asked: Asked<Item, Result> = {
         item,
         endBy: performance.now() + timeoutMs,
         end: (answer) => {
           clearTimeout(timer);
           signal?.removeEventListener("abort", abort);
-          resolve((async () => answer())());
+          // A second answer, after a timeout or cancellation, must not create a rejected promise that nobody handles.
+          try {
+            resolve(answer());
+          } catch (error) {
+            reject(error as Error);
+          }
         },
       };
       const giveUp = (reason: "CANCELLED" | "DEADLINE", message: string): void => {

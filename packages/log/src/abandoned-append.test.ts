@@ -1,0 +1,21 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { Batches, type Weighed } from "./batches.ts";
+
+it("leaves no unhandled rejection when the batch of a cancelled append fails", async () => {
+  const onRejection = vi.fn<(error: unknown) => void>();
+  process.on("unhandledRejection", onRejection);
+  onTestFinished(() => void process.off("unhandledRejection", onRejection));
+  const stop = new AbortController();
+  const batches = new Batches<Weighed, number>(async () => {
+    stop.abort();
+    throw new Error("no quorum");
+  });
+
+  await expect(batches.ask({ events: 1, bytes: 1 }, { signal: stop.signal })).rejects.toMatchObject({
+    reason: "CANCELLED",
+    outcome: "unknown",
+  });
+  await nextTurn();
+  expect(onRejection).not.toHaveBeenCalled();
+});
