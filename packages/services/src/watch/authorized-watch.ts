@@ -55,6 +55,8 @@ class BoundWatch implements Subscription {
     const { access } = this.#node;
     while (!this.#isClosed) {
       await access.heard();
+      // Nothing would close a watch that starts after close().
+      if (this.#isClosed) break;
       if (!access.isOff) access.check({ caller: this.#caller, call: "watch", required: this.#required() });
       const inner = this.#inner ?? this.#begin();
       const events = await inner.next();

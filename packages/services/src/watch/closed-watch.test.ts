@@ -1,0 +1,21 @@
+import { expect, it, vi } from "vitest";
+import { withCaller } from "../auth/context.ts";
+import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
+import { watchFor } from "./authorized-watch.ts";
+
+it("does not start a watch that was closed while the node was refreshing its user index", async () => {
+  const node = fakeNode(new FakeReplica());
+  const refresh = Promise.withResolvers<void>();
+  vi.spyOn(node.access, "isOff", "get").mockReturnValueOnce(false);
+  vi.spyOn(node.access, "heard").mockReturnValueOnce(refresh.promise);
+  const begin = vi.spyOn(node.watchers, "begin");
+  const request = { machine: undefined, name: undefined, prefix: "", keysOnly: false, after: "" };
+  const watch = watchFor(withCaller(node, node.access.anonymous), request);
+
+  const next = watch.next();
+  watch.close();
+  refresh.resolve();
+
+  expect(await next).toBeUndefined();
+  expect(begin).not.toHaveBeenCalled();
+});
