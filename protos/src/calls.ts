@@ -4,7 +4,7 @@ import { type Definitions, services as all } from "./services.ts";
 
 export { decodeErrorDetails, errorDetailsKey } from "./error-details.ts";
 export { safeInteger } from "./longs.ts";
-export type * from "./messages.ts";
+export type * from "./gen/messages.ts";
 export {
   type ExpectedContent,
   type ListPart,
@@ -12,10 +12,11 @@ export {
   type TxnStep,
   writeRequest,
 } from "./session/request.ts";
-export type { ListedKey, ListedMachine } from "./session/lists.ts";
 export { TxnError, type TxnOutcome, readTxnDocument, txnOutcomes } from "./txn/document.ts";
-export type { Txn, TxnAnswer, TxnComparison, TxnRelation, TxnTarget } from "./txn/codec.ts";
+export type { Txn, TxnAnswer, TxnComparison, TxnRelation, TxnTarget } from "./txn/txn.ts";
 export {
+  type ListedKey,
+  type ListedMachine,
   type ReceivedResponse,
   type ReceivedResponses,
   type SessionAnswer,
@@ -26,7 +27,7 @@ export {
 } from "./session/response.ts";
 export { brandError } from "./error-brand.ts";
 export { cutText } from "./status-text.ts";
-export { txnAnswerOf, txnRequestOf } from "./txn/messages.ts";
+export { txnAnswerOf, txnRequestOf } from "./txn/txn.ts";
 export { WireWriter } from "./wire/wire-writer.ts";
 
 /** The caller's side of a method. */

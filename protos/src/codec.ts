@@ -16,7 +16,8 @@ export interface Codec<Sent = object, Received = object> {
 /** How the values of one type are written and read. */
 interface Kind {
   write(writer: WireWriter, field: number, value: unknown): void;
-  read(reader: WireReader): unknown;
+  /** A message is merged into `previous`, the value of an earlier occurrence of the same field. */
+  read(reader: WireReader, previous?: unknown): unknown;
   /** What a field has that was not sent. */
   absent(): unknown;
 }
@@ -119,9 +120,9 @@ function messageOf(fullName: string): Kind {
       writeMessage(writer, known(), value as Message);
       lastBytes = writer.end();
     },
-    read: (reader) => {
+    read: (reader, previous) => {
       const outer = reader.enter();
-      const message = readMessage(reader, known());
+      const message = readMessage(reader, known(), (previous ?? undefined) as Record<string, unknown> | undefined);
       reader.leave(outer);
       return message;
     },
@@ -146,31 +147,36 @@ function writeEntry(writer: WireWriter, id: number, kind: Kind, [key, value]: re
   writer.end();
 }
 
-function readMessage(reader: WireReader, fields: readonly Field[]): object {
+function emptyMessage(fields: readonly Field[]): Record<string, unknown> {
   const message: Record<string, unknown> = {};
   for (const { name, kind, shape, choice } of fields) {
     if (choice === undefined) message[name] = shape === "one" ? kind.absent() : shape === "many" ? [] : {};
   }
+  return message;
+}
+
+function readMessage(
+  reader: WireReader,
+  fields: readonly Field[],
+  message: Record<string, unknown> = emptyMessage(fields),
+): object {
   for (let id = reader.next(); id !== 0; id = reader.next()) {
     const field = fields.find((one) => one.id === id);
     if (field === undefined) reader.skip();
-    else readField(reader, field, fields, message);
+    else readField(reader, field, message);
   }
   return message;
 }
 
-function readField(
-  reader: WireReader,
-  { name, kind, shape, choice }: Field,
-  fields: readonly Field[],
-  message: Record<string, unknown>,
-): void {
+function readField(reader: WireReader, { name, kind, shape, choice }: Field, message: Record<string, unknown>): void {
+  reader.nameField(name);
   if (shape === "many") (message[name] as unknown[]).push(kind.read(reader));
   else if (shape === "map") readEntry(reader, kind, message[name] as Record<string, unknown>);
   else {
-    // The last one that was sent counts.
-    if (choice !== undefined) for (const other of fields) if (other.choice === choice) delete message[other.name];
-    message[name] = kind.read(reader);
+    // The last member of a oneof replaces any other.
+    const other = choice === undefined ? undefined : (message[choice] as string | undefined);
+    if (other !== undefined && other !== name) delete message[other];
+    message[name] = kind.read(reader, message[name]);
     if (choice !== undefined) message[choice] = name;
   }
 }

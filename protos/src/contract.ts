@@ -1,31 +1,10 @@
-// The whole wire contract for servers, nodes and clients. The package's main entry adds what is loaded for reflection.
+// The codecs and the grpc-js clients. The main entry point adds the definitions for gRPC reflection.
 
 import { type Clients, clientsOf } from "./clients.ts";
-import { type Codec, codecOf } from "./codec.ts";
-import { definitionOf } from "./definitions.ts";
-import type { Hello, Hello__Output as HelloReceived } from "./gen/quorate/v1/Hello.ts";
 import { services } from "./services.ts";
 
-export * from "./calls.ts";
-export { exchangeMethod, operateMethod, overBytes } from "./byte-streams.ts";
+export * from "./codecs.ts";
 export type { ClientConstructor } from "./clients.ts";
-export { type ErrorDetails, encodeErrorDetails, errorDomain } from "./error-details.ts";
-export { type Malformed, isMalformed, lenient } from "./lenient.ts";
-export { type ReceivedRequest, readRequests } from "./session/request.ts";
-export { type SessionResult, writeDraining, writeHeader, writeResponse } from "./session/response.ts";
-export { statusText } from "./status-text.ts";
-export { txnOf, txnResponseOf } from "./txn/messages.ts";
-export { DecodeError, WireReader } from "./wire/wire-reader.ts";
-// Both sides of each method, in place of the callers'.
-export { services };
 
 /** The callback clients of grpc-js, typed: `new clients.KV("127.0.0.1:4270", credentials.createInsecure())`. */
 export const clients: Clients = clientsOf(services);
-
-/** The codec of the greeting that peers exchange. */
-export const helloType: Codec<Hello, HelloReceived> = codecOf("quorate.v1.Hello");
-
-/** The number of each field of a `PeerMessage`, by its name. */
-export const peerFields: ReadonlyMap<string, number> = new Map(
-  Object.entries(definitionOf("quorate.v1.PeerMessage")?.fields ?? {}).map(([name, { id }]) => [name, id]),
-);

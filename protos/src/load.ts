@@ -1,11 +1,12 @@
 import { fromJSON } from "@grpc/proto-loader";
 import type { MessageTypeDefinition, PackageDefinition, ServiceDefinition } from "@grpc/proto-loader";
 import { type Clients, clientsOf } from "./clients.ts";
+import { codecOf } from "./codec.ts";
 import { definitionOf } from "./definitions.ts";
 import { descriptors } from "./gen/descriptors.ts";
 import type { Hello, Hello__Output as HelloReceived } from "./gen/quorate/v1/Hello.ts";
 import { schema } from "./gen/schema.ts";
-import { type Definitions, requestDeserializerOf } from "./services.ts";
+import type { Definitions } from "./services.ts";
 
 // The options the committed types were generated with (`generate` in package.json). Where a proto file says uint64 a
 // string arrives, and bytes are views on the received frame: copy them before keeping them.
@@ -63,7 +64,7 @@ function definition<Definition>(name: string): Definition {
 function strictService(name: string, service: ServiceDefinition): ServiceDefinition {
   const types = definitionOf(name)?.methods ?? {};
   const methods = Object.entries(service).map(([method, one]) => {
-    const requestDeserialize = requestDeserializerOf(`quorate.v1.${types[method]?.requestType}`);
+    const requestDeserialize = codecOf(`quorate.v1.${types[method]?.requestType}`).deserialize;
     return [method, { ...one, requestDeserialize }];
   });
   return Object.fromEntries(methods) as ServiceDefinition;

@@ -3,10 +3,8 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { services } from "./contract.ts";
 import { definitionOf, typeIn } from "./definitions.ts";
-import { checkFields } from "./fields.ts";
 import { schema } from "./gen/schema.ts";
 import { services as loaded } from "./index.ts";
-import { fieldsOf } from "./strict.ts";
 
 type AnyMethod = Readonly<
   Record<"requestSerialize" | "responseSerialize", (message: object) => Buffer> &
@@ -43,13 +41,15 @@ const library = fromJSON(schema, { longs: String, enums: String, defaults: true,
 ] as ServiceDefinition;
 
 /**
- * Re-encodes a well-formed message with every bool as 0 or 1, only the last member of each oneof, and every varint padded
+ * Re-encodes a well-formed message with every bool as 0 or 1, only the last member of each oneof (merged), and every varint padded
  * to at least `width` bytes. By the encoding specification the result means the same.
  */
 function reencoded(bytes: Buffer, type: string, width: number): Buffer {
   const { fields = {}, oneofs = {} } = definitionOf(type) ?? {};
   /** The encoded fields, by their oneof or else their position. */
   const kept = new Map<unknown, Buffer[]>();
+  /** The last member of each oneof, with the content of all its consecutive occurrences. */
+  const members = new Map<unknown, { readonly name: string; readonly content: Buffer }>();
   let parts: Buffer[] = [];
   let at = 0;
   const take = (length: number): Buffer => bytes.subarray(at, (at += length));
@@ -66,13 +66,21 @@ function reencoded(bytes: Buffer, type: string, width: number): Buffer {
     const tag = read();
     const [name = "", { type: declared = "bytes" } = {}] =
       Object.entries(fields).find(([, { id }]) => id === Number(tag >> 3n)) ?? [];
-    kept.set(Object.values(oneofs).find(({ oneof }) => oneof.includes(name)) ?? at, (parts = []));
+    const slot = Object.values(oneofs).find(({ oneof }) => oneof.includes(name)) ?? at;
+    const earlier = members.get(slot);
+    members.delete(slot);
+    kept.set(slot, (parts = []));
     write(tag);
     const wireType = Number(tag & 7n);
     if (wireType === 0) write(declared === "bool" ? BigInt(read() !== 0n) : read());
     else if (wireType === 2) {
-      const content = take(Number(read()));
-      const inner = /^[A-Z]/.test(declared) ? reencoded(content, typeIn(type, declared).fullName, width) : content;
+      const isMessage = /^[A-Z]/.test(declared);
+      const content = Buffer.concat([
+        ...(isMessage && earlier?.name === name ? [earlier.content] : []),
+        take(Number(read())),
+      ]);
+      members.set(slot, { name, content });
+      const inner = isMessage ? reencoded(content, typeIn(type, declared).fullName, width) : content;
       write(BigInt(inner.length));
       parts.push(inner);
     } else parts.push(take(wireType === 1 ? 8 : 4));
@@ -138,14 +146,14 @@ describe("the services without a library", () => {
           for (const { at, byte } of changed) if (bytes.length > 0) bytes[at % bytes.length] = byte;
           const cut = bytes.subarray(0, bytes.length - missing);
           const mine = resultOf(() => own.requestDeserialize(cut));
-          const other = resultOf(() => {
-            checkFields(cut, fieldsOf(type));
-            // protobufjs misreads long varints in tags, lengths, bools and 32-bit fields, and keeps every member of a oneof.
-            return theirs.requestDeserialize(reencoded(cut, type, 1));
-          });
-          // The library rounds such a number, or cuts it to 32 bits.
-          if (typeof mine === "string" && mine.includes("a number above")) return;
-          expect(mine).toEqual(other);
+          if (typeof mine === "string") {
+            expect(mine).toMatch(/^DecodeError/);
+            expect(cut).not.toEqual(Buffer.from(theirs.requestSerialize(sent)));
+            return;
+          }
+          // protobufjs misreads long varints in tags, lengths, bools and 32-bit fields, keeps every member of a oneof, and
+          // does not merge messages.
+          expect(mine).toEqual(theirs.requestDeserialize(reencoded(cut, type, 1)));
         }),
         { numRuns: 2_000 },
       );

@@ -1,6 +1,5 @@
 import { codecOf } from "./codec.ts";
 import { definitionOf } from "./definitions.ts";
-import { checkFields } from "./fields.ts";
 import type { AuthDefinition } from "./gen/quorate/v1/Auth.ts";
 import type { ClusterDefinition } from "./gen/quorate/v1/Cluster.ts";
 import type { KVDefinition } from "./gen/quorate/v1/KV.ts";
@@ -11,7 +10,6 @@ import type { MaintenanceDefinition } from "./gen/quorate/v1/Maintenance.ts";
 import type { PeerDefinition } from "./gen/quorate/v1/Peer.ts";
 import type { SessionDefinition } from "./gen/quorate/v1/Session.ts";
 import type { WatchDefinition } from "./gen/quorate/v1/Watch.ts";
-import { fieldsOf } from "./strict.ts";
 
 /** A method as servers and clients use it, without the descriptors that the loaded definitions carry for reflection. */
 type Method<Loaded> = Omit<Loaded, "requestType" | "responseType" | "options">;
@@ -59,24 +57,11 @@ function serviceOf<Definition>(service: string): Definition {
         requestStream,
         responseStream,
         requestSerialize: request.serialize,
-        requestDeserialize: requestDeserializerOf(`quorate.v1.${requestType}`),
+        requestDeserialize: request.deserialize,
         responseSerialize: response.serialize,
         responseDeserialize: response.deserialize,
       };
       return [name, method];
     }),
   ) as Definition;
-}
-
-/** Returns a decoder for a request type whose errors name the malformed field. */
-export function requestDeserializerOf(type: string): (bytes: Buffer) => object {
-  const { deserialize } = codecOf(type);
-  return (bytes) => {
-    try {
-      return deserialize(bytes);
-    } catch (error) {
-      checkFields(bytes, fieldsOf(type));
-      throw error;
-    }
-  };
 }

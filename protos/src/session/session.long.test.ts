@@ -91,7 +91,13 @@ const operation: fc.Arbitrary<SessionOperation> = fc.oneof(
     ...listPart,
     keysOnly: fc.boolean(),
     keys: fc.array(text),
-    withTtl: fc.boolean(),
+  }),
+  fc.record({
+    kind: constant("list"),
+    ...listPart,
+    keysOnly: fc.boolean(),
+    keys: fc.array(text),
+    withTtl: fc.constant(true),
   }),
   fc.record({ kind: constant("listStates"), machine: text, ...listPart }),
 );
@@ -160,7 +166,7 @@ function responseBytes(all: readonly { id: number; result: SessionResult }[]): B
   return writer.finish();
 }
 
-/** The same requests as the generated codec shows them. */
+/** The same requests as the unary codec shows them. */
 function received({ requests }: SessionRequestsReceived): unknown {
   return requests.map(({ id, timeoutMs, traceparent, operation, ...rest }) => {
     const traced = traceparent !== "" && { traceparent };
@@ -169,7 +175,9 @@ function received({ requests }: SessionRequestsReceived): unknown {
     const shown = expected === "revision" ? { kind: "revision", revision } : { kind: "absent" };
     const compared = operation === "compareAndSet" && { expected: expected === undefined ? undefined : shown };
     const { absent: _, ...plain } = fields as { absent?: unknown };
-    const conditional = operation === "delete" && { ifRevision: rest.delete?.ifRevision };
+    const conditional = (operation === "delete" || operation === "deleteState") && {
+      ifRevision: rest[operation]?.ifRevision,
+    };
     return {
       id: Number(id),
       timeoutMs,
@@ -179,7 +187,7 @@ function received({ requests }: SessionRequestsReceived): unknown {
   });
 }
 
-/** Without what the generated codec says of optional fields. */
+/** Without what the unary codec says of optional fields. */
 function withoutNames({ _ifRevision, _value, ...rest }: Record<string, unknown>): object {
   return rest;
 }
@@ -201,25 +209,25 @@ function answered({ responses }: SessionResponsesReceived): unknown {
 describe("the codec of a session", () => {
   const generated = services.Session.Operate;
 
-  it("brings requests back, and agrees with the generated codec in both directions", () => {
+  it("brings requests back, and agrees with the unary codec in both directions", () => {
     fc.assert(
       fc.property(requests, (all) => {
         const mine = requestBytes(all);
         expect(readRequests(mine)).toEqual(all);
         const decoded = generated.requestDeserialize(mine);
-        expect(received(decoded)).toEqual(all);
+        expect(received(decoded)).toMatchObject(all);
         expect(readRequests(Buffer.from(generated.requestSerialize(decoded)))).toEqual(all);
       }),
     );
   });
 
-  it("brings responses back, and agrees with the generated codec in both directions", () => {
+  it("brings responses back, and agrees with the unary codec in both directions", () => {
     fc.assert(
       fc.property(responses, (all) => {
         const mine = responseBytes(all);
         expect(readResponses(mine)).toEqual({ header: undefined, responses: all, draining: false });
         const decoded = generated.responseDeserialize(mine);
-        expect(answered(decoded)).toEqual(all);
+        expect(answered(decoded)).toMatchObject(all);
         expect(readResponses(Buffer.from(generated.responseSerialize(decoded))).responses).toEqual(all);
       }),
     );

@@ -1,4 +1,4 @@
-import type { Txn, TxnAnswer, TxnComparison, TxnRelation, TxnTarget } from "./codec.ts";
+import type { Txn, TxnAnswer, TxnComparison, TxnRelation, TxnTarget } from "./txn.ts";
 import type { TxnStep } from "../session/request.ts";
 import type { TxnStepAnswer } from "../session/response.ts";
 import { brandError } from "../error-brand.ts";

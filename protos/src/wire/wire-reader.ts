@@ -30,6 +30,7 @@ export class WireReader {
   #end: number;
   #depth = 0;
   #field = 0;
+  #fieldName: string | undefined;
   #wireType = 0;
   /** Where the field begins, with its tag. */
   #fieldStart = 0;
@@ -46,12 +47,19 @@ export class WireReader {
   next(): number {
     if (this.#position >= this.#end) return 0;
     this.#fieldStart = this.#position;
+    this.#fieldName = "a field tag";
     const tag = this.#varint();
     const field = Math.floor(tag / 8);
-    if (field < 1 || field > fieldNumberMax) throw this.#wrong(`field number ${field}`);
+    if (field < 1 || field > fieldNumberMax) throw this.#wrong(`has the invalid field number ${field}`);
     this.#field = field;
+    this.#fieldName = undefined;
     this.#wireType = tag % 8;
     return field;
+  }
+
+  /** Makes errors refer to the current field by this name instead of its number. */
+  nameField(name: string): void {
+    this.#fieldName = name;
   }
 
   /** A whole number up to 2^53 - 1; a larger one is refused rather than rounded. */
@@ -63,7 +71,7 @@ export class WireReader {
   /** A number of 32 bits; a larger one is refused rather than cut. */
   uint32(): number {
     const value = this.varint();
-    if (value > 2 ** 32 - 1) throw this.#wrong("a number above 2^32 - 1");
+    if (value > 2 ** 32 - 1) throw this.#wrong("is a number above 2^32 - 1");
     return value;
   }
 
@@ -105,7 +113,7 @@ export class WireReader {
     const buffer = this.#buffer;
     const end = start + length;
     if (length > shortTextLength || !isAscii(buffer, start, end)) {
-      if (!isUtf8(buffer.subarray(start, end))) throw this.#wrong("not valid UTF-8");
+      if (!isUtf8(buffer.subarray(start, end))) throw this.#wrong("is not valid UTF-8");
       return buffer.toString("utf8", start, end);
     }
     return buffer.toString("latin1", start, end);
@@ -124,7 +132,7 @@ export class WireReader {
     this.#expect(bytesType);
     const length = this.#varint();
     const start = this.#advance(length);
-    if (++this.#depth > nestingMax) throw this.#wrong(`messages nested deeper than ${nestingMax}`);
+    if (++this.#depth > nestingMax) throw this.#wrong(`is nested deeper than ${nestingMax} levels`);
     const outer = this.#end;
     this.#position = start;
     this.#end = start + length;
@@ -143,7 +151,7 @@ export class WireReader {
     switch (this.#wireType) {
       case 0: {
         const end = varintEnd(this.#buffer, this.#position, this.#end);
-        if (end < 0) throw this.#wrong("a number without an end");
+        if (end < 0) throw this.#wrong("is an unterminated varint");
         this.#position = end;
         return;
       }
@@ -157,7 +165,7 @@ export class WireReader {
         this.#advance(4);
         return;
       default:
-        throw this.#wrong(`wire type ${this.#wireType}`);
+        throw this.#wrong(`has the unsupported wire type ${this.#wireType}`);
     }
   }
 
@@ -169,7 +177,7 @@ export class WireReader {
   }
 
   #expect(wireType: number): void {
-    if (this.#wireType !== wireType) throw this.#wrong(`wire type ${this.#wireType}, not ${wireType}`);
+    if (this.#wireType !== wireType) throw this.#wrong(`has wire type ${this.#wireType}, expected ${wireType}`);
   }
 
   /** Passes over so many bytes of the message; answers where they begin. */
@@ -192,7 +200,7 @@ export class WireReader {
       }
     }
     const value = readVarint(buffer, position, end);
-    if (value < 0) throw this.#wrong(value === -1 ? "a number without an end" : "a number above 2^53 - 1");
+    if (value < 0) throw this.#wrong(value === -1 ? "is an unterminated varint" : "is a number above 2^53 - 1");
     let next = position + 1;
     while ((buffer[next++] ?? 0) >= 0x80);
     this.#position = next;
@@ -200,7 +208,7 @@ export class WireReader {
   }
 
   #wrong(what: string): DecodeError {
-    return new DecodeError(`field ${this.#field} before offset ${this.#position}: ${what}`);
+    return new DecodeError(`${this.#fieldName ?? `field ${this.#field}`} ${what} (at offset ${this.#position})`);
   }
 }
 

@@ -173,10 +173,10 @@ describe("the wire format", () => {
     ["a text that claims 4 GiB", [0x0a, 0xff, 0xff, 0xff, 0xff, 0x0f, 0x01], "ends beyond its message"],
     ["a text that is not UTF-8", [0x0a, 0x02, 0xff, 0xfe], "not valid UTF-8"],
     ["half a surrogate pair", [0x0a, 0x03, 0xed, 0xa0, 0x80], "not valid UTF-8"],
-    ["a number as a text", [0x08, 0x01], "wire type 0, not 2"],
+    ["a number as a text", [0x08, 0x01], "wire type 0, expected 2"],
     ["the field number 0", [0x02, 0x00], "field number 0"],
     ["a field number beyond all", [0x8a, 0x80, 0x80, 0x80, 0x10, 0x01, 0x6b], "field number"],
-    ["a tag without an end", [0x8a], "a number without an end"],
+    ["a tag without an end", [0x8a], "unterminated varint"],
   ])("is not %s", (_, bytes, problem) => {
     const reader = new WireReader(Buffer.from(bytes));
     expect(() => reader.next() !== 0 && reader.text()).toThrow(problem);

@@ -165,8 +165,10 @@ function lockOf(name: string, fence: number, lease: Lease, leave: () => Promise<
 }
 
 function taken(name: string, ahead: number, timeoutMs: number): QuorateError {
-  const state = timeoutMs === 0 ? "is held" : `could not be acquired within ${timeoutMs} ms`;
-  return new QuorateError(`the lock ${name} ${state}; ${ahead} ahead in the queue`, {
+  const state = timeoutMs === 0 ? "is already held" : `could not be acquired within ${timeoutMs} ms`;
+  // `ahead` includes the holder.
+  const waiting = ahead > 1 ? `; other clients waiting: ${ahead - 1}` : "";
+  return new QuorateError(`the lock ${name} ${state}${waiting}`, {
     reason: "LOCKED",
     outcome: "not-applied",
     retryable: true,

@@ -1,0 +1,26 @@
+// The codecs for both ends of every method. This entry point loads neither grpc-js nor proto-loader.
+
+import { type Codec, codecOf } from "./codec.ts";
+import { definitionOf } from "./definitions.ts";
+import type { Hello, Hello__Output as HelloReceived } from "./gen/quorate/v1/Hello.ts";
+import { services } from "./services.ts";
+
+export * from "./calls.ts";
+export { exchangeMethod, operateMethod, overBytes } from "./byte-streams.ts";
+export { type ErrorDetails, encodeErrorDetails, errorDomain } from "./error-details.ts";
+export { type Malformed, isMalformed, lenient } from "./lenient.ts";
+export { type ReceivedRequest, readRequests } from "./session/request.ts";
+export { type SessionResult, writeDraining, writeHeader, writeResponse } from "./session/response.ts";
+export { statusText } from "./status-text.ts";
+export { txnOf, txnResponseOf } from "./txn/txn.ts";
+export { DecodeError, WireReader } from "./wire/wire-reader.ts";
+// Both sides of each method, in place of the callers'.
+export { services };
+
+/** The codec of the greeting that peers exchange. */
+export const helloType: Codec<Hello, HelloReceived> = codecOf("quorate.v1.Hello");
+
+/** The number of each field of a `PeerMessage`, by its name. */
+export const peerFields: ReadonlyMap<string, number> = new Map(
+  Object.entries(definitionOf("quorate.v1.PeerMessage")?.fields ?? {}).map(([name, { id }]) => [name, id]),
+);
