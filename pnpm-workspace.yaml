@@ -55,8 +55,10 @@ catalog:
   "@peculiar/x509": 3.1.0
   "@preact/signals": 2.11.4
   "@reduxjs/toolkit": 2.16.0
+  "@seriousme/openapi-schema-validator": 2.11.0
   "@sveltejs/acorn-typescript": 1.0.13
   "@types/node": ^24.0.0
+  "@valibot/to-json-schema": 1.8.0
   "@vitest/coverage-v8": 5.1.1
   acorn: 8.19.0
   amaro: 1.3.0

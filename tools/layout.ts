@@ -150,6 +150,7 @@ const applications: readonly Folder[] = [
       "@grpc/grpc-js",
       "@grpc/reflection",
       "@peculiar/x509",
+      "@valibot/to-json-schema",
       "amaro",
       "commander",
       "fastify",

@@ -186,7 +186,7 @@ export const time: readonly Mutant[] = [
     breaks: "a REST waiter stays queued after its client has closed the connection",
     rewrites: [
       {
-        file: "apps/node/src/http/routes/leases.ts",
+        file: "apps/node/src/http/adapter.ts",
         from: 'socket.once("end", () => end.abort()).once',
         to: "socket.once",
       },

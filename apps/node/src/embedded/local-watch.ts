@@ -1,5 +1,5 @@
 import type { LocalWatch, Target, Told as ToldLocally } from "@quorate/client/local";
-import { failureOf } from "@quorate/services/api/operate";
+import { failureOf } from "@quorate/services/api/failure";
 import { type WatchNotification, type Subscription, beginWatch } from "@quorate/services/watch/watch";
 import type { RequestContext } from "@quorate/services/assembly/services";
 
@@ -18,7 +18,7 @@ export function localWatch(node: RequestContext, target: Target, after: string):
         const events = await watched.next();
         return events?.map(locally);
       } catch (error) {
-        return failureOf(node, undefined, error);
+        return failureOf(node, "watch", error);
       }
     },
   };

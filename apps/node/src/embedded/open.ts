@@ -8,13 +8,13 @@ import { checkReady, readyMsMax } from "@quorate/services/cluster/status";
 import type { Parts } from "../start/compose.ts";
 import { live } from "../start/live.ts";
 import { type RunningNode, assemble, openNode } from "../start/open.ts";
-import { encryptionOf } from "../net/tls/dial.ts";
 import { type NodeUrl, formatUrl, isWildcard } from "@quorate/services/base/url";
 import { Ending } from "./ending.ts";
 import { localNode } from "./local-node.ts";
 import { embeddedLogger } from "./log.ts";
 import { type OpenOptions, type Opening, readOpenOptions } from "./options.ts";
 import { refusalOf } from "./refusal.ts";
+import { embeddedTransport } from "./transport.ts";
 import { withCaller } from "@quorate/services/auth/context";
 import { system } from "@quorate/services/auth/caller";
 
@@ -95,20 +95,13 @@ async function becomeUseful(node: RunningNode, { exits, node: shared }: Parts, l
   while (!(await isReady())) await sleep(lookMs, undefined, { signal: node.stopping });
 }
 
-function clientOf(
-  node: RunningNode,
-  { exits, node: shared, certificates }: Parts,
-  ending: Ending,
-  { timeoutMs }: Opening,
-): OpenNode {
+function clientOf(node: RunningNode, parts: Parts, ending: Ending, { timeoutMs }: Opening): OpenNode {
+  const { exits, node: shared } = parts;
   const { replica, address, httpUrl, options } = node;
   // A certificate is for the address that others use.
   const own = options.listen.secure === true ? address : formatUrl(reachable(options.listen));
-  const connection = connectLocally(
-    localNode(withCaller(shared, system), own),
-    timeoutMs,
-    encryptionOf(certificates, shared),
-  );
+  const transport = embeddedTransport(parts, [own, address]);
+  const connection = connectLocally(localNode(withCaller(shared, system), own), timeoutMs, undefined, transport);
   const { client } = connection;
   ending.onFailure = (error) => connection.close(error);
   const closed = ending.over.then((failure): End => {

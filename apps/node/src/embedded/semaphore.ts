@@ -1,7 +1,7 @@
 import type { DeadlineTimer } from "@quorate/services/base/deadline-timer";
 
-/** Lets so many in at a time, in their order. */
-export class Turns {
+/** A first-in, first-out semaphore whose waits have deadlines. */
+export class Semaphore {
   readonly #deadlines: DeadlineTimer;
   #free: number;
   readonly #waiting = new Set<() => void>();
@@ -12,10 +12,10 @@ export class Turns {
   }
 
   /**
-   * Undefined if it is one's turn at once; otherwise resolves with whether it came before the deadline, a time of the
-   * clock. Whoever had a turn ends it.
+   * Returns undefined if a slot is free. Otherwise resolves with whether one was acquired before the deadline, a time on the
+   * node's clock. An acquired slot must be released.
    */
-  take(deadline: number): Promise<boolean> | undefined {
+  acquire(deadline: number): Promise<boolean> | undefined {
     if (this.#free > 0) {
       this.#free--;
       return undefined;
@@ -33,7 +33,7 @@ export class Turns {
     });
   }
 
-  end(): void {
+  release(): void {
     const [next] = this.#waiting;
     if (next === undefined) {
       this.#free++;

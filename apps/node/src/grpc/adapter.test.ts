@@ -15,15 +15,13 @@ import {
   clients,
   decodeErrorDetails,
   errorDetailsKey,
-  lenient,
   services,
 } from "@quorate/protos/contract";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { type ErrorReason, wireStatus, ServiceError } from "@quorate/services/base/error";
 import { FakeReplica, fakeNode, memberNamed, stableOf } from "@quorate/services/testing/fake-node.test-support";
-import { clusterHandlers } from "./cluster.ts";
-import { kvHandlers } from "./kv.ts";
-import { maintenanceHandlers } from "./maintenance.ts";
+import { RpcServer } from "@quorate/services/api/rpc/server";
+import { addMethods } from "./adapter.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
 
 const cleanups: (() => void)[] = [];
@@ -36,9 +34,7 @@ type Call = (message: object, options?: { readonly deadlineMs?: number }) => Pro
 /** A server with real sockets around the node, and its unary methods as promises. */
 async function serve(node: RequestContext) {
   const server = new Server();
-  server.addService(lenient(services.KV), kvHandlers(node));
-  server.addService(lenient(services.Cluster), clusterHandlers(node));
-  server.addService(lenient(services.Maintenance), maintenanceHandlers(node));
+  addMethods(server, new RpcServer(node));
   const port = await new Promise<number>((resolve, reject) => {
     server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) =>
       error === null ? resolve(bound) : reject(error),

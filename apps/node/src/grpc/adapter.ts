@@ -1,143 +1,150 @@
 import {
   Metadata,
+  type Server,
+  type ServerDuplexStream,
   type ServerErrorResponse,
-  type ServerUnaryCall,
-  type ServerWritableStream,
-  type handleServerStreamingCall,
-  type handleUnaryCall,
+  type UntypedHandleCall,
+  type sendUnaryData,
 } from "@grpc/grpc-js";
-import { type SessionOperation, encodeErrorDetails, errorDetailsKey, isMalformed } from "@quorate/protos/contract";
-import type { TraceHeaders } from "@quorate/services/base/tracing";
-import { nodeFor } from "@quorate/services/api/view";
-import { bounded, deadlineOf } from "@quorate/services/base/deadline";
-import { ServiceError, serviceErrorOf, wireStatus } from "@quorate/services/base/error";
-import { header } from "./header.ts";
-import { operate } from "@quorate/services/api/operate";
-import type { RequestContext } from "@quorate/services/assembly/services";
+import { encodeErrorDetails, errorDetailsKey } from "@quorate/protos/contract";
+import { failureOf } from "@quorate/services/api/failure";
+import type { AccessRule } from "@quorate/services/api/operation";
+import type { Method, RpcCall, RpcServer } from "@quorate/services/api/rpc/server";
+import type { Services } from "@quorate/services/assembly/services";
+import type { Credentials } from "@quorate/services/auth/caller";
+import { nameOnce } from "../net/tls/certified-name.ts";
+import { warnOfMissingField } from "./private-fields.ts";
 
-/** Answers one request before `deadline`, a time of the node's clock. `own` is the node as the caller may see it. */
-export type Unary<Request, Response> = (request: Request, deadline: number, own: RequestContext) => Promise<Response>;
+/** The most general call of grpc-js. The other kinds lack the members for the direction that they do not stream. */
+type LibraryCall = ServerDuplexStream<unknown, unknown> & { readonly request?: unknown };
 
-/**
- * Answers one request before `deadline`, a time of the node's clock, with a stream whose last message is the result.
- * What is emitted on the way may be dropped.
- */
-export type ServerStream<Request, Response> = (
-  request: Request,
-  emit: (response: Response) => void,
-  deadline: number,
-) => Promise<Response>;
+/** Registers all client RPCs. `peer` is what TLS verified on the connections of this server, if only peers reach it. */
+export function addMethods(server: Pick<Server, "addService">, rpc: RpcServer, peer?: RpcCall["peer"]): void {
+  for (const method of rpc.methods.values()) {
+    const handle = method.responseStream ? streamHandler(rpc, method, peer) : unaryHandler(rpc, method, peer);
+    server.addService({ handle: method }, { handle: handle as UntypedHandleCall });
+  }
+}
 
-/** The longest that a stream lasts, whatever its caller says: a day. */
-const streamMsMax = 24 * 60 * 60 * 1000;
-
-/** How many messages may wait for a slow reader; beyond it only the last one of the stream is queued. */
-const unreadMax = 64;
-
-/**
- * The one way a unary handler meets grpc-js: deadlines, malformed messages and thrown errors are dealt with
- * here. The deadline is the caller's, but at most `limitMs` away.
- */
-export function unary<Request, Response>(
-  node: RequestContext,
-  handler: Unary<Request, Response>,
-  limitMs: number = node.requestTimeoutMs,
-): handleUnaryCall<Request, Response> {
-  return (call, callback) => {
-    const deadline = deadlineOf(node.clock, limitMs, callerMs(call));
-    // A handler may also throw before its first await; both ways end here.
-    const run = async (): Promise<Response> => handler(requestOf(call), deadline, nodeFor(node, call));
-    const answer = node.tracing?.serve(call.getPath().slice(1), traceHeadersIn(call.metadata), run) ?? run();
-    node.inFlight.track(bounded(node, deadline, answer)).then(
-      (response) => callback(null, response),
-      (error: unknown) => callback(errorResponse(node, call.getPath(), error)),
+function unaryHandler(rpc: RpcServer, method: Method, peer: RpcCall["peer"]) {
+  return (call: LibraryCall, respond: sendUnaryData<object>): void => {
+    rpc.unary(method, call.request, new GrpcCall(call, peer)).then(
+      (response) => respond(null, response),
+      (error: unknown) => respond(errorResponse(rpc.services, method.path, error)),
     );
   };
 }
 
-/** A unary handler that runs one operation, as a session does. */
-export function operation<Request, Response>(
-  node: RequestContext,
-  operationOf: (request: Request) => SessionOperation,
-): handleUnaryCall<Request, Response> {
-  return unary(node, async (request, deadline, own) => {
-    const { kind: _, ...answer } = await operate(own, operationOf(request), deadline);
-    // The fields of an answer are those of the response.
-    return { header: header(node), ...answer } as Response;
-  });
-}
-
-/**
- * The one way a server-streaming handler meets grpc-js. A caller that goes away ends the stream, not the work. The
- * deadline is the caller's: how long a change of members takes depends on how much there is to copy.
- */
-export function serverStream<Request, Response>(
-  node: RequestContext,
-  handler: ServerStream<Request, Response>,
-): handleServerStreamingCall<Request, Response> {
-  return (call) => {
-    // Without a listener an error of the stream would end the process.
-    call.on("error", (error) => node.log.debug({ err: error, method: call.getPath() }, "a stream broke"));
-    const emit = (response: Response): void => {
-      if (isOpen(call) && call.writableLength < unreadMax) call.write(response);
+function streamHandler(rpc: RpcServer, method: Method, peer: RpcCall["peer"]) {
+  return (call: LibraryCall): void => {
+    const stream = openStream(rpc.services, call, peer);
+    if (method.requestStream) limitReadAhead(rpc.services, call);
+    const end = (error?: ServerErrorResponse): void => {
+      if (!stream.isClosed()) void (error === undefined ? call.end() : call.emit("error", error));
+      // A stream without a reader never notices its end.
+      if (method.requestStream) call.resume();
     };
-    const deadline = deadlineOf(node.clock, streamMsMax, callerMs(call));
-    const result = (async () => handler(requestOf(call), emit, deadline))();
-    result.then(
-      (last) => {
-        if (!isOpen(call)) return;
-        call.write(last);
-        call.end();
-      },
-      (error: unknown) => {
-        const response = errorResponse(node, call.getPath(), error);
-        if (isOpen(call)) call.emit("error", response);
-      },
+    rpc.stream(method, call.request, stream).then(
+      () => end(),
+      (error: unknown) => end(errorResponse(rpc.services, method.path, error)),
     );
   };
 }
 
-/** An error as grpc-js sends it: code, message, and the trailers that name reason and outcome. */
-export function errorResponse(node: RequestContext, method: string, thrown: unknown): ServerErrorResponse {
-  const error = serviceErrorOf(thrown, node.random, (errorId, cause) =>
-    node.log.error({ err: cause, errorId, method }, "internal error"),
-  );
-  const { code } = wireStatus[error.reason];
+/** Puts a library's streaming handler behind an access rule. Nothing is read from a stream until its handler listens. */
+export function guardStream(rpc: RpcServer, rule: AccessRule<unknown>, peer: RpcCall["peer"]) {
+  return (call: LibraryCall, handle: () => void): void => {
+    rpc.open(call.getPath(), rule, undefined, openStream(rpc.services, call, peer)).then(
+      () => void (call.cancelled || handle()),
+      (error: unknown) => call.emit("error", errorResponse(rpc.services, call.getPath(), error)),
+    );
+  };
+}
+
+/** Converts an error into a gRPC status, with the reason and the outcome in its trailers. */
+export function errorResponse(services: Services, method: string, thrown: unknown): ServerErrorResponse {
+  const { code, message, reason, outcome, metadata: facts } = failureOf(services, method, thrown);
   const metadata = new Metadata();
-  metadata.set("quorate-reason", error.reason);
-  metadata.set("quorate-outcome", error.outcome);
-  const { reason, message, metadata: facts } = error;
+  metadata.set("quorate-reason", reason);
+  metadata.set("quorate-outcome", outcome);
   metadata.set(errorDetailsKey, encodeErrorDetails({ code, message, reason, metadata: facts }));
-  return { name: error.reason, message, code, details: message, metadata };
+  return { name: reason, message, code: Number(code), details: message, metadata };
 }
 
-function traceHeadersIn(metadata: Metadata): TraceHeaders {
-  return { traceparent: metadata.get("traceparent").map(String), tracestate: metadata.get("tracestate").map(String) };
+function openStream({ log }: Services, call: LibraryCall, peer: RpcCall["peer"]): GrpcCall {
+  // An error event without a listener would end the process.
+  call.on("error", (error) => log.debug({ err: error, method: call.getPath() }, "gRPC stream failed"));
+  return new GrpcCall(call, peer);
 }
 
-function requestOf<Request>({
-  request,
-  metadata,
-}: {
-  readonly request: Request;
-  readonly metadata: Metadata;
-}): Request {
-  if (isMalformed(request)) throw malformedError(request.malformed);
-  if (metadata.get("idempotency-key").length === 0) return request;
-  const detail = "idempotency-key is not supported as metadata; call KV.TxnOnce or Lease.PutOnce";
-  throw new ServiceError("INVALID_ARGUMENT", detail, { field: "idempotency_key" });
+/**
+ * A paused object stream reads 16 messages ahead, and each may have a megabyte. grpc-js does not pass on the option that
+ * limits this.
+ */
+function limitReadAhead(services: Services, call: LibraryCall): void {
+  const { _readableState: state } = call as unknown as { readonly _readableState?: { highWaterMark: number } };
+  if (state !== undefined) state.highWaterMark = 1;
+  if (call.readableHighWaterMark !== 1) warnOfMissingField(services, "the read-ahead of a Node.js stream");
 }
 
-/** What the sender of a message hears that cannot be decoded. */
-export function malformedError({ message }: Error): ServiceError {
-  return new ServiceError("INVALID_ARGUMENT", `the message cannot be decoded: ${message}`);
-}
+class GrpcCall implements RpcCall {
+  readonly peer: RpcCall["peer"];
+  readonly #call: LibraryCall;
 
-function callerMs(call: Pick<ServerUnaryCall<unknown, unknown>, "getDeadline">): number {
-  const deadline = call.getDeadline();
-  return Number(deadline) - Date.now();
-}
+  constructor(call: LibraryCall, peer: RpcCall["peer"]) {
+    this.#call = call;
+    this.peer = peer;
+  }
 
-function isOpen(call: ServerWritableStream<unknown, unknown>): boolean {
-  return !call.cancelled && !call.destroyed && !call.writableEnded;
+  get timeoutMs(): number {
+    return Number(this.#call.getDeadline()) - Date.now();
+  }
+
+  get unsent(): number {
+    return this.#call.writableLength;
+  }
+
+  metadata(key: string): readonly string[] {
+    return this.#call.metadata.get(key).map(String);
+  }
+
+  credentials(): Credentials {
+    const call = this.#call;
+    const certificate = () => call.getAuthContext().sslPeerCertificate;
+    // grpc-js does not expose the HTTP/2 session, which is the cache key for the name.
+    const { stream } = (call as { readonly call?: { readonly stream?: { readonly session?: object } } }).call ?? {};
+    return {
+      authorization: this.metadata("authorization")[0],
+      certified: () => nameOnce(stream?.session ?? call, certificate),
+      from: () => call.getPeer(),
+      isNode: this.peer !== undefined,
+      unlessUser: this.peer === "ca" ? [certificate()?.subject?.CN ?? []].flat() : [],
+    };
+  }
+
+  isClosed(): boolean {
+    return this.#call.cancelled || this.#call.destroyed || this.#call.writableEnded;
+  }
+
+  onClose(listener: () => void): () => void {
+    if (this.#call.cancelled) listener();
+    this.#call.on("cancelled", listener).on("error", listener);
+    return () => void this.#call.off("cancelled", listener).off("error", listener);
+  }
+
+  read(onRequest: (request: unknown) => void, onEnd: () => void): void {
+    this.#call.on("data", onRequest).on("end", onEnd);
+  }
+
+  pause(): void {
+    this.#call.pause();
+  }
+
+  resume(): void {
+    this.#call.resume();
+  }
+
+  write(response: unknown, onSent?: () => void): void {
+    if (!this.isClosed()) this.#call.write(response, onSent);
+  }
 }

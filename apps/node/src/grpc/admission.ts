@@ -5,7 +5,7 @@ import { smallBytes } from "@quorate/services/base/byte-budget";
 import { deadlineOf } from "@quorate/services/base/deadline";
 import { errorResponse } from "./adapter.ts";
 import { warnOfMissingField } from "./private-fields.ts";
-import type { RequestContext } from "@quorate/services/assembly/services";
+import type { Services } from "@quorate/services/assembly/services";
 
 /** A flag whether it is compressed, and its length in four bytes. */
 const prefixBytes = 5;
@@ -15,7 +15,7 @@ const prefixBytes = 5;
  * counted until it is sent. Streaming calls have their own limits. This must get the library's own call: an interceptor before
  * it must not wrap the call.
  */
-export function paced(node: RequestContext): ServerInterceptor {
+export function paced(node: Services): ServerInterceptor {
   return ({ path, requestStream, responseStream }, call) => {
     if (requestStream || responseStream) return call as ServerInterceptingCall;
     // grpc-js exposes neither the length of an incoming message nor its send buffer.

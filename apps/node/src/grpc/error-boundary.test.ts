@@ -50,9 +50,13 @@ describe("an error that nobody caught", () => {
 
   it("is of one answer where a response was written or a request read", () => {
     expect(isOfOneAnswer(thrown("encodeURI (<anonymous>)", library))).toBe(true);
-    expect(isOfOneAnswer(thrown("node:internal/http2/core:1:1", "a (/app/apps/node/dist/grpc/session.js:1:1)"))).toBe(
+    expect(isOfOneAnswer(thrown("node:internal/http2/core:1:1", "a (/app/apps/node/dist/grpc/adapter.js:1:1)"))).toBe(
       true,
     );
+    for (const root of ["/app/packages/services/src", "/app/node_modules/@quorate/services/dist"]) {
+      expect(isOfOneAnswer(thrown(`flush (${root}/api/rpc/session-responses.js:1:1)`))).toBe(true);
+      expect(isOfOneAnswer(thrown(`expire (${root}/leases/expiry.js:1:1)`))).toBe(false);
+    }
     expect(isOfOneAnswer(thrown("reply (/app/node_modules/fastify/lib/reply.js:1:1)"))).toBe(true);
   });
 

@@ -3,7 +3,7 @@ import { statusText } from "@quorate/protos/contract";
 
 /** Files whose errors are those of one answer: what reads requests and writes responses, here and in the libraries. */
 const answering =
-  /[\\/](@grpc[\\/]grpc-js[\\/].*[\\/](server|stream-decoder|metadata)[\w-]*\.js|@grpc[\\/]reflection|fastify|@fastify|node[\\/](src|dist)[\\/](api|grpc|http))\b/;
+  /[\\/](@grpc[\\/]grpc-js[\\/].*[\\/](server|stream-decoder|metadata)[\w-]*\.js|@grpc[\\/]reflection|fastify|@fastify|node[\\/](src|dist)[\\/](grpc|http)|services[\\/](src|dist)[\\/]api)\b/;
 /** Files that keep promises: after an error in the midst of them nothing can be believed (R18). */
 const engine = /[\\/](replica|store-level|synod|membership|transport-grpc|classic-level)[\\/]/;
 

@@ -20,6 +20,10 @@ export class Health {
   readonly #statuses = new Map<string, ServingStatus>();
   readonly #watchers = new Map<string, Set<Watcher>>();
 
+  get isServing(): boolean {
+    return this.#statuses.get("") === "SERVING";
+  }
+
   /** Tells everybody who watches the service, if this is news. */
   setStatus(service: string, serving: ServingStatus): void {
     if (this.#statuses.get(service) === serving) return;

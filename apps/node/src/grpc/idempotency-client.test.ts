@@ -84,6 +84,16 @@ describe("the client's idempotencyKey", () => {
     expect([error, replica.registers.has("kv/k")]).toMatchObject([{ code: status.INVALID_ARGUMENT }, false]);
   });
 
+  it("is rejected as metadata of a session, whose operations would ignore it", async () => {
+    const { port, replica } = await setUp();
+    const client = new clients.Session(`127.0.0.1:${port}`, credentials.createInsecure());
+    onTestFinished(() => client.close());
+    const session = client.Operate(Metadata.fromHttp2Headers({ "idempotency-key": "a" }));
+    const first = new Promise((resolve) => session.on("error", resolve).on("data", resolve));
+    session.write({ requests: [{ id: 1, put: { key: "k" } }] });
+    expect([await first, replica.registers.has("kv/k")]).toMatchObject([{ code: status.INVALID_ARGUMENT }, false]);
+  });
+
   it("keeps the result of a compare-and-set", async () => {
     const { ada } = await setUp();
     const create = (idempotencyKey: string) => ada.compareAndSet("k", { absent: true }, "v", { idempotencyKey });

@@ -19,7 +19,8 @@ import { Certificates } from "../net/tls/certificates.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
 import { createGrpcServer } from "./server.ts";
 import { paced } from "./admission.ts";
-import { Sessions } from "./sessions.ts";
+import { RpcServer } from "@quorate/services/api/rpc/server";
+import { addMethods } from "./adapter.ts";
 
 // These tests use the real grpc-js server, so they fail when an upgrade of it or of Node.js removes a private field.
 
@@ -66,15 +67,17 @@ describe("memory limits that depend on private fields", () => {
   });
 
   it("let a session read only one message ahead", async () => {
-    const sessions = new Sessions(fakeNode(new FakeReplica()));
     const server = new Server();
     onTestFinished(() => server.forceShutdown());
     const readAhead = Promise.withResolvers<number>();
-    const Operate = (call: ServerDuplexStream<Buffer, Buffer>): void => {
-      sessions.handler(call);
-      readAhead.resolve(call.readableHighWaterMark);
-    };
-    server.addService({ Operate: operateMethod }, { Operate });
+    const addService: Server["addService"] = (definition, { handle }) =>
+      server.addService(definition, {
+        handle: (call: ServerDuplexStream<Buffer, Buffer>) => {
+          (handle as (stream: typeof call) => void)(call);
+          readAhead.resolve(call.readableHighWaterMark);
+        },
+      });
+    addMethods({ addService }, new RpcServer(fakeNode(new FakeReplica())));
     const port = await promisify(server.bindAsync.bind(server))("127.0.0.1:0", ServerCredentials.createInsecure());
     const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
     onTestFinished(() => client.close());

@@ -1,4 +1,4 @@
-import type { RequestContext } from "@quorate/services/assembly/services";
+import type { Services } from "@quorate/services/assembly/services";
 
 const reported = new Set<string>();
 
@@ -6,7 +6,7 @@ const reported = new Set<string>();
  * Logs, once per process, that a memory limit is off. Some limits depend on private fields of grpc-js and Node.js, which another
  * version may lack; private-fields.test.ts checks the pinned versions.
  */
-export function warnOfMissingField({ log }: Pick<RequestContext, "log">, field: string): void {
+export function warnOfMissingField({ log }: Pick<Services, "log">, field: string): void {
   if (reported.has(field)) return;
   reported.add(field);
   log.warn(`cannot access ${field} in this version, so the memory limit for large gRPC messages is not enforced`);

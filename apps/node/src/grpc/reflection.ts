@@ -1,4 +1,10 @@
-import type { MethodDefinition, Server, ServiceDefinition, handleBidiStreamingCall } from "@grpc/grpc-js";
+import type {
+  MethodDefinition,
+  Server,
+  ServerDuplexStream,
+  ServiceDefinition,
+  handleBidiStreamingCall,
+} from "@grpc/grpc-js";
 
 type Reflect = MethodDefinition<object, object>;
 
@@ -8,6 +14,9 @@ interface Made {
   readonly handler: handleBidiStreamingCall<object, object>;
 }
 
+/** Calls `handle` if the call is authorized, and rejects the call otherwise. */
+type Guard = (call: ServerDuplexStream<object, object>, handle: () => void) => void;
+
 const paths = ["v1", "v1alpha"].map((version) => `/grpc.reflection.${version}.ServerReflection/ServerReflectionInfo`);
 
 let made: Promise<ReadonlyMap<string, Made>> | undefined;
@@ -16,11 +25,11 @@ let made: Promise<ReadonlyMap<string, Made>> | undefined;
  * Adds gRPC reflection to a server. What it answers is made when somebody asks: few nodes are ever asked, and it takes an
  * eighth of the work of a start.
  */
-export function addReflection(server: Pick<Server, "addService">): void {
-  for (const path of paths) server.addService(...lazily(path));
+export function addReflection(server: Pick<Server, "addService">, guard: Guard): void {
+  for (const path of paths) server.addService(...lazily(path, guard));
 }
 
-function lazily(path: string): Parameters<Server["addService"]> {
+function lazily(path: string, guard: Guard): Parameters<Server["addService"]> {
   let method: Reflect | undefined;
   const known = (): Reflect => {
     if (method === undefined) throw new Error("a message of reflection was read before its handler");
@@ -35,7 +44,7 @@ function lazily(path: string): Parameters<Server["addService"]> {
     responseSerialize: (response) => known().responseSerialize(response),
     responseDeserialize: (bytes) => known().responseDeserialize(bytes),
   };
-  const ServerReflectionInfo: handleBidiStreamingCall<object, object> = (call) => {
+  const reflect: handleBidiStreamingCall<object, object> = (call) => {
     // Nothing of the call is read until a handler listens.
     (made ??= make()).then(
       (all) => {
@@ -46,6 +55,7 @@ function lazily(path: string): Parameters<Server["addService"]> {
       (error: unknown) => call.emit("error", error),
     );
   };
+  const ServerReflectionInfo: typeof reflect = (call) => guard(call, () => reflect(call));
   return [{ ServerReflectionInfo: definition }, { ServerReflectionInfo }];
 }
 

@@ -2,10 +2,10 @@ import { type ServerInterceptingCall, type ServerInterceptor, status } from "@gr
 import type { Crowd } from "../net/connection-limiter.ts";
 import { ServiceError } from "@quorate/services/base/error";
 import { errorResponse } from "./adapter.ts";
-import type { RequestContext } from "@quorate/services/assembly/services";
+import type { Services } from "@quorate/services/assembly/services";
 
 /** Answers every call of another method than these with OVERLOADED, on connections beyond the crowd's limit. */
-export function refuseAllBut(paths: readonly string[], node: RequestContext, crowd: Crowd): ServerInterceptor {
+export function refuseAllBut(paths: readonly string[], node: Services, crowd: Crowd): ServerInterceptor {
   return ({ path }, call) => {
     if (paths.includes(path)) crowd.keep(call.getPeer());
     else {

@@ -1,9 +1,9 @@
 import type { Socket } from "node:net";
 import { Server, ServerCredentials, type ServerOptions } from "@grpc/grpc-js";
-import { lenient, operateMethod, services } from "@quorate/protos/contract";
+import { RpcServer } from "@quorate/services/api/rpc/server";
 import type { PeerService } from "@quorate/transport-grpc";
-import { guardedServer } from "./guard.ts";
-import { authHandlers } from "./auth.ts";
+import { addMethods, guardStream } from "./adapter.ts";
+import { anyUser } from "@quorate/services/auth/required-permissions";
 import type { Crowd } from "../net/connection-limiter.ts";
 import { isolated } from "../net/isolate.ts";
 import { Listener } from "../net/listener.ts";
@@ -14,18 +14,11 @@ import { refuseNodesCalls } from "./peer-only.ts";
 import { type PeerVerification, peerVerification } from "../net/tls/settings.ts";
 import type { NodeUrl } from "@quorate/services/base/url";
 import { soundStatus } from "./error-boundary.ts";
-import { clusterHandlers } from "./cluster.ts";
 import { Health, type ServingStatus } from "./health.ts";
-import { kvHandlers } from "./kv.ts";
-import { leaseHandlers, lockHandlers } from "./leases.ts";
-import { machineHandlers } from "./machine.ts";
-import { maintenanceHandlers } from "./maintenance.ts";
 import { paced } from "./admission.ts";
 import { addReflection } from "./reflection.ts";
 import { refuseAllBut } from "./reserved-connections.ts";
-import { Sessions } from "./sessions.ts";
-import { watchHandlers } from "./watch.ts";
-import type { RequestContext } from "@quorate/services/assembly/services";
+import type { Services } from "@quorate/services/assembly/services";
 
 /** The gRPC side of a node: peers, client services, health and reflection on one port. */
 export interface GrpcServer {
@@ -33,6 +26,7 @@ export interface GrpcServer {
   listen(url: NodeUrl): Promise<number>;
   /** What `grpc.health.v1` answers for the node as a whole and for each of its client services. */
   setHealth(status: ServingStatus): void;
+  isServing(): boolean;
   /** Tells the callers of open sessions to go on elsewhere. */
   drain(): void;
   /** Refuses new calls, ends the sessions, waits for those in flight at most `timeoutMs`, then cuts them off. */
@@ -52,29 +46,21 @@ const refusedMs = 1_000;
  * tell who is a node, nodes have a server of their own, and nobody else may speak as one.
  */
 export function createGrpcServer(
-  node: RequestContext,
+  node: Services,
   peer: PeerService,
   crowd: Crowd,
   options: ServerOptions,
   certificates?: Certificates,
 ): GrpcServer {
-  const sessions = new Sessions(node);
+  const rpc = new RpcServer(node);
   const health = new Health();
   const serverWith = (more: ServerOptions, verified: PeerVerification = "nothing"): Server => {
     const server = new Server({ ...options, ...more });
     server.addService(peer.definition, peer.implementation);
-    const edge = guardedServer(node, server, verified);
-    edge.addService(lenient(services.KV), kvHandlers(node));
-    edge.addService(lenient(services.Machine), machineHandlers(node));
-    edge.addService({ Operate: operateMethod }, { Operate: sessions.handler });
-    edge.addService(lenient(services.Watch), watchHandlers(node));
-    edge.addService(lenient(services.Lease), leaseHandlers(node));
-    edge.addService(lenient(services.Lock), lockHandlers(node));
-    edge.addService(lenient(services.Cluster), clusterHandlers(node));
-    edge.addService(lenient(services.Maintenance), maintenanceHandlers(node));
-    edge.addService(lenient(services.Auth), authHandlers(node));
-    health.addTo(edge);
-    addReflection(edge);
+    const peerCheck = verified === "nothing" ? undefined : verified;
+    addMethods(server, rpc, peerCheck);
+    health.addTo(server);
+    addReflection(server, guardStream(rpc, { permission: () => anyUser }, peerCheck));
     return server;
   };
   const peerPaths = Object.values(peer.definition).map(({ path }) => path);
@@ -112,10 +98,11 @@ export function createGrpcServer(
   return {
     listen: (url) => listener.listen(url),
     setHealth,
-    drain: () => sessions.drain(),
+    isServing: () => health.isServing,
+    drain: () => rpc.drain(),
     stop: async (timeoutMs) => {
       listener.close();
-      sessions.close();
+      rpc.close();
       health.end();
       const servers = [served, spare, ...(forNodes === undefined ? [] : [forNodes])];
       await Promise.all(servers.map((server) => stop(server, timeoutMs)));

@@ -1,12 +1,13 @@
 import { Duplex } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
-import type { ServerDuplexStream } from "@grpc/grpc-js";
-import { WireWriter, writeRequest } from "@quorate/protos/contract";
+import { Metadata, type Server } from "@grpc/grpc-js";
+import { WireWriter, operatePath, writeRequest } from "@quorate/protos/contract";
 import { expect, it } from "vitest";
 import { processClock } from "../base/clock.ts";
 import { ByteBudget } from "@quorate/services/base/byte-budget";
 import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
-import { Session } from "./session.ts";
+import { RpcServer } from "@quorate/services/api/rpc/server";
+import { addMethods } from "./adapter.ts";
 
 it("a session whose value waits for memory leaves the next ones with their sender", async () => {
   const bytesMax = 100_000;
@@ -22,9 +23,16 @@ it("a session whose value waits for memory leaves the next ones with their sende
     },
     write: (_chunk, _encoding, done) => done(),
   });
-  const session = new Session(node, call as unknown as ServerDuplexStream<Buffer, Buffer>, () => undefined);
+  const metadata = new Metadata();
+  const addService: Server["addService"] = ({ handle: method }, { handle }) => {
+    if (method?.path === operatePath)
+      (handle as (stream: Duplex) => void)(Object.assign(call, { metadata, getAuthContext: () => ({}) }));
+  };
+  const server = new RpcServer(node);
+  addMethods({ addService }, server);
   for (let turns = 0; turns < 100; turns++) await turn();
-  session.close();
+  server.close();
+  expect(taken).toBeGreaterThan(0);
   expect(taken).toBeLessThanOrEqual(3);
 });
 

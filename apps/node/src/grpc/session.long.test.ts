@@ -18,7 +18,8 @@ import {
 import { OperationError } from "@quorate/replica";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
-import { Sessions } from "./sessions.ts";
+import { RpcServer } from "@quorate/services/api/rpc/server";
+import { addMethods } from "./adapter.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
 import { ServiceError } from "@quorate/services/base/error";
 
@@ -59,8 +60,8 @@ class Caller {
 
 async function serve(node: RequestContext) {
   const server = new Server({ "grpc.max_receive_message_length": 4 * 1024 * 1024 });
-  const sessions = new Sessions(node);
-  server.addService({ Operate: operateMethod }, { Operate: sessions.handler });
+  const sessions = new RpcServer(node);
+  addMethods(server, sessions);
   const port = await new Promise<number>((resolve, reject) => {
     server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) =>
       error === null ? resolve(bound) : reject(error),

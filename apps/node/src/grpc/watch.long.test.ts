@@ -1,19 +1,13 @@
 import { type ClientDuplexStream, Server, ServerCredentials, credentials, status } from "@grpc/grpc-js";
 import { defineMachine } from "@quorate/machine";
-import {
-  type WatchCreate,
-  type WatchRequest,
-  type WatchResponseReceived,
-  clients,
-  lenient,
-  services,
-} from "@quorate/protos/contract";
+import { type WatchCreate, type WatchRequest, type WatchResponseReceived, clients } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
 import { execute } from "@quorate/services/machines/execute";
 import { putKey } from "@quorate/services/kv/kv";
-import { watchHandlers } from "./watch.ts";
+import { RpcServer } from "@quorate/services/api/rpc/server";
+import { addMethods } from "./adapter.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
 
 const soon = Number.POSITIVE_INFINITY;
@@ -53,7 +47,7 @@ class Caller {
 
 async function serve(node: RequestContext): Promise<() => Caller> {
   const server = new Server();
-  server.addService(lenient(services.Watch), watchHandlers(node));
+  addMethods(server, new RpcServer(node));
   const port = await new Promise<number>((resolve, reject) => {
     server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) =>
       error === null ? resolve(bound) : reject(error),

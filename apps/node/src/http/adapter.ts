@@ -1,62 +1,121 @@
-import type { FastifyReply, FastifyRequest } from "fastify";
-import { bounded } from "@quorate/services/base/deadline";
-import { serviceErrorOf } from "@quorate/services/base/error";
-import { connectionOf, isSafe } from "./connection.ts";
+import type { Socket } from "node:net";
+import type { TLSSocket } from "node:tls";
+import { clientErrorOf } from "@quorate/services/api/failure";
+import { Pipeline, authorize } from "@quorate/services/api/pipeline";
+import type { RequestContext, Services } from "@quorate/services/assembly/services";
+import type { Credentials } from "@quorate/services/auth/caller";
+import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
+import { certifiedName } from "../net/tls/certified-name.ts";
+import { connectionOf } from "./connection.ts";
 import { checkDigest } from "./digest.ts";
-import { HttpError, sendServiceError, sendHttpError } from "./problem.ts";
-import type { RequestContext } from "@quorate/services/assembly/services";
+import { HttpError, sendHttpError, sendServiceError } from "./problem.ts";
+import { readQuery } from "./query.ts";
+import { type Decoded, type Route, methodsOf, ruleOf } from "./route.ts";
+import { keyOf } from "./target.ts";
 
-/** Runs one request under the node's time limit; whatever is thrown becomes a problem document. */
-export async function operate(
-  node: RequestContext,
-  reply: FastifyReply,
-  operation: (deadline: number) => Promise<FastifyReply>,
-  limitMs: number = node.requestTimeoutMs,
-): Promise<FastifyReply> {
-  try {
-    const { raw } = reply.request;
-    if (!isSafe(raw)) await connectionOf(raw.socket).checkEnd(raw);
-    const deadline = node.clock.now() + limitMs;
-    return await node.inFlight.track(
-      bounded(
-        node,
-        deadline,
-        traced(node, reply.request, () => operation(deadline)),
-      ),
-    );
-  } catch (error) {
-    return sendThrown(node, reply, error);
+/** Registers the routes. Whatever a handler throws reaches the server's error handler. */
+export function addRoutes(server: FastifyInstance, services: Services, routes: readonly Route[]): void {
+  const pipeline = new Pipeline(services);
+  for (const route of routes) {
+    const rule = ruleOf(route);
+    const contextOf = (request: FastifyRequest): RequestContext =>
+      pipeline.contextFor(rule, { credentials: () => credentialsOf(request) });
+    // An unauthorized client must not make the node read a body.
+    const precheck = async (request: FastifyRequest): Promise<void> =>
+      await authorize(contextOf(request), rule, paramsOf(request), { name: nameOf(request) });
+    server.route({
+      method: route.method,
+      url: route.path,
+      config: { route },
+      bodyLimit: route.bodyLimit ?? services.valueBytesMax,
+      exposeHeadRoute: methodsOf(route).includes("HEAD"),
+      onRequest: route.method !== "GET" || "handle" in route ? precheck : [],
+      handler: (request, reply) =>
+        "handle" in route
+          ? route.handle(contextOf(request), decode(route, request), reply)
+          : serve(pipeline, route, contextOf, reply),
+    });
   }
 }
 
-function traced<Result>(
-  { tracing }: RequestContext,
-  { method, routeOptions, headers }: FastifyRequest,
-  run: () => Promise<Result>,
-): Promise<Result> {
-  const caller = { traceparent: headers["traceparent"], tracestate: headers["tracestate"] };
-  return tracing?.serve(`${method} ${routeOptions.url ?? ""}`.trim(), caller, run) ?? run();
+/** The route that a request matched; undefined for the UI and for unknown paths. */
+export function routeOf(request: FastifyRequest): Route | undefined {
+  return (request.routeOptions.config as { readonly route?: Route } | undefined)?.route;
 }
 
-/** Answers with any thrown thing. */
-export function sendThrown(node: RequestContext, reply: FastifyReply, thrown: unknown): FastifyReply {
+/** Responds to anything thrown with a problem document. */
+export function sendThrown(services: Services, reply: FastifyReply, thrown: unknown): FastifyReply {
   if (thrown instanceof HttpError) return sendHttpError(reply, thrown);
-  const { method, url } = reply.request;
-  const error = serviceErrorOf(thrown, node.random, (errorId, cause) =>
-    node.log.error({ err: cause, errorId, method, url }, "internal error"),
-  );
-  return sendServiceError(reply, error);
+  return sendServiceError(reply, clientErrorOf(services, nameOf(reply.request), thrown));
 }
 
-/** The body as it came; empty if there was none. Throws an {@link HttpError} if its sender says that it is another. */
-export function bodyOf({ body, headers }: FastifyRequest): Uint8Array {
-  const bytes = body instanceof Uint8Array ? body : new Uint8Array();
-  checkDigest(headers, bytes);
-  return bytes;
+async function serve(
+  pipeline: Pipeline,
+  route: Extract<Route, { readonly operation: unknown }>,
+  contextOf: (request: FastifyRequest) => RequestContext,
+  reply: FastifyReply,
+): Promise<FastifyReply> {
+  const { request } = reply;
+  const { raw, headers } = request;
+  const { operation, result } = route;
+  const isWrite = route.method !== "GET";
+  if (isWrite) await connectionOf(raw.socket).checkEnd(raw);
+  const decoded = decode(route, request);
+  // Identified after the body: an upload can take an hour, during which authentication may be enabled.
+  const context = contextOf(request);
+  const output = await pipeline.invoke(context, operation, route.input(decoded), {
+    name: nameOf(request),
+    deadline: context.clock.now() + (operation.timeoutMs?.(context) ?? context.requestTimeoutMs),
+    // The key is accepted with and without quotes.
+    idempotencyKey: isWrite ? (headers["idempotency-key"] as string | undefined)?.replace(/^"(.*)"$/, "$1") : undefined,
+    traceparent: headers["traceparent"],
+    tracestate: headers["tracestate"],
+    signal: operation.blocks && endOf(raw.socket),
+    isClosed: () => raw.socket.destroyed || reply.raw.destroyed,
+  });
+  reply.code(Number(Object.keys(route.statuses)[0]));
+  const body = route.output(output, reply, decoded);
+  if (result === undefined || body === undefined) return await reply.send();
+  if (typeof result === "string") return await reply.type(result).send(body);
+  return await reply.type("application/json").send(JSON.stringify(body));
 }
 
-/** `Idempotency-Key`, as it is or quoted. */
-export function idempotencyKeyOf({ headers }: FastifyRequest): string | undefined {
-  const given = headers["idempotency-key"];
-  return typeof given === "string" ? given.replace(/^"(.*)"$/, "$1") : undefined;
+function decode(route: Route, request: FastifyRequest): Decoded<Record<string, unknown>, never> {
+  const { headers } = request;
+  const bytes = request.body instanceof Uint8Array ? request.body : new Uint8Array();
+  if (route.body !== undefined) checkDigest(headers, bytes);
+  const query = route.query === undefined ? {} : readQuery(route.query, request);
+  return { params: paramsOf(request), query, body: route.body?.read(bytes) as never, headers };
+}
+
+function paramsOf(request: FastifyRequest): Decoded["params"] {
+  return ("*" in (request.params as object) ? { key: keyOf(request) } : request.params) as Decoded["params"];
+}
+
+function nameOf({ method, routeOptions }: FastifyRequest): string {
+  return `${method} ${routeOptions.url ?? ""}`;
+}
+
+function credentialsOf({ headers, raw: { socket } }: FastifyRequest): Credentials {
+  return {
+    authorization: headers.authorization,
+    certified: () => certifiedName(socket as TLSSocket),
+    from: () => `${socket.remoteAddress}:${socket.remotePort}`,
+  };
+}
+
+const ends = new WeakMap<Socket, AbortSignal>();
+
+/**
+ * Aborted when the client closes its side of the connection. The server allows half-open connections, so the FIN of an aborted
+ * request destroys neither the socket nor the response.
+ */
+function endOf(socket: Socket): AbortSignal {
+  const known = ends.get(socket);
+  if (known !== undefined) return known;
+  const end = new AbortController();
+  if (socket.destroyed || socket.readableEnded) end.abort();
+  else socket.once("end", () => end.abort()).once("close", () => end.abort());
+  ends.set(socket, end.signal);
+  return end.signal;
 }

@@ -3,7 +3,7 @@ import type { FastifyRequest } from "fastify";
 import { smallBytes } from "@quorate/services/base/byte-budget";
 import { type Connection, connectionOf } from "./connection.ts";
 import { HttpError } from "./problem.ts";
-import type { RequestContext } from "@quorate/services/assembly/services";
+import type { Services } from "@quorate/services/assembly/services";
 
 /** How long a body of a known length may pause: its sender has it, unless the length is wrong. */
 const pauseMsMax = 30_000;
@@ -11,11 +11,7 @@ const pauseMsMax = 30_000;
 const chunkPauseMsMax = 5 * 60_000;
 
 /** The body of a request, whole. Rejects with an {@link HttpError} for one that is too large, or not what was announced. */
-export async function readBody(
-  node: RequestContext,
-  request: FastifyRequest,
-  payload: IncomingMessage,
-): Promise<Buffer> {
+export async function readBody(node: Services, request: FastifyRequest, payload: IncomingMessage): Promise<Buffer> {
   const limit = request.routeOptions.bodyLimit ?? 0;
   const announced = request.headers["content-length"];
   if (Number(announced ?? 0) > limit) throw tooLarge(announced ?? "", limit);
@@ -28,7 +24,7 @@ export async function readBody(
 
 /** Undefined if there is memory for so many bytes at once. Rejects with OVERLOADED if there is none in time. */
 function admitted(
-  { arriving, clock, requestTimeoutMs }: RequestContext,
+  { arriving, clock, requestTimeoutMs }: Services,
   bytes: number,
   response: ServerResponse | undefined,
 ): Promise<void> | undefined {

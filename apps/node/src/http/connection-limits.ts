@@ -2,13 +2,13 @@ import type { Socket } from "node:net";
 import type { FastifyInstance } from "fastify";
 import type { Crowd } from "../net/connection-limiter.ts";
 import { ServiceError } from "@quorate/services/base/error";
-import type { RequestContext } from "@quorate/services/assembly/services";
+import type { Services } from "@quorate/services/assembly/services";
 
 /** Whether a node is well is told as long as there is any place at all. */
 const always: ReadonlySet<string> = new Set(["/livez", "/readyz", "/healthz", "/metrics"]);
 
 /** Answers OVERLOADED on connections beyond the crowd's limit, and closes those that nobody uses to make room. */
-export function limitConnections(server: FastifyInstance, node: RequestContext, crowd: Crowd): void {
+export function limitConnections(server: FastifyInstance, node: Services, crowd: Crowd): void {
   // By their remote addresses: where TLS is spoken, a request has another socket than its connection.
   const spare = new Set<string>();
   server.server.prependListener("connection", (socket: Socket) => {

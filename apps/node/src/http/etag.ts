@@ -1,5 +1,5 @@
 import { ServiceError } from "@quorate/services/base/error";
-import type { Condition } from "@quorate/services/kv/kv";
+import type { Precondition } from "@quorate/services/idempotency/idempotency";
 
 /** The conditional headers of a request, as they came. */
 export interface ConditionalHeaders {
@@ -16,7 +16,7 @@ export function entityTag(revision: string): string {
  * The precondition of a request (RFC 9110, 13.1): If-Match compares strongly, so that a weak tag never
  * matches; If-None-Match compares weakly. Undefined if the request has none.
  */
-export function conditionOf(headers: ConditionalHeaders): Condition | undefined {
+export function conditionOf(headers: ConditionalHeaders): Precondition | undefined {
   const { "if-match": ifMatch, "if-none-match": ifNoneMatch } = headers;
   if (ifMatch === undefined && ifNoneMatch === undefined) return undefined;
   const wanted = ifMatch === undefined ? undefined : parseTags("If-Match", ifMatch);
@@ -27,7 +27,14 @@ export function conditionOf(headers: ConditionalHeaders): Condition | undefined 
       (unwanted === undefined || !names(unwanted, revision, "weak")),
     refusal: wanted === undefined && unwanted === "*" ? "KEY_EXISTS" : "REVISION_MISMATCH",
     never: wanted !== undefined && wanted !== "*" && wanted.every(({ weak }) => weak) ? weakNeverMatches : undefined,
+    text: `${ifMatch ?? ""}\n${ifNoneMatch ?? ""}`,
   };
+}
+
+/** The precondition of a delete. Deleting something that is missing answers 404, whatever the precondition. */
+export function deleteConditionOf(headers: ConditionalHeaders): Precondition | undefined {
+  const condition = conditionOf(headers);
+  return condition && { ...condition, holds: (revision) => revision === undefined || condition.holds(revision) };
 }
 
 const weakNeverMatches = "; a tag with W/, which a proxy may have added, never matches here: send it without";

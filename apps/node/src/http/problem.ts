@@ -1,9 +1,25 @@
 import type { FastifyReply } from "fastify";
 import { type ServiceError, type ErrorReason, wireStatus } from "@quorate/services/base/error";
+import * as v from "valibot";
 import { entityTag } from "./etag.ts";
+import { described, integer, string } from "./schemas.ts";
 
 /** The content type of every error (RFC 9457). */
 export const problemType = "application/problem+json";
+
+/** The body of every error response. */
+export const problemSchema: v.GenericSchema = v.object({
+  type: string("A URI that identifies the reason."),
+  title: string("The HTTP status text."),
+  status: integer("The HTTP status code.", 400, 599),
+  detail: string("A message for people. Its wording may change."),
+  reason: string("A stable code for programs, such as REVISION_MISMATCH."),
+  outcome: described(v.picklist(["not-applied", "applied", "unknown"]), "Whether the request took effect."),
+  metadata: v.optional(described(v.record(v.string(), v.string()), "Details such as limits and the current revision.")),
+  refusal: v.optional(
+    described(v.object({ code: string(), details: v.optional(v.unknown()) }), "The rejection of a transition."),
+  ),
+});
 
 /** Programs send a bearer token; a browser prompts for it as a password. Chromium reads one challenge per header line. */
 const challenges = ['Bearer realm="quorate"', 'Basic realm="quorate", charset="UTF-8"'];

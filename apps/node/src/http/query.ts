@@ -1,62 +1,87 @@
-import type { FastifyRequest } from "fastify";
+import { invalid } from "@quorate/services/api/failure";
 import { ServiceError } from "@quorate/services/base/error";
 import { UnitError, parseDurationMs } from "@quorate/services/base/units";
+import type { FastifyRequest } from "fastify";
 
-/** Answers a parameter by its name; undefined for one that is not given, or empty. */
-export type Parameters = (name: string) => string | undefined;
-
-export function parametersOf({ query, url }: FastifyRequest): Parameters {
-  checkEscapes(url);
-  const given = query as Readonly<Record<string, unknown>>;
-  return (name) => {
-    const value = given[name];
-    if (value === undefined || value === "") return undefined;
-    if (typeof value === "string") return value;
-    throw new ServiceError("INVALID_ARGUMENT", `${name} is given more than once`, { field: name });
-  };
+/** A query parameter: its entry in the OpenAPI document, and its parser, which gets all values of the name. */
+export interface Parameter<Value> {
+  readonly description: string;
+  readonly schema: object;
+  readonly read: (values: readonly string[], name: string) => Value;
 }
 
-/** NaN for what is no whole number. */
-export function countIn(text: string): number {
-  return /^\d+$/.test(text) ? Number(text) : Number.NaN;
-}
-
-/** Reads a duration such as `30s` or `500ms`. */
-export function durationIn(name: string, text: string): number {
-  try {
-    return parseDurationMs(text);
-  } catch (error) {
-    if (!(error instanceof UnitError)) throw error;
-    throw new ServiceError("INVALID_ARGUMENT", error.message, { field: name });
-  }
-}
-
-/** Whether keys are wanted without what they hold. */
-export function keysOnlyIn(request: FastifyRequest): boolean {
-  return isTrueIn(request, "keys-only");
-}
-
-/** Reads `true` or `false`; false for what is not given, true for a name alone, as in `?keys-only`. */
-export function isTrueIn(request: FastifyRequest, name: string): boolean {
-  const given = allIn(request, name);
-  const text = given.join(" and ");
-  if (text === "true" || (text === "" && given.length === 1)) return true;
-  if (text === "false" || text === "") return false;
-  throw new ServiceError("INVALID_ARGUMENT", `${name} is true or false, not ${JSON.stringify(text)}`, { field: name });
-}
-
-/** Every value of a parameter that may be given more than once. */
-export function allIn({ query }: FastifyRequest, name: string): readonly string[] {
-  const value = (query as Readonly<Record<string, string | readonly string[] | undefined>>)[name] ?? [];
-  return typeof value === "string" ? [value] : value;
-}
-
-/** The framework takes escapes that are none, or are no text, as they are written: another key than was meant. */
-function checkEscapes(url: string): void {
+/** Parses the declared parameters of a request. Throws INVALID_ARGUMENT. */
+export function readQuery(
+  declared: Readonly<Record<string, Parameter<unknown>>>,
+  { query, url }: FastifyRequest,
+): Record<string, unknown> {
   try {
     decodeURIComponent(url);
   } catch {
-    const detail = "the query is not valid percent-encoded UTF-8; write a % itself as %25";
-    throw new ServiceError("INVALID_ARGUMENT", detail);
+    // Fastify keeps an invalid escape as it is, which would name another key.
+    throw new ServiceError("INVALID_ARGUMENT", "the query must be percent-encoded UTF-8; write a literal % as %25");
   }
+  const given = query as Readonly<Record<string, string | readonly string[] | undefined>>;
+  return Object.fromEntries(
+    Object.entries(declared).map(([name, { read }]) => [name, read([given[name] ?? []].flat(), name)]),
+  );
+}
+
+function single<Value>(
+  description: string,
+  schema: object,
+  parse: (given: string, name: string) => Value,
+): Parameter<Value | undefined> {
+  const read = (values: readonly string[], name: string): Value | undefined => {
+    if (values.length > 1) throw invalid(name, `${name} must be given at most once, got ${values.length} values`);
+    return values[0] === undefined ? undefined : parse(values[0], name);
+  };
+  return { description, schema, read };
+}
+
+/** A string, which may be empty. */
+export function text(description: string): Parameter<string | undefined> {
+  return single(description, { type: "string" }, (given) => given);
+}
+
+/** A string that must not be empty. */
+export function nonEmpty(description: string): Parameter<string | undefined> {
+  return single(description, { type: "string", minLength: 1 }, checkNotEmpty);
+}
+
+/** A parameter that may be repeated. */
+export function texts(description: string): Parameter<readonly string[]> {
+  return { description, schema: { type: "array", items: { type: "string" } }, read: (values) => values };
+}
+
+/** A positive integer. Any other text is NaN, which the service rejects with the valid range. */
+export function count(description: string): Parameter<number | undefined> {
+  return single(description, { type: "integer", minimum: 1 }, (given) => {
+    if (given === "") return undefined;
+    return /^0*[1-9]\d*$/.test(given) ? Number(given) : Number.NaN;
+  });
+}
+
+/** `true` or `false`. A name without a value, as in `?keys-only`, means true. */
+export function flag(description: string): Parameter<boolean | undefined> {
+  return single(description, { type: "boolean", default: false }, (given, name) => {
+    if (given === "true" || given === "false" || given === "") return given !== "false";
+    throw invalid(name, `${name} must be true or false, got ${JSON.stringify(given)}`);
+  });
+}
+
+/** A duration such as `30s` or `500ms`, in milliseconds. */
+export function duration(description: string): Parameter<number | undefined> {
+  return single(description, { type: "string", examples: ["30s"] }, (given, name) => {
+    try {
+      return parseDurationMs(checkNotEmpty(given, name));
+    } catch (error) {
+      throw error instanceof UnitError ? invalid(name, error.message) : error;
+    }
+  });
+}
+
+function checkNotEmpty(given: string, name: string): string {
+  if (given === "") throw invalid(name, `${name} must not be empty`);
+  return given;
 }

@@ -22,7 +22,7 @@ describe("what a request says and the node would not do", () => {
     ["GET", "/v1/kv/key?snapshot=true", "belongs to a list"],
     ["GET", "/v1/kv/?prefix=a", "GET /v1/kv?prefix="],
     ["GET", "/v1/machines/icbm/faq?id=1", "%3F"],
-    ["GET", "/v1/registers?prefx=a", "no such parameter"],
+    ["GET", "/v1/registers?prefx=a", "prefix, after, limit"],
   ] as const)("in the query of %s %s is refused", async (method, url, advice) => {
     const { ask, replica } = rest();
     const answer = await ask(method, url);
@@ -31,12 +31,10 @@ describe("what a request says and the node would not do", () => {
     expect(replica.registers.size).toBe(0);
   });
 
-  it("as a condition of a transition is refused", async () => {
+  it("as a precondition of a transaction is rejected", async () => {
     const { ask, replica } = rest();
-    const parts = { payload: '{"transition":"sign"}', headers: { "if-match": '"r1"' } };
-    await expect(ask("POST", "/v1/machines/icbm/a/execute", parts)).resolves.toMatchObject(
-      exact(400, "INVALID_ARGUMENT"),
-    );
+    const parts = { payload: '{"then":[{"put":{"key":"k","value":"v"}}]}', headers: { "if-match": '"r1"' } };
+    await expect(ask("POST", "/v1/txn", parts)).resolves.toMatchObject(exact(400, "INVALID_ARGUMENT"));
     expect(replica.registers.size).toBe(0);
   });
 

@@ -1,7 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import type { Server } from "node:tls";
 import type { AddressInfo } from "node:net";
-import { guardRoutes } from "./guard.ts";
 import type { Crowd } from "../net/connection-limiter.ts";
 import { listenEverywhere } from "../net/listen-all.ts";
 import { Listener, boundTo } from "../net/listener.ts";
@@ -10,26 +9,21 @@ import type { Certificates } from "../net/tls/certificates.ts";
 import { doorOf } from "../net/tls/client-verification.ts";
 import { tellOfTls } from "../net/tls/first-byte.ts";
 import type { NodeUrl } from "@quorate/services/base/url";
-import { sendThrown } from "./adapter.ts";
+import { addRoutes, sendThrown } from "./adapter.ts";
 import { readBody } from "./body.ts";
 import { answered, connectionOf } from "./connection.ts";
 import { limitConnections } from "./connection-limits.ts";
 import { checkHead, refuseBeforeTheBody, refuseGarbage } from "./framing.ts";
-import { keyValueRoutes } from "./routes/kv.ts";
-import { leaseRoutes } from "./routes/leases.ts";
-import { listRoutes } from "./routes/lists.ts";
-import { machineRoutes } from "./routes/machines.ts";
-import { type OperatorOptions, operatorRoutes } from "./routes/operator.ts";
+import { type Route, methodsOf } from "./route.ts";
+import { allRoutes } from "./routes/all.ts";
+import type { OperatorOptions } from "./routes/operator.ts";
 import { leaving } from "./drain.ts";
 import { HttpError, malformedPath } from "./problem.ts";
-import { registerRoutes } from "./routes/registers.ts";
-import { txnRoute } from "./routes/txn.ts";
 import { plainTarget, splitTarget } from "./target.ts";
 import { noFile, pageRoutes } from "./routes/ui.ts";
 import { type VisitorOptions, Visitors } from "./origin-checks.ts";
-import { watchRoutes } from "./routes/watch.ts";
-import { checkWords } from "./request-validation.ts";
-import type { RequestContext } from "@quorate/services/assembly/services";
+import { rejectUnsupported } from "./request-validation.ts";
+import type { Services } from "@quorate/services/assembly/services";
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 
 /** A name or id of the longest kind, every byte of it percent-encoded. */
@@ -56,7 +50,7 @@ export interface HttpServer {
 }
 
 /** Builds the REST server, not yet listening. Every error it answers is a problem document. */
-export function createHttpServer(node: RequestContext, options: HttpOptions): HttpServer {
+export function createHttpServer(node: Services, options: HttpOptions): HttpServer {
   const server = createRoutes(node, options);
   limitConnections(server, node, options.crowd);
   const raw = server.server;
@@ -87,7 +81,7 @@ function noSchema(): never {
 }
 
 /** The routes alone, for `inject`. */
-export function createRoutes(node: RequestContext, options: HttpOptions): FastifyInstance {
+export function createRoutes(node: Services, options: HttpOptions): FastifyInstance {
   const { certificates } = options;
   const door = certificates && doorOf({ certificates, log: node.log, protocols: ["http/1.1"], takesPeers: false });
   const server = fastify({
@@ -119,13 +113,12 @@ export function createRoutes(node: RequestContext, options: HttpOptions): Fastif
     reply.header("cache-control", "no-cache, no-transform");
     checkHead(raw);
     if (visitors.admit(request, reply)) return reply.code(204).send();
-    checkWords(request);
+    rejectUnsupported(request);
     // Values are bytes of any type, of none, or of a nonsensical one; JSON is read where it is expected.
     if (raw.headers["content-type"] !== undefined) raw.headers["content-type"] = "application/octet-stream";
     if (before !== undefined) await answered(before);
     return undefined;
   });
-  guardRoutes(server, node);
   server.removeAllContentTypeParsers();
   // A path that leads nowhere is told so, whatever was sent there.
   server.addContentTypeParser("*", async (request: FastifyRequest, payload: IncomingMessage) =>
@@ -141,15 +134,9 @@ export function createRoutes(node: RequestContext, options: HttpOptions): Fastif
     if (!reply.request.raw.complete) reply.removeHeader("connection");
     return sendThrown(node, reply, httpErrorOf(error) ?? error);
   });
-  server.setNotFoundHandler((request, reply) => sendThrown(node, reply, noRoute(request)));
-  keyValueRoutes(server, node);
-  listRoutes(server, node);
-  watchRoutes(server, node);
-  machineRoutes(server, node);
-  txnRoute(server, node);
-  leaseRoutes(server, node);
-  operatorRoutes(server, node, options);
-  registerRoutes(server, node);
+  const routes = allRoutes(options);
+  server.setNotFoundHandler((request, reply) => sendThrown(node, reply, noRoute(routes, request)));
+  addRoutes(server, node, routes);
   pageRoutes(server, options.pageFolder);
   return server;
 }
@@ -163,31 +150,24 @@ function httpErrorOf(error: unknown): HttpError | undefined {
   return new HttpError(statusCode, "INVALID_ARGUMENT", error.message);
 }
 
-const routes: readonly (readonly [path: RegExp, allow: string])[] = [
-  [/^\/v1\/kv(\/|$)/, "GET, HEAD, PUT, DELETE"],
-  [/^\/v1\/watch$/, "GET"],
-  [/^\/v1\/machines\/[^/]+$/, "GET, HEAD"],
-  [/^\/v1\/machines\/[^/]+\/[^/]+\/execute$/, "POST"],
-  [/^\/v1\/machines\/[^/]+\/[^/]+\/alarms$/, "GET, HEAD"],
-  [/^\/v1\/machines\/[^/]+\/[^/]+$/, "GET, HEAD"],
-  [/^\/v1\/txn$/, "POST"],
-  [/^\/v1\/leases$/, "GET, HEAD, POST"],
-  [/^\/v1\/leases\/[^/]+$/, "GET, HEAD, DELETE"],
-  [/^\/v1\/leases\/[^/]+\/keep-alive$/, "POST"],
-  [/^\/v1\/locks\/[^/]+$/, "GET, HEAD"],
-  [/^\/v1\/locks\/[^/]+\/(acquire|release)$/, "POST"],
-  [/^\/(livez|readyz|healthz|metrics|v1\/members|v1\/registers|v1\/status)$/, "GET, HEAD"],
-  [/^\/ui(\/|$)/, "GET, HEAD"],
-];
-
-function noRoute(request: FastifyRequest): HttpError {
-  const { path } = splitTarget(request.url);
-  const known = routes.find(([pattern]) => pattern.test(path));
-  if (known === undefined) return new HttpError(404, "NOT_FOUND", `there is nothing at ${path}`);
-  const [, allow] = known;
-  if (allow.split(", ").includes(request.method)) {
-    if (path.startsWith("/ui/")) return new HttpError(404, "NOT_FOUND", noFile(path));
-    return new HttpError(400, "INVALID_ARGUMENT", "the key is empty");
+/** Explains why a request matched no route. */
+function noRoute(routes: readonly Route[], { method, url }: FastifyRequest): HttpError {
+  const { path } = splitTarget(url);
+  const isUi = /^\/ui(\/|$)/.test(path);
+  const allowed = new Set(isUi ? ["GET", "HEAD"] : routes.filter((route) => matches(route, path)).flatMap(methodsOf));
+  if (allowed.size === 0)
+    return new HttpError(404, "NOT_FOUND", `no route matches ${path}; /v1/openapi.json lists the routes`);
+  if (allowed.has(method)) {
+    return isUi
+      ? new HttpError(404, "NOT_FOUND", noFile(path))
+      : new HttpError(400, "INVALID_ARGUMENT", "key must not be empty");
   }
-  return new HttpError(405, "METHOD_NOT_ALLOWED", `${request.method} is not possible here`, { allow });
+  const allow = [...allowed].join(", ");
+  return new HttpError(405, "METHOD_NOT_ALLOWED", `the method must be one of ${allow}, got ${method}`, { allow });
+}
+
+function matches(route: Route, path: string): boolean {
+  return new RegExp(`^${route.path.replaceAll(".", "\\.").replaceAll(/:\w+/g, "[^/]+").replace("/*", "(/.*)?")}$`).test(
+    path,
+  );
 }

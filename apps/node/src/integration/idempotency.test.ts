@@ -147,16 +147,16 @@ describe("Idempotency-Key over HTTP", () => {
   });
 
   it.each([
-    ["POST", "/v1/leases"],
-    ["POST", "/v1/leases/a/keep-alive"],
-    ["DELETE", "/v1/leases/a"],
-    ["POST", "/v1/locks/a/acquire"],
-    ["POST", "/v1/locks/a/release"],
-  ] as const)("is rejected by %s %s", async (method, url) => {
+    ["POST", "/v1/leases", '{"ttlMs":5000}'],
+    ["POST", "/v1/leases/a/keep-alive", ""],
+    ["DELETE", "/v1/leases/a", ""],
+    ["POST", "/v1/locks/a/acquire", ""],
+    ["POST", "/v1/locks/a/release", '{"lease":"a"}'],
+  ] as const)("is rejected by %s %s", async (method, url, payload) => {
     const { ask, replica } = rest();
-    const answer = await ask(method, url, { headers });
+    const answer = await ask(method, url, { headers, payload });
     expect(answer).toMatchObject(exact(400, "INVALID_ARGUMENT"));
-    expect(answer.problem?.["detail"]).toContain("Idempotency-Key");
+    expect(answer.problem?.["detail"]).toContain("idempotency key");
     expect(replica.registers.size).toBe(0);
   });
 });

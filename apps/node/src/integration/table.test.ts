@@ -4,10 +4,9 @@ import { defineMachine } from "@quorate/machine";
 import type { FastifyInstance } from "fastify";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { grantLease } from "@quorate/services/leases/lease";
-import { callRules } from "@quorate/services/api/calls";
 import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
 import type { Grant } from "@quorate/services/auth/rights";
-import { routeRules } from "../http/route-permissions.ts";
+import { allRoutes } from "../http/routes/all.ts";
 
 const counter = defineMachine({
   name: "counter",
@@ -56,6 +55,10 @@ const queries: Readonly<Record<string, string>> = {
 };
 const bodies: Readonly<Record<string, string>> = { "/v1/txn": '{"then":[{"put":{"key":"a/1","value":""}}]}' };
 
+const declared = [...new Set(allRoutes({} as never).map(({ path }) => path))];
+/** The probes, the static files of the UI, and then the other routes. */
+const urls = declared.toSpliced(3, 0, "/ui", "/ui/*");
+
 type Verdict = "yes" | "401" | "403";
 
 /** Every method that the server was given, whichever service it belongs to. */
@@ -72,7 +75,7 @@ it("says of every call of every edge who may make it", async () => {
   await grantLease(node, { id: "1", ttlMs: 600_000 }, Number.POSITIVE_INFINITY);
   await enable();
   await http.ready();
-  const routes = [...routeRules.keys()].flatMap((url) => methodsOf(http, url).map((method) => `${method} ${url}`));
+  const routes = urls.flatMap((url) => methodsOf(http, url).map((method) => `${method} ${url}`));
 
   const rows: string[] = [];
   const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
@@ -80,7 +83,6 @@ it("says of every call of every edge who may make it", async () => {
   for (const path of [...definitions.keys()].toSorted()) {
     // Nodes among themselves.
     if (path === services.Peer.Exchange.path) continue;
-    expect(callRules.has(path), `${path} has a rule in access/calls.ts`).toBe(true);
     const verdicts = await Promise.all(callers.map((caller) => call(client, path, caller)));
     rows.push(row(path.slice(1), verdicts));
   }
@@ -98,7 +100,7 @@ it("knows every route of the HTTP server", async () => {
   const printed = http.printRoutes({ commonPrefix: false, includeHooks: false });
   // Each line of the tree has a part of an address; their leaves are the routes.
   const found = routesIn(printed);
-  expect(found.filter((url) => !routeRules.has(url))).toEqual([]);
+  expect(found.filter((url) => !urls.includes(url))).toEqual([]);
   expect(found.length).toBeGreaterThan(15);
 });
 

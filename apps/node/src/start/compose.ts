@@ -30,7 +30,6 @@ import { damagedIn } from "./recovery/recovery.ts";
 import { budget, byteBudgets, crowdLimits, transportLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { type Services, createServices, type ServicesOptions } from "@quorate/services/assembly/services";
-import { withCaller } from "@quorate/services/auth/context";
 
 /** The parts of a node around its replica. Until one is attached they answer NOT_READY. */
 export interface Parts {
@@ -76,8 +75,6 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
     host: hostDiagnostics(options, { peers, status, certificates }),
     onHealth: (serving) => grpc.setHealth(serving ? "SERVING" : "NOT_SERVING"),
   });
-  // Until a request has presented credentials, it has no permissions.
-  const anonymous = withCaller(node, node.access.anonymous);
   const metrics = metricsOf(node, options, { peers, status, certificates });
   const peerSecurity = new PeerSecurity(node, {
     directory: options.dataDirectory,
@@ -98,13 +95,13 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
   const crowd = new Crowd(crowdLimits(), log);
   const [atGrpc, atHttp] = [options.listen, options.listenHttp].map((url) => url?.secure && certificates);
   const grpc: GrpcServer = createGrpcServer(
-    anonymous,
+    node,
     transport.service(),
     crowd,
     peerServerOptions(transportLimits),
     atGrpc,
   );
-  const http = createHttpServer(anonymous, {
+  const http = createHttpServer(node, {
     metrics,
     draining: () => node.health.stopped,
     pageFolder,
@@ -154,6 +151,7 @@ function hostDiagnostics(
     return configuration && membersOf(configuration).find((member) => member.store === store)?.address;
   };
   return {
+    nodeVersion: process.versions.node,
     host: onceAtATime(() => examineHost({ directory, valueBytesMax, hasMachines: machineFiles.length > 0 })),
     certificates: () => certificateFacts(certificates, ownAddress()),
     trust: () => trustFacts(certificates, Date.now()),

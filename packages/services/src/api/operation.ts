@@ -1,28 +1,89 @@
-import type { SessionAnswer, SessionOperation, Txn, TxnStep } from "@quorate/protos/contract";
-import { operate } from "./operate.ts";
-import { permissionOf, txnPermission } from "../auth/required-permissions.ts";
-import type { RequestContext } from "../assembly/services.ts";
-import { system } from "../auth/caller.ts";
-import { allow } from "../auth/context.ts";
+import type { services } from "@quorate/protos/contract";
+import type { RequestContext, Services } from "../assembly/services.ts";
+import type { RequiredPermission } from "../auth/rights.ts";
+import type { TraceHeaders } from "../base/tracing.ts";
 
-/** Runs one operation of a stream if its caller may do it now. */
-export function operateFor(
-  node: RequestContext,
-  operation: SessionOperation,
-  deadline: number,
-): Promise<SessionAnswer> {
-  const { access, caller } = node;
-  if (access.isOff || caller === system) return operate(node, operation, deadline);
-  const run = (): Promise<SessionAnswer> => {
-    const refusal = access.isOff
-      ? undefined
-      : access.judge({ caller, call: operation.kind, required: permissionOf(operation) });
-    return refusal === undefined ? operate(node, operation, deadline) : Promise.reject(refusal);
-  };
-  return access.heard()?.then(run) ?? run();
+/** Declares who may call an operation. */
+export interface AccessRule<Input> {
+  /** Must not throw: authorization precedes validation. */
+  readonly permission: (input: Input) => RequiredPermission;
+  /** The operation must work during an outage, so without a quorum it is authorized with the last known users. */
+  readonly isLocal?: (input: Input) => boolean;
+  /** Identify the caller even while authentication is disabled, because the result depends on it or is authorized again later. */
+  readonly needsCaller?: true;
+  /** What an administrative call acts on, for the audit log. */
+  readonly auditSubject?: (input: Input) => string | undefined;
 }
 
-/** Throws unless the caller, of whom this node has just heard, may do all that a transaction may come to. */
-export function allowTxn(node: RequestContext, txn: Txn<TxnStep>): void {
-  allow(node, "txn", txnPermission(txn));
+/** An operation with one request and one response. The pipeline runs it for every interface. */
+export interface Operation<Input, Output> extends AccessRule<Input> {
+  /** The longest that the operation may take; `requestTimeoutMs` by default. */
+  readonly timeoutMs?: (services: Services) => number;
+  /** The operation can block for a long time, so its call gets a cancellation signal. */
+  readonly blocks?: true;
+  /** The input has a field `idempotencyKey`, which the pipeline fills from the call. */
+  readonly acceptsIdempotencyKey?: true;
+  /** Validates the input and calls a service. */
+  readonly run: (context: RequestContext, input: Input, call: Call) => Promise<Output>;
 }
+
+/** What an adapter knows about a request besides its input. */
+export interface Call extends Partial<TraceHeaders> {
+  /** The method or route, for logs and traces. */
+  readonly name: string;
+  /** A time on the node's clock. */
+  readonly deadline: number;
+  readonly idempotencyKey?: string | undefined;
+  /** What TLS verified of a peer's certificate; undefined for a client. */
+  readonly peer?: "ca" | "name" | undefined;
+  /** Aborted when the client stops waiting. Only set for operations that block. */
+  readonly signal?: AbortSignal | undefined;
+  /** Whether a response can no longer reach the client. */
+  isClosed(): boolean;
+}
+
+/** An RPC that streams its responses. If it also streams its requests, its input is undefined. */
+export interface StreamOperation<Input, Request, Response> extends AccessRule<Input> {
+  /** The stream ends when the promise settles. */
+  readonly serve: (context: RequestContext, input: Input, stream: Stream<Request, Response>) => Promise<void>;
+}
+
+/** The server's end of a streaming call, independent of the transport. */
+export interface Stream<Request, Response> {
+  /** How long the client waits; Infinity if it set no deadline. */
+  readonly timeoutMs: number;
+  /** The number of responses that were written and not sent yet. */
+  readonly unsent: number;
+  /** Whether the call was cancelled or has ended. */
+  isClosed(): boolean;
+  /** Calls the listener when the call is cancelled or ends, unless the returned function was called before. */
+  onClose(listener: () => void): () => void;
+  /** Starts to deliver requests. `onEnd` follows the last one. */
+  read(onRequest: (request: Request) => void, onEnd: () => void): void;
+  pause(): void;
+  resume(): void;
+  write(response: Response, onSent?: () => void): void;
+}
+
+type Definitions = typeof services;
+
+/** The decoded request of an RPC. */
+export type RequestOf<Method> = Method extends { requestDeserialize(bytes: Buffer): infer Request } ? Request : never;
+
+/** What the encoder of an RPC's response accepts. */
+export type ResponseOf<Method> = Method extends { responseSerialize(response: infer Response): Buffer }
+  ? Encodable<Response>
+  : never;
+
+type Encodable<Value> = Value extends Uint8Array | string | number | boolean | null | undefined
+  ? Value
+  : { readonly [Field in keyof Value]: Encodable<Value[Field]> | null | undefined };
+
+/** The operations of a gRPC service. An RPC without an entry is a compile error. */
+export type Service<Name extends keyof Definitions> = {
+  readonly [Rpc in keyof Definitions[Name] as string extends Rpc ? never : Rpc]: Handler<Definitions[Name][Rpc]>;
+};
+
+type Handler<Method> =
+  | Operation<RequestOf<Method>, ResponseOf<Method>>
+  | StreamOperation<RequestOf<Method>, never, ResponseOf<Method>>;

@@ -1,5 +1,4 @@
 import type { Configuration, Member } from "@quorate/membership";
-import type { Member as WireMember } from "@quorate/protos/contract";
 import { ServiceError } from "../base/error.ts";
 import type { BaseContext } from "../base/context.ts";
 
@@ -41,6 +40,6 @@ export function membershipOf(configuration: Configuration | undefined): Membersh
     : { epoch, joint: true, members: configuration.old, joining: configuration.new };
 }
 
-export function wireMember({ node, store, address }: Member): WireMember {
+export function wireMember({ node, store, address }: Member): Record<"name" | "storeId" | "peerUrl", string> {
   return { name: node, storeId: store, peerUrl: address };
 }

@@ -11,6 +11,8 @@ export type HostReport = Readonly<
 
 /** What `quorate doctor` asks about the machine that a node runs on. */
 export interface HostDiagnostics {
+  /** The version of Node.js. */
+  readonly nodeVersion?: string;
   /** Measures the disk for up to a second. */
   readonly host: () => Promise<HostReport>;
   /** The addresses of the members that this node cannot reach. */

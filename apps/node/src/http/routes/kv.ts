@@ -1,145 +1,111 @@
-import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import type { Expiry } from "@quorate/services/leases/attach";
-import { putWithLease } from "@quorate/services/leases/put";
+import { invalid } from "@quorate/services/api/failure";
+import { get, list, put, remove } from "@quorate/services/api/operations/kv";
 import { ServiceError } from "@quorate/services/base/error";
-import { type Condition, type Written, deleteKey, getKey, putKey, putKeyIf } from "@quorate/services/kv/kv";
-import { nodeFor } from "@quorate/services/api/view";
-import { type Precondition, putWithLeaseOnce, stepOnceIf } from "@quorate/services/idempotency/idempotency";
-import { bodyOf, idempotencyKeyOf, operate } from "../adapter.ts";
-import { conditionOf, entityTag } from "../etag.ts";
-import { allIn, durationIn, parametersOf } from "../query.ts";
-import { keyOf } from "../target.ts";
-import type { RequestContext } from "@quorate/services/assembly/services";
+import * as v from "valibot";
+import { valueInJson } from "../../base/json-value.ts";
+import { conditionOf, deleteConditionOf, entityTag } from "../etag.ts";
+import { duration, flag, nonEmpty, texts } from "../query.ts";
+import { rawBody } from "../request-body.ts";
+import { type Route, route } from "../route.ts";
+import { arrayOf, revision, string, valueFields, version } from "../schemas.ts";
+import { pageFields, pageOf, pageParameters, pageQueryOf } from "./pages.ts";
 
-const prefix = "/v1/kv/";
+/** The routes for keys. Values are raw bytes, and revisions are entity tags. */
+export const kvRoutes: readonly Route[] = [
+  route({
+    id: "listKeys",
+    summary: "List keys by prefix, or read several keys atomically",
+    method: "GET",
+    path: "/v1/kv",
+    query: {
+      ...pageParameters,
+      "keys-only": flag("Omit the values."),
+      key: texts("Read these keys, at most 128, instead of a range. Missing keys are omitted."),
+    },
+    statuses: { 200: "One page of keys." },
+    result: v.object({
+      entries: arrayOf(v.object({ key: string(), ...valueFields, revision, version })),
+      ...pageFields,
+    }),
+    errors: ["RANGE_CHANGED"],
+    operation: list,
+    input: ({ query }) => ({ ...pageQueryOf(query), keys: query.key, keysOnly: query["keys-only"] ?? false }),
+    output: (page, _, { query }) => ({
+      entries: page.entries.map(({ key, value, revision, version }) => {
+        return { key, ...(query["keys-only"] === true ? {} : valueInJson(value)), revision, version };
+      }),
+      ...pageOf(page),
+    }),
+  }),
+  route({
+    id: "getKey",
+    summary: "Read a key",
+    method: "GET",
+    path: "/v1/kv/*",
+    headers: ["If-Match", "If-None-Match"],
+    statuses: { 200: "The value.", 304: "The revision matches If-None-Match." },
+    result: "application/octet-stream",
+    hasEtag: true,
+    errors: ["KEY_NOT_FOUND", "REVISION_MISMATCH"],
+    operation: get,
+    input: ({ params }) => params,
+    output({ value, revision }, reply, { headers }) {
+      const ifMatch = conditionOf({ "if-match": headers["if-match"] });
+      const ifNoneMatch = conditionOf({ "if-none-match": headers["if-none-match"] });
+      // A precondition applies only to a response that would be successful without it (RFC 9110, 13.2.1).
+      if (value === undefined) throw keyNotFound();
+      reply.header("etag", entityTag(revision));
+      if (ifMatch?.holds(revision) === false) {
+        const message = `If-Match does not match the key's revision ${revision}${ifMatch.never ?? ""}`;
+        throw new ServiceError("REVISION_MISMATCH", message, { currentRevision: revision });
+      }
+      if (ifNoneMatch?.holds(revision) === false) return void reply.code(304);
+      reply.header("x-content-type-options", "nosniff");
+      return Buffer.from(value);
+    },
+  }),
+  route({
+    id: "putKey",
+    summary: "Write a key, optionally with a precondition, a TTL or lease, and an idempotency key",
+    method: "PUT",
+    path: "/v1/kv/*",
+    query: {
+      ttl: duration("Delete the key after this time, between 1s and 24h."),
+      lease: nonEmpty("Delete the key when this lease ends. Cannot be combined with `ttl`."),
+    },
+    headers: ["If-Match", "If-None-Match"],
+    body: rawBody,
+    statuses: { 201: "The key was created.", 204: "The value was replaced." },
+    hasEtag: true,
+    errors: ["REVISION_MISMATCH", "KEY_EXISTS", "LEASE_NOT_FOUND"],
+    operation: put,
+    input({ params: { key }, query: { ttl, lease }, body: value, headers }) {
+      if (ttl !== undefined && lease !== undefined) throw invalid("ttl", "ttl and lease cannot be combined");
+      const expiry = ttl === undefined ? (lease === undefined ? undefined : { lease }) : { ttlMs: ttl };
+      return { key, value, condition: conditionOf(headers), expiry };
+    },
+    output({ created, revision }, reply) {
+      // The recorded result of an idempotent write has no revision.
+      if (revision !== "") reply.header("etag", entityTag(revision));
+      reply.code(created ? 201 : 204);
+    },
+  }),
+  route({
+    id: "deleteKey",
+    summary: "Delete a key",
+    method: "DELETE",
+    path: "/v1/kv/*",
+    headers: ["If-Match", "If-None-Match"],
+    statuses: { 204: "The key was deleted." },
+    errors: ["KEY_NOT_FOUND", "REVISION_MISMATCH", "KEY_EXISTS"],
+    operation: remove,
+    input: ({ params: { key }, headers }) => ({ key, condition: deleteConditionOf(headers) }),
+    output({ deleted }) {
+      if (deleted === 0) throw keyNotFound();
+    },
+  }),
+];
 
-interface Put {
-  readonly key: string;
-  readonly value: Uint8Array;
-  readonly condition: Condition | undefined;
-  readonly life: Expiry | undefined;
-}
-
-/** `GET`, `HEAD`, `PUT` and `DELETE /v1/kv/{key}`: raw values, revisions as entity tags. */
-export function keyValueRoutes(server: FastifyInstance, node: RequestContext): void {
-  const bodyLimit = node.valueBytesMax;
-  server.get(`${prefix}*`, (request, reply) => operate(node, reply, (deadline) => get(node, request, reply, deadline)));
-  server.put(`${prefix}*`, { bodyLimit }, (request, reply) =>
-    operate(node, reply, (deadline) => put(node, request, reply, deadline)),
-  );
-  server.delete(`${prefix}*`, { bodyLimit }, (request, reply) =>
-    operate(node, reply, (deadline) => remove(node, request, reply, deadline)),
-  );
-}
-
-async function get(
-  node: RequestContext,
-  request: FastifyRequest,
-  reply: FastifyReply,
-  deadline: number,
-): Promise<FastifyReply> {
-  const key = keyOf(request);
-  const { "if-match": ifMatch, "if-none-match": ifNoneMatch } = request.headers;
-  const wanted = conditionOf({ "if-match": ifMatch });
-  const unknown = conditionOf({ "if-none-match": ifNoneMatch });
-  const current = await getKey(node, key, deadline);
-  // Before any precondition, which is about the answer there would be without it (RFC 9110, 13.2.1).
-  if (current === undefined) throw noSuchKey();
-  reply.header("etag", entityTag(current.revision));
-  if (wanted?.holds(current.revision) === false) {
-    const facts = { currentRevision: current.revision };
-    throw new ServiceError("REVISION_MISMATCH", `the key has another revision${wanted.never ?? ""}`, facts);
-  }
-  if (unknown?.holds(current.revision) === false) return reply.code(304).send();
-  reply.header("x-content-type-options", "nosniff").type("application/octet-stream");
-  return reply.send(Buffer.from(current.payload));
-}
-
-async function put(
-  node: RequestContext,
-  request: FastifyRequest,
-  reply: FastifyReply,
-  deadline: number,
-): Promise<FastifyReply> {
-  const key = keyOf(request);
-  const condition = preconditionOf(request);
-  const value = bodyOf(request);
-  const life = lifeOf(request);
-  const idempotencyKey = idempotencyKeyOf(request);
-  if (condition !== undefined && life !== undefined) {
-    const detail = "If-Match and If-None-Match cannot be combined with ttl or lease";
-    throw new ServiceError("INVALID_ARGUMENT", detail, { field: "ttl" });
-  }
-  if (idempotencyKey !== undefined) {
-    const own = nodeFor(node, request);
-    const { created: isNew } =
-      life === undefined
-        ? await stepOnceIf(own, idempotencyKey, { kind: "put", key, value }, condition, deadline)
-        : await putWithLeaseOnce(own, idempotencyKey, { key, value, life }, deadline);
-    return reply.code(isNew ? 201 : 204).send();
-  }
-  const { revision, created } = await putAs(
-    life === undefined ? node : nodeFor(node, request),
-    { key, value, condition, life },
-    deadline,
-  );
-  return reply
-    .code(created ? 201 : 204)
-    .header("etag", entityTag(revision))
-    .send();
-}
-
-async function putAs(
-  node: RequestContext,
-  { key, value, condition, life }: Put,
-  deadline: number,
-): Promise<Pick<Written, "revision" | "created">> {
-  if (life !== undefined) return await putWithLease(node, { key, value, life }, deadline);
-  if (condition === undefined) return await putKey(node, key, value, deadline);
-  return await putKeyIf(node, key, condition, value, deadline);
-}
-
-/** `?ttl=30s` or `?lease=ID`. */
-function lifeOf(request: FastifyRequest): Expiry | undefined {
-  const parameter = parametersOf(request);
-  // An empty parameter counts as absent elsewhere; here that would write a key that never expires.
-  const empty = ["ttl", "lease"].find((name) => allIn(request, name).includes(""));
-  if (empty !== undefined) throw new ServiceError("INVALID_ARGUMENT", `${empty} must not be empty`, { field: empty });
-  const [ttl, lease] = [parameter("ttl"), parameter("lease")];
-  if (ttl === undefined) return lease === undefined ? undefined : { lease };
-  if (lease !== undefined) throw new ServiceError("INVALID_ARGUMENT", "give ttl or lease, not both", { field: "ttl" });
-  return { ttlMs: durationIn("ttl", ttl) };
-}
-
-async function remove(
-  node: RequestContext,
-  request: FastifyRequest,
-  reply: FastifyReply,
-  deadline: number,
-): Promise<FastifyReply> {
-  const key = keyOf(request);
-  const condition = deletePreconditionOf(request);
-  const idempotencyKey = idempotencyKeyOf(request);
-  const step = { kind: "delete", key, ifRevision: undefined } as const;
-  const deleted =
-    idempotencyKey === undefined
-      ? await deleteKey(node, key, condition, deadline)
-      : (await stepOnceIf(nodeFor(node, request), idempotencyKey, step, condition, deadline)).deleted;
-  if (deleted === 0) throw noSuchKey();
-  return reply.code(204).send();
-}
-
-function preconditionOf({ headers }: FastifyRequest): Precondition | undefined {
-  const condition = conditionOf(headers);
-  return condition && { ...condition, text: `${headers["if-match"] ?? ""}\n${headers["if-none-match"] ?? ""}` };
-}
-
-/** Deleting something that is missing answers 404, whatever the precondition. */
-export function deletePreconditionOf(request: FastifyRequest): Precondition | undefined {
-  const condition = preconditionOf(request);
-  return condition && { ...condition, holds: (revision) => revision === undefined || condition.holds(revision) };
-}
-
-function noSuchKey(): ServiceError {
-  return new ServiceError("KEY_NOT_FOUND", "there is no such key");
+function keyNotFound(): ServiceError {
+  return new ServiceError("KEY_NOT_FOUND", "the key does not exist");
 }

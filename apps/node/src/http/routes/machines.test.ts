@@ -69,10 +69,10 @@ describe("a machine over HTTP", () => {
   });
 
   it.each([
-    [[], '"transition" is missing'],
-    [5, "the body is not an object"],
-    [{ transition: 5 }, '"transition" is not a text'],
-    [{ transition: "sign", inputs: {} }, '"inputs" is not known'],
+    [[], '"transition" is required'],
+    [5, "JSON object, got 5"],
+    [{ transition: 5 }, '"transition" must be a string, got 5'],
+    [{ transition: "sign", inputs: {} }, '"inputs" is not a known field'],
   ])("says what is wrong with the body %j", async (body, detail) => {
     const { problem } = await rest().ask("POST", "/v1/machines/icbm/a/execute", execute(body));
     expect(problem?.["detail"]).toContain(detail);
@@ -96,7 +96,7 @@ describe("a machine over HTTP", () => {
     const payload = Buffer.concat([Buffer.from(before ?? ""), Buffer.of(0xff), Buffer.from(after ?? "")]);
     const answer = await ask("POST", "/v1/machines/echo/a/execute", { payload });
     expect(answer).toMatchObject(exact(400, "INVALID_ARGUMENT"));
-    expect(answer.problem?.["detail"]).toBe("the body is not valid UTF-8");
+    expect(answer.problem?.["detail"]).toContain("UTF-8");
     expect(replica.deadlines).toEqual([]);
   });
 

@@ -1,108 +1,123 @@
-import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { nodeFor } from "@quorate/services/api/view";
+import { deleteState, execute, listAlarms, listStates, readState } from "@quorate/services/api/operations/machines";
 import { ServiceError } from "@quorate/services/base/error";
-import { deleteState, execute, parseJson, pendingAlarms, readState } from "@quorate/services/machines/execute";
-import { stepOnce, stepOnceIf } from "@quorate/services/idempotency/idempotency";
-import { bodyOf, idempotencyKeyOf, operate } from "../adapter.ts";
-import { entityTag } from "../etag.ts";
-import { deletePreconditionOf } from "./kv.ts";
-import type { RequestContext } from "@quorate/services/assembly/services";
+import type { FastifyReply } from "fastify";
 import * as v from "valibot";
+import { conditionOf, deleteConditionOf, entityTag } from "../etag.ts";
+import { jsonBody } from "../request-body.ts";
+import { type Route, route } from "../route.ts";
+import { arrayOf, described, revision, string, version } from "../schemas.ts";
+import { pageFields, pageOf, pageParameters, pageQueryOf } from "./pages.ts";
 
-interface Address {
-  readonly machine: string;
-  readonly id: string;
-}
+const state = described(v.unknown(), "The state of the instance, any JSON value.");
+const input = v.optional(described(v.unknown(), "The input of the transition, any JSON value."));
 
-const utf8 = new TextDecoder("utf-8", { fatal: true });
-// The transition itself judges its input, over gRPC and HTTP alike.
-const executeBody = v.strictObject(
-  { transition: v.string("is not a text"), input: v.optional(v.unknown()) },
-  ({ path, expected }) => {
-    if (path === undefined) return "is not an object";
-    return expected === "never" ? "is not known" : "is missing";
-  },
-);
-
-/** `POST /v1/machines/{machine}/{id}/execute`, `GET` and `DELETE /v1/machines/{machine}/{id}`. */
-export function machineRoutes(server: FastifyInstance, node: RequestContext): void {
-  server.get<{ Params: Address }>("/v1/machines/:machine/:id", (request, reply) =>
-    operate(node, reply, async (deadline) => {
-      const { state, revision, version } = await readState(node, request.params.machine, request.params.id, deadline);
-      return answer(reply, revision, { state, revision: revision ?? null, version });
+/** The routes for state machines. */
+export const machineRoutes: readonly Route[] = [
+  route({
+    id: "listInstances",
+    summary: "List the instances of a machine that have a stored state",
+    method: "GET",
+    path: "/v1/machines/:machine",
+    query: pageParameters,
+    statuses: { 200: "One page of instances." },
+    result: v.object({ machines: arrayOf(v.object({ id: string(), state, revision, version })), ...pageFields }),
+    errors: ["UNKNOWN_MACHINE", "MACHINE_OUTDATED", "RANGE_CHANGED"],
+    operation: listStates,
+    input: ({ params: { machine }, query }) => ({ machine, ...pageQueryOf(query) }),
+    output: (page) => ({
+      machines: page.states.map(({ id, stateJson, revision, version }) => ({
+        id,
+        state: parse(stateJson),
+        revision,
+        version,
+      })),
+      ...pageOf(page),
     }),
-  );
-  server.get<{ Params: Address }>("/v1/machines/:machine/:id/alarms", (request, reply) =>
-    operate(node, reply, async (deadline) => {
-      const alarms = await pendingAlarms(node, request.params.machine, request.params.id, deadline);
-      const shown = alarms.map(({ name, at, transition, input }) => {
-        const given = input === undefined ? {} : { input: JSON.parse(input) as unknown };
-        return { name, at: new Date(at).toISOString(), transition, ...given };
-      });
-      return reply.type("application/json").send(JSON.stringify({ alarms: shown }));
+  }),
+  route({
+    id: "getState",
+    summary: "Read the state of an instance",
+    method: "GET",
+    path: "/v1/machines/:machine/:id",
+    statuses: { 200: "The state. If nothing is stored, it is the initial state and the revision is null." },
+    result: v.object({ state, revision: v.nullable(revision), version }),
+    hasEtag: true,
+    errors: ["UNKNOWN_MACHINE", "MACHINE_OUTDATED"],
+    operation: readState,
+    input: ({ params }) => params,
+    output: (read, reply) => ({ state: parse(read.stateJson), ...tagged(reply, read) }),
+  }),
+  route({
+    id: "deleteState",
+    summary: "Reset an instance to its initial state",
+    method: "DELETE",
+    path: "/v1/machines/:machine/:id",
+    headers: ["If-Match", "If-None-Match"],
+    statuses: { 204: "The stored state was deleted." },
+    errors: ["UNKNOWN_MACHINE", "KEY_NOT_FOUND", "REVISION_MISMATCH", "KEY_EXISTS"],
+    operation: deleteState,
+    input: ({ params, headers }) => ({ ...params, condition: deleteConditionOf(headers) }),
+    output({ deleted }) {
+      if (deleted === 0) throw new ServiceError("KEY_NOT_FOUND", "the instance has no stored state to delete");
+    },
+  }),
+  route({
+    id: "listAlarms",
+    summary: "List the pending alarms of an instance",
+    method: "GET",
+    path: "/v1/machines/:machine/:id/alarms",
+    statuses: { 200: "The alarms, earliest first." },
+    result: v.object({
+      alarms: arrayOf(
+        v.object({ name: string(), at: string("The due time in ISO 8601."), transition: string(), input }),
+      ),
     }),
-  );
-  server.delete<{ Params: Address }>("/v1/machines/:machine/:id", (request, reply) =>
-    operate(node, reply, async (deadline) => {
-      const { machine, id } = request.params;
-      const condition = deletePreconditionOf(request);
-      const idempotencyKey = idempotencyKeyOf(request);
-      const step = { kind: "deleteState", machine, id, ifRevision: undefined } as const;
-      const deleted =
-        idempotencyKey === undefined
-          ? await deleteState(node, machine, id, condition, deadline)
-          : (await stepOnceIf(nodeFor(node, request), idempotencyKey, step, condition, deadline)).deleted;
-      if (deleted === 0) throw new ServiceError("KEY_NOT_FOUND", "nothing is stored there: it has its initial state");
-      return reply.code(204).send();
-    }),
-  );
-  server.post<{ Params: Address }>(
-    "/v1/machines/:machine/:id/execute",
-    { bodyLimit: node.valueBytesMax },
-    (request, reply) =>
-      operate(node, reply, async (deadline) => {
-        const own = nodeFor(node, request);
-        const execution = { ...request.params, ...executionOf(request) };
-        const idempotencyKey = idempotencyKeyOf(request);
-        if (idempotencyKey !== undefined) {
-          const { input, ...step } = execution;
-          const inputJson = input === undefined ? "" : JSON.stringify(input);
-          const made = await stepOnce(own, idempotencyKey, { kind: "execute", ...step, inputJson }, deadline);
-          return answer(reply, undefined, {
-            output: JSON.parse(made.outputJson) as unknown,
-            revision: null,
-            version: made.version,
-          });
-        }
-        const { output, revision, version } = await execute(own, execution, deadline);
-        return answer(reply, revision, { output, revision: revision ?? null, version });
+    errors: ["UNKNOWN_MACHINE"],
+    operation: listAlarms,
+    input: ({ params }) => params,
+    output: ({ alarms }) => ({
+      alarms: alarms.map(({ name, atMs, transition, inputJson }) => {
+        return { name, at: new Date(atMs).toISOString(), transition, input: parse(inputJson) };
       }),
-  );
+    }),
+  }),
+  route({
+    id: "execute",
+    summary: "Run a transition atomically",
+    method: "POST",
+    path: "/v1/machines/:machine/:id/execute",
+    headers: ["If-Match", "If-None-Match"],
+    body: jsonBody({ transition: string("The name of the transition."), input }, { transition: "sign", input: {} }),
+    statuses: {
+      200: "The output. The revision is null if nothing is stored, and with a precondition or an idempotency key.",
+    },
+    result: v.object({ output: v.unknown(), revision: v.nullable(revision), version }),
+    hasEtag: true,
+    errors: [
+      "UNKNOWN_MACHINE",
+      "UNKNOWN_TRANSITION",
+      "REVISION_MISMATCH",
+      "KEY_EXISTS",
+      "REJECTED_BY_TRANSITION",
+      "TRANSITION_FAILED",
+      "MACHINE_OUTDATED",
+    ],
+    operation: execute,
+    input: ({ params, body, headers }) => ({
+      ...params,
+      condition: conditionOf(headers),
+      transition: body.transition,
+      inputJson: JSON.stringify(body.input) ?? "",
+    }),
+    output: (executed, reply) => ({ output: parse(executed.outputJson), ...tagged(reply, executed) }),
+  }),
+];
+
+function parse(json: string): unknown {
+  return json === "" ? undefined : JSON.parse(json);
 }
 
-function executionOf(request: FastifyRequest): { transition: string; input: unknown } {
-  const body = v.safeParse(executeBody, parseJson("body", textOf(bodyOf(request))));
-  if (!body.success) {
-    const [{ path: [field] = [], message }] = body.issues;
-    const where = field === undefined ? "the body" : `"${String(field.key)}"`;
-    const example = '{"transition":"sign","input":{}}';
-    throw new ServiceError("INVALID_ARGUMENT", `${where} ${message}; write it like ${example}`, {
-      field: "body",
-    });
-  }
-  return { transition: body.output.transition, input: body.output.input };
-}
-
-/** A body as text. Throws INVALID_ARGUMENT if it is none. */
-export function textOf(body: Uint8Array): string {
-  try {
-    return utf8.decode(body);
-  } catch {
-    throw new ServiceError("INVALID_ARGUMENT", "the body is not valid UTF-8", { field: "body" });
-  }
-}
-
-function answer(reply: FastifyReply, revision: string | undefined, body: object): FastifyReply {
-  if (revision !== undefined) reply.header("etag", entityTag(revision));
-  return reply.type("application/json").send(JSON.stringify(body));
+function tagged(reply: FastifyReply, { revision, version }: { revision: string; version: number }) {
+  if (revision !== "") reply.header("etag", entityTag(revision));
+  return { revision: revision || null, version };
 }

@@ -1,55 +1,169 @@
-import type { Member } from "@quorate/membership";
-import type { FastifyInstance } from "fastify";
-import type { Metrics } from "../../telemetry/metrics.ts";
+import { listMembers } from "@quorate/services/api/operations/cluster";
+import { registers, status } from "@quorate/services/api/operations/maintenance";
+import { anyUser } from "@quorate/services/auth/required-permissions";
 import { ServiceError } from "@quorate/services/base/error";
-import { headerOf, knownMembership } from "@quorate/services/cluster/header";
-import { checkReady, checkWhole, readyMsMax, statusOf } from "@quorate/services/cluster/status";
-import { operate } from "../adapter.ts";
-import type { RequestContext } from "@quorate/services/assembly/services";
+import { checkReady, checkWhole, readyMsMax } from "@quorate/services/cluster/status";
+import * as v from "valibot";
+import type { Metrics } from "../../telemetry/metrics.ts";
+import { count, text } from "../query.ts";
+import { type Route, everyone, route } from "../route.ts";
+import { arrayOf, boolean, integer, next, revision, string, version } from "../schemas.ts";
 
-/** What the operator's pages need beside the node. */
+/** The dependencies of the routes for monitoring. */
 export interface OperatorOptions {
   readonly metrics: Pick<Metrics, "text" | "contentType">;
-  /** Whether the node has begun to stop. */
+  /** Whether the node is shutting down. */
   readonly draining: () => boolean;
 }
 
-/** `/v1/members`, `/v1/status`, `/livez`, `/readyz`, `/healthz` and `/metrics`. */
-export function operatorRoutes(server: FastifyInstance, node: RequestContext, options: OperatorOptions): void {
-  server.get("/livez", (_, reply) => reply.type("application/json").send('{"status":"alive"}'));
-  const probe = (path: string, check: typeof checkReady, answer: string): void => {
-    server.get(path, (_, reply) =>
-      operate(
-        node,
-        reply,
-        async (deadline) => {
-          if (options.draining()) throw new ServiceError("DRAINING", `${node.name} is stopping`);
-          await check(node, deadline);
-          return reply.type("application/json").send(answer);
+const names = arrayOf(string());
+const members = arrayOf(v.object({ name: string(), storeId: string(), peerUrl: string() }));
+const epoch = integer("The number of the cluster's configuration.");
+const joint = boolean("Whether a membership change is in its joint phase.");
+
+const progress = v.object({
+  phase: v.picklist(["PROBING", "JOINT", "CATCH_UP", "COMMITTING", "ADOPTING", "DONE", "ABORTED"]),
+  epoch,
+  keysDone: integer(),
+  keysTotal: integer("An estimate."),
+  bytesDone: integer(),
+  target: names,
+  silent: v.exactOptional(arrayOf(string(), "New members that have not adopted the configuration yet.")),
+});
+
+const standing = v.object({
+  name: string(),
+  storeId: string(),
+  state: v.picklist(["whole", "catching up", "unheard"]),
+  missing: integer("Registers that the member is known to lack."),
+  comparedMs: v.nullable(v.number()),
+});
+
+const nodeStatus = v.object({
+  name: string(),
+  version: string(),
+  clusterId: v.nullable(string()),
+  storeId: string(),
+  stage: v.picklist(["blank", "forming", "joining", "member", "retired"]),
+  epoch,
+  joint,
+  members: integer(),
+  level: integer("The format level of the cluster."),
+  storeLevel: integer("The format level of this node's store."),
+  change: v.nullable(progress),
+  lastChange: v.nullable(string("How the last membership change that this node ran ended.")),
+  registers: integer(),
+  durableSequence: integer(),
+  pendingOperations: integer(),
+  held: integer("Registers that are locked by an unfinished transaction."),
+  alarms: integer("Machine instances with a pending alarm."),
+  collection: v.object({ waiting: integer(), blockedBy: names, collected: integer() }),
+  standings: arrayOf(standing, "The replica lag of each member."),
+  insecure: boolean("Whether the node listens beyond loopback without TLS."),
+  machines: names,
+});
+
+const register = v.object({
+  key: string(),
+  kind: v.picklist(["value", "deleted", "promise"]),
+  promised: string("A ballot."),
+  accepted: v.nullable(string("A ballot.")),
+  bytes: integer(),
+  revision: v.nullable(revision),
+  version: v.nullable(version),
+  collection: v.nullable(v.picklist(["unseen", "waiting", "trying"])),
+});
+
+/** The routes for health probes and metrics. */
+export function monitoringRoutes({ metrics, draining }: OperatorOptions): readonly Route[] {
+  const probe = (id: string, summary: string, check: typeof checkReady, state: string): Route =>
+    route({
+      id,
+      summary,
+      method: "GET",
+      path: `/${id}`,
+      statuses: { 200: `The node is ${state}.` },
+      result: v.object({ status: v.literal(state) }),
+      operation: {
+        permission: everyone,
+        timeoutMs: ({ requestTimeoutMs }) => Math.min(readyMsMax, requestTimeoutMs),
+        async run(context, _: undefined, { deadline }) {
+          if (draining()) throw new ServiceError("DRAINING", `${context.name} is shutting down`);
+          await check(context, deadline);
         },
-        Math.min(readyMsMax, node.requestTimeoutMs),
-      ),
-    );
-  };
-  probe("/readyz", checkReady, '{"status":"ready"}');
-  // What `quorate endpoint health` says, for those who restart one node after the other.
-  probe("/healthz", checkWhole, '{"status":"healthy"}');
-  server.get("/metrics", async (_, reply) =>
-    reply.type(options.metrics.contentType).send(await options.metrics.text()),
-  );
-  server.get("/v1/status", (_, reply) =>
-    operate(node, reply, async () => reply.type("application/json").send(JSON.stringify(statusOf(node)))),
-  );
-  server.get("/v1/members", (_, reply) =>
-    operate(node, reply, async () => {
-      const { epoch, joint, members, joining } = knownMembership(node);
-      const { clusterId } = headerOf(node);
-      const body = { clusterId, epoch, joint, members: members.map(shown), joining: joining.map(shown) };
-      return reply.type("application/json").send(JSON.stringify(body));
+      },
+      input: () => undefined,
+      output: () => ({ status: state }),
+    });
+  return [
+    route({
+      id: "livez",
+      summary: "Check that the process responds",
+      method: "GET",
+      path: "/livez",
+      statuses: { 200: "The node is alive." },
+      result: v.object({ status: v.literal("alive") }),
+      access: { permission: everyone },
+      handle: async (_, __, reply) => reply.type("application/json").send('{"status":"alive"}'),
     }),
-  );
+    probe("readyz", "Check that the node is a member and reaches a quorum", checkReady, "ready"),
+    probe(
+      "healthz",
+      "Check that the node is ready and has caught up, as a rolling restart requires",
+      checkWhole,
+      "healthy",
+    ),
+    route({
+      id: "metrics",
+      summary: "Get the metrics in the Prometheus text format",
+      method: "GET",
+      path: "/metrics",
+      statuses: { 200: "The metrics." },
+      result: "text/plain",
+      access: { permission: () => anyUser, isLocal: () => true },
+      handle: async (_, __, reply) => reply.type(metrics.contentType).send(await metrics.text()),
+    }),
+  ];
 }
 
-function shown({ node, store, address }: Member): { name: string; storeId: string; peerUrl: string } {
-  return { name: node, storeId: store, peerUrl: address };
-}
+/** The routes that show the local state of a node. They work without a quorum. */
+export const statusRoutes: readonly Route[] = [
+  route({
+    id: "getStatus",
+    summary: "Show the status of this node",
+    method: "GET",
+    path: "/v1/status",
+    statuses: { 200: "The status." },
+    result: nodeStatus,
+    operation: status,
+    input: () => undefined,
+    output: (shown) => shown,
+  }),
+  route({
+    id: "listMembers",
+    summary: "List the members that this node knows",
+    method: "GET",
+    path: "/v1/members",
+    statuses: { 200: "The current members, and during a change the future ones as `joining`." },
+    result: v.object({ clusterId: string(), epoch, joint, members, joining: members }),
+    operation: listMembers,
+    input: () => undefined,
+    output: (shown) => shown,
+  }),
+  route({
+    id: "listRegisters",
+    summary: "List the registers in this node's store, which may differ from the chosen values",
+    method: "GET",
+    path: "/v1/registers",
+    query: {
+      prefix: text("List only registers with this prefix, such as `kv/` or `machine/`."),
+      after: text("The `next` of the previous page."),
+      limit: count("The maximum number of registers, up to 1000; 100 by default."),
+    },
+    statuses: { 200: "One page of registers." },
+    result: v.object({ storeId: string(), registers: arrayOf(register), next }),
+    operation: registers,
+    input: ({ query: { prefix = "", after, limit = 100 } }) => ({ prefix, after: after || undefined, limit }),
+    output: (page) => page,
+  }),
+];

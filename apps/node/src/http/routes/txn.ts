@@ -1,43 +1,89 @@
-import { TxnError, type Txn, type TxnStep, readTxnDocument, txnOutcomes } from "@quorate/protos/contract";
-import type { FastifyInstance } from "fastify";
-import { allowTxn } from "@quorate/services/api/operation";
-import { nodeFor } from "@quorate/services/api/view";
-import { transactOnce } from "@quorate/services/idempotency/idempotency";
-import { ServiceError } from "@quorate/services/base/error";
-import { parseJson } from "@quorate/services/machines/execute";
-import { transact } from "@quorate/services/txn/txn";
+import { type Txn, TxnError, type TxnStep, readTxnDocument, txnOutcomes } from "@quorate/protos/contract";
+import { invalid } from "@quorate/services/api/failure";
+import { txn } from "@quorate/services/api/operations/kv";
+import { anyUser } from "@quorate/services/auth/required-permissions";
+import * as v from "valibot";
 import { txnResultInJson } from "../../base/txn-json.ts";
-import { bodyOf, idempotencyKeyOf, operate } from "../adapter.ts";
-import { textOf } from "./machines.ts";
-import type { RequestContext } from "@quorate/services/assembly/services";
+import { jsonIn } from "../request-body.ts";
+import { type Route, route } from "../route.ts";
+import { arrayOf, boolean, described, integer, revision, string, valueFields, version } from "../schemas.ts";
 
-/** `POST /v1/txn`: `{ compare, then, else }`, done at one instant. */
-export function txnRoute(server: FastifyInstance, node: RequestContext): void {
-  server.post("/v1/txn", { bodyLimit: node.valueBytesMax }, (request, reply) =>
-    operate(node, reply, async (deadline) => {
-      const txn = txnIn(parseJson("body", textOf(bodyOf(request))));
-      const own = nodeFor(node, request);
-      allowTxn(own, txn);
-      const idempotencyKey = idempotencyKeyOf(request);
-      const answer =
-        idempotencyKey === undefined
-          ? await transact(own, txn, deadline)
-          : await transactOnce(own, idempotencyKey, txn, deadline);
-      const results = txnOutcomes(txn, answer).map(({ stateJson, outputJson, ...outcome }) => {
-        const state = stateJson === undefined ? {} : { state: JSON.parse(stateJson) };
-        const output = outputJson === undefined ? {} : { output: JSON.parse(outputJson) };
-        return txnResultInJson({ ...state, ...output, ...outcome });
-      });
-      return reply.type("application/json").send(JSON.stringify({ succeeded: answer.succeeded, results }));
+const key = { key: string() };
+const instance = { machine: string(), id: string() };
+const subject = v.union([v.strictObject(key), v.strictObject(instance)]);
+const comparison = described(
+  v.partial(
+    v.strictObject({
+      ...key,
+      ...instance,
+      result: v.picklist(["EQUAL", "NOT_EQUAL", "GREATER", "LESS"]),
+      revision,
+      version,
+      ...valueFields,
+      absent: v.literal(true),
     }),
-  );
-}
+  ),
+  "Compares one of `revision`, `version`, the value or `absent`, of either `key` or `machine` and `id`.",
+);
+const expiry = { ttlMs: v.optional(integer("Delete the key after this time.")), lease: v.optional(string()) };
+const step = v.union([
+  v.strictObject({ get: subject }),
+  v.strictObject({ put: v.strictObject({ ...key, ...valueFields, ...expiry }) }),
+  v.strictObject({ delete: subject }),
+  v.strictObject({ execute: v.strictObject({ ...instance, transition: string(), input: v.optional(v.unknown()) }) }),
+]);
+const document = v.partial(v.strictObject({ compare: arrayOf(comparison), then: arrayOf(step), else: arrayOf(step) }));
+const stepResult = v.partial(
+  v.object({
+    ...key,
+    ...valueFields,
+    value: v.nullable(string("Null if the key does not exist.")),
+    state: v.unknown(),
+    output: v.unknown(),
+    created: boolean(),
+    deleted: integer(),
+    revision: v.nullable(revision),
+    version,
+  }),
+);
 
-function txnIn(document: unknown): Txn<TxnStep> {
+/** The route for transactions. The client's parser validates the body; the schema only documents it. */
+export const txnRoute: Route = route({
+  id: "transact",
+  summary: "Evaluate comparisons and run one of two branches atomically",
+  method: "POST",
+  path: "/v1/txn",
+  body: {
+    json: {
+      schema: document,
+      example: {
+        compare: [{ key: "a", absent: true }],
+        then: [{ put: { key: "a", value: "1" } }],
+        else: [{ get: { key: "a" } }],
+      },
+    },
+    read: (bytes) => txnIn(jsonIn(bytes)),
+  },
+  statuses: { 200: "Whether all comparisons held, and one result for each operation of the branch that ran." },
+  result: v.object({ succeeded: boolean(), results: arrayOf(stepResult) }),
+  errors: ["LEASE_NOT_FOUND", "UNKNOWN_MACHINE", "UNKNOWN_TRANSITION", "REJECTED_BY_TRANSITION", "TRANSITION_FAILED"],
+  operation: txn,
+  precheck: { permission: () => anyUser },
+  input: ({ body }) => body,
+  output: (answer, _, { body }) => ({
+    succeeded: answer.succeeded,
+    results: txnOutcomes(body, answer).map(({ stateJson, outputJson, ...outcome }) => {
+      const state = stateJson === undefined ? {} : { state: JSON.parse(stateJson) };
+      const output = outputJson === undefined ? {} : { output: JSON.parse(outputJson) };
+      return txnResultInJson({ ...state, ...output, ...outcome });
+    }),
+  }),
+});
+
+function txnIn(given: unknown): Txn<TxnStep> {
   try {
-    return readTxnDocument(document, (input) => (input === undefined ? "" : JSON.stringify(input)));
+    return readTxnDocument(given, (input) => (input === undefined ? "" : JSON.stringify(input)));
   } catch (error) {
-    if (!(error instanceof TxnError)) throw error;
-    throw new ServiceError("INVALID_ARGUMENT", error.message, { field: "body" });
+    throw error instanceof TxnError ? invalid("body", error.message) : error;
   }
 }

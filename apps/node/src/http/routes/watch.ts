@@ -1,12 +1,14 @@
 import { Readable } from "node:stream";
-import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
+import type { FastifyReply } from "fastify";
 import { valueInJson } from "../../base/json-value.ts";
-import { nodeFor } from "@quorate/services/api/view";
+import { invalid } from "@quorate/services/api/failure";
+import { anyUser } from "@quorate/services/auth/required-permissions";
 import { watchFor } from "@quorate/services/watch/authorized-watch";
-import { ServiceError, type ErrorReason } from "@quorate/services/base/error";
+import type { ErrorReason, ServiceError } from "@quorate/services/base/error";
 import type { WatchNotification, WatchRequest, Subscription } from "@quorate/services/watch/watch";
 import { sendThrown } from "../adapter.ts";
-import { keysOnlyIn, parametersOf } from "../query.ts";
+import { flag, text } from "../query.ts";
+import { type Route, route } from "../route.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** Whoever has heard nothing for so long hears that the stream lives. */
@@ -20,46 +22,66 @@ const eventStream = "text/event-stream";
 const chunkLength = 64 * 1024;
 
 /** What another node, or this one in a moment, does not say. */
-const passing: ReadonlySet<ErrorReason> = new Set(["NOT_READY", "DRAINING", "NO_QUORUM", "NOT_A_MEMBER", "OVERLOADED"]);
+const transient: ReadonlySet<ErrorReason> = new Set([
+  "NOT_READY",
+  "DRAINING",
+  "NO_QUORUM",
+  "NOT_A_MEMBER",
+  "OVERLOADED",
+]);
 
 type Batch = readonly WatchNotification[] | undefined;
 
-/** `GET /v1/watch`: what there is, and then what changes, as Server-Sent Events. */
-export function watchRoutes(server: FastifyInstance, node: RequestContext): void {
-  server.get("/v1/watch", { exposeHeadRoute: false }, async (request, reply) => {
-    let watched: Subscription | undefined;
+/** The route for watches: the current contents, then every change, as Server-Sent Events. */
+export const watchRoute: Route = route({
+  id: "watch",
+  summary: "Stream the current contents and then the changes of keys or machine instances",
+  method: "GET",
+  path: "/v1/watch",
+  query: {
+    key: text("Watch this key."),
+    prefix: text("Watch all keys, or instances of `machine`, with this prefix. It may be empty."),
+    machine: text("Watch the instances of this machine."),
+    id: text("Watch this instance of `machine`."),
+    "keys-only": flag("Omit values and states."),
+    after: text("Resume after the event with this id."),
+  },
+  headers: ["Last-Event-ID"],
+  statuses: { 200: "Server-Sent Events of the types put, delete, synced, reset and progress, with JSON data." },
+  result: eventStream,
+  errors: [...transient, "UNKNOWN_MACHINE"],
+  // The watch checks the permission for each event.
+  access: { permission: () => anyUser, needsCaller: true },
+  async handle(context, { query, headers }, reply) {
+    let watch: Subscription | undefined;
     try {
-      const wanted = wantedBy(request);
-      watched = watchFor(nodeFor(node, request), wanted);
-      const first = watched.next();
-      await inTime(node, first, refusalMs);
-      tell(node, reply, watched, first, wanted.machine === undefined ? "key" : "id");
+      const request = targetOf(query);
+      // A browser that reconnects sends its last position, which is newer than the one in the URL.
+      const after = (headers["last-event-id"] as string | undefined) || (query.after ?? "");
+      watch = watchFor(context, { ...request, keysOnly: query["keys-only"] ?? false, after });
+      const first = watch.next();
+      await inTime(context, first, refusalMs);
+      tell(context, reply, watch, first, request.machine === undefined ? "key" : "id");
     } catch (error) {
-      watched?.close();
-      void refuse(node, reply, error);
+      watch?.close();
+      void refuse(context, reply, error);
     }
     return reply;
-  });
-}
+  },
+});
 
-function wantedBy(request: FastifyRequest): WatchRequest {
-  const given = parametersOf(request);
-  const [key, machine, id, last] = [given("key"), given("machine"), given("id"), request.headers["last-event-id"]];
-  // An empty prefix means all there are; none at all may be a mistake.
-  const hasPrefix = Object.hasOwn(request.query as object, "prefix");
+function targetOf(
+  query: Record<"key" | "prefix" | "machine" | "id", string | undefined>,
+): Omit<WatchRequest, "keysOnly" | "after"> {
+  const [key, machine, id] = [query.key || undefined, query.machine || undefined, query.id || undefined];
+  // An empty prefix selects everything, but a missing one is probably a mistake.
+  const hasPrefix = query.prefix !== undefined;
   const isClear = machine === undefined ? id === undefined && (key !== undefined) !== hasPrefix : key === undefined;
   if (!isClear || (id !== undefined && hasPrefix)) {
-    const detail = "give a key or a prefix, or a machine with an id, a prefix or neither: /v1/watch?prefix=config/";
-    throw new ServiceError("INVALID_ARGUMENT", detail, { field: "prefix" });
+    const usage = "either key or prefix, or machine with at most one of id and prefix";
+    throw invalid("prefix", `a watch requires ${usage}; example: /v1/watch?prefix=config/`);
   }
-  return {
-    machine,
-    name: machine === undefined ? key : id,
-    prefix: given("prefix") ?? "",
-    keysOnly: keysOnlyIn(request),
-    // A browser that comes back says where it was, and knows better than the address.
-    after: typeof last === "string" && last !== "" ? last : (given("after") ?? ""),
-  };
+  return { machine, name: machine === undefined ? key : id, prefix: query.prefix ?? "" };
 }
 
 function tell(
@@ -129,7 +151,7 @@ function stateIn(value: Uint8Array): unknown {
 
 /** Browsers give up for good at every status but 200, so what passes is told them by a stream that ends at once. */
 function refuse(node: RequestContext, reply: FastifyReply, error: unknown): FastifyReply {
-  const isPassing = "reason" in Object(error) && passing.has((error as ServiceError).reason);
+  const isPassing = "reason" in Object(error) && transient.has((error as ServiceError).reason);
   if (!isPassing || reply.request.headers.accept !== eventStream) return sendThrown(node, reply, error);
   return reply.type(eventStream).send(`${begin}: ${(error as ServiceError).reason}\n\n`);
 }

@@ -1,0 +1,21 @@
+import { type Transport, http2Transport } from "@quorate/client/local";
+import { inProcessConnection } from "@quorate/services/api/rpc/in-process";
+import { RpcServer } from "@quorate/services/api/rpc/server";
+import { encryptionOf } from "../net/tls/dial.ts";
+import type { Parts } from "../start/compose.ts";
+
+/** Serves calls to `ownUrls` in process. Only a call that names another node, such as `status(url)`, opens a socket. */
+export function embeddedTransport({ node, certificates, grpc }: Parts, ownUrls: readonly string[]): Transport {
+  const network = http2Transport(encryptionOf(certificates, node));
+  const server = new RpcServer(node);
+  // The member token identifies the node in the audit log, and is valid locally at once.
+  const authorization = (): string | undefined => node.access.pass && `Bearer ${node.access.pass}`;
+  return {
+    connect(url) {
+      if (!ownUrls.includes(url)) return network.connect(url);
+      const connection = inProcessConnection(server, { authorization, isServing: () => grpc.isServing() });
+      return { ready: Promise.resolve(connection), cancel: () => {} };
+    },
+    diagnose: (urls) => network.diagnose(urls.filter((url) => !ownUrls.includes(url))),
+  };
+}

@@ -1,0 +1,102 @@
+import { type ErrorReason, wireStatus } from "@quorate/services/base/error";
+import { toJsonSchema } from "@valibot/to-json-schema";
+import type { GenericSchema } from "valibot";
+import { problemSchema, problemType } from "./problem.ts";
+import { type Route, everyone, pathParameters, ruleOf } from "./route.ts";
+
+const requestHeaders = {
+  "If-Match": "Proceed only if the revision is one of these entity tags; `*` requires that the resource exists.",
+  "If-None-Match":
+    "Proceed only if the revision is none of these entity tags; `*` requires that the resource is absent.",
+  "Idempotency-Key": "Up to 255 bytes. A retry with the same key is not applied again, and returns the first result.",
+  "Last-Event-ID": "The id of the last event received. It overrides `after`.",
+};
+
+const responseHeaders = {
+  ETag: { description: "The revision, in double quotes.", schema: { type: "string" } },
+  "Retry-After": { description: "Seconds to wait before a retry.", schema: { type: "integer" } },
+};
+
+const operationErrors: readonly ErrorReason[] = ["OVERLOADED", "NO_QUORUM", "NOT_READY", "DRAINING", "NOT_A_MEMBER"];
+const writeErrors: readonly ErrorReason[] = ["VALUE_TOO_LARGE", "OUTCOME_UNKNOWN", "NOSPACE"];
+const problem = { [problemType]: { schema: { $ref: "#/components/schemas/Problem" } } };
+
+/** Derives the OpenAPI 3.1 document from the route declarations. */
+export function openApiDocument(routes: readonly Route[], version: string): object {
+  const paths: Record<string, Record<string, object>> = {};
+  for (const route of routes) {
+    const path = route.path.replace("*", ":key").replaceAll(/:(\w+)/g, "{$1}");
+    paths[path] = { ...paths[path], [route.method.toLowerCase()]: operationOf(route, path) };
+  }
+  return {
+    openapi: "3.1.0",
+    info: { title: "quorate REST API", version, license: { name: "Apache-2.0", identifier: "Apache-2.0" } },
+    // The empty requirement stands for a client certificate, or a cluster with authentication disabled.
+    security: [{ bearer: [] }, { basic: [] }, {}],
+    paths,
+    components: {
+      schemas: { Problem: schemaOf(problemSchema) },
+      securitySchemes: {
+        bearer: { type: "http", scheme: "bearer", description: "A user's token." },
+        basic: { type: "http", scheme: "basic", description: "A user's token as the password; the name is ignored." },
+      },
+    },
+  };
+}
+
+function operationOf(route: Route, path: string): object {
+  const { id, summary, body, headers = [], query = {} } = route;
+  const isPublic = ruleOf(route).permission === everyone;
+  const isIdempotent = "operation" in route && route.operation.acceptsIdempotencyKey === true;
+  const string = { type: "string" };
+  const parameters = [
+    ...Object.entries(pathParameters)
+      .filter(([name]) => path.includes(`{${name}}`))
+      .map(([name, description]) => ({ name, in: "path", required: true, description, schema: string })),
+    ...Object.entries(query).map(([name, { description, schema }]) => ({ name, in: "query", description, schema })),
+    ...[...headers, ...(isIdempotent ? (["Idempotency-Key"] as const) : [])].map((name) => {
+      return { name, in: "header", description: requestHeaders[name], schema: string };
+    }),
+  ];
+  const content = body?.json
+    ? { "application/json": { schema: schemaOf(body.json.schema), example: body.json.example } }
+    : { "application/octet-stream": {} };
+  return {
+    operationId: id,
+    summary,
+    parameters,
+    ...(isPublic && { security: [] }),
+    ...(body && { requestBody: { content } }),
+    responses: { ...successesOf(route), ...errorsOf(route, isPublic) },
+  };
+}
+
+function successesOf({ statuses, result, hasEtag }: Route): object {
+  const content =
+    typeof result === "string" ? { [result]: {} } : result && { "application/json": { schema: schemaOf(result) } };
+  const headers = hasEtag && { ETag: responseHeaders.ETag };
+  const responses = Object.entries(statuses).map(([status, description]) => {
+    return [status, { description, headers, content: Number(status) <= 201 ? content : undefined }] as const;
+  });
+  return Object.fromEntries(responses);
+}
+
+function errorsOf(route: Route, isPublic: boolean): object {
+  const reasons = new Set<ErrorReason>([
+    ...(isPublic ? [] : (["INVALID_ARGUMENT", "UNAUTHENTICATED", "PERMISSION_DENIED"] as const)),
+    ...("operation" in route ? operationErrors : []),
+    ...(route.method === "GET" ? [] : writeErrors),
+    ...(route.errors ?? []),
+  ]);
+  const responses = [...Map.groupBy(reasons, (reason) => wireStatus[reason].http)].map(([status, some]) => {
+    const mayRetry = some.some((reason) => wireStatus[reason].retryAfterSeconds !== undefined);
+    const headers = mayRetry ? { "Retry-After": responseHeaders["Retry-After"] } : undefined;
+    return [status, { description: some.join(", "), headers, content: problem }] as const;
+  });
+  return { ...Object.fromEntries(responses), default: { description: "Any other error.", content: problem } };
+}
+
+function schemaOf(schema: GenericSchema): object {
+  const { $schema: _, ...converted } = toJsonSchema(schema, { target: "draft-2020-12" });
+  return converted;
+}

@@ -1,0 +1,52 @@
+import { cutText } from "@quorate/protos/contract";
+import { invalid } from "@quorate/services/api/failure";
+import { parseJson } from "@quorate/services/machines/execute";
+import * as v from "valibot";
+
+/** A request body: its entry in the OpenAPI document, and its parser. */
+export interface Body<Content> {
+  /** Undefined for raw bytes. */
+  readonly json?: { readonly schema: v.GenericSchema; readonly example: object };
+  readonly read: (bytes: Uint8Array) => Content;
+}
+
+/** A body that is stored as it is. */
+export const rawBody: Body<Uint8Array> = { read: (bytes) => bytes };
+
+const utf8 = new TextDecoder("utf-8", { fatal: true });
+
+/** Parses a body as JSON. Throws INVALID_ARGUMENT. */
+export function jsonIn(bytes: Uint8Array): unknown {
+  let text: string;
+  try {
+    text = utf8.decode(bytes);
+  } catch {
+    throw invalid("body", "the request body must be valid UTF-8");
+  }
+  return parseJson("body", text);
+}
+
+/** A JSON object with these fields and no others. An empty body counts as `{}`. Errors quote the example. */
+export function jsonBody<Fields extends v.ObjectEntries>(
+  fields: Fields,
+  example: object,
+): Body<v.InferOutput<v.StrictObjectSchema<Fields, undefined>>> {
+  const schema = v.strictObject(fields);
+  const read = (bytes: Uint8Array): v.InferOutput<typeof schema> => {
+    const parsed = v.safeParse(schema, bytes.length === 0 ? {} : jsonIn(bytes));
+    if (parsed.success) return parsed.output;
+    throw invalid("body", `${describe(parsed.issues[0])}; example: ${JSON.stringify(example)}`);
+  };
+  return { json: { schema, example }, read };
+}
+
+function describe({ path, type, expected, received }: v.BaseIssue<unknown>): string {
+  if (path === undefined) return `the request body must be a JSON object, got ${cutText(received, 100)}`;
+  const field = JSON.stringify(cutText(String(path[0].key), 100));
+  if (type === "strict_object") return `${field} is ${expected === "never" ? "not a known field" : "required"}`;
+  const bound = type === "min_value" ? "at least" : "at most";
+  const requirement = type.endsWith("_value")
+    ? `${bound} ${expected?.slice(2)}`
+    : `${type === "integer" ? "an" : "a"} ${type}`;
+  return `${field} must be ${requirement}, got ${cutText(received, 100)}`;
+}

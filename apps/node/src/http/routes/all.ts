@@ -1,0 +1,33 @@
+import { anyUser } from "@quorate/services/auth/required-permissions";
+import * as v from "valibot";
+import { type Route, route } from "../route.ts";
+import { string } from "../schemas.ts";
+import { kvRoutes } from "./kv.ts";
+import { leaseRoutes } from "./leases.ts";
+import { machineRoutes } from "./machines.ts";
+import { type OperatorOptions, monitoringRoutes, statusRoutes } from "./operator.ts";
+import { txnRoute } from "./txn.ts";
+import { watchRoute } from "./watch.ts";
+
+/** Every route of the REST API. The static files of the UI are served separately. */
+export function allRoutes(options: OperatorOptions): readonly Route[] {
+  let document: string | undefined;
+  const openApi = route({
+    id: "getOpenApi",
+    summary: "Get this document",
+    method: "GET",
+    path: "/v1/openapi.json",
+    statuses: { 200: "The OpenAPI 3.1 document." },
+    result: v.looseObject({ openapi: string() }),
+    access: { permission: () => anyUser, isLocal: () => true },
+    async handle({ version }, _, reply) {
+      // Loaded on demand, to keep the converter out of every node's startup.
+      const { openApiDocument } = await import("../openapi.ts");
+      document ??= JSON.stringify(openApiDocument(routes, version));
+      return reply.type("application/json").send(document);
+    },
+  });
+  const data = [...kvRoutes, watchRoute, ...machineRoutes, txnRoute, ...leaseRoutes];
+  const routes: readonly Route[] = [...monitoringRoutes(options), ...statusRoutes, ...data, openApi];
+  return routes;
+}

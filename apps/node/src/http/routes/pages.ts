@@ -1,0 +1,31 @@
+import type { ListPart } from "@quorate/protos/contract";
+import * as v from "valibot";
+import { type Parameter, count, flag, text } from "../query.ts";
+import { next, string } from "../schemas.ts";
+
+type PageQuery = { readonly [Name in keyof ListPart]: ListPart[Name] | undefined };
+
+/** The query parameters that the lists of keys and of machine instances share. */
+export const pageParameters: { readonly [Name in keyof PageQuery]: Parameter<PageQuery[Name]> } = {
+  prefix: text("List only names with this prefix."),
+  after: text("The `next` of the previous page."),
+  limit: count("The maximum number of entries in the page."),
+  reverse: flag("List in descending order."),
+  snapshot: flag("Read all pages at one point in time. Pass each page's `mark` to the same node."),
+  mark: text("The `mark` of the previous page of a snapshot."),
+};
+
+/** The response fields for pagination. */
+export const pageFields: { next: typeof next; mark: v.OptionalSchema<v.GenericSchema<string>, undefined> } = {
+  next,
+  mark: v.optional(string("Identifies a snapshot that has more pages.")),
+};
+
+export function pageQueryOf(query: PageQuery): ListPart {
+  const { prefix = "", after = "", limit = 0, reverse = false, snapshot = false, mark = "" } = query;
+  return { prefix, after, limit, reverse, snapshot, mark };
+}
+
+export function pageOf(page: { next: string; mark: string }): { next: string | null; mark: string | undefined } {
+  return { next: page.next || null, mark: page.mark || undefined };
+}

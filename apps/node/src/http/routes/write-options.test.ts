@@ -1,0 +1,39 @@
+import { describe, expect, it } from "vitest";
+import { exact, rest } from "../rest.test-support.ts";
+
+describe("write options over REST", () => {
+  it("create a key if it is absent, with a TTL and an idempotency key", async () => {
+    const { ask } = rest();
+    const create = (key: string, payload: string) =>
+      ask("PUT", "/v1/kv/k?ttl=30s", { payload, headers: { "if-none-match": "*", "idempotency-key": key } });
+    expect((await create("first", "1")).status).toBe(201);
+    expect((await create("first", "1")).status).toBe(201);
+    expect(await create("second", "2")).toMatchObject(exact(412, "KEY_EXISTS"));
+    expect((await ask("GET", "/v1/kv/k")).text).toBe("1");
+  });
+
+  it("replace a key under a lease only at the expected revision", async () => {
+    const { ask } = rest();
+    const { lease } = JSON.parse((await ask("POST", "/v1/leases", { payload: '{"ttlMs":60000}' })).text) as {
+      lease: string;
+    };
+    const { etag } = (await ask("PUT", "/v1/kv/k", { payload: "1" })).headers;
+    const replace = () =>
+      ask("PUT", `/v1/kv/k?lease=${lease}`, { payload: "2", headers: { "if-match": String(etag) } });
+    expect((await replace()).status).toBe(204);
+    expect(await replace()).toMatchObject(exact(412, "REVISION_MISMATCH"));
+    await ask("DELETE", `/v1/leases/${lease}`);
+    expect((await ask("GET", "/v1/kv/k")).status).toBe(404);
+  });
+
+  it("run a transition only if its precondition holds", async () => {
+    const { ask } = rest();
+    const sign = () =>
+      ask("POST", "/v1/machines/icbm/a/execute", {
+        payload: '{"transition":"sign"}',
+        headers: { "if-none-match": "*" },
+      });
+    expect(JSON.parse((await sign()).text)).toMatchObject({ output: 1 });
+    expect(await sign()).toMatchObject(exact(412, "KEY_EXISTS"));
+  });
+});

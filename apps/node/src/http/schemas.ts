@@ -1,0 +1,39 @@
+import * as v from "valibot";
+
+// Shorthands for the JSON schemas of the routes. The descriptions go to the OpenAPI document.
+
+type Schema<Value> = v.GenericSchema<Value>;
+
+export function described<Value>(schema: Schema<Value>, description?: string): Schema<Value> {
+  return description === undefined ? schema : v.pipe(schema, v.description(description));
+}
+
+export function string(description?: string): Schema<string> {
+  return described(v.string(), description);
+}
+
+export function boolean(description?: string): Schema<boolean> {
+  return described(v.boolean(), description);
+}
+
+export function integer(description?: string, least = 0, most: number = Number.MAX_SAFE_INTEGER): Schema<number> {
+  return described(v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most)), description);
+}
+
+export function arrayOf<Item>(item: Schema<Item>, description?: string): Schema<readonly Item[]> {
+  return described<readonly Item[]>(v.array(item), description);
+}
+
+export const revision: Schema<string> = string("An opaque token that changes with every write.");
+
+export const version: Schema<number> = integer("The number of writes since the key or instance was created.");
+
+export const next: Schema<string | null> = v.nullable(
+  string("Pass it as `after` to get the next page; null on the last."),
+);
+
+/** The two forms of a value in JSON. */
+export const valueFields: Record<"value" | "valueBase64", v.ExactOptionalSchema<Schema<string>, undefined>> = {
+  value: v.exactOptional(string("The value, if it is valid UTF-8.")),
+  valueBase64: v.exactOptional(string("The value in base64, otherwise.")),
+};

@@ -1,0 +1,26 @@
+import type { SessionFailure } from "@quorate/protos/contract";
+import type { Services } from "../assembly/services.ts";
+import { ServiceError, serviceErrorOf, wireStatus } from "../base/error.ts";
+
+type Reporter = Pick<Services, "log" | "random">;
+
+/** Converts anything thrown into the error that the client sees. An unexpected error is logged and becomes INTERNAL. */
+export function clientErrorOf({ log, random }: Reporter, method: string, thrown: unknown): ServiceError {
+  return serviceErrorOf(thrown, random, (errorId, err) => log.error({ err, errorId, method }, "internal error"));
+}
+
+/** Like {@link clientErrorOf}, in the form that gRPC, sessions and embedded calls send. */
+export function failureOf(services: Reporter, method: string, thrown: unknown): SessionFailure {
+  const { reason, message, outcome, metadata } = clientErrorOf(services, method, thrown);
+  return { kind: "error", code: wireStatus[reason].code, message, reason, outcome, metadata };
+}
+
+/** Creates an INVALID_ARGUMENT error about one field of a request. */
+export function invalid(field: string, message: string): ServiceError {
+  return new ServiceError("INVALID_ARGUMENT", message, { field });
+}
+
+/** Creates the error for a request message that cannot be decoded. */
+export function malformedError({ message }: Error): ServiceError {
+  return new ServiceError("INVALID_ARGUMENT", `the request message cannot be decoded: ${message}`);
+}

@@ -1,0 +1,104 @@
+import type { AuthChangeRequestReceived, Permission, PermissionReceived } from "@quorate/protos/contract";
+import type { RequestContext } from "../../assembly/services.ts";
+import { newToken, storedToken, system } from "../../auth/caller.ts";
+import { type UsersChange, operator } from "../../auth/change.ts";
+import { accessRegister, adminRole, decodeUsers } from "../../auth/content.ts";
+import { administrator, anyUser, nothing } from "../../auth/required-permissions.ts";
+import type { Grant, Right } from "../../auth/rights.ts";
+import { updateUsers } from "../../auth/update-users.ts";
+import { ServiceError } from "../../base/error.ts";
+import { randomUuid } from "../../base/random.ts";
+import { invalid } from "../failure.ts";
+import type { Service } from "../operation.ts";
+
+export const Auth: Service<"Auth"> = {
+  Status: {
+    permission: () => nothing,
+    run: async ({ access }) => ({ enabled: access.userIndex.users.isEnabled }),
+  },
+  WhoAmI: {
+    permission: () => anyUser,
+    isLocal: () => true,
+    needsCaller: true,
+    async run({ access, caller }) {
+      const { name, roles, rights } = caller.known ?? {};
+      const permissions = rights?.grants.map(wirePermission);
+      return { enabled: access.userIndex.users.isEnabled, user: name, roles, permissions };
+    },
+  },
+  List: {
+    permission: () => administrator,
+    async run(context, _, { deadline }) {
+      const { users, roles } = decodeUsers((await context.replica().read(accessRegister, deadline))?.payload);
+      return {
+        users: users.map(({ name, roles: given, tokens }) => ({
+          name,
+          roles: given,
+          tokens: tokens.map(({ id, createdMs }) => ({ id, createdMs })),
+        })),
+        roles: [adminRole, ...roles].map(({ name, grants }) => ({ name, permissions: grants.map(wirePermission) })),
+      };
+    },
+  },
+  Change: {
+    // The change checks its author atomically, against the users that it replaces.
+    permission: () => anyUser,
+    needsCaller: true,
+    async run(context, request, { deadline }) {
+      const { access, caller } = context;
+      const token = newToken(context.random);
+      const change = changeIn(context, request, token);
+      const isTrusted = caller === system || caller.known?.isNode === true;
+      const author = isTrusted ? operator : { user: caller.known?.id, token: caller.token };
+      const act = () => ({ user: caller.known?.name, from: caller.from(), call: change.kind });
+      try {
+        await updateUsers(context, change, author, deadline);
+      } catch (error) {
+        if (error instanceof ServiceError && error.reason === "PERMISSION_DENIED")
+          access.audit.refused(act(), error.reason);
+        throw error;
+      }
+      access.audit.allowed({ ...act(), on: subjectOf(change) });
+      const warning = change.kind === "enable" ? access.peerWarning() : undefined;
+      return {
+        ...(change.kind === "addToken" && { token, tokenId: change.token.id }),
+        warning: warning && `${warning.found}: ${warning.todo}`,
+      };
+    },
+  },
+};
+
+function changeIn({ clock, random }: RequestContext, request: AuthChangeRequestReceived, token: string): UsersChange {
+  const { change, enabled, addUser, deleteUser, giveRole, takeRole, addToken } = request;
+  const { revokeToken, addRole, deleteRole, grant, revoke } = request;
+  if (change === "enabled") return { kind: enabled === true ? "enable" : "disable" };
+  if (addUser !== undefined) return { kind: "addUser", user: addUser, id: randomUuid(random) };
+  if (deleteUser !== undefined) return { kind: "deleteUser", user: deleteUser, id: "" };
+  if (giveRole) return { kind: "giveRole", ...giveRole };
+  if (takeRole) return { kind: "takeRole", ...takeRole };
+  if (addToken !== undefined)
+    return { kind: "addToken", user: addToken, token: storedToken(token, clock.wall?.() ?? 0) };
+  if (revokeToken !== undefined) return { kind: "revokeToken", token: revokeToken };
+  if (addRole !== undefined) return { kind: "addRole", role: addRole };
+  if (deleteRole !== undefined) return { kind: "deleteRole", role: deleteRole };
+  if (grant) return { kind: "grant", role: grant.role, grant: grantIn(grant.permission) };
+  if (revoke) return { kind: "revoke", role: revoke.role, grant: grantIn(revoke.permission) };
+  throw invalid("change", "the request has no change that this node supports");
+}
+
+function grantIn(permission: PermissionReceived | null): Grant {
+  const { right = "", on = "", prefix: isPrefix = false } = permission ?? {};
+  return { right: right as Right, on, isPrefix };
+}
+
+function wirePermission({ right, on, isPrefix }: Grant): Permission {
+  return { right, on, prefix: isPrefix };
+}
+
+function subjectOf(change: UsersChange): string | undefined {
+  if ("grant" in change)
+    return `${change.role}: ${change.grant.right} ${change.grant.on}${change.grant.isPrefix ? "*" : ""}`;
+  if ("user" in change) return "role" in change ? `${change.user}: ${change.role}` : change.user;
+  if ("role" in change) return change.role;
+  return "token" in change ? change.token : undefined;
+}

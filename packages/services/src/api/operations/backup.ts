@@ -1,0 +1,78 @@
+import type { BackupPart } from "@quorate/protos/contract";
+import { type CutEntry, Settling } from "@quorate/replica";
+import type { RequestContext } from "../../assembly/services.ts";
+import { allow } from "../../auth/context.ts";
+import { withoutPeerKeys } from "../../auth/peer-keys.ts";
+import { administrator, everything } from "../../auth/required-permissions.ts";
+import { deadlineOf } from "../../base/deadline.ts";
+import { headerOf } from "../../cluster/header.ts";
+import type { Stream, StreamOperation } from "../operation.ts";
+
+/** How long the node waits for a consistent cut, which a member that is down can delay. */
+const cutMsMax = 60_000;
+/** How many pages may wait for the client. */
+const unsentMax = 8;
+/** The longest pause between two pages. A million registers make four thousand pages. */
+const pauseMsMax = 3;
+
+/** Streams a consistent snapshot, page by page, as fast as the client reads it (R25). */
+export const backup: StreamOperation<unknown, never, BackupPart> = {
+  permission: () => administrator,
+  async serve(context, _, stream) {
+    const { clock } = context;
+    const send = senderTo(stream);
+    await send({ header: headerOf(context) });
+    // Read before the cut is requested, so every write acknowledged by this time is in the backup.
+    const takenAtMs = Math.floor(clock.wall?.() ?? 0);
+    const cut = await context.replica().cut(deadlineOf(clock, cutMsMax, stream.timeoutMs), () => !stream.isClosed());
+    try {
+      const { epoch, members, registers } = cut;
+      await send({ begin: { takenAtMs, epoch, members: [...members], registers } });
+      const settling = new Settling();
+      const throttle = throttleOf(context);
+      for await (const page of cut.pages()) {
+        if (stream.isClosed()) return;
+        allow(context, "backup", everything);
+        const entries = entriesOf(page, settling);
+        if (entries.length > 0) await send({ entries });
+        await throttle();
+      }
+      await send({ last: true });
+    } finally {
+      await cut.close();
+    }
+  },
+};
+
+function entriesOf(page: readonly CutEntry[], settling: Settling): NonNullable<BackupPart["entries"]> {
+  return page.flatMap(({ key, content }) => {
+    const kept = settling.settle(key, content);
+    if (kept === undefined) return [];
+    const { payload, version, tag } = withoutPeerKeys(kept);
+    return [{ key, value: payload, version, ...(tag === undefined ? {} : { tag }) }];
+  });
+}
+
+/** While the node serves other requests, the returned function pauses for as long as the last page took. */
+function throttleOf({ inFlight, clock }: RequestContext): () => Promise<void> {
+  let [requests, since] = [inFlight.total, clock.now()];
+  return async () => {
+    const pauseMs = Math.min(pauseMsMax, clock.now() - since);
+    if (inFlight.total !== requests) await new Promise<void>((resolve) => clock.after(pauseMs, resolve));
+    [requests, since] = [inFlight.total, clock.now()];
+  };
+}
+
+/** The returned function sends a part, and resolves when there is room for the next one or the stream is closed. */
+function senderTo(stream: Stream<never, BackupPart>): (part: BackupPart) => Promise<void> {
+  let wake = (): void => {};
+  stream.onClose(() => wake());
+  return async (part) => {
+    stream.write(part, () => wake());
+    while (stream.unsent >= unsentMax && !stream.isClosed()) {
+      await new Promise<void>((resolve) => {
+        wake = resolve;
+      });
+    }
+  };
+}

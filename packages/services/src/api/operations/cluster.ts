@@ -1,0 +1,106 @@
+import { type Progress, levelOf } from "@quorate/membership";
+import type { ChangeOptionsReceived, ChangeProgress } from "@quorate/protos/contract";
+import { administrator, anyUser } from "../../auth/required-permissions.ts";
+import { deadlineOf } from "../../base/deadline.ts";
+import { type MembershipChange, abortChange, changeMembers, runningChange } from "../../cluster/membership.ts";
+import { headerOf, knownMembership, wireMember } from "../../cluster/header.ts";
+import type { Operation, Service, StreamOperation } from "../operation.ts";
+import { integer } from "./fields.ts";
+
+/** A membership change takes as long as copying the data does, so only the client's deadline and this limit bound it. */
+const changeMsMax = 24 * 60 * 60 * 1000;
+
+/** Progress messages are dropped while this many wait for a slow client. */
+const unsentMax = 64;
+
+type Members = readonly ReturnType<typeof wireMember>[];
+
+export const listMembers: Operation<
+  unknown,
+  { clusterId: string; epoch: number; joint: boolean; members: Members; joining: Members }
+> = {
+  // Every client uses it to discover the other nodes.
+  permission: () => anyUser,
+  isLocal: () => true,
+  async run(context) {
+    const { epoch, joint, members, joining } = knownMembership(context);
+    const { clusterId } = headerOf(context);
+    return { clusterId, epoch, joint, members: members.map(wireMember), joining: joining.map(wireMember) };
+  },
+};
+
+export const Cluster: Service<"Cluster"> = {
+  MemberList: listMembers,
+  MemberAdd: change(({ name, peerUrl }) => ({ kind: "add", name, peerUrl })),
+  MemberRemove: change(({ name }) => ({ kind: "remove", name })),
+  MemberReplace: change(({ oldName, newName, peerUrl }) => ({ kind: "replace", oldName, newName, peerUrl })),
+  Reconfigure: {
+    ...change(({ members }) => ({ kind: "set", members })),
+    // Members whose addresses have all changed regain their quorum only through this call.
+    isLocal: () => true,
+  },
+  Upgrade: change(() => ({ kind: "upgrade" })),
+  ReconfigurationStatus: {
+    permission: () => anyUser,
+    isLocal: () => true,
+    async run(context) {
+      const running = runningChange(context.replica());
+      const { lastChange: lastEnd = "" } = context.replica().status();
+      if (running === undefined) return { inProgress: false, lastEnd };
+      const { progress, membership } = running;
+      return {
+        inProgress: true,
+        progress: progress && wireProgress(progress),
+        old: membership.members.map(wireMember),
+        new: membership.joining.map(wireMember),
+        lastEnd,
+      };
+    },
+  },
+  Abort: {
+    permission: () => administrator,
+    timeoutMs: ({ requestTimeoutMs, reconfigTimeoutMs }) => requestTimeoutMs + reconfigTimeoutMs,
+    async run(context, _, { deadline }) {
+      const { configuration } = await abortChange(context, deadline);
+      const members = configuration.kind === "stable" ? configuration.members : configuration.old;
+      // This node may not have adopted the epoch yet: a joining node that is left out learns of it last.
+      return { header: { ...headerOf(context), epoch: configuration.epoch }, members: members.map(wireMember) };
+    },
+  },
+};
+
+/** Declares a membership change, which streams its progress. Cancelling the call ends the stream, not the change. */
+function change<Request extends { readonly options: ChangeOptionsReceived | null }>(
+  decode: (request: Request) => MembershipChange,
+): StreamOperation<Request, never, ChangeProgress> {
+  return {
+    permission: () => administrator,
+    auditSubject: (request) => subjectOf(decode(request)),
+    async serve(context, request, stream) {
+      const { expectedEpoch: epoch, dryRun = false, allowDegraded = false } = request.options ?? {};
+      const expectedEpoch = epoch === undefined ? undefined : integer("expected_epoch", epoch);
+      let last: Progress | undefined;
+      const onProgress = (progress: Progress): void => {
+        last = progress;
+        // DONE is sent below, exactly once and last.
+        if (progress.phase !== "DONE" && stream.unsent < unsentMax) stream.write(wireProgress(progress));
+      };
+      const deadline = deadlineOf(context.clock, changeMsMax, stream.timeoutMs);
+      const options = { expectedEpoch, dryRun, allowDegraded };
+      const { configuration } = await changeMembers(context, decode(request), options, onProgress, deadline);
+      const { keysDone = 0, keysTotal = 0, bytesDone = 0, silent = [] } = last ?? {};
+      const reached = { epoch: configuration.epoch, level: levelOf(configuration), silent: [...silent] };
+      stream.write({ phase: "DONE", keysDone, keysTotal, bytesDone, ...reached });
+    },
+  };
+}
+
+function subjectOf(wanted: MembershipChange): string | undefined {
+  if (wanted.kind === "replace") return `${wanted.oldName}: ${wanted.newName}`;
+  if (wanted.kind === "set") return wanted.members.map(({ name }) => name).join(", ");
+  return "name" in wanted ? wanted.name : undefined;
+}
+
+function wireProgress({ phase, keysDone, keysTotal, bytesDone, epoch }: Progress): ChangeProgress {
+  return { phase, keysDone, keysTotal, bytesDone, epoch };
+}

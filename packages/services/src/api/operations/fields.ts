@@ -1,0 +1,30 @@
+import { type SessionAnswer, type SessionOperation, safeInteger } from "@quorate/protos/contract";
+import type { WriteOptions } from "../../writes/write.ts";
+import { invalid } from "../failure.ts";
+
+/** The input of an operation that sessions carry too. */
+export type InputOf<Kind extends SessionOperation["kind"]> = Omit<Extract<SessionOperation, { kind: Kind }>, "kind">;
+
+/** The output of such an operation. */
+export type AnswerOf<Kind extends SessionAnswer["kind"]> = Extract<SessionAnswer, { kind: Kind }>;
+
+/** The options of a delete. gRPC and sessions express a condition as `ifRevision`. */
+export interface DeleteOptions extends WriteOptions {
+  readonly ifRevision?: string | undefined;
+}
+
+/** Converts `ifRevision` into a condition. */
+export function withCondition<Input extends DeleteOptions>(input: Input): Input {
+  const { ifRevision: revision } = input;
+  return revision === undefined ? input : { ...input, condition: { kind: "revision", revision } };
+}
+
+/** A `uint64` field: a decimal string from protobuf, a number from JSON. */
+export type Uint64 = string | number;
+
+/** Throws INVALID_ARGUMENT if the field does not fit a JavaScript number. */
+export function integer(field: string, value: Uint64): number {
+  const found = safeInteger(String(value));
+  if (found === undefined) throw invalid(field, `${field} must be at most ${Number.MAX_SAFE_INTEGER}, got ${value}`);
+  return found;
+}

@@ -1,0 +1,108 @@
+import { txnOf, txnResponseOf } from "@quorate/protos/contract";
+import { anyUser, keyPermission, machinePermission, rangePermission } from "../../auth/required-permissions.ts";
+import type { RequiredPermission } from "../../auth/rights.ts";
+import { getKey } from "../../kv/kv.ts";
+import { listKeys, readKeys } from "../../kv/list.ts";
+import { listKeysWithTtl } from "../../leases/list-with-ttl.ts";
+import * as writes from "../../writes/write.ts";
+import { invalid } from "../failure.ts";
+import type { Operation, Service } from "../operation.ts";
+import { type AnswerOf, type DeleteOptions, type InputOf, withCondition } from "./fields.ts";
+import { deleteState, execute, readState } from "./machines.ts";
+
+export const get: Operation<InputOf<"get">, AnswerOf<"get">> = {
+  permission: ({ key }) => keyPermission("read", key),
+  async run(context, { key }, { deadline }) {
+    const current = await getKey(context, key, deadline);
+    if (current === undefined) return { kind: "get", value: undefined, revision: "", version: 0 };
+    return { kind: "get", value: current.payload, revision: current.revision, version: current.version };
+  },
+};
+
+export const put: Operation<writes.Put, AnswerOf<"put">> = {
+  permission: ({ key }) => keyPermission("write", key),
+  acceptsIdempotencyKey: true,
+  async run(context, input, { deadline }) {
+    const { revision, version, created } = await writes.put(context, input, deadline);
+    return { kind: "put", revision, version, created };
+  },
+};
+
+export const remove: Operation<DeleteOptions & { key: string }, AnswerOf<"delete">> = {
+  permission: ({ key }) => keyPermission("write", key),
+  acceptsIdempotencyKey: true,
+  async run(context, input, { deadline }) {
+    return { kind: "delete", deleted: await writes.remove(context, withCondition(input), deadline) };
+  },
+};
+
+export const compareAndSet: Operation<InputOf<"compareAndSet">, AnswerOf<"compareAndSet">> = {
+  permission: ({ key }) => keyPermission("write", key),
+  async run(context, { key, expected, value }, { deadline }) {
+    if (expected === undefined || (expected.kind === "revision" && expected.revision === "")) {
+      throw invalid("expected", "compare-and-set requires a non-empty revision or absent");
+    }
+    const { revision, version } = await writes.put(context, { key, value, condition: expected }, deadline);
+    return { kind: "compareAndSet", revision, version };
+  },
+};
+
+export const list: Operation<InputOf<"list">, AnswerOf<"list">> = {
+  permission: ({ keys, prefix }) =>
+    keys.length === 0 ? rangePermission(undefined, prefix) : all(keys.map((key) => get.permission({ key }))),
+  async run(context, query, { deadline }) {
+    const read = query.withTtl === true ? listKeysWithTtl : query.keys.length > 0 ? readKeys : listKeys;
+    const { entries, next = "", mark = "" } = await read(context, query, deadline);
+    return { kind: "list", entries, next, mark };
+  },
+};
+
+const steps = { get, put, expiringPut: put, delete: remove, execute, readState, deleteState };
+
+export const txn: Operation<InputOf<"txn"> & { idempotencyKey?: string }, AnswerOf<"txn">> = {
+  // Both branches count, and a comparison is a read because its result is observable.
+  permission: ({ compare, success, failure }) =>
+    all([
+      ...compare.map(({ key, machine, id }) =>
+        key === "" ? machinePermission("read", machine, id) : get.permission({ key }),
+      ),
+      ...[...success, ...failure].map((step) =>
+        step === undefined ? anyUser : steps[step.kind].permission(step as never),
+      ),
+    ]),
+  acceptsIdempotencyKey: true,
+  run: (context, { idempotencyKey, ...input }, { deadline }) =>
+    writes.runTxn(context, { txn: { ...input, kind: "txn" }, idempotencyKey }, deadline),
+};
+
+export const KV: Service<"KV"> = {
+  Get: get,
+  Put: put,
+  Delete: remove,
+  List: list,
+  CompareAndSet: {
+    permission: ({ key, value }) => put.permission({ key, value }),
+    run(context, { key, value, expected: kind, revision = "" }, call) {
+      return compareAndSet.run(
+        context,
+        { key, value, expected: kind === "absent" ? { kind } : { kind: "revision", revision } },
+        call,
+      );
+    },
+  },
+  Txn: {
+    permission: (request) => txn.permission(txnOf(request)),
+    run: async (context, request, call) => txnResponseOf(await txn.run(context, txnOf(request), call)),
+  },
+  TxnOnce: {
+    permission: (request) => (request.txn === null ? anyUser : txn.permission(txnOf(request.txn))),
+    async run(context, { idempotencyKey, txn: request }, call) {
+      if (request === null) throw invalid("txn", "txn is required");
+      return txnResponseOf(await txn.run(context, { ...txnOf(request), idempotencyKey }, call));
+    },
+  },
+};
+
+function all(permissions: readonly RequiredPermission[]): RequiredPermission {
+  return { kind: "each", wanted: permissions.flatMap((one) => (one.kind === "each" ? one.wanted : [])) };
+}

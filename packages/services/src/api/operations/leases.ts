@@ -1,0 +1,59 @@
+import type { LeasePutRequestReceived } from "@quorate/protos/contract";
+import { administrator, anyUser, anyWriter } from "../../auth/required-permissions.ts";
+import { type LeaseShown, grantLease, listLeases, renewLease, revokeLease, showLease } from "../../leases/lease.ts";
+import type { Put } from "../../writes/write.ts";
+import { invalid } from "../failure.ts";
+import type { Operation, Service } from "../operation.ts";
+import { type Uint64, integer } from "./fields.ts";
+import { put } from "./kv.ts";
+
+export const grant: Operation<{ id: string; ttlMs: Uint64 }, { id: string; ttlMs: number }> = {
+  permission: () => anyWriter,
+  run: (context, { id, ttlMs }, { deadline }) => grantLease(context, { id, ttlMs: integer("ttl_ms", ttlMs) }, deadline),
+};
+
+export const keepAlive: Operation<{ id: string }, { ttlMs: number }> = {
+  permission: () => anyWriter,
+  run: async (context, { id }, { deadline }) => ({ ttlMs: await renewLease(context, id, deadline) }),
+};
+
+export const revoke: Operation<{ id: string }, { revoked: boolean }> = {
+  // The lease service also checks the permission for each attached key.
+  permission: () => anyWriter,
+  run: async (context, { id }, { deadline }) => ({ revoked: await revokeLease(context, id, deadline) }),
+};
+
+export const timeToLive: Operation<{ id: string }, LeaseShown> = {
+  permission: () => anyUser,
+  run: (context, { id }, { deadline }) => showLease(context, id, deadline),
+};
+
+export const list: Operation<{ after: string; limit: number }, { ids: readonly string[]; next: string }> = {
+  permission: () => administrator,
+  run: (context, query, { deadline }) => listLeases(context, query, deadline),
+};
+
+export const Lease: Service<"Lease"> = {
+  Grant: grant,
+  KeepAlive: keepAlive,
+  Revoke: revoke,
+  TimeToLive: timeToLive,
+  List: list,
+  Put: {
+    permission: ({ key, value }) => put.permission({ key, value }),
+    run: (context, request, call) => put.run(context, leasedPutOf(request), call),
+  },
+  PutOnce: {
+    permission: (request) => (request.put === null ? anyUser : put.permission(request.put)),
+    async run(context, { idempotencyKey, put: request }, call) {
+      if (request === null) throw invalid("put", "put is required");
+      return await put.run(context, { ...leasedPutOf(request), idempotencyKey }, call);
+    },
+  },
+};
+
+function leasedPutOf({ key, value, lease, ttlMs }: LeasePutRequestReceived): Put {
+  if (lease !== undefined) return { key, value, expiry: { lease } };
+  if (ttlMs === undefined) throw invalid("life", "either lease or ttl_ms is required");
+  return { key, value, expiry: { ttlMs: integer("ttl_ms", ttlMs) } };
+}

@@ -1,0 +1,94 @@
+import type { RequestContext, Services } from "../../assembly/services.ts";
+import { allow } from "../../auth/context.ts";
+import { keyPermission } from "../../auth/required-permissions.ts";
+import { grantLease, readLease, revokeLease } from "../../leases/lease.ts";
+import { type Holder, acquireLock, acquireOrLeave, checkLock, holderOf, releaseLock } from "../../leases/lock.ts";
+import { isRestricted } from "../../leases/permissions.ts";
+import { invalid } from "../failure.ts";
+import type { AccessRule, Operation, Service } from "../operation.ts";
+import { type Uint64, integer } from "./fields.ts";
+
+/** The longest that one RPC waits for a lock. A client that wants to wait longer calls again. */
+const pollMsMax = 30_000;
+
+/** The longest that {@link acquireWithKeepAlive} waits. */
+export const waitMsMax: number = 10 * 60_000;
+
+/** The TTL of a lease that {@link acquireWithKeepAlive} grants. */
+export const ttlMsDefault = 10_000;
+
+/** A lock requires the permission for the key of the same name. It is checked again after each wait. */
+const writer: AccessRule<{ readonly name: string }> = {
+  permission: ({ name }) => keyPermission("write", name),
+  needsCaller: true,
+};
+
+const polling = {
+  blocks: true,
+  timeoutMs: ({ requestTimeoutMs }: Services): number => pollMsMax + 2 * requestTimeoutMs,
+} as const;
+
+/** Acquires a lock for a client that cannot send keep-alives while it waits. Grants a lease unless one is given. */
+export const acquireWithKeepAlive: Operation<
+  { name: string; lease?: string | undefined; ttlMs?: number | undefined; waitMs: number; value: string },
+  { fence: number; lease: string }
+> = {
+  ...writer,
+  blocks: true,
+  timeoutMs: ({ requestTimeoutMs }) => waitMsMax + 2 * requestTimeoutMs,
+  async run(context, { name, lease: given, ttlMs, waitMs, value }, call) {
+    checkLock({ name, value });
+    const soon = (): number => context.clock.now() + context.requestTimeoutMs;
+    const existing = given === undefined || ttlMs === undefined ? undefined : await readLease(context, given, soon());
+    if (existing !== undefined && existing.ttlMs !== ttlMs) {
+      throw invalid("body", `"ttlMs" must be omitted or equal the TTL of the lease, ${existing.ttlMs}, got ${ttlMs}`);
+    }
+    const lease = given ?? (await grantLease(context, { id: "", ttlMs: ttlMs ?? ttlMsDefault }, soon())).id;
+    const connection = { ended: call.signal ?? new AbortController().signal, isClosed: () => call.isClosed() };
+    try {
+      return { fence: await acquireOrLeave(context, { name, lease, by: "", value }, waitMs, connection), lease };
+    } catch (error) {
+      // If this fails, the lease expires.
+      if (given === undefined) await revokeLease(context, lease, soon()).catch(() => undefined);
+      throw error;
+    }
+  },
+};
+
+export const release: Operation<
+  { name: string; lease: string; by: string; fence?: number | undefined },
+  { released: boolean }
+> = {
+  ...writer,
+  run: async (context, request) => ({ released: await releaseLock(context, request) }),
+};
+
+export const holder: Operation<{ name: string; otherThan?: Uint64 | undefined; waitMs: number }, Holder> = {
+  permission: ({ name }) => keyPermission("read", name),
+  needsCaller: true,
+  ...polling,
+  async run(context, { name, otherThan, waitMs }, { deadline, signal }) {
+    const known = otherThan === undefined ? undefined : integer("other_than", otherThan);
+    const found = await holderOf(context, { name, otherThan: known }, pollEnd(context, waitMs, deadline), signal);
+    allow(context, "lock holder", keyPermission("read", name));
+    // Any user who knows the id of a lease without an owner can revoke it.
+    return { ...found, lease: isRestricted(context) ? "" : found.lease };
+  },
+};
+
+export const Lock: Service<"Lock"> = {
+  Acquire: {
+    ...writer,
+    ...polling,
+    async run(context, { waitMs, ...request }, { deadline, signal }) {
+      const { fence, ahead } = await acquireLock(context, request, pollEnd(context, waitMs, deadline), signal);
+      return { acquired: ahead === 0, fence, ahead };
+    },
+  },
+  Release: release,
+  Holder: holder,
+};
+
+function pollEnd({ clock }: RequestContext, waitMs: number, deadline: number): number {
+  return Math.min(deadline, clock.now() + Math.min(waitMs, pollMsMax));
+}

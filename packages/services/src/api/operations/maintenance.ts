@@ -1,0 +1,72 @@
+import { administrator, anyUser, keyPermission, machinePermission } from "../../auth/required-permissions.ts";
+import { inspectStored } from "../../cluster/inspect.ts";
+import { knownMembership, wireMember } from "../../cluster/header.ts";
+import { type RegistersRequest, type RegistersShown, listRegisters } from "../../cluster/registers.ts";
+import { type NodeStatus, statusOf } from "../../cluster/status.ts";
+import { putState } from "../../machines/put-state.ts";
+import type { Operation, Service } from "../operation.ts";
+import { backup } from "./backup.ts";
+
+export const status: Operation<unknown, NodeStatus> = {
+  permission: () => anyUser,
+  isLocal: () => true,
+  run: async (context) => statusOf(context),
+};
+
+export const registers: Operation<RegistersRequest, RegistersShown> = {
+  permission: ({ prefix }) => ({ kind: "each", wanted: [{ right: "admin", on: prefix, isWhole: true }] }),
+  isLocal: () => true,
+  run: (context, query) => listRegisters(context, query),
+};
+
+export const Maintenance: Service<"Maintenance"> = {
+  Status: status,
+  Inspect: {
+    permission: ({ key, machine, id }) =>
+      key === "" ? machinePermission("read", machine, id) : keyPermission("read", key),
+    isLocal: ({ withValue }) => !withValue,
+    run: (context, { withValue, ...subject }) => inspectStored(context, subject, withValue),
+  },
+  Examine: {
+    // It loads the disk and reveals details of the host.
+    permission: () => administrator,
+    isLocal: () => true,
+    async run(context) {
+      const { clock, host, access } = context;
+      const beganAt = clock.now();
+      // Throws NOT_READY before the disk is tested if the node belongs to no cluster.
+      knownMembership(context);
+      const facts = await host.host();
+      const { members, joining, joint } = knownMembership(context);
+      const { store, stage, room = "ample" } = context.replica().status();
+      const { security = [], peerChain, peerAuthorities } = host.trust?.() ?? {};
+      const warning = access.peerWarning();
+      return {
+        storeId: store,
+        stage: stage.kind,
+        members: members.map(wireMember),
+        joining: joining.map(wireMember),
+        joint,
+        nodeVersion: host.nodeVersion,
+        wallMs: Math.round(clock.wall?.() ?? 0),
+        tookMs: Math.round(clock.now() - beganAt),
+        host: facts,
+        room,
+        unreached: host.unreached(),
+        certificates: host.certificates(),
+        security: [
+          ...security,
+          ...(warning === undefined ? [] : [{ urgent: false, check: "peer access", ...warning }]),
+        ],
+        peerChain,
+        peerAuthorities,
+      };
+    },
+  },
+  Backup: backup,
+  PutState: {
+    // It bypasses the transitions, and can set alarms that run them.
+    permission: ({ machine, id }) => machinePermission("admin", machine, id),
+    run: (context, request, { deadline }) => putState(context, request, deadline),
+  },
+};

@@ -1,0 +1,35 @@
+import type { SessionAnswer, SessionOperation } from "@quorate/protos/contract";
+import type { Operation } from "../operation.ts";
+import type { AnswerOf, InputOf } from "./fields.ts";
+import { compareAndSet, get, list, put, remove, txn } from "./kv.ts";
+import { deleteState, execute, listStates, readState } from "./machines.ts";
+
+const operations: { readonly [Kind in SessionOperation["kind"]]: Operation<InputOf<Kind>, AnswerOf<Kind>> } = {
+  get,
+  put,
+  delete: remove,
+  compareAndSet,
+  list,
+  txn,
+  execute,
+  readState,
+  deleteState,
+  listStates,
+};
+
+/** Looks up the operation for a request of a session or an embedded client. */
+export function operationFor({ kind }: SessionOperation): Operation<SessionOperation, SessionAnswer> {
+  return operations[kind] as Operation<SessionOperation, SessionAnswer>;
+}
+
+/** The size of the parts of a request that can be large. */
+export function bytesOf(operation: SessionOperation): number {
+  if (operation.kind === "txn") {
+    const { compare, success, failure } = operation;
+    const compared = compare.map(({ target }) => (target?.kind === "value" ? target.value.length : 0));
+    const done = [...success, ...failure].map((step) => (step === undefined ? 0 : bytesOf(step)));
+    return [...compared, ...done].reduce((sum, bytes) => sum + bytes, 0);
+  }
+  if (operation.kind === "execute") return operation.inputJson.length;
+  return "value" in operation ? operation.value.length : 0;
+}

@@ -1,0 +1,205 @@
+import type { RequestContext, Services } from "../assembly/services.ts";
+import { withCaller } from "../auth/context.ts";
+import { type Credentials, system } from "../auth/caller.ts";
+import { anyUser } from "../auth/required-permissions.ts";
+import { smallBytes } from "../base/byte-budget.ts";
+import { graceMs, overdueError } from "../base/deadline.ts";
+import type { ServiceError } from "../base/error.ts";
+import { clientErrorOf, invalid } from "./failure.ts";
+import type { AccessRule, Call, Operation } from "./operation.ts";
+
+/** How often the pipeline looks for overdue calls. */
+const sweepMs = 50;
+
+/** A call that receives its result through methods, which saves a promise per request. Exactly one of them is called, once. */
+export interface PendingCall<Output> extends Call {
+  /** The size of the input, unless the adapter has already reserved memory for it. */
+  readonly bytes: number;
+  resolve(output: Output): void;
+  reject(error: ServiceError): void;
+  /** Tells the adapter that the call waits for memory, so that it can stop reading. */
+  waitsForMemory?(admission: Promise<void>): void;
+}
+
+/** Stands in for a request that names no valid operation. Only an authenticated user learns the cause. */
+export const rejection: Operation<Error, never> = {
+  permission: () => anyUser,
+  run: (_, error) => Promise.reject(error),
+};
+
+/**
+ * Runs operations for all interfaces: in-flight accounting, memory admission, tracing, authorization, idempotency key,
+ * cancellation, deadline and error mapping. A small request with authentication disabled waits for nothing but its handler.
+ */
+export class Pipeline {
+  readonly #services: Services;
+  readonly #anonymous: RequestContext;
+  readonly #running = new Set<PendingCall<never>>();
+  /** The calls that hold memory for a large input. */
+  readonly #admitted = new WeakSet<PendingCall<never>>();
+  #isSweeping = false;
+
+  constructor(services: Services) {
+    this.#services = services;
+    this.#anonymous = withCaller(services, services.access.anonymous);
+  }
+
+  /** Identifies the caller. The credentials are not read unless they matter. */
+  contextFor(rule: Pick<AccessRule<never>, "needsCaller">, source: { credentials(): Credentials }): RequestContext {
+    const { access } = this.#services;
+    if (access.isOff && rule.needsCaller !== true) return this.#anonymous;
+    return withCaller(this.#services, access.callerWith(source.credentials()));
+  }
+
+  /** Runs an operation. The call is answered asynchronously, and at the latest shortly after its deadline. */
+  start<Input, Output>(
+    context: RequestContext,
+    operation: Operation<Input, Output>,
+    input: Input,
+    call: PendingCall<Output>,
+  ): void {
+    this.#running.add(call);
+    this.#services.inFlight.begin();
+    if (!this.#isSweeping) this.#scheduleSweep();
+    const result =
+      call.bytes > smallBytes
+        ? this.#admit(context, operation, input, call)
+        : this.#trace(context, operation, input, call);
+    result.then(
+      (output) => {
+        if (this.#finish(call)) call.resolve(output);
+      },
+      (error: unknown) => this.#fail(call, error),
+    );
+  }
+
+  /** Like {@link start}, with a promise. It rejects only with a ServiceError. */
+  invoke<Input, Output>(
+    context: RequestContext,
+    operation: Operation<Input, Output>,
+    input: Input,
+    call: Call,
+    bytes = 0,
+  ): Promise<Output> {
+    return new Promise((resolve, reject) => this.start(context, operation, input, { ...call, bytes, resolve, reject }));
+  }
+
+  /** Answers the matching calls with OUTCOME_UNKNOWN. Their handlers continue, and their results are discarded. */
+  abandon(matches: (call: Call) => boolean): void {
+    for (const call of this.#running) if (matches(call)) this.#fail(call, overdueError());
+  }
+
+  async #admit<Input, Output>(
+    context: RequestContext,
+    operation: Operation<Input, Output>,
+    input: Input,
+    call: PendingCall<Output>,
+  ): Promise<Output> {
+    const { arriving } = this.#services;
+    const admission = arriving.take(call.bytes, call.deadline);
+    if (admission !== undefined) {
+      call.waitsForMemory?.(admission);
+      await admission;
+    }
+    if (this.#running.has(call)) this.#admitted.add(call);
+    else arriving.give(call.bytes);
+    this.#checkWanted(call);
+    return await this.#trace(context, operation, input, call);
+  }
+
+  #trace<Input, Output>(
+    context: RequestContext,
+    operation: Operation<Input, Output>,
+    input: Input,
+    call: PendingCall<Output>,
+  ): Promise<Output> {
+    const { tracing } = context;
+    if (tracing === undefined) return this.#authorize(context, operation, input, call);
+    const { name, traceparent, tracestate } = call;
+    return tracing.serve(name.replace(/^\//, ""), { traceparent, tracestate }, () =>
+      this.#authorize(context, operation, input, call),
+    );
+  }
+
+  #authorize<Input, Output>(
+    context: RequestContext,
+    operation: Operation<Input, Output>,
+    input: Input,
+    call: PendingCall<Output>,
+  ): Promise<Output> {
+    try {
+      const authorization = authorize(context, operation, input, call);
+      if (authorization === undefined) return run(context, operation, input, call);
+      return authorization.then(() => {
+        this.#checkWanted(call);
+        return run(context, operation, input, call);
+      });
+    } catch (error) {
+      return Promise.reject(clientErrorOf(context, call.name, error));
+    }
+  }
+
+  /** A call that was cancelled or answered while it waited must not start. */
+  #checkWanted(call: PendingCall<never>): void {
+    if (call.isClosed() || !this.#running.has(call)) throw overdueError();
+  }
+
+  #fail(call: PendingCall<never>, thrown: unknown): void {
+    if (this.#finish(call)) call.reject(clientErrorOf(this.#services, call.name, thrown));
+  }
+
+  /** Returns false if the call was already answered as overdue. */
+  #finish(call: PendingCall<never>): boolean {
+    if (!this.#running.delete(call)) return false;
+    if (call.bytes > smallBytes && this.#admitted.delete(call)) this.#services.arriving.give(call.bytes);
+    this.#services.inFlight.end();
+    return true;
+  }
+
+  /** The replica enforces deadlines itself; this catches a handler that hangs. One timer serves all calls. */
+  #scheduleSweep(): void {
+    const { clock } = this.#services;
+    this.#isSweeping = this.#running.size > 0;
+    if (!this.#isSweeping) return;
+    clock.after(sweepMs, () => {
+      const overdueBefore = clock.now() - graceMs;
+      this.abandon(({ deadline }) => deadline <= overdueBefore);
+      this.#scheduleSweep();
+    });
+  }
+}
+
+/**
+ * Checks the caller's permission (R27). Returns undefined if the call may proceed at once, or a promise if the node must
+ * first refresh its users. Throws or rejects with UNAUTHENTICATED or PERMISSION_DENIED.
+ */
+export function authorize<Input>(
+  { access, caller }: RequestContext,
+  rule: AccessRule<Input>,
+  input: Input,
+  { name, peer }: Pick<Call, "name" | "peer">,
+): Promise<void> | undefined {
+  if (access.isOff || caller === system) return undefined;
+  const required = rule.permission(input);
+  if (required.kind === "nothing") return undefined;
+  const check = (): undefined => {
+    if (!access.isOff) access.check({ caller, call: name, required, on: rule.auditSubject?.(input) });
+  };
+  if (peer === "name") return check();
+  // A peer is served without a quorum, but if there is one, it tells whether the certificate belongs to a user.
+  const refresh = peer === "ca" || rule.isLocal?.(input) === true ? access.heardIfAnybodyIs() : access.heard();
+  return refresh === undefined ? check() : refresh.then(check);
+}
+
+function run<Input, Output>(
+  context: RequestContext,
+  operation: Operation<Input, Output>,
+  input: Input,
+  call: Call,
+): Promise<Output> {
+  const { idempotencyKey } = call;
+  if (idempotencyKey === undefined) return operation.run(context, input, call);
+  if (operation.acceptsIdempotencyKey === true) return operation.run(context, { ...input, idempotencyKey }, call);
+  const message = `${call.name} does not support an idempotency key; only writes of keys and machines, and transactions, do`;
+  throw invalid("idempotency_key", message);
+}

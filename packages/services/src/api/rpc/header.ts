@@ -1,0 +1,13 @@
+import type { Services } from "../../assembly/services.ts";
+import { ServiceError } from "../../base/error.ts";
+import { type Header, headerOf } from "../../cluster/header.ts";
+
+/** The response header, or undefined while the node is starting and sends only errors. */
+export function knownHeader(services: Services): Header | undefined {
+  try {
+    return headerOf(services);
+  } catch (error) {
+    if (error instanceof ServiceError) return undefined;
+    throw error;
+  }
+}

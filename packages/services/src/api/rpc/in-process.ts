@@ -1,0 +1,252 @@
+import type { SessionFailure } from "@quorate/protos/contract";
+import type { Credentials } from "../../auth/caller.ts";
+import { failureOf } from "../failure.ts";
+import type { Method, RpcCall, RpcServer } from "./server.ts";
+
+/** The client's callbacks for one call. None is invoked synchronously, and `ended` is invoked exactly once, last. */
+export interface CallEvents {
+  message(bytes: Buffer): void;
+  drained?(): void;
+  ended(how: { readonly kind: "ok" } | { readonly kind: "unsent" } | SessionFailure): void;
+}
+
+/** The client's end of a call, which carries encoded protobuf messages. */
+export interface ClientCall {
+  write(message: Uint8Array): boolean;
+  end(): void;
+  pause(): void;
+  resume(): void;
+  cancel(): void;
+}
+
+/** Has the shape of `Connection` in `@quorate/client/local`. */
+export interface InProcessConnection {
+  readonly isOpen: boolean;
+  readonly isProxied: boolean;
+  call(path: string, timeoutMs: number | undefined, events: CallEvents, trace?: object): ClientCall;
+  ping(onAlive: () => void): void;
+  destroy(): void;
+  retire(): void;
+}
+
+export interface InProcessOptions {
+  /** Returns the `authorization` metadata of each call. */
+  readonly authorization?: () => string | undefined;
+  /** The result of `grpc.health.v1.Health/Check`; true by default. */
+  readonly isServing?: () => boolean;
+}
+
+type Ending = Parameters<CallEvents["ended"]>[0];
+
+const healthPath = "/grpc.health.v1.Health/Check";
+
+/** Connects a client to a node in the same process, without a socket. Messages are delivered through the node's clock. */
+export function inProcessConnection(server: RpcServer, options: InProcessOptions = {}): InProcessConnection {
+  const calls = new Set<InProcessCall>();
+  let isOpen = true;
+  return {
+    get isOpen() {
+      return isOpen;
+    },
+    isProxied: false,
+    call(path, timeoutMs, events, trace) {
+      const metadata = { ...trace, authorization: options.authorization?.() };
+      const call: InProcessCall = new InProcessCall(server, path, timeoutMs ?? Number.POSITIVE_INFINITY, metadata, {
+        message: (bytes) => events.message(bytes),
+        drained: () => events.drained?.(),
+        ended(how) {
+          calls.delete(call);
+          events.ended(how);
+        },
+      });
+      calls.add(call);
+      if (!isOpen) call.abort({ kind: "unsent" });
+      else if (path === healthPath)
+        call.finish({ kind: "ok" }, Buffer.of(0x08, options.isServing?.() === false ? 2 : 1));
+      return call.client;
+    },
+    ping: (onAlive) => server.services.clock.defer(onAlive),
+    destroy() {
+      isOpen = false;
+      for (const call of calls) call.abort(transportFailure(14, "Connection dropped"));
+    },
+    retire() {
+      isOpen = false;
+    },
+  };
+}
+
+function transportFailure(code: number, message: string): SessionFailure {
+  return { kind: "error", code, message, reason: "", outcome: "", metadata: {} };
+}
+
+/** The server's end of a call, with one queue in each direction. */
+class InProcessCall implements RpcCall {
+  readonly timeoutMs: number;
+  readonly client: ClientCall;
+  readonly #server: RpcServer;
+  readonly #method: Method | undefined;
+  readonly #metadata: Readonly<Record<string, string | undefined>>;
+  readonly #events: CallEvents;
+  /** Undefined marks the end of the request stream. */
+  readonly #requests: (Buffer | undefined)[] = [];
+  readonly #responses: { readonly encode: () => Buffer; readonly onSent?: (() => void) | undefined }[] = [];
+  readonly #closeListeners = new Set<() => void>();
+  #reader: ((bytes: Buffer | undefined) => void) | undefined;
+  #isServerPaused = false;
+  #isClientPaused = false;
+  #owesDrained = false;
+  #isScheduled = false;
+  #ending: Ending | undefined;
+  #hasEnded = false;
+
+  constructor(
+    server: RpcServer,
+    path: string,
+    timeoutMs: number,
+    metadata: Readonly<Record<string, string | undefined>>,
+    events: CallEvents,
+  ) {
+    this.timeoutMs = timeoutMs;
+    this.#server = server;
+    this.#metadata = metadata;
+    this.#events = events;
+    const send = (bytes: Buffer | undefined): boolean => {
+      if (!this.isClosed()) this.#requests.push(bytes);
+      this.#schedule();
+      this.#owesDrained ||= this.#isServerPaused;
+      return !this.#owesDrained;
+    };
+    const setPaused = (isPaused: boolean): void => {
+      this.#isClientPaused = isPaused;
+      this.#schedule();
+    };
+    this.client = {
+      // The node keeps views on a request, and the client may reuse its buffer.
+      write: (message) => send(Buffer.from(message)),
+      end: () => void send(undefined),
+      pause: () => setPaused(true),
+      resume: () => setPaused(false),
+      cancel: () => this.abort(transportFailure(1, "Call cancelled")),
+    };
+    const method = server.methods.get(path);
+    this.#method = method;
+    server.services.clock.defer(() => {
+      if (this.isClosed()) return;
+      if (method === undefined) return this.finish(transportFailure(12, `the node does not implement ${path}`));
+      if (method.requestStream) return void this.#serve(method, undefined);
+      this.#reader = (bytes) => {
+        this.#reader = () => {};
+        if (bytes === undefined) this.finish(transportFailure(12, "the call has no request message"));
+        else void this.#serve(method, bytes);
+      };
+      this.#deliver();
+    });
+  }
+
+  get unsent(): number {
+    return this.#responses.length;
+  }
+
+  metadata(key: string): readonly string[] {
+    const value = this.#metadata[key];
+    return value === undefined ? [] : [value];
+  }
+
+  credentials(): Credentials {
+    return { authorization: this.#metadata["authorization"], certified: () => undefined, from: () => "in-process" };
+  }
+
+  isClosed(): boolean {
+    return this.#ending !== undefined;
+  }
+
+  onClose(listener: () => void): () => void {
+    this.#closeListeners.add(listener);
+    return () => void this.#closeListeners.delete(listener);
+  }
+
+  read(onRequest: (request: unknown) => void, onEnd: () => void): void {
+    this.#reader = (bytes) => (bytes === undefined ? onEnd() : onRequest(this.#method?.requestDeserialize(bytes)));
+    this.#schedule();
+  }
+
+  pause(): void {
+    this.#isServerPaused = true;
+  }
+
+  resume(): void {
+    if (this.#isServerPaused) this.#schedule();
+    this.#isServerPaused = false;
+  }
+
+  write(response: unknown, onSent?: () => void): void {
+    if (this.isClosed()) return;
+    this.#responses.push({ encode: () => (this.#method as Method).responseSerialize(response), onSent });
+    this.#schedule();
+  }
+
+  /** Ends the call after the queued responses. */
+  finish(ending: Ending, last?: Buffer): void {
+    if (this.isClosed()) return;
+    if (last !== undefined) this.#responses.push({ encode: () => last });
+    this.#ending = ending;
+    this.#requests.length = 0;
+    for (const listener of this.#closeListeners) listener();
+    this.#schedule();
+  }
+
+  /** Ends the call at once and discards the queued responses. */
+  abort(ending: Ending): void {
+    this.finish(ending);
+    // The client must not see a complete stream if a response is missing.
+    if (this.#responses.length > 0) this.#ending = ending;
+    for (const { onSent } of this.#responses.splice(0)) onSent?.();
+    this.#schedule();
+  }
+
+  async #serve(method: Method, bytes: Buffer | undefined): Promise<void> {
+    try {
+      const request: unknown = bytes && method.requestDeserialize(bytes);
+      if (method.responseStream) await this.#server.stream(method, request, this);
+      else this.write(await this.#server.unary(method, request, this, bytes?.length));
+      this.finish({ kind: "ok" });
+    } catch (error) {
+      this.finish(failureOf(this.#server.services, method.path, error));
+    }
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled || this.#hasEnded) return;
+    this.#isScheduled = true;
+    this.#server.services.clock.defer(() => {
+      this.#isScheduled = false;
+      this.#deliver();
+    });
+  }
+
+  #deliver(): void {
+    if (this.#hasEnded) return;
+    while (this.#reader !== undefined && !this.#isServerPaused && this.#requests.length > 0) {
+      this.#reader(this.#requests.shift());
+    }
+    if (this.#owesDrained && !this.#isServerPaused) {
+      this.#owesDrained = false;
+      this.#events.drained?.();
+    }
+    while (!this.#isClientPaused) {
+      const response = this.#responses.shift();
+      if (response === undefined) break;
+      try {
+        this.#events.message(response.encode());
+      } catch (error) {
+        this.#ending = undefined;
+        this.abort(transportFailure(13, `the response cannot be read: ${(error as Error).message}`));
+      }
+      response.onSent?.();
+    }
+    if (this.#ending === undefined || this.#responses.length > 0) return;
+    this.#hasEnded = true;
+    this.#events.ended(this.#ending);
+  }
+}

@@ -1,0 +1,109 @@
+import {
+  type SessionFailure,
+  type SessionResult,
+  WireWriter,
+  writeDraining,
+  writeHeader,
+  writeResponse,
+} from "@quorate/protos/contract";
+import type { Services } from "../../assembly/services.ts";
+import { smallBytes } from "../../base/byte-budget.ts";
+import { wireStatus } from "../../base/error.ts";
+import type { Stream } from "../operation.ts";
+import { knownHeader } from "./header.ts";
+
+/** A message is sent once it reaches this size, so it exceeds it by at most one large result. */
+const messageBytesMax = 1024 * 1024;
+
+/** While the client leaves this much unread, a large result is replaced by an error. */
+const unreadBytesMax = 64 * 1024 * 1024;
+const largeBytes = 1024;
+
+/** Batches the results of one event loop tick into one message, and counts the bytes that the client has not read. */
+export class SessionResponses {
+  readonly #services: Services;
+  readonly #stream: Stream<unknown, Buffer>;
+  readonly #onSent: () => void;
+  readonly #writer = new WireWriter();
+  #unread = 0;
+  #isScheduled = false;
+  #isEnded = false;
+
+  /** `onSent` is called after each message that the transport has sent. */
+  constructor(services: Services, stream: Stream<unknown, Buffer>, onSent: () => void) {
+    this.#services = services;
+    this.#stream = stream;
+    this.#onSent = onSent;
+  }
+
+  /** The bytes that are batched or written, and not sent yet. */
+  get unreadBytes(): number {
+    return this.#unread + this.#writer.length;
+  }
+
+  add(id: number, result: SessionResult): void {
+    if (this.#isEnded) return;
+    const bytes = sizeOf(result);
+    const overflows = bytes > largeBytes && this.unreadBytes + bytes > unreadBytesMax;
+    if (this.#writer.length + bytes > messageBytesMax) this.#flush();
+    this.#begin();
+    writeResponse(this.#writer, id, overflows ? overflowOf(result) : result);
+  }
+
+  announceDraining(): void {
+    if (this.#isEnded) return;
+    this.#begin();
+    writeDraining(this.#writer);
+  }
+
+  /** Sends the current batch and ignores later results. */
+  end(): void {
+    this.#flush();
+    this.#isEnded = true;
+  }
+
+  #flush(): void {
+    if (this.#writer.length === 0) return;
+    const message = this.#writer.finish();
+    if (this.#stream.isClosed()) return;
+    this.#unread += message.length;
+    const release = message.length > smallBytes ? this.#services.answering.lend(message.length) : undefined;
+    this.#stream.write(message, () => {
+      release?.();
+      this.#unread -= message.length;
+      this.#onSent();
+    });
+  }
+
+  #begin(): void {
+    if (this.#writer.length > 0) return;
+    const header = knownHeader(this.#services);
+    if (header !== undefined) writeHeader(this.#writer, header);
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#services.clock.defer(() => {
+      this.#isScheduled = false;
+      this.#flush();
+    });
+  }
+}
+
+/** The size of the parts of a result that can be large. */
+function sizeOf(result: SessionResult): number {
+  if (result.kind === "txn") return result.results.reduce((sum, one) => sum + (one === undefined ? 0 : sizeOf(one)), 0);
+  if (result.kind === "get") return result.value?.length ?? 0;
+  if (result.kind === "execute") return result.outputJson.length;
+  return result.kind === "readState" ? result.stateJson.length : 0;
+}
+
+function overflowOf({ kind }: SessionResult): SessionFailure {
+  return {
+    kind: "error",
+    code: wireStatus.OVERLOADED.code,
+    message: `the session has more than ${unreadBytesMax} bytes of unread responses; read faster or send fewer requests at a time`,
+    reason: "OVERLOADED",
+    // These two have already written; the others with large results only read.
+    outcome: kind === "execute" || kind === "txn" ? "applied" : "not-applied",
+    metadata: { limit: String(unreadBytesMax) },
+  };
+}

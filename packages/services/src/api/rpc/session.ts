@@ -1,0 +1,183 @@
+import {
+  type ReceivedRequest,
+  type SessionAnswer,
+  type SessionOperation,
+  type SessionResult,
+  readRequests,
+} from "@quorate/protos/contract";
+import type { RequestContext } from "../../assembly/services.ts";
+import { timeoutOf } from "../../base/deadline.ts";
+import { ServiceError } from "../../base/error.ts";
+import { failureOf, malformedError } from "../failure.ts";
+import type { Stream } from "../operation.ts";
+import { bytesOf, operationFor } from "../operations/session.ts";
+import { type PendingCall, type Pipeline, rejection } from "../pipeline.ts";
+import { SessionResponses } from "./session-responses.ts";
+
+/** How many operations of one session run concurrently. At the limit, the session stops reading. */
+export const operationsMax = 4_096;
+
+/** The session also stops reading while the client leaves this many bytes of responses unread. */
+const unreadBytesMax = 4 * 1024 * 1024;
+
+/** One request of a session. */
+class SessionCall implements PendingCall<SessionAnswer> {
+  readonly session: Session;
+  readonly id: number;
+  /** Undefined if this node does not know the operation. Cleared at the start, so that a stale reference retains no value. */
+  operation: SessionOperation | undefined;
+  readonly name: string;
+  readonly bytes: number;
+  readonly deadline: number;
+  readonly traceparent: string | undefined;
+  readonly tracestate: string | undefined;
+
+  constructor(session: Session, { id, operation, traceparent, tracestate }: ReceivedRequest, deadline: number) {
+    this.session = session;
+    this.id = id;
+    this.operation = operation;
+    this.name = operation?.kind ?? "unknown";
+    this.bytes = operation === undefined ? 0 : bytesOf(operation);
+    this.deadline = deadline;
+    this.traceparent = traceparent;
+    this.tracestate = tracestate;
+  }
+
+  resolve(answer: SessionAnswer): void {
+    this.session.respond(this.id, answer);
+  }
+
+  reject(error: ServiceError): void {
+    this.session.respond(this.id, failureOf(this.session.context, this.name, error));
+  }
+
+  isClosed(): boolean {
+    return this.session.isEnded;
+  }
+
+  waitsForMemory(admission: Promise<void>): void {
+    this.session.blockUntil(admission);
+  }
+}
+
+/** The server's end of one `Session.Operate` stream. It runs requests concurrently and answers every request that it starts. */
+export class Session {
+  readonly context: RequestContext;
+  /** Settles when the stream must end. Rejects if the client sent a malformed message. */
+  readonly ended: Promise<void>;
+  isEnded = false;
+  readonly #pipeline: Pipeline;
+  readonly #stream: Stream<Buffer, Buffer>;
+  readonly #responses: SessionResponses;
+  #settle: (error?: Error) => void = () => {};
+  /** The requests from index {@link #next} on have not started. */
+  #queue: readonly SessionCall[] = [];
+  #next = 0;
+  #running = 0;
+  /** Whether a request waits for memory. No later request starts before it. */
+  #isBlocked = false;
+  #isPaused = false;
+  /** An error means that a message could not be decoded. */
+  #input: "open" | "ended" | Error = "open";
+
+  constructor(pipeline: Pipeline, context: RequestContext, stream: Stream<Buffer, Buffer>) {
+    this.context = context;
+    this.ended = new Promise((resolve, reject) => {
+      this.#settle = (error) => (error === undefined ? resolve() : reject(error));
+    });
+    this.#pipeline = pipeline;
+    this.#stream = stream;
+    this.#responses = new SessionResponses(context, stream, () => this.#advance());
+    stream.onClose(() => this.#end());
+    stream.read(
+      (message) => this.#receive(message),
+      () => this.endInput(),
+    );
+  }
+
+  /** Tells the client to move to another node. Requests that still arrive are answered. */
+  drain(): void {
+    this.#responses.announceDraining();
+  }
+
+  /** Accepts no more requests, and ends the stream once the accepted ones are answered. */
+  endInput(): void {
+    if (this.#input === "open") this.#input = "ended";
+    this.#advance();
+  }
+
+  /** Answers every running request and ends the stream, so a request without a response was not started. */
+  close(): void {
+    this.#queue = [];
+    this.#pipeline.abandon((call) => call instanceof SessionCall && call.session === this);
+    this.#end();
+  }
+
+  respond(id: number, result: SessionResult): void {
+    this.#running--;
+    this.#responses.add(id, result);
+    if (this.#isPaused || this.#input !== "open") this.#advance();
+  }
+
+  blockUntil(admission: Promise<void>): void {
+    this.#isBlocked = true;
+    const unblock = (): void => {
+      this.#isBlocked = false;
+      this.context.clock.defer(() => this.#advance());
+    };
+    admission.then(unblock, unblock);
+  }
+
+  #receive(message: Buffer): void {
+    if (this.isEnded || this.#input !== "open") return;
+    const { clock, requestTimeoutMs } = this.context;
+    const now = clock.now();
+    try {
+      const calls = readRequests(message).map((request) => {
+        const clientMs = request.timeoutMs === 0 ? Number.POSITIVE_INFINITY : request.timeoutMs;
+        return new SessionCall(this, request, now + timeoutOf(requestTimeoutMs, clientMs));
+      });
+      // A message that was in flight can still arrive after a pause.
+      this.#queue = this.#next < this.#queue.length ? [...this.#queue.slice(this.#next), ...calls] : calls;
+      this.#next = 0;
+    } catch (error) {
+      // No request of this message has started; earlier ones are still answered.
+      this.#input = error as Error;
+    }
+    this.#advance();
+  }
+
+  /** Starts queued requests, applies backpressure, and ends the stream after the last response. */
+  #advance(): void {
+    if (this.isEnded) return;
+    while (this.#next < this.#queue.length && !this.#isFull()) this.#start(this.#queue[this.#next++] as SessionCall);
+    this.#isPaused = this.#isFull();
+    if (this.#isPaused) return this.#stream.pause();
+    this.#queue = [];
+    this.#next = 0;
+    if (this.#input === "open") this.#stream.resume();
+    else if (this.#running === 0) this.#end(this.#input === "ended" ? undefined : malformedError(this.#input));
+  }
+
+  #isFull(): boolean {
+    return this.#isBlocked || this.#running >= operationsMax || this.#responses.unreadBytes >= unreadBytesMax;
+  }
+
+  #start(call: SessionCall): void {
+    const { operation } = call;
+    call.operation = undefined;
+    this.#running++;
+    if (operation !== undefined) return this.#pipeline.start(this.context, operationFor(operation), operation, call);
+    const error = new ServiceError("INVALID_ARGUMENT", "the request has no operation that this node supports");
+    this.#pipeline.start(this.context, rejection, error, call);
+  }
+
+  /** Requests that still run complete without a response. */
+  #end(error?: Error): void {
+    if (this.isEnded) return;
+    this.isEnded = true;
+    this.#responses.end();
+    this.#queue = [];
+    this.#settle(error);
+  }
+}

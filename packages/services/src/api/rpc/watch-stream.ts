@@ -1,0 +1,215 @@
+import {
+  type WatchCreateReceived,
+  type WatchEvent,
+  type WatchRequestReceived,
+  type WatchResponse,
+  type WatchTold,
+  isMalformed,
+} from "@quorate/protos/contract";
+import type { RequestContext } from "../../assembly/services.ts";
+import { smallBytes } from "../../base/byte-budget.ts";
+import { ServiceError } from "../../base/error.ts";
+import { watchFor } from "../../watch/authorized-watch.ts";
+import type { Subscription, WatchNotification } from "../../watch/watch.ts";
+import { failureOf, invalid, malformedError } from "../failure.ts";
+import type { Stream } from "../operation.ts";
+import { knownHeader } from "./header.ts";
+
+/** A message is sent once it reaches about this size, so it exceeds it by at most one large value. */
+const messageBytesMax = 1024 * 1024;
+/** No watch is polled while the client leaves this much unread. Meanwhile the replica keeps the last state of each key. */
+const unreadBytesMax = 4 * 1024 * 1024;
+/** An idle stream sends an empty message at this interval. */
+const heartbeatMs = 1_000;
+/** The approximate size of an event without its key and value. */
+const eventBytes = 96;
+
+/** The server's end of one `Watch.Watch` stream, which multiplexes any number of watches. */
+export class WatchStream {
+  /** Settles when the stream must end. */
+  readonly ended: Promise<void>;
+  readonly #context: RequestContext;
+  readonly #stream: Stream<WatchRequestReceived, WatchResponse>;
+  readonly #watches = new Map<number, Subscription>();
+  /** The watches whose client requested progress. The replica also reports it periodically, for thousands at once. */
+  readonly #progressRequested = new Set<number>();
+  #settle: (error?: Error) => void = () => {};
+  #leave: () => void = () => {};
+  #cancelHeartbeat: () => void = () => {};
+  #batch: WatchTold[] = [];
+  #batchBytes = 0;
+  #unreadBytes = 0;
+  /** Called when the client has read enough for the watches to continue. */
+  readonly #blocked: (() => void)[] = [];
+  #isScheduled = false;
+  #isInputEnded = false;
+  #isEnded = false;
+  #hasWrittenSinceHeartbeat = false;
+
+  /** Throws if the node accepts no watches now. */
+  constructor(context: RequestContext, stream: Stream<WatchRequestReceived, WatchResponse>) {
+    this.ended = new Promise((resolve, reject) => {
+      this.#settle = (error) => (error === undefined ? resolve() : reject(error));
+    });
+    this.#context = context;
+    this.#stream = stream;
+    this.#leave = context.watchers.join(() => this.#drain());
+    stream.onClose(() => this.#end());
+    stream.read(
+      (request) => this.#receive(request),
+      () => {
+        // Tools such as grpcurl end their side before they read.
+        this.#isInputEnded = true;
+        this.#endIfDone();
+      },
+    );
+    if (!this.#isEnded) this.#heartbeat();
+  }
+
+  #receive(request: WatchRequestReceived): void {
+    if (this.#isEnded) return;
+    try {
+      if (isMalformed(request)) throw malformedError(request.malformed);
+      const { create, cancel, progress } = request;
+      if (create) this.#create(create);
+      else if (cancel !== undefined) this.#cancel(cancel);
+      else if (progress !== undefined) this.#requestProgress(progress);
+      else throw new ServiceError("INVALID_ARGUMENT", "a watch request must set create, cancel or progress");
+    } catch (error) {
+      this.#flush();
+      this.#end(error as Error);
+    }
+  }
+
+  #create({ id, keysOnly, after, target, machine, key, prefix }: WatchCreateReceived): void {
+    if (this.#watches.has(id))
+      throw new ServiceError("INVALID_ARGUMENT", `watch id ${id} is already in use on this stream`);
+    try {
+      if (target === undefined) throw invalid("target", "a watch requires a key, a prefix or a machine");
+      const range = machine ? { name: machine.id, prefix: machine.prefix } : { name: key, prefix: prefix ?? "" };
+      const watch = watchFor(this.#context, { ...range, machine: machine?.name, keysOnly, after });
+      this.#watches.set(id, watch);
+      void this.#forward(id, watch);
+    } catch (error) {
+      this.#fail(id, error);
+    }
+  }
+
+  #requestProgress(id: number): void {
+    this.#progressRequested.add(id);
+    this.#watches.get(id)?.progress();
+  }
+
+  #cancel(id: number): void {
+    this.#progressRequested.delete(id);
+    this.#watches.get(id)?.close();
+    this.#watches.delete(id);
+    this.#endIfDone();
+  }
+
+  /** Never rejects. */
+  async #forward(id: number, watch: Subscription): Promise<void> {
+    try {
+      for (;;) {
+        if (this.#unreadBytes + this.#batchBytes >= unreadBytesMax) {
+          await new Promise<void>((resolve) => this.#blocked.push(resolve));
+        }
+        const events = await watch.next();
+        if (events === undefined || this.#watches.get(id) !== watch) return;
+        for (const event of events) {
+          if (event.kind !== "progress" || this.#progressRequested.delete(id)) this.#add(id, wireEvent(event));
+        }
+      }
+    } catch (error) {
+      if (this.#watches.get(id) !== watch) return;
+      // Before the watch is removed: removing the last one ends a half-closed stream that has nothing to send.
+      this.#fail(id, error);
+      this.#cancel(id);
+    }
+  }
+
+  #add(id: number, event: WatchEvent): void {
+    const last = this.#batch.at(-1);
+    if (last?.id === id) last.events?.push(event);
+    else this.#batch.push({ id, events: [event] });
+    this.#batchBytes += eventBytes + (event.key?.length ?? 0) + ((event.value as Uint8Array | undefined)?.length ?? 0);
+    if (this.#batchBytes >= messageBytesMax) this.#flush();
+    else this.#scheduleFlush();
+  }
+
+  #fail(id: number, thrown: unknown): void {
+    const { kind: _, ...error } = failureOf(this.#context, "watch", thrown);
+    this.#batch.push({ id, events: [], error });
+    this.#scheduleFlush();
+  }
+
+  /** The events of all watches in one event loop tick share a message. */
+  #scheduleFlush(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#context.clock.defer(() => {
+      this.#isScheduled = false;
+      this.#flush();
+      this.#endIfDone();
+    });
+  }
+
+  #flush(): void {
+    if (this.#isEnded || this.#batch.length === 0) return;
+    const [watches, bytes] = [this.#batch, this.#batchBytes];
+    this.#batch = [];
+    this.#batchBytes = 0;
+    this.#unreadBytes += bytes;
+    const release = bytes > smallBytes ? this.#context.answering.lend(bytes) : undefined;
+    this.#write({ watches }, () => {
+      release?.();
+      this.#unreadBytes -= bytes;
+      if (this.#unreadBytes < unreadBytesMax) for (const resume of this.#blocked.splice(0)) resume();
+    });
+  }
+
+  #write(message: WatchResponse, onSent?: () => void): void {
+    this.#hasWrittenSinceHeartbeat = true;
+    this.#stream.write({ header: knownHeader(this.#context) ?? null, ...message }, onSent);
+  }
+
+  /** The first heartbeat is immediate, so that the client knows that the stream is open. */
+  #heartbeat(): void {
+    if (!this.#hasWrittenSinceHeartbeat && this.#stream.unsent === 0) this.#write({});
+    this.#hasWrittenSinceHeartbeat = false;
+    this.#cancelHeartbeat = this.#context.clock.after(heartbeatMs, () => this.#heartbeat());
+  }
+
+  #drain(): void {
+    if (this.#isEnded) return;
+    this.#flush();
+    this.#write({ draining: true });
+    this.#end();
+  }
+
+  #endIfDone(): void {
+    if (this.#isInputEnded && this.#watches.size === 0 && this.#batch.length === 0) this.#end();
+  }
+
+  #end(error?: Error): void {
+    if (this.#isEnded) return;
+    this.#isEnded = true;
+    this.#cancelHeartbeat();
+    this.#leave();
+    for (const watch of this.#watches.values()) watch.close();
+    this.#watches.clear();
+    this.#batch = [];
+    for (const resume of this.#blocked.splice(0)) resume();
+    this.#settle(error);
+  }
+}
+
+const kinds = { reset: "RESET", synced: "SYNCED", progress: "PROGRESS" } as const;
+
+function wireEvent(event: WatchNotification): WatchEvent {
+  const { position } = event;
+  if (event.kind === "delete") return { kind: "DELETE", key: event.name, position };
+  if (event.kind !== "put") return { kind: kinds[event.kind], position };
+  const { name: key, value, revision, version } = event;
+  return { kind: "PUT", key, ...(value === undefined ? {} : { value }), revision, version, position };
+}
