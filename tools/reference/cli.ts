@@ -50,11 +50,12 @@ function section(command: Command, globalFlags: ReadonlySet<string>): readonly s
   ];
 }
 
+// No subcommand runs, so the program needs no streams and no client.
+const surroundings = { argv: [], env: {} } as unknown as Surroundings;
+const program = await buildProgram(createShell(surroundings), surroundings, startCommand());
+
 /** The reference of all subcommands, with the same text as `--help`. */
 export function cliPage(): string {
-  // No subcommand runs, so the program needs no streams and no client.
-  const surroundings = { argv: [], env: {} } as unknown as Surroundings;
-  const program = buildProgram(createShell(surroundings), surroundings, startCommand());
   const globalFlags = flagRows(program);
   const listed = new Set(globalFlags.map((row) => row.join()));
   const link = (command: Command): string => `[${code(command.name())}](#quorate-${command.name()})`;

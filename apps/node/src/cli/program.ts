@@ -1,35 +1,12 @@
 import { type Command, CommanderError } from "commander";
-import { backupCommand } from "./commands/backup/backup.ts";
-import { rescueCommand } from "./commands/backup/rescue.ts";
-import { completionCommand } from "./commands/completion.ts";
-import { doctorCommand } from "./commands/doctor.ts";
-import { certCommand } from "./commands/cert.ts";
-import { authCommand, whoAmICommand } from "./commands/auth/auth.ts";
-import { endpointCommand } from "./commands/endpoint.ts";
-import { executeCommand } from "./commands/execute.ts";
 import { ExitCode } from "../base/exit-code.ts";
 import { checkFlags } from "./flag-checks.ts";
-import { explainCommand } from "./commands/explain.ts";
-import { leaseCommand } from "./commands/lease.ts";
-import { electCommand, lockCommand } from "./commands/lock.ts";
-import { casCommand, delCommand, getCommand, putCommand } from "./commands/keys.ts";
-import { memberCommand } from "./commands/member.ts";
 import { findMisspelledVariable } from "./misspelled-variables.ts";
 import { writeJson } from "./output.ts";
-import { reconfigCommand } from "./commands/reconfig.ts";
-import { roleCommand } from "./commands/auth/role.ts";
 import { createShell, type Shell, type Surroundings } from "./shell.ts";
-import { stateCommand } from "./commands/state.ts";
-import { tokenCommand } from "./commands/auth/token.ts";
-import { exportCommand } from "./commands/transfer/export.ts";
-import { importCommand } from "./commands/transfer/import.ts";
-import { txnCommand } from "./commands/txn.ts";
-import { upgradeCommand } from "./commands/upgrade.ts";
-import { userCommand } from "./commands/auth/user.ts";
+import { loadCommands } from "./command-table.ts";
 import { defineCommand } from "./command.ts";
 import { packageVersion } from "../base/version.ts";
-import { versionCommand } from "./commands/version.ts";
-import { watchCommand } from "./commands/watch.ts";
 
 const EXIT_CODES = `
 Exit codes:
@@ -47,7 +24,7 @@ Exit codes:
 export async function runProgram(surroundings: Surroundings, start: Command): Promise<ExitCode> {
   const shell = createShell(surroundings);
   const usage: string[] = [];
-  const program = buildProgram(shell, surroundings, start);
+  const program = await buildProgram(shell, surroundings, start);
   prepare(program, shell, (text) => usage.push(text));
   try {
     await program.parseAsync(surroundings.argv, { from: "user" });
@@ -58,8 +35,8 @@ export async function runProgram(surroundings: Surroundings, start: Command): Pr
   }
 }
 
-/** Builds the command tree. `start` has its own options; the client commands share the common ones. */
-export function buildProgram(shell: Shell, { env }: Surroundings, start: Command): Command {
+/** Builds the part of the command tree that the arguments need. `start` has its own options; the client commands share the common ones. */
+export async function buildProgram(shell: Shell, { argv, env }: Surroundings, start: Command): Promise<Command> {
   const program = defineCommand(
     "quorate",
     "a replicated key-value store and state machine runtime with dynamic membership",
@@ -67,39 +44,8 @@ export function buildProgram(shell: Shell, { env }: Surroundings, start: Command
   );
   program.addHelpText("after", EXIT_CODES).helpCommand(true);
   program.version(`quorate ${packageVersion()}`, "--version", "print the version");
-  const subcommands = [
-    start,
-    memberCommand(shell),
-    reconfigCommand(shell),
-    upgradeCommand(shell),
-    getCommand(shell),
-    putCommand(shell),
-    delCommand(shell),
-    casCommand(shell),
-    watchCommand(shell),
-    txnCommand(shell),
-    lockCommand(shell),
-    electCommand(shell),
-    leaseCommand(shell),
-    executeCommand(shell),
-    stateCommand(shell),
-    endpointCommand(shell),
-    explainCommand(shell),
-    exportCommand(shell),
-    importCommand(shell),
-    backupCommand(shell),
-    rescueCommand(shell),
-    doctorCommand(shell),
-    certCommand(shell),
-    completionCommand(shell, program),
-    authCommand(shell),
-    userCommand(shell),
-    roleCommand(shell),
-    tokenCommand(shell),
-    whoAmICommand(shell),
-    versionCommand(shell),
-  ];
-  for (const command of subcommands) program.addCommand(command);
+  program.addCommand(start);
+  for (const create of await loadCommands(argv)) program.addCommand(create(shell, program));
   checkFlags(program, start);
   program.hook("preAction", (_, command) => {
     const problem = findMisspelledVariable(env);

@@ -122,9 +122,7 @@ describe("doctor before the first start", () => {
       `http://127.0.0.1:${port}`,
     ]);
     expect(code).toBe(5);
-    expect(stdout).toMatch(
-      /must {2}n1 port: cannot listen on --listen-url .*\n {6}fix: the port is already in use/,
-    );
+    expect(stdout).toMatch(/must {2}n1 port: cannot listen on --listen-url .*\n {6}fix: the port is already in use/);
     expect(stdout).toMatch(/must {2}n1 directory: .*letter\.txt/);
     const refused = await quorate([...flags, "--listen-url", "http://0.0.0.0:0"]);
     expect([refused.code, refused.stdout]).toEqual([5, expect.stringMatching(/^must {2}start flags: .*--insecure/)]);

@@ -90,11 +90,7 @@ async function examineOthers(
 /** Checks this host, and the nodes that the new node must contact. */
 async function beforeStart(session: Session, given: Readonly<Record<string, unknown>>): Promise<readonly Finding[]> {
   const [{ findingsBeforeStart, neighboursOf, tlsOfNode }, { readOptions }, { UsageError, gather }] = await Promise.all(
-    [
-      import("../preflight.ts"),
-      import("../../start/settings/options.ts"),
-      import("../../start/settings/sources.ts"),
-    ],
+    [import("../preflight.ts"), import("../../start/settings/options.ts"), import("../../start/settings/sources.ts")],
   );
   try {
     const options = readOptions(gather(given, session.shell.env));

@@ -1,6 +1,6 @@
-import { QuorateError } from "@quorate/client";
 import type { Command } from "commander";
 import { formatDurationMs } from "@quorate/services/base/units";
+import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { durationArgument } from "../arguments.ts";
 import { writeJson, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
@@ -44,7 +44,7 @@ function keepAlive(shell: Shell): Command {
       await run(command, shell, WRITE, `lease ${id}`, async ({ client, writeOut }) => {
         for (let livesUntil = 0; ; ) {
           const ttlMs = await client.leases.keepAlive(id).catch((error: unknown) => {
-            if (performance.now() < livesUntil && error instanceof QuorateError && error.retryable) return undefined;
+            if (performance.now() < livesUntil && isQuorateError(error) && error.retryable) return undefined;
             throw error;
           });
           // The lease has not expired yet, so retry.

@@ -1,5 +1,4 @@
 import type { Command } from "commander";
-import { leaveNote } from "../../../start/security/auth-recovery-file.ts";
 import { writeJson, writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import { READ, WRITE, run, defineCommand } from "../../command.ts";
@@ -36,6 +35,8 @@ function disable(shell: Shell): Command {
     )
     .action(async ({ dataDir }: { readonly dataDir?: string }) => {
       if (dataDir === undefined) return await set(command, shell, false);
+      // Imported lazily, because it loads the storage engine.
+      const { leaveNote } = await import("../../../start/security/auth-recovery-file.ts");
       return await runOffline(shell, dataDir, () => leaveNote(dataDir, { kind: "disable" }));
     });
 }

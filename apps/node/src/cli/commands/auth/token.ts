@@ -1,7 +1,4 @@
 import type { Command } from "commander";
-import { newToken, storedToken } from "@quorate/services/auth/caller";
-import { systemRandom } from "../../../base/random.ts";
-import { leaveNote } from "../../../start/security/auth-recovery-file.ts";
 import { writeJson, writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import { keepToken } from "../../token.ts";
@@ -56,6 +53,10 @@ function add(shell: Shell): Command {
 
 /** The token is generated locally, and only its stored form is written to the data directory. */
 async function addOffline(shell: Shell, user: string, directory: string, out: string | undefined): Promise<void> {
+  // Imported lazily, because they load the replica and the storage engine.
+  const { newToken, storedToken } = await import("@quorate/services/auth/caller");
+  const { systemRandom } = await import("../../../base/random.ts");
+  const { leaveNote } = await import("../../../start/security/auth-recovery-file.ts");
   const token = newToken(systemRandom);
   await runOffline(shell, directory, async () => {
     const leave = async (): Promise<string> => {
