@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import type { Plan } from "./plan.ts";
-import { sampleOf } from "./report/sample.test-support.ts";
+import { sampleOf } from "./samples/sample.test-support.ts";
 import { runPlan } from "./run.ts";
 import type { Cell } from "./workloads/cell.ts";
 

@@ -3,7 +3,7 @@ import { keepCell, keptCells, writeResult } from "./report/files.ts";
 import { findTools, machineFacts } from "./report/machine-facts.ts";
 import { pictureOf } from "./report/picture.ts";
 import { resultsOf } from "./report/results.ts";
-import type { CellResult } from "./report/sample.ts";
+import type { CellResult } from "./samples/sample.ts";
 import { scenarioTargets } from "./report/scenario-targets.ts";
 import { judge, type Target, throughputTargets } from "./report/targets.ts";
 import { errorText, otherText, sampleLine, throughputText, verdictText } from "./report/text.ts";

@@ -8,7 +8,7 @@ import { totalOf } from "./generators/transfer.ts";
 import { unaryDriver } from "./generators/unary.ts";
 import { startWatchers } from "./generators/watchers.ts";
 import { findTools } from "./report/machine-facts.ts";
-import type { Sample } from "./report/sample.ts";
+import type { Sample } from "./samples/sample.ts";
 import { type Arena, createArena, endpointsOf } from "./workloads/arena.ts";
 import type { Context } from "./workloads/cell.ts";
 import { contendersFor } from "./workloads/contenders.ts";

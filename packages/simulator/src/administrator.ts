@@ -1,6 +1,6 @@
 import { levelOf, membersOf } from "@quorate/membership";
 import { type Configuration, OperationError, type Replica } from "@quorate/replica";
-import type { ActorOptions } from "./world/cluster.ts";
+import type { ActorOptions } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
 
 export interface AdministratorOptions extends ActorOptions {

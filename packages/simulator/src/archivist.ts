@@ -5,7 +5,7 @@ import { bankModel } from "./watching/bank-model.ts";
 import { type Held, causeMissing, historyBefore, settled } from "./watching/cut-judge.ts";
 import { judgeCut } from "./watching/judge.ts";
 import { keyModel } from "./watching/model.ts";
-import type { ActorOptions } from "./world/cluster.ts";
+import type { ActorOptions } from "./cluster.ts";
 import { ProcessDied, type SimNode } from "./world/node.ts";
 import type { Workload } from "./workload.ts";
 

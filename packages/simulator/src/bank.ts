@@ -3,7 +3,7 @@ import { type Current, OperationError, type Replica, withPrefix } from "@quorate
 import { bytesOf, textOf } from "./text.ts";
 import type { Stream } from "./random.ts";
 import { type BankInput, type BankOutput, after, placesIn } from "./watching/bank-model.ts";
-import type { ActorOptions } from "./world/cluster.ts";
+import type { ActorOptions } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
 
 /** Few, so that transactions meet. */

@@ -4,7 +4,7 @@ import type { Known } from "./asking.ts";
 import { compareRevisions } from "./invariants/revisions-grow.ts";
 import type { Stream } from "./random.ts";
 import { textOf } from "./text.ts";
-import type { ActorOptions } from "./world/cluster.ts";
+import type { ActorOptions } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
 import type { Workload } from "./workload.ts";
 

@@ -1,5 +1,5 @@
 import { membersOf } from "@quorate/membership";
-import type { ActorOptions } from "./world/cluster.ts";
+import type { ActorOptions } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
 import { type Loss, copyOf } from "./world/disk.ts";
 import type { Storm as Weights } from "./plan.ts";

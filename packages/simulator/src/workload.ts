@@ -10,7 +10,7 @@ import {
   compareKeys,
 } from "@quorate/replica";
 import { type Answer, type Known, ask } from "./asking.ts";
-import type { ActorOptions } from "./world/cluster.ts";
+import type { ActorOptions } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
 import { compareRevisions } from "./invariants/revisions-grow.ts";
 import type { Fact } from "./watching/cut-judge.ts";

@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import type { AcceptorStore, Register, Room, StoreBatch, StoreHead, StorePage, StoreSnapshot } from "@quorate/replica";
 import { type DirectoryLock, lockDirectory } from "./directory-lock.ts";
 import { createDirectory, damagedError, inspectDirectory } from "./directory.ts";
-import { assertCount, encodeBatch } from "./records/batch.ts";
+import { assertCount, encodeBatch } from "./write-batch.ts";
 import { type Change, Engine } from "./engine.ts";
 import { StoreError } from "./error.ts";
 import { failedError, fullError, saysFull, withDescriptors } from "./failure.ts";

@@ -10,7 +10,7 @@ export const archive: readonly Mutant[] = [
     breaks: "a restore that a crash ended leaves a store with a part of the registers",
     rewrites: [
       {
-        file: "packages/store-level/src/records/batch.ts",
+        file: "packages/store-level/src/write-batch.ts",
         from: "erasing: isUnfinished === true",
         to: "erasing: false",
       },

@@ -1,6 +1,6 @@
 import { connectEtcd, etcd, type RequestOp, type TxnRequest, type TxnResponse } from "../etcd/api.ts";
 import { endOf } from "../etcd/prefix.ts";
-import { etcdWatches } from "../etcd/watches.ts";
+import { etcdWatches } from "./etcd-watches.ts";
 import { type Driver, OPERATION_MS } from "./driver.ts";
 import { type Account, type Ledger, transferBy } from "./transfer.ts";
 

@@ -1,4 +1,4 @@
-import type { Sample } from "../report/sample.ts";
+import type { Sample } from "../samples/sample.ts";
 import type { Cell } from "../workloads/cell.ts";
 import { sizeInWords } from "../workloads/throughput.ts";
 import { BATCHES, batchRate, syncRate } from "./disk-rates.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { keepCell, keptCells, parseKept } from "./files.ts";
-import { sampleOf } from "./sample.test-support.ts";
+import { sampleOf } from "../samples/sample.test-support.ts";
 
 let folder = "";
 beforeEach(() => {

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { CellResult } from "./sample.ts";
+import type { CellResult } from "../samples/sample.ts";
 
 /** Writes a file of the results; makes the folder if need be. */
 export function writeResult(folder: string, name: string, content: string): void {

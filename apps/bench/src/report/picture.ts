@@ -1,6 +1,6 @@
 import { contenders } from "../workloads/contenders.ts";
 import type { Results } from "./results.ts";
-import { median, series } from "./statistics.ts";
+import { median, series } from "../samples/statistics.ts";
 import { type Bar, type BarGroup, svgOf } from "./svg.ts";
 
 const colors: Readonly<Record<string, string>> = {

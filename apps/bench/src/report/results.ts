@@ -1,4 +1,4 @@
-import type { CellResult, Sample } from "./sample.ts";
+import type { CellResult, Sample } from "../samples/sample.ts";
 
 /** The samples of a run, by cell. */
 export type Results = ReadonlyMap<string, readonly Sample[]>;

@@ -9,7 +9,7 @@ import { listId } from "../workloads/lists.ts";
 import { sharedId } from "../workloads/shared.ts";
 import { watchId } from "../workloads/watches.ts";
 import type { Results } from "./results.ts";
-import { greatest, paired, ratios, series } from "./statistics.ts";
+import { greatest, paired, ratios, series } from "../samples/statistics.ts";
 import type { Target } from "./targets.ts";
 
 const of = (results: Results, cell: string, contender: string, metric: string): ReadonlyMap<number, number> =>

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { contenders } from "../workloads/contenders.ts";
 import type { Results } from "./results.ts";
-import { sampleOf } from "./sample.test-support.ts";
+import { sampleOf } from "../samples/sample.test-support.ts";
 import { scenarioTargets } from "./scenario-targets.ts";
 import { judge, type Target, throughputTargets } from "./targets.ts";
 

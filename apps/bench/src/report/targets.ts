@@ -1,6 +1,6 @@
 import { contenders } from "../workloads/contenders.ts";
 import type { Results } from "./results.ts";
-import { greatest, median, paired, ratios, series } from "./statistics.ts";
+import { greatest, median, paired, ratios, series } from "../samples/statistics.ts";
 
 /** What has to be shown, as a bound on something that is computed from the samples of one run. */
 export interface Target {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { limits } from "../limits/cell.ts";
 import { contenders } from "../workloads/contenders.ts";
 import { duration, percent, rate, times } from "./numbers.ts";
-import { sampleOf } from "./sample.test-support.ts";
+import { sampleOf } from "../samples/sample.test-support.ts";
 import { svgOf } from "./svg.ts";
 import { table } from "./table.ts";
 import { errorText, throughputText } from "./text.ts";

@@ -2,8 +2,8 @@ import { limits } from "../limits/cell.ts";
 import { contenders } from "../workloads/contenders.ts";
 import { duration, percent, rate, times } from "./numbers.ts";
 import type { Results } from "./results.ts";
-import type { Sample } from "./sample.ts";
-import { errorsIn, greatest, median, medianOf, ratios, series } from "./statistics.ts";
+import type { Sample } from "../samples/sample.ts";
+import { errorsIn, greatest, median, medianOf, ratios, series } from "../samples/statistics.ts";
 import { table } from "./table.ts";
 import type { Target, Verdict } from "./targets.ts";
 

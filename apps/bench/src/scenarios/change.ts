@@ -6,8 +6,8 @@ import { type QuorateCluster, startQuorate } from "../clusters/quorate.ts";
 import { type Generator, startGenerator } from "../generators/generator.ts";
 import type { Load, LoadReport } from "../generators/load.ts";
 import { latenciesOf } from "../generators/recorder.ts";
-import type { Sample } from "../report/sample.ts";
-import { errorsIn } from "../report/statistics.ts";
+import type { Sample } from "../samples/sample.ts";
+import { errorsIn } from "../samples/statistics.ts";
 import { endpointsOf } from "../workloads/arena.ts";
 import type { Cell } from "../workloads/cell.ts";
 

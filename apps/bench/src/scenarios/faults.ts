@@ -6,7 +6,7 @@ import { startQuorate } from "../clusters/quorate.ts";
 import { startGenerator } from "../generators/generator.ts";
 import type { Load, LoadReport } from "../generators/load.ts";
 import { createRelays, type Relays } from "../relays/relays.ts";
-import type { Sample } from "../report/sample.ts";
+import type { Sample } from "../samples/sample.ts";
 import type { Cell } from "../workloads/cell.ts";
 
 /** What happens to one node while clients of the others go on. The first is nothing, for comparison. */

@@ -1,6 +1,6 @@
 import { startQuorate } from "../clusters/quorate.ts";
 import { startGenerator } from "../generators/generator.ts";
-import type { Sample } from "../report/sample.ts";
+import type { Sample } from "../samples/sample.ts";
 import { endpointsOf } from "../workloads/arena.ts";
 import type { Cell } from "../workloads/cell.ts";
 import { loadMetrics } from "../workloads/contenders.ts";

@@ -4,7 +4,7 @@ import { nodeNamed } from "../clusters/cluster.ts";
 import { type QuorateCluster, startQuorate } from "../clusters/quorate.ts";
 import { type Generator, startGenerator } from "../generators/generator.ts";
 import { latenciesOf } from "../generators/recorder.ts";
-import type { Sample } from "../report/sample.ts";
+import type { Sample } from "../samples/sample.ts";
 import type { Cell } from "../workloads/cell.ts";
 
 /** The name of the cell. */

@@ -2,8 +2,8 @@ import { type Client, connect } from "@quorate/client";
 import { logMachine } from "@quorate/log";
 import { startQuorate } from "../clusters/quorate.ts";
 import tally from "../machines/tally.ts";
-import type { Sample } from "../report/sample.ts";
-import { median } from "../report/statistics.ts";
+import type { Sample } from "../samples/sample.ts";
+import { median } from "../samples/statistics.ts";
 import { endpointsOf } from "../workloads/arena.ts";
 import type { Cell } from "../workloads/cell.ts";
 

@@ -6,7 +6,7 @@ import { startGenerator } from "../generators/generator.ts";
 import type { Load } from "../generators/load.ts";
 import { latenciesOf } from "../generators/recorder.ts";
 import { createRelays, type Relays } from "../relays/relays.ts";
-import type { Sample } from "../report/sample.ts";
+import type { Sample } from "../samples/sample.ts";
 import type { Cell } from "../workloads/cell.ts";
 
 /** The regions of the CASPaxos paper: West US 2, West Central US, Southeast Asia. A node stands in each, in this order. */

@@ -1,4 +1,4 @@
-import type { Sample } from "../report/sample.ts";
+import type { Sample } from "../samples/sample.ts";
 import type { Arena } from "./arena.ts";
 
 /** A measurement that is made as a whole: all its contenders, repetition by repetition. */

@@ -5,7 +5,7 @@ import type { DriverKind } from "../generators/driver.ts";
 import { runH2load } from "../generators/h2load.ts";
 import type { Load, LoadReport } from "../generators/load.ts";
 import { latenciesOf } from "../generators/recorder.ts";
-import type { Sample } from "../report/sample.ts";
+import type { Sample } from "../samples/sample.ts";
 import type { Context } from "./cell.ts";
 import { etcdCalls, isPlain, PLAIN_PROCESSES, quorateCalls } from "./plain-calls.ts";
 

@@ -1,5 +1,5 @@
 import type { Keys } from "../generators/load.ts";
-import type { Sample } from "../report/sample.ts";
+import type { Sample } from "../samples/sample.ts";
 import type { Cell, Context } from "./cell.ts";
 import { type Contender, contendersFor, keysOf, measure, type Task } from "./contenders.ts";
 import { practise } from "./practice.ts";

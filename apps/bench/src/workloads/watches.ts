@@ -1,8 +1,8 @@
 import { startGenerator } from "../generators/generator.ts";
 import type { Load, LoadReport } from "../generators/load.ts";
 import { latenciesOf } from "../generators/recorder.ts";
-import type { Sample } from "../report/sample.ts";
-import { errorsIn } from "../report/statistics.ts";
+import type { Sample } from "../samples/sample.ts";
+import { errorsIn } from "../samples/statistics.ts";
 import { endpointsOf } from "./arena.ts";
 import type { Cell, Context } from "./cell.ts";
 import { type Contender, contenders, keysOf, loadMetrics } from "./contenders.ts";

@@ -2,7 +2,7 @@ import type { Frame } from "@quorate/replica";
 import { frameWith } from "@quorate/replica/testing";
 import type { ProposerId, StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import { type StoreView, Witness } from "../watching/witness.ts";
+import { type StoreView, Witness } from "./witness.ts";
 import { answersOfTheEpoch } from "./answers-of-the-epoch.ts";
 import { ballot } from "./observations.test-support.ts";
 

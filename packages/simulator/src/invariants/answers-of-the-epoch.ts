@@ -1,6 +1,6 @@
 import type { Frame } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
-import type { StoreView, Witness } from "../watching/witness.ts";
+import type { StoreView, Witness } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 import { isOfRegisters } from "./of-registers.ts";
 

@@ -1,6 +1,6 @@
 import { isQuorum, quorumOf, formatBallot } from "@quorate/synod";
 import { storesIn } from "@quorate/membership";
-import { type DurableStep, type Witness, configurationKey } from "../watching/witness.ts";
+import { type DurableStep, type Witness, configurationKey } from "./witness.ts";
 import { hasReached } from "./has-reached.ts";
 import type { Invariant } from "./invariant.ts";
 

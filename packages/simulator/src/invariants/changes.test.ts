@@ -1,6 +1,6 @@
 import { zeroBallot } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import { configurationKey } from "../watching/witness.ts";
+import { configurationKey } from "./witness.ts";
 import { answersOfTheEpoch } from "./answers-of-the-epoch.ts";
 import { catchUpIsComplete } from "./catch-up-is-complete.ts";
 import { configurationsAreChosen } from "./configurations-are-chosen.ts";

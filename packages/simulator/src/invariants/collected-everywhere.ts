@@ -1,7 +1,7 @@
 import { storesIn } from "@quorate/membership";
 import { isTombstone } from "@quorate/replica/steps";
 import { formatBallot } from "@quorate/synod";
-import type { DurableStep, Witness } from "../watching/witness.ts";
+import type { DurableStep, Witness } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
 /**

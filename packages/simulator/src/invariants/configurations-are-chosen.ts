@@ -1,6 +1,6 @@
 import { type Link, registerQuorum, storesIn } from "@quorate/membership";
 import { type StoreId, compareBallots, isQuorum, quorumOf, zeroBallot } from "@quorate/synod";
-import { type DurableStep, type Witness, configurationKey } from "../watching/witness.ts";
+import { type DurableStep, type Witness, configurationKey } from "./witness.ts";
 import { hasReached } from "./has-reached.ts";
 import type { Invariant } from "./invariant.ts";
 

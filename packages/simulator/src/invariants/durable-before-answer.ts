@@ -1,6 +1,6 @@
 import type { AnswerBody, Copies, Frame, QuestionBody, Reply } from "@quorate/replica";
 import { type Ballot, compareBallots, formatBallot } from "@quorate/synod";
-import { type StoreView, type Witness, configurationKey, promiseOf } from "../watching/witness.ts";
+import { type StoreView, type Witness, configurationKey, promiseOf } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
 /** R18: whatever an answer says, promises or refuses is durable on its store's disk before it leaves. */

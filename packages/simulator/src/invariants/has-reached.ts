@@ -1,5 +1,5 @@
 import type { StoreId } from "@quorate/synod";
-import type { Witness } from "../watching/witness.ts";
+import type { Witness } from "./witness.ts";
 
 /** Whether a store has durably adopted this epoch or a later one. A store that jumped past it never stored its link (T3). */
 export function hasReached({ stores }: Witness, store: StoreId, epoch: number): boolean {

@@ -1,6 +1,6 @@
 import type { Frame } from "@quorate/replica";
 import type { Configuration } from "@quorate/membership";
-import type { DurableStep, StoreView, Witness } from "../watching/witness.ts";
+import type { DurableStep, StoreView, Witness } from "./witness.ts";
 
 /** What a client was told of a key. */
 export interface Told {

@@ -1,7 +1,7 @@
 import { type Joint, newcomersIn } from "@quorate/membership";
 import { isTombstone } from "@quorate/replica/steps";
 import { type Ballot, compareBallots, formatBallot } from "@quorate/synod";
-import { type DurableStep, type StoreView, type Witness, configurationKey } from "../watching/witness.ts";
+import { type DurableStep, type StoreView, type Witness, configurationKey } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
 /**

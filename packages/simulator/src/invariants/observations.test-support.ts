@@ -13,7 +13,7 @@ import { type Envelope, encodeEnvelope } from "@quorate/replica/steps";
 import { type Ballot, type ProposerId, type StoreId, zeroBallot } from "@quorate/synod";
 import { Disk, type DurableBatch } from "../world/disk.ts";
 import { bytesOf } from "../text.ts";
-import { type DurableStep, Witness, configurationKey } from "../watching/witness.ts";
+import { type DurableStep, Witness, configurationKey } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
 /** A ballot by a proposer named after its last argument. */

@@ -1,5 +1,5 @@
 import type { Frame } from "@quorate/replica";
-import type { DurableStep } from "../watching/witness.ts";
+import type { DurableStep } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
 /** R12, Birth: all stores that belong to a cluster belong to the one cluster, and no frame names another one. */

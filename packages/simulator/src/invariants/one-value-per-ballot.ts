@@ -1,6 +1,6 @@
 import type { Frame } from "@quorate/replica";
 import { type Ballot, formatBallot, isZeroBallot, sameBallot, zeroBallot } from "@quorate/synod";
-import type { DurableStep } from "../watching/witness.ts";
+import type { DurableStep } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
 /** R15, R1: a ballot of a key carries one value, ever, on the wire and on the disks. */

@@ -1,5 +1,5 @@
 import type { Frame } from "@quorate/replica";
-import { type Witness, names } from "../watching/witness.ts";
+import { type Witness, names } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 import { isOfRegisters } from "./of-registers.ts";
 

@@ -1,5 +1,5 @@
 import { compareBallots, formatBallot, maxBallot, zeroBallot } from "@quorate/synod";
-import { type DurableStep, promiseOf } from "../watching/witness.ts";
+import { type DurableStep, promiseOf } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
 /** The acceptor's rule and R14: within the life of a store, promises, accepted ballots and the floor never fall. */

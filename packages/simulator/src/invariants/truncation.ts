@@ -1,6 +1,6 @@
 import { type Configuration, joinedIn, levelOf, membersOf, truncationLevel } from "@quorate/membership";
 import { textOf } from "../text.ts";
-import { type StoreView, type Witness, names } from "../watching/witness.ts";
+import { type StoreView, type Witness, names } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
 /** T1, T5: `since` and `joined` of every adopted configuration are what the complete history says. */

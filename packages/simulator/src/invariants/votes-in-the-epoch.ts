@@ -1,7 +1,7 @@
 import type { Frame } from "@quorate/replica";
 import { compareBallots, formatBallot, isZeroBallot, sameBallot, zeroBallot } from "@quorate/synod";
 import type { Write } from "../world/disk.ts";
-import { type DurableStep, type Witness, configurationKey, promiseOf } from "../watching/witness.ts";
+import { type DurableStep, type Witness, configurationKey, promiseOf } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { Administrator } from "../administrator.ts";
-import { born } from "../birth.ts";
+import { born } from "../bootstrap.ts";
 import { runPhase } from "../phase.ts";
 import { planWith } from "../plan-with.ts";
 import type { WholePlan } from "../plan.ts";
@@ -7,9 +7,9 @@ import { type Stream, streamOf } from "../random.ts";
 import { birthMsMax, planOfSeed } from "../run-seed.ts";
 import { Storm } from "../storm.ts";
 import { Trace } from "../trace.ts";
-import { checkCleanup, rested } from "../watching/liveness.ts";
+import { checkCleanup, rested } from "../liveness.ts";
 import { Watch } from "../watching/watch.ts";
-import { type ActorOptions, Cluster } from "../world/cluster.ts";
+import { type ActorOptions, Cluster } from "../cluster.ts";
 import type { GuestOf } from "../world/guest.ts";
 import type { SimNode } from "../world/node.ts";
 import { type Settle, VirtualTime } from "../world/virtual-time.ts";

@@ -1,5 +1,5 @@
 import { type NodeId, OperationError } from "@quorate/replica";
-import type { Cluster } from "../world/cluster.ts";
+import type { Cluster } from "../cluster.ts";
 import type { SimNode } from "../world/node.ts";
 import type { Trace } from "../trace.ts";
 import type { VirtualTime } from "../world/virtual-time.ts";

@@ -1,7 +1,7 @@
 import type { Operation } from "@quorate/linearizability";
 import { OperationError } from "@quorate/replica";
 import { ask } from "../asking.ts";
-import type { Cluster } from "../world/cluster.ts";
+import type { Cluster } from "../cluster.ts";
 import { compareRevisions } from "../invariants/revisions-grow.ts";
 import { judge } from "../watching/judge.ts";
 import { type Input, type Output, describe } from "../watching/model.ts";

@@ -1,6 +1,6 @@
 import type { Frame, Progress } from "@quorate/replica";
-import { born } from "../birth.ts";
-import { Cluster } from "../world/cluster.ts";
+import { born } from "../bootstrap.ts";
+import { Cluster } from "../cluster.ts";
 import type { Carry } from "../world/network.ts";
 import { type WholePlan, planOf } from "../plan.ts";
 import { type Stream, streamOf } from "../random.ts";

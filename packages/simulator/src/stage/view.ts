@@ -5,7 +5,7 @@ import type { Message, Progress } from "@quorate/replica";
 import type { SimNode } from "../world/node.ts";
 import { textOf } from "../text.ts";
 import type { Violation } from "../watching/watch.ts";
-import { type Witness, names } from "../watching/witness.ts";
+import { type Witness, names } from "../invariants/witness.ts";
 import type { ChangeView } from "./changes.ts";
 import type { OperationView } from "./clients.ts";
 import type { NetworkMode } from "./command.ts";

@@ -3,7 +3,7 @@ import type { Frame, QuestionBody, Reply } from "@quorate/replica";
 import { decodeEnvelope, isTombstone } from "@quorate/replica/steps";
 import { type Ballot, type Register, type StoreId, compareBallots, formatBallot, isZeroBallot } from "@quorate/synod";
 import type { Situation } from "./sometimes.ts";
-import { type DurableStep, type Witness, configurationKey, names } from "./witness.ts";
+import { type DurableStep, type Witness, configurationKey, names } from "../invariants/witness.ts";
 
 /** Recognizes situations in frames and batches. */
 export class Spotter {

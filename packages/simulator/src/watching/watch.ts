@@ -6,7 +6,7 @@ import type { Endpoint } from "../world/network.ts";
 import { Spotter } from "./spotter.ts";
 import type { Situation } from "./sometimes.ts";
 import type { Trace } from "../trace.ts";
-import { Witness } from "./witness.ts";
+import { Witness } from "../invariants/witness.ts";
 
 /** What went wrong in a run. */
 export interface Violation {

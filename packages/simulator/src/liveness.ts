@@ -2,14 +2,14 @@ import { levelOf, membersOf, transactionsLevel } from "@quorate/membership";
 import { type Configuration, isReserved } from "@quorate/replica";
 import { hasMarks, isTombstone } from "@quorate/replica/steps";
 import { type Register, compareBallots, formatBallot, sameBallot } from "@quorate/synod";
-import type { Cluster } from "../world/cluster.ts";
-import { keptMsMax } from "../world/network.ts";
-import type { SimNode } from "../world/node.ts";
-import type { VirtualTime } from "../world/virtual-time.ts";
-import type { Spectator } from "../spectator.ts";
-import type { Watch } from "./watch.ts";
-import type { Bank } from "../bank.ts";
-import type { Workload } from "../workload.ts";
+import type { Cluster } from "./cluster.ts";
+import { keptMsMax } from "./world/network.ts";
+import type { SimNode } from "./world/node.ts";
+import type { VirtualTime } from "./world/virtual-time.ts";
+import type { Spectator } from "./spectator.ts";
+import type { Watch } from "./watching/watch.ts";
+import type { Bank } from "./bank.ts";
+import type { Workload } from "./workload.ts";
 
 export interface ClusterUnderTest {
   readonly cluster: Cluster;

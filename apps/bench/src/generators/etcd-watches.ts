@@ -1,6 +1,6 @@
-import type { Tell, Watched } from "../generators/driver.ts";
-import { type EtcdConnection, etcd, type WatchResponse } from "./api.ts";
-import { endOf } from "./prefix.ts";
+import type { Tell, Watched } from "./driver.ts";
+import { type EtcdConnection, etcd, type WatchResponse } from "../etcd/api.ts";
+import { endOf } from "../etcd/prefix.ts";
 
 interface Watch {
   readonly tell: Tell;

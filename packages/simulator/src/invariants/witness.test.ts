@@ -1,7 +1,7 @@
 import { type ConfigurationId, type Link, enterJoint } from "@quorate/membership";
 import { describe, expect, it } from "vitest";
-import { Bench, ballot, chainTo, register } from "../invariants/observations.test-support.ts";
-import { onlyMembersVote } from "../invariants/only-members-vote.ts";
+import { Bench, ballot, chainTo, register } from "./observations.test-support.ts";
+import { onlyMembersVote } from "./only-members-vote.ts";
 
 describe("a write that reaches a store around the adoption of a joint configuration", () => {
   const chain = chainTo("a", "b", "c");

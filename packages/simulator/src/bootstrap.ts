@@ -1,4 +1,4 @@
-import type { ActorOptions } from "./world/cluster.ts";
+import type { ActorOptions } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
 
 /** Makes the first cluster of a run, as its plan says, and resolves when all of its nodes are members. */

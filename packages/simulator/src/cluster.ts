@@ -1,17 +1,17 @@
 import type { Replica, ReplicaEvent, ReplicaLimits } from "@quorate/replica";
 import { leastPeerProtocol, openReplica, peerProtocol } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
-import { changeIn } from "../asking.ts";
-import { Disk, DiskStore, type Loss, copyOf } from "./disk.ts";
-import type { GuestOf } from "./guest.ts";
-import { type Carry, Network } from "./network.ts";
-import { ProcessDied, SimNode } from "./node.ts";
-import { narrated } from "../narration.ts";
-import { type Faults, type WholePlan, noFaults } from "../plan.ts";
-import type { Stream } from "../random.ts";
-import type { Trace } from "../trace.ts";
-import { Owner, type VirtualTime } from "./virtual-time.ts";
-import type { Watch } from "../watching/watch.ts";
+import { changeIn } from "./asking.ts";
+import { Disk, DiskStore, type Loss, copyOf } from "./world/disk.ts";
+import type { GuestOf } from "./world/guest.ts";
+import { type Carry, Network } from "./world/network.ts";
+import { ProcessDied, SimNode } from "./world/node.ts";
+import { narrated } from "./narration.ts";
+import { type Faults, type WholePlan, noFaults } from "./plan.ts";
+import type { Stream } from "./random.ts";
+import type { Trace } from "./trace.ts";
+import { Owner, type VirtualTime } from "./world/virtual-time.ts";
+import type { Watch } from "./watching/watch.ts";
 
 export interface ClusterOptions {
   readonly plan: WholePlan;

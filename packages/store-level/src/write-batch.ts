@@ -1,8 +1,8 @@
 import type { StoreBatch } from "@quorate/replica";
-import type { Change } from "../engine.ts";
-import type { Reclaim } from "../disk-space/reclaim.ts";
-import { type RecordCodec, encodeFormat, formatKey, kinds, ringKey, textKey } from "./record.ts";
-import type { Reserve } from "../disk-space/reserve.ts";
+import type { Change } from "./engine.ts";
+import type { Reclaim } from "./disk-space/reclaim.ts";
+import { type RecordCodec, encodeFormat, formatKey, kinds, ringKey, textKey } from "./records/record.ts";
+import type { Reserve } from "./disk-space/reserve.ts";
 
 export interface EncodedBatch {
   readonly changes: readonly Change[];
