@@ -11,7 +11,7 @@ import type { AnswerBody, ControlBody } from "./api/frame.ts";
 import type { Clock } from "./api/ports.ts";
 import type { InitialCluster, ReconfigureRequest, ReplicaOptions } from "./api/replica.ts";
 
-/** How long until it tries again to reserve the listed nodes, or to make its one change (Birth). */
+/** The retry interval for reserving the initial members and for adding them. */
 const retryMs = 500;
 
 export interface BootstrapOptions
@@ -21,7 +21,7 @@ export interface BootstrapOptions
   readonly isStopped: () => boolean;
 }
 
-/** Makes clusters: of one, or of a list whose least named node this is (Birth). */
+/** Bootstraps a cluster, either alone or as the initial member with the lowest name. */
 export class Bootstrap {
   readonly #options: BootstrapOptions;
   #committing: Promise<void> | undefined;
@@ -51,7 +51,7 @@ export class Bootstrap {
     return core().inForce.context().cluster;
   }
 
-  /** Goes on with an initial list that was not committed before the last process ended. */
+  /** Resumes a bootstrap that the previous process did not finish. */
   resume(): void {
     const { core, observe } = this.#options;
     const { forming } = core().host.state.identity;
@@ -71,7 +71,7 @@ export class Bootstrap {
     return cluster;
   }
 
-  /** A member must not be changed back to the list it was born with, nor a list be exchanged for another. */
+  /** Allows only the resumption of the same bootstrap. An existing cluster must not be reset to its initial members. */
   #checkForming(initial: InitialCluster): void {
     const { forming } = this.#options.core().host.state.identity;
     if (forming === undefined) {
@@ -91,7 +91,7 @@ export class Bootstrap {
     return this.#committing;
   }
 
-  /** The one joint change from the former alone to the whole list, again and again until it is committed. */
+  /** Adds all other initial members in one membership change, and retries until it is committed. */
   async #committed(initial: InitialCluster): Promise<void> {
     const { clock, observe, core, change, isStopped } = this.#options;
     const wanted = listOf(initial).join();
@@ -115,7 +115,7 @@ export class Bootstrap {
   }
 }
 
-/** What is wrong with an initial list, in words: it is a set, and the former is in it. */
+/** Validates an initial member list: no duplicates, and it includes this node. Returns an error message, if any. */
 function listProblem(members: readonly Target[], self: Target): string | undefined {
   for (const part of ["node", "address"] as const) {
     const names = members.map((member) => member[part]);
@@ -126,7 +126,7 @@ function listProblem(members: readonly Target[], self: Target): string | undefin
   return isListed ? undefined : `the initial member list must include this node, ${self.node} at ${self.address}`;
 }
 
-/** Writes the first configuration of a new cluster of one (Birth). */
+/** Writes the first configuration of a new single-member cluster. */
 async function form(options: {
   readonly host: AcceptorHost;
   readonly ballots: Ballots;
@@ -135,7 +135,7 @@ async function form(options: {
   readonly initial: InitialCluster | undefined;
 }): Promise<void> {
   const { host, ballots, configuration, cluster, initial } = options;
-  // Chosen by decree at an epoch before the first, so that every later link outranks it.
+  // The first configuration is not voted on. Its ballot has epoch 0, so every later ballot is higher.
   const link: Link = { configuration, ballot: ballots.draw(0) };
   const forming = initial && { token: initial.token, list: listOf(initial) };
   const answer = await host.form(cluster, link, forming);
@@ -144,12 +144,12 @@ async function form(options: {
   throw new OperationError("STORE_MISMATCH", "not-applied", `cannot bootstrap a cluster: ${detail}`);
 }
 
-/** The canonical form of an initial list: what the probe compares on all nodes (Birth). */
+/** Returns the canonical form of an initial member list, which all nodes compare. */
 function listOf({ members }: InitialCluster): readonly string[] {
   return members.map(({ node, address }) => `${node}=${address}`).toSorted((a, b) => (a < b ? -1 : 1));
 }
 
-/** The list again, as targets of the one change that commits it. */
+/** Parses the canonical form of an initial member list. */
 function initialFrom({ token, list }: { readonly token: string; readonly list: readonly string[] }): InitialCluster {
   const members = list.map((entry) => {
     const split = entry.indexOf("=");
@@ -159,8 +159,8 @@ function initialFrom({ token, list }: { readonly token: string; readonly list: r
 }
 
 /**
- * Reserves every other listed node for this former, durably, so that none of them forms anything itself (Birth).
- * Asks until all said yes; a refusal ends it. `isStopped` ends the asking.
+ * Durably reserves every other initial member, so that none forms a cluster itself. Retries until all agree, one
+ * refuses or `isStopped` returns true.
  */
 async function reserveAll(options: {
   readonly exchange: Exchange;
@@ -200,7 +200,7 @@ function askOnce(
   return new Promise((resolve) => {
     const finish = (answer: AnswerBody | undefined) => {
       forget();
-      // An answer ends the wait at once; silence lasts until the next attempt.
+      // A reply ends the wait immediately. Without one, it lasts until the next attempt.
       if (answer !== undefined) cancel();
       resolve(answer);
     };

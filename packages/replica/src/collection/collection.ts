@@ -17,23 +17,22 @@ export interface CollectionOptions extends Omit<CollectorOptions, "tombstones" |
   readonly store: AcceptorStore;
   readonly limits: Pick<ReplicaLimits, "settleMs" | "roundMs" | "pageEntriesMax" | "pageBytesMax">;
   readonly onFatal: (error: Error) => void;
-  /** Told of every register that is found while the store is looked through; not of reserved ones. */
+  /** Called for each register that a scan of the store finds, except reserved ones. */
   readonly onFound: (key: string, register: Register) => void;
 }
 
-/** The rounds that another member's try may take: one for each of its two phases. */
+/** The number of round timeouts allowed for another member's attempt: one per phase. */
 const turnRounds = 2;
 
-/** The rounds for which a bare promise is left alone beyond the settle time: its own round may merely be slow. */
+/** The extra round timeouts for which a promise without a value is kept, because its round may just be slow. */
 const promiseRounds = 4;
 
-/** How many deleted keys, and how many bare promises, are remembered; the store is looked through for the rest. */
+/** The maximum number of tombstones, and of promises without a value, that are tracked. Later scans find the rest. */
 const knownMax = 65_536;
 
 /**
- * What a node does so that deleted and missing keys leave no trace in its store (R14): it learns of them as they are
- * written, finds older ones by looking through the store, drops bare promises by itself and collects deleted keys
- * together with the other members.
+ * Garbage-collects deleted and absent keys (R14). It tracks them as they are written, and scans the store for older
+ * ones. Promises without a value are dropped locally; tombstones are removed together with the other members.
  */
 export class Collection {
   readonly #options: CollectionOptions;
@@ -84,13 +83,13 @@ export class Collection {
     };
   }
 
-  /** How far the collection of a deleted key is. */
+  /** Returns the collection state of a deleted key. */
   stateOf(key: string): "unseen" | "waiting" | "trying" {
     if (this.#tombstones.holds(key)) return "trying";
     return this.#tombstones.has(key) ? "waiting" : "unseen";
   }
 
-  /** A register of this store was written or removed, durably. */
+  /** Called when the local store has durably written or removed a register. */
   written(key: string, register: Register | undefined): void {
     if (register === undefined) {
       const wasDeleted = this.#tombstones.forget(key, this.#options.clock.now());
@@ -104,7 +103,7 @@ export class Collection {
     else this.#tombstones.forget(key, this.#options.clock.now());
   }
 
-  /** A frame of this store arrived. */
+  /** Called when a frame arrives from a store. */
   hears(store: StoreId): void {
     this.#collector.hears(store);
   }
@@ -116,7 +115,7 @@ export class Collection {
     this.#collector.stop();
   }
 
-  /** A page of the store may be out of date. It only adds keys to look at, and a key added wrongly does no harm. */
+  /** A scanned page may be stale. That is harmless, because it only adds keys to check. */
   #found(key: string, register: Register): void {
     if (isReserved(key)) return;
     this.#options.onFound(key, register);
@@ -131,7 +130,7 @@ export class Collection {
     this.#collector.wake();
   }
 
-  /** A key that there was no room to remember is found later, by another scan of the store. */
+  /** If a key could not be tracked, schedules another scan to find it later. */
   #room(hadRoom: boolean): void {
     if (!hadRoom) this.#scan.begin(this.#options.limits.settleMs);
   }

@@ -19,23 +19,23 @@ export interface CollectorOptions {
   readonly onBroken: (error: unknown) => void;
 }
 
-/** The most keys in step (a) at a time, and the most in step (b). */
+/** The maximum number of keys in each of steps (a) and (b) at a time. */
 const keysMax = 64;
 
-/** How often step (b) is tried while answers are missing. */
+/** The maximum number of attempts at step (b) while replies are missing. */
 const askingsMax = 3;
 
-/** The first and the longest pause between two tries while a member does not answer. */
+/** The bounds of the backoff while a member does not answer. */
 const probeMsMin = 250;
 const probeMsMax = 5_000;
 
-/** A tombstone that all members accepted, until it is old enough to be removed. */
+/** A tombstone that all members accepted, and that is waiting out the settle time. */
 interface Ripening extends Settled {
   readonly tombstone: Tombstone;
   readonly ripeAtMs: number;
 }
 
-/** What is known of members that did not answer. */
+/** The members that block collection, and the backoff state. */
 interface Blockage {
   readonly by: ReadonlyMap<StoreId, Member>;
   readonly probeMs: number;
@@ -43,9 +43,9 @@ interface Blockage {
 }
 
 /**
- * Collects the deleted keys whose turn it is (R14): gets each accepted by all members at one ballot, lets it settle,
- * and asks all to remove it. One try is one round of the key, in the key's own queue. While a member does not answer,
- * one key at a time is tried, ever more seldom.
+ * Collects the tombstones that are due (R14): gets all members to accept each at one ballot, waits for the settle time,
+ * and asks them to remove it. An attempt is one round in the key's queue. While a member is unreachable, only one key
+ * is tried at a time, with exponential backoff.
  */
 export class Collector {
   readonly #options: CollectorOptions;
@@ -60,12 +60,12 @@ export class Collector {
     this.#options = options;
   }
 
-  /** The members that the last try had no answer of, as long as anything waits for them. */
+  /** The members that did not answer the last attempt, while any tombstone is waiting. */
   get blockedBy(): readonly Member[] {
     return this.#options.tombstones.size === 0 ? [] : [...(this.#blockage?.by.values() ?? [])];
   }
 
-  /** Starts the timer that looks for due tombstones, unless it runs. */
+  /** Starts the timer that checks for due tombstones, unless it is running. */
   wake(): void {
     if (this.#cancelTick !== undefined || this.#stopped) return;
     const { clock, settleMs, tombstones } = this.#options;
@@ -76,16 +76,16 @@ export class Collector {
     });
   }
 
-  /** A frame of this store arrived. If the collection is blocked by it, the next try comes sooner. */
+  /** Called when a frame arrives from a store. If that store blocks collection, the next attempt comes sooner. */
   hears(store: StoreId): void {
     const blockage = this.#blockage;
     if (blockage?.by.has(store) !== true) return;
-    // Not at once: a member may be alive, and still not answer the questions of a collection.
+    // Not immediately: a member may be up and still not answer collection requests.
     const soonMs = Math.max(probeMsMin, blockage.probeMs / 4);
     blockage.probeAtMs = Math.min(blockage.probeAtMs, this.#options.clock.now() + soonMs);
   }
 
-  /** Other members are in force, so that each tombstone has to be accepted anew, by all of them. */
+  /** Restarts after a configuration change, because all current members must accept each tombstone again. */
   restart(): void {
     const { clock, tombstones } = this.#options;
     this.#blockage = undefined;
@@ -101,7 +101,7 @@ export class Collector {
   #pump(): void {
     if (this.#stopped) return;
     this.#removeRipe();
-    // In joint epochs, and where this store is no member, nothing is tried (R14).
+    // Collection is suspended in a joint configuration, and if this store is not a member (R14).
     if (this.#options.inForce.unanimousElectorate() === undefined) return;
     const nowMs = this.#options.clock.now();
     while (this.#trying < this.#triesMax(nowMs)) {
@@ -162,10 +162,10 @@ export class Collector {
   }
 
   #block(by: readonly Member[], wasBlocked: boolean, nowMs: number): void {
-    // Tries that were under way together double the pause only once.
+    // Concurrent attempts double the backoff only once.
     const before = this.#blockage?.probeMs ?? probeMsMin / 2;
     const probeMs = wasBlocked || this.#blockage === undefined ? Math.min(probeMsMax, 2 * before) : before;
-    // A key removed at all members but the silent one would have to be accepted by all of them again.
+    // If a key were removed everywhere except on the unreachable member, all members would have to accept it again.
     this.#giveBack(nowMs);
     this.#blockage = {
       by: new Map(by.map((member) => [member.store, member])),

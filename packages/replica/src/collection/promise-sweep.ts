@@ -15,8 +15,8 @@ export interface PromiseSweepOptions {
 const batchMax = 1024;
 
 /**
- * Has registers that hold only a promise dropped, once no value followed for the settle time, so that missing keys
- * leave nothing behind (R14). No other store is asked: the floor stands in for the dropped promises.
+ * Drops the registers that still hold only a promise after the settle time, so that absent keys use no space (R14). No
+ * other store is involved, because the promise floor replaces the dropped promises.
  */
 export class PromiseSweep {
   readonly #options: PromiseSweepOptions;
@@ -37,7 +37,7 @@ export class PromiseSweep {
     return this.#known.has(key);
   }
 
-  /** The store holds a promise and no value. False if there is no room to remember it. */
+  /** Tracks a promise without a value. Returns false if the limit has been reached. */
   note(key: string, promised: Ballot): boolean {
     const { clock, max } = this.#options;
     if (!this.#known.delete(key) && this.#known.size >= max) return false;
@@ -46,7 +46,7 @@ export class PromiseSweep {
     return true;
   }
 
-  /** The store holds a value of the key, or nothing. True if a promise was known. */
+  /** Stops tracking a key that has a value or was removed. Returns true if it was tracked. */
   forget(key: string): boolean {
     return this.#known.delete(key);
   }

@@ -15,13 +15,13 @@ export interface Settled {
 
 export type Settling =
   | Settled
-  /** The key is not deleted, or nobody holds a register of it. */
+  /** The key is not deleted, or no member has a register for it. */
   | { readonly kind: "no-tombstone" }
-  /** Someone uses the key: an operation waits here, or a higher ballot is under way. */
+  /** The key is in use: a local operation is waiting, or a higher ballot exists. */
   | { readonly kind: "contested" }
-  /** These members did not answer, or refused to. */
+  /** These members did not answer, or refused. */
   | { readonly kind: "blocked"; readonly by: readonly Member[] }
-  /** There is no stable configuration that names this store. */
+  /** The current configuration is not stable, or does not include this store. */
   | { readonly kind: "suspended" };
 
 /**
@@ -53,7 +53,8 @@ export async function settleTombstone(
 }
 
 /**
- * Who answered in a phase, and whether with more than a refusal. The phase ends early when an operation wants the key.
+ * Records which stores replied in a phase, and whether they voted. The phase ends early when an operation needs the
+ * key.
  */
 class Waiter implements PhaseOptions {
   readonly until: Promise<void>;
@@ -74,6 +75,6 @@ function unsettled(
 ): Settling {
   if (isWanted || (verdict.kind === "lost" && verdict.highest.counter > 0)) return { kind: "contested" };
   const refusing = members.filter(({ store }) => stores.get(store) === false);
-  // The first refusal ends a phase, so that members which have not answered by then need not be silent.
+  // The first refusal ends a phase, so members that have not replied by then may be healthy.
   return { kind: "blocked", by: refusing.length > 0 ? refusing : members.filter(({ store }) => !stores.has(store)) };
 }

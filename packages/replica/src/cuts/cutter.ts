@@ -17,7 +17,7 @@ import { type GatekeeperOptions, spread } from "./gatekeeper.ts";
 import { ReadableCut } from "./readable-cut.ts";
 
 export interface CutterOptions extends Omit<GatekeeperOptions, "onFatal" | "phaseMs"> {
-  /** How many registers there are, about. */
+  /** Returns the approximate number of registers. */
   readonly registers: () => number;
   readonly failpoint: Failpoint;
 }
@@ -33,7 +33,7 @@ const abandonedMax = 16;
 
 type Stable = Extract<Configuration, { readonly kind: "stable" }>;
 
-/** Takes cuts through all registers (R25). */
+/** Takes cuts: consistent snapshots of all registers, for backups (R25). */
 export class Cutter {
   readonly #options: CutterOptions;
   readonly #queue: CutQueue;
@@ -108,7 +108,7 @@ export class Cutter {
     return configuration;
   }
 
-  /** The first members that answer and are a majority with this one. */
+  /** Returns the first members to answer that form a majority with this one. */
   async #present({ members }: Stable): Promise<readonly StoreId[]> {
     const { inForce, self } = this.#options;
     const { quorum } = inForce.dataElectorate();
@@ -123,8 +123,8 @@ export class Cutter {
   }
 
   /**
-   * A majority is still in the epoch of the cut after all were heard there, and has what it held. Else a later epoch may
-   * have begun before, and with it rounds of which only some stores keep anything.
+   * Confirms that a majority is still in the cut's epoch after all its stores adopted it, and has its snapshots.
+   * Otherwise a later epoch may have started rounds that only some of the snapshots contain.
    */
   async #confirm(next: Stable): Promise<void> {
     if (this.#options.inForce.configuration?.id !== next.id) throw overtaken();
@@ -160,7 +160,7 @@ export class Cutter {
         isOver = true;
         end(true);
       });
-      // The own store may have answered at once.
+      // The local store may have replied synchronously.
       if (isOver) forget();
     });
   }

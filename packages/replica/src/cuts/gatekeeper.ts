@@ -13,32 +13,36 @@ export interface GatekeeperOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly roundMs: number;
-  /** How long a phase of a round takes. */
+  /** Returns the typical latency of a Paxos phase. */
   readonly phaseMs: () => number;
   readonly newId: () => ConfigurationId;
   readonly narrate: (detail: string) => void;
   readonly onFatal: (error: Error) => void;
 }
 
-/** Members are asked again after this share of a round's patience. */
+/** The retry interval, as a fraction of the round timeout. */
 const askShare = 1 / 20;
 
-/** They are waited for as long as this share of it, or so many times as long as a phase takes, but no longer than that. */
+/**
+ * The wait for the members is this fraction of the round timeout, or `phases` phase latencies if longer, up to
+ * `timeoutFactorMax` round timeouts.
+ */
 const timeoutShare = 1 / 2;
 const phases = 8;
 const timeoutFactorMax = 2;
 
-/** The last questions are kept as long as an answer may take. A member may be down for days. */
+/** Only the requests that may still be answered are kept, because a member may be down for days. */
 const questionsMax = (2 * timeoutFactorMax) / askShare;
 
 /**
- * Lets rounds on data begin in the epoch of a cut: asks whether all stores are there which the cut names, and if one is
- * silent has the members go on to an epoch that is no cut (R25). Every node does, whoever wanted the cut may be dead.
+ * Opens the gate for data rounds in a cut's epoch once all its stores have adopted it. If one does not answer, advances
+ * the cluster to an epoch that is not a cut (R25). Every node does this, because the node that requested the cut may
+ * have failed.
  */
 export class Gatekeeper {
   readonly #options: GatekeeperOptions;
   readonly #endListening: () => void;
-  /** Forget the questions that may still be answered. */
+  /** The functions that cancel the outstanding requests. */
   #questions: (() => void)[] = [];
   #cancelAsk = (): void => {};
   #cancelLeave = (): void => {};
@@ -69,10 +73,10 @@ export class Gatekeeper {
     const { adopted } = inForce;
     if (adopted === undefined || this.#isOpen) return;
     const rank = membersOf(adopted.configuration).findIndex(({ store }) => store === self);
-    // A store that is in no set in force has nothing to begin.
+    // A store that is not a member runs no rounds.
     if (rank < 0) return;
     this.#ask();
-    // Members lose patience one after the other, so that usually only one goes on.
+    // Stagger the timeouts by rank, so that usually only one member abandons the cut.
     const usualMs = Math.min(timeoutFactorMax * roundMs, Math.max(timeoutShare * roundMs, phases * phaseMs()));
     const timeoutMs = usualMs * (1 + rank / 4 + random.uint32() / 2 ** 34);
     this.#cancelLeave = clock.after(timeoutMs, () => this.#leave(adopted));
@@ -96,7 +100,7 @@ export class Gatekeeper {
     this.#cancelAsk = clock.after(roundMs * askShare, () => this.#ask());
   }
 
-  /** A member is silent: the cut is given up, and nobody waits for it any more. */
+  /** Abandons the cut because a member has not answered. */
   #leave(from: Link): void {
     const { inForce, narrate, onFatal, clock, roundMs } = this.#options;
     const { configuration } = from;
@@ -120,12 +124,12 @@ export class Gatekeeper {
   }
 }
 
-/** Has all members adopt a configuration with the same members, and this node itself. */
+/** Makes all members, including this node, adopt a configuration that has the same members. */
 export async function spread(
   { self, inForce, exchange }: Pick<GatekeeperOptions, "self" | "inForce" | "exchange">,
   link: Link,
 ): Promise<void> {
-  // A member may lack the link before it, to which this one has to connect.
+  // Include the previous link, which a member may be missing.
   const links = inForce.adopted === undefined ? [link] : [inForce.adopted, link];
   for (const member of membersOf(link.configuration)) {
     if (member.store !== self) exchange.tell(member, inForce.context(), { kind: "adopt", links });

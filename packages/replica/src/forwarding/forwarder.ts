@@ -22,17 +22,17 @@ import type { Clock } from "../api/ports.ts";
 import { Sharing } from "./sharing.ts";
 import { type ForwardTimeouts, isNear, isWorthForwarding, forwardTimeoutsOf, quorumDistance } from "./preference.ts";
 
-/** Whoever should apply a key's operations, and what is known of the promise of its next round. */
+/** The node that should apply a key's operations, and the highest known promise for the key. */
 export interface Owner {
   readonly member: Member;
   readonly promised: Ballot;
-  /** Whether it is to take the key over from the node that probably holds this promise. */
+  /** Whether the node is to take over the key from the probable holder of that promise. */
   readonly isNew?: boolean;
 }
 
-/** How forwarding ended. Unless the operations were chosen, the origin takes over at once (Forwarding). */
+/** The result of forwarding. Unless the operations were chosen, the origin runs them itself immediately. */
 export type ForwardEnd =
-  /** The answer of each operation; undefined for a read whose answer is not known here, which is asked again. */
+  /** The result of each operation. Undefined for a read whose result is unknown, which is then repeated. */
   | { readonly kind: "chosen"; readonly answers: readonly (Applied<unknown> | undefined)[] }
   | { readonly kind: "declined" }
   | { readonly kind: "late" };
@@ -47,22 +47,22 @@ export interface ForwarderOptions {
   /** The promise of this node's own store for a key, if it is above the accepted ballot and in memory. */
   readonly promisedOf: (key: string) => Ballot | undefined;
   readonly clock: Clock;
-  /** The commands of one batch have no more bytes than this. */
+  /** The size limit for the commands of one batch. */
   readonly batchBytesMax: number;
 }
 
-/** One batch on its way, and what its owner said of it. */
+/** A forwarded batch, and the owner's replies so far. */
 interface OpenForward {
   readonly owner: Owner;
   readonly operations: readonly Operation[];
   readonly sentAtMs: number;
-  /** Attempts that the owner has told of. There may be several: each copy of the batch that arrives can begin one. */
+  /** The attempts that the owner reported. Each duplicate of the batch can start another. */
   readonly attempts: { readonly ballot: Ballot; readonly answers: readonly Applied<unknown>[] }[];
   readonly end: (end: ForwardEnd) => void;
 }
 
 /**
- * The wait for the end of an errand. Kept apart from the errand, because a Set's old tables keep deleted entries alive.
+ * The wait for a forwarded batch. It is separate from the batch, because a Set's old tables keep deleted entries alive.
  */
 interface Wait {
   readonly owner: StoreId;
@@ -71,29 +71,29 @@ interface Wait {
   end: (end: ForwardEnd) => void;
 }
 
-/** The most attempts kept of one errand; each comes from another copy of the batch. */
+/** The maximum number of attempts kept per batch. Each comes from another duplicate. */
 const attemptsMax = 8;
 
-/** If a timer is later than this, the process hung, and messages that arrived meanwhile may be unread. */
+/** If a timer is later than this, the process stalled, and messages may be waiting unread. */
 const stallMs = 5;
 
 /** The most keys whose streaks are counted. */
 const streaksMax = 4096;
 
 /**
- * The origin's side of forwarding: finds the preferred proposer of a key, and waits for the fate of batches sent to it.
- * Leadership is a hint: a wrong one costs only time (`docs/internals/architecture.md`).
+ * The sending side of forwarding: picks a key's preferred proposer, and waits for the results of batches sent to it.
+ * Leadership is only a hint, and a wrong choice costs only time (`docs/internals/architecture.md`).
  */
 export class Forwarder {
   readonly #options: ForwarderOptions;
   /** For each key, how many batches of this node were applied in a row without a change by any other node. */
   readonly #streaks = new Map<string, number>();
   readonly #sharing: Sharing;
-  /** All waits share one timer: nearly all end long before patience does. */
+  /** All waits share one timer, because nearly all end long before their timeout. */
   readonly #waiting = new Set<Wait>();
   #looksAtMs: number = Number.POSITIVE_INFINITY;
   #cancelLook: () => void = () => {};
-  /** Whether the last look was put off to read messages that had arrived during a stall. */
+  /** Whether the last timeout check was postponed to read the messages that arrived during a stall. */
   #hasHeardOut = false;
   readonly #replyBarrier: ReplyBarrier;
 
@@ -108,7 +108,8 @@ export class Forwarder {
     const { self, peers, promisedOf, inForce, isOn } = this.#options;
     if (!isOn) return undefined;
     const known = promisedOf(key);
-    // A rival's ballot alone may be no more than a floor: nothing born below it could tell that a register is absent.
+    // A competing ballot alone may be just a promise floor. An operation born below the floor could not be proven
+    // unapplied on an absent register.
     if (known === undefined) return undefined;
     const promised = rival === undefined ? known : maxBallot(known, rival);
     if (promised.proposer === self.process) return undefined;
@@ -117,7 +118,7 @@ export class Forwarder {
     const store = peers.storeOf(promised.proposer);
     const member = store === undefined ? undefined : memberWith(configuration, store);
     if (member === undefined || peers.isGone(member.store)) return undefined;
-    // Only this node has changed the key of late, so it takes the key over.
+    // Only this node has changed the key recently, so it takes over the key.
     const streakMax = this.#sharing.streakMax(member.store);
     if ((this.#streaks.get(key) ?? 0) >= streakMax && this.#streaks.delete(key)) return undefined;
     const gatherer = isLeft ? undefined : this.#sharing.gathererFor(member, configuration);
@@ -140,8 +141,8 @@ export class Forwarder {
   }
 
   /**
-   * Sends operations, whose changes are marked as in doubt already, and waits for their end. Attempts that the owner
-   * tells of after that are still added to the doubts, until `forget` is called.
+   * Forwards operations that are already marked as in doubt, and waits for the result. Attempts that the owner reports
+   * later are still recorded, until `forget` is called.
    */
   forward(
     owner: Owner,
@@ -168,15 +169,14 @@ export class Forwarder {
     return { end, forget };
   }
 
-  /**
-   * Resolves when everything that the process of this ballot told of a key before now has arrived, or when it stays
-   * silent.
-   */
+  /** Resolves when all earlier messages from the ballot's proposer have arrived, or after a timeout. */
   awaitReplies(key: string, ballot: Ballot): Promise<void> {
     return this.#replyBarrier.awaitReplies(key, ballot);
   }
 
-  /** A round with changes of this node was chosen; whether it followed another one of this node. */
+  /**
+   * Records that a round with local changes was chosen. `isAlone` is true if the previous round was also this node's.
+   */
   applied(isAlone: boolean): void {
     this.#sharing.note(isAlone);
   }
@@ -195,7 +195,7 @@ export class Forwarder {
       case "chosen": {
         const { peers, clock } = this.#options;
         const answers = answersAt(forwarded, reply.ballot);
-        // The operations are chosen, but their answers are not known here: R17's test has to find out the rest.
+        // The operations were chosen, but their results are unknown here. Duplicate detection must resolve them (R17).
         if (answers === undefined) return forwarded.end({ kind: "late" });
         peers.applied(forwarded.owner.member.store, forwarded.sentAtMs, clock.now());
         if (forwarded.owner.isNew === true) this.#sharing.answered(forwarded.owner.member.store, true);
@@ -211,10 +211,7 @@ export class Forwarder {
     }
   }
 
-  /**
-   * From here on the owner may apply the operations with these answers: the same doubt as after an accept of this node
-   * (R17).
-   */
+  /** The owner may now apply the operations with these results, so they are in doubt as after a local accept (R17). */
   #attempted(
     { operations, attempts }: OpenForward,
     reply: Extract<ForwardReply, { readonly kind: "attempted" }>,

@@ -13,51 +13,51 @@ export interface FinderOptions {
   readonly inForce: Pick<ConfigurationInForce, "dataElectorate">;
   readonly rounds: Pick<Rounds, "read">;
   readonly ballots: Pick<Ballots, "meet">;
-  /** Reads that settle a key where a look does not: by a round, if need be. */
+  /** Linearizable reads, which fall back to a round if a quorum read is inconclusive. */
   readonly reader: { read(key: string, deadline: number): Promise<Current | undefined> };
-  /** Always makes a round: no ballot below its own can be chosen later. */
+  /** Always runs a round, after which no lower ballot can be chosen. */
   readonly proposer: { read(key: string, deadline: number): Promise<unknown> };
   readonly clock: Clock;
-  /** Whether somebody who watches the key does not know this ballot yet. */
+  /** Whether any watcher of the key has not seen this ballot yet. */
   readonly isNews: (key: string, ballot: Ballot) => boolean;
-  /** The position of the last change that watchers may have heard of. */
+  /** Returns the position of the last change that watchers may have seen. */
   readonly position: () => number;
-  /** Takes what is chosen; false if it has to be found out again. */
+  /** Records a chosen value. Returns false if the key must be read again. */
   readonly learn: (key: string, chosen: Chosen, askedAt: number) => boolean;
 }
 
-/** A key of which something was accepted that may be chosen, or not. */
+/** A key with an accepted value that is not yet known to be chosen. */
 interface Open {
-  /** The highest that was told, and who told it. */
+  /** The highest ballot reported. `stores` are the stores that reported it. */
   ballot: Ballot;
   stores: StoreId[];
   dueMs: number;
   isReading: boolean;
-  /** Whether a read did not show what was told: it may still come to be chosen. */
+  /** Whether a read failed to show the reported ballot, which may still be chosen later. */
   isInDoubt: boolean;
   waiting: (() => void)[];
 }
 
-/** A ballot that no quorum has told within this time is read. */
+/** A key is read if no quorum has reported its ballot within this time. */
 const timeoutMs = 100;
-/** One that a read did not show is settled by a round after this time. */
+/** If the read does not show the ballot, a round resolves the key after this time. */
 const doubtMs = 1_000;
 const lookMs = 50;
 const readMs = 5_000;
-/** How long nothing is read of a key that could not be. */
+/** The pause after a failed read of a key. */
 const pauseMs = 250;
 
-/** Keys that are read at a time. */
+/** The maximum number of concurrent reads. */
 const readsMax = 64;
 
-/** How often others may write a key between a round that reads it and a look at what that round wrote. */
+/** The maximum number of quorum reads of a key that others keep writing. */
 const looksMax = 4;
 
-/** Finds out of each key that members tell of what was chosen, once at a time (R22). */
+/** Determines the chosen value of each key that members report, with at most one read per key at a time (R22). */
 export class Finder {
   readonly #options: FinderOptions;
   readonly #open = new Map<string, Open>();
-  /** Of these the ones to be read as soon as there is room. */
+  /** The open keys that wait for a read slot. */
   readonly #due = new Set<string>();
   #reading = 0;
   #cancelLook: (() => void) | undefined;
@@ -72,11 +72,14 @@ export class Finder {
     return this.#open.size;
   }
 
-  /** A store accepted a ballot for a key. What a quorum accepted at one ballot is chosen, if the members are the same since. */
+  /**
+   * Records that a store accepted a ballot. A ballot that a quorum accepted is chosen, if the members have not changed
+   * since.
+   */
   told(store: StoreId, key: string, ballot: Ballot): void {
     const { inForce, ballots, isNews, clock } = this.#options;
     const { since, context } = inForce.dataElectorate();
-    // A store may go on to other members while it tells: what it accepts then is looked through in that epoch.
+    // A store may advance to a new epoch while it reports. Its accepts there are found by that epoch's scan.
     if (ballot.epoch < since || ballot.epoch > context.epoch) return;
     if (!isNews(key, ballot) || !ballots.meet(ballot)) return;
     const open = this.#opened(key, clock.now() + timeoutMs);
@@ -91,7 +94,7 @@ export class Finder {
     if (!open.isReading) this.#conclude(key, open);
   }
 
-  /** Has a key read whatever was told of it; `ballot` is the highest that a store was seen to hold. */
+  /** Schedules a read of a key regardless of reports. `ballot` is the highest one seen on any store. */
   read(key: string, ballot: Ballot = zeroBallot): void {
     const open = this.#opened(key, 0);
     if (compareBallots(ballot, open.ballot) > 0) {
@@ -104,8 +107,8 @@ export class Finder {
   }
 
   /**
-   * Resolves when whatever was told until now of some keys is learned, if it was chosen: each of them was settled, or read
-   * after this was called.
+   * Resolves when all chosen values reported so far for the selected keys have been learned: each key has been
+   * resolved, or read after this call.
    */
   async settled(isAskedFor: (key: string) => boolean): Promise<void> {
     const awaited: Promise<void>[] = [];
@@ -118,7 +121,7 @@ export class Finder {
     await Promise.all(awaited);
   }
 
-  /** Forgets all keys: nobody watches any more. */
+  /** Drops all keys, once no watchers remain. */
   clear(): void {
     for (const { waiting } of this.#open.values()) for (const resolve of waiting) resolve();
     this.#open.clear();
@@ -150,17 +153,17 @@ export class Finder {
     this.#readDue();
   }
 
-  /** Closes a key if a quorum has told its ballot and the own store has the value. */
+  /** Resolves a key if a quorum has reported its ballot and the local store has the value. */
   #conclude(key: string, open: Open): void {
     const { host, inForce, learn, position } = this.#options;
     const { since, quorum } = inForce.dataElectorate();
-    // What was told before the members changed says nothing of a quorum of the present ones.
+    // Reports from before a membership change prove nothing about a quorum of the current members.
     if (open.ballot.epoch < since || !isQuorum(quorum, open.stores)) return;
     const held = host.heldOf(key);
-    // It may be about to come; if not, the key is read.
+    // The value may be about to arrive. Otherwise the key is read later.
     if (held?.value === undefined || !sameBallot(held.accepted, open.ballot)) return;
     const content = contentOf(held.value);
-    // A transaction that holds it is most often about to end: then that is told, too.
+    // The locking transaction is usually about to end, which is reported too.
     if (isHeld(content)) return;
     if (learn(key, { accepted: held.accepted, content }, position())) this.#close(key, open);
   }
@@ -175,7 +178,7 @@ export class Finder {
     for (const key of this.#due) {
       if (this.#reading >= readsMax || this.#isStopped) return;
       const open = this.#open.get(key);
-      // One that is being read comes back if that does not settle it.
+      // A key that is being read is queued again if that read does not resolve it.
       if (open?.isReading === true) continue;
       this.#due.delete(key);
       if (open !== undefined) void this.#read(key, open);
@@ -207,7 +210,7 @@ export class Finder {
     this.#readDue();
   }
 
-  /** What is chosen for a key now. */
+  /** Reads a key's currently chosen value. */
   async #find(key: string, isInDoubt: boolean): Promise<Chosen> {
     const { host, inForce, rounds, reader, proposer, clock } = this.#options;
     const deadline = clock.now() + readMs;

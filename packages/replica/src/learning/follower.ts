@@ -16,7 +16,7 @@ import { type Chosen, View } from "./view.ts";
 
 export interface FollowerOptions {
   readonly range: KeyRange;
-  /** The question to the members that covers the range first. */
+  /** The number of the first subscription request that covers the range. */
   readonly number: number;
   readonly streams: Pick<Streams, "runs" | "isHeard" | "hasQuorum" | "isPossible" | "echo">;
   readonly finder: Pick<Finder, "read" | "settled" | "size">;
@@ -26,39 +26,42 @@ export interface FollowerOptions {
   readonly clock: Clock;
   readonly nextPosition: () => number;
   readonly position: () => number;
-  /** There is something new for watchers. */
+  /** Called when there are new events for watchers. */
   readonly onChange: () => void;
 }
 
-/** Registers that the first page of a pass has, and every later one; of a single key no more than show that it is not there. */
+/** The page sizes of a scan: for a single key, for the first page of a range, and for later pages. */
 const singleEntries = 2;
 const firstEntries = 100;
 const laterEntries = 1_000;
 
-/** A pass waits with its next page while more keys than this are to be read by themselves. */
+/** A scan pauses while more than this many keys wait for individual reads. */
 const openMax = 1_000;
 
-/** How long the pages of a part may take. The members that were asked may be gone by then. */
+/** The timeout for one page of a scan. The members that were asked may have left by then. */
 const partMs = 2_000;
 
 const nothing: Chosen = { accepted: zeroBallot, content: undefined };
 
-/** How long the members may take to answer the first question, before the range is looked through without them. */
+/** How long to wait for the members to acknowledge the subscription before scanning without it. */
 const timeoutMs = 300;
 
-/** From one pass to the next where nothing tells of changes: at least, and without anybody who waits for it. */
+/**
+ * Without a subscription, the range is polled: the minimum pause between scans, and the pause when no watcher is
+ * waiting.
+ */
 const pauseMs = 50;
 const pollMs = 1_000;
 
-/** Learns what is chosen in one range, for all who watch it (R22). */
+/** Learns the chosen values in one range, for all its watchers (R22). */
 export class Follower {
   readonly range: KeyRange;
   readonly view: View;
   readonly #options: FollowerOptions;
   readonly #wakeup: Wakeup;
-  /** Those whose pages the view is made of, each since when nothing that it told was missed. */
+  /** The stores whose pages the view was built from, each with its gap-free run of notifications. */
   #cover: ReadonlyMap<StoreId, number> | undefined;
-  /** Told when everything was learned that had been acknowledged before, if that is still wanted. */
+  /** The pending progress requests: each callback, with a check of whether it is still wanted. */
   #marks = new Map<() => void, () => boolean>();
   #isOver = false;
 
@@ -69,7 +72,7 @@ export class Follower {
     this.#wakeup = new Wakeup(options.clock);
   }
 
-  /** Begins, and goes on until it is stopped. */
+  /** Follows the range until `stop` is called. */
   start(): void {
     void this.#run();
   }
@@ -79,13 +82,13 @@ export class Follower {
     this.#wakeup.wake();
   }
 
-  /** Calls back once, when everything that was acknowledged before this is in the view. */
+  /** Calls `grant` once all writes acknowledged before this call are in the view. */
   mark(grant: () => void, isWanted: () => boolean): void {
     this.#marks.set(grant, isWanted);
     this.#wakeup.wake();
   }
 
-  /** The members have told something that may matter. */
+  /** Wakes the follower after a notification from the members. */
   look(): void {
     this.#wakeup.wake();
   }
@@ -112,14 +115,14 @@ export class Follower {
         await finder.settled((key) => isInRange(key, this.range));
         for (const grant of marks.keys()) grant();
       } else {
-        // Watchers may come and go for as long as there is no quorum.
+        // Drop abandoned requests, which would otherwise accumulate while there is no quorum.
         for (const [grant, isWanted] of marks) if (isWanted()) this.#marks.set(grant, isWanted);
       }
       await this.#rest(clock.now() - startedAtMs);
     }
   }
 
-  /** Waits until there is something to do; from one pass to the next about as long as the last one took. */
+  /** Waits until there is work. The pause between two scans is about as long as the last scan. */
   async #rest(tookMs: number): Promise<void> {
     const { clock } = this.#options;
     const [endedAtMs, leastMs] = [clock.now(), Math.min(pollMs, Math.max(pauseMs, tookMs))];
@@ -136,12 +139,12 @@ export class Follower {
     }
   }
 
-  /** Whether everything that was chosen since the last pass has been told, or will be. */
+  /** Whether every value chosen since the last scan has been or will be reported. */
   get #isCovered(): boolean {
     return this.#hasAnswered(0);
   }
 
-  /** Whether all of the cover have answered a question, and nothing was missed. */
+  /** Whether all stores in the cover have acknowledged this subscription request, without gaps. */
   #hasAnswered(number: number): boolean {
     if (this.#cover === undefined) return false;
     for (const [store, run] of this.#cover) if (!this.#options.streams.isHeard(store, run, number)) return false;
@@ -149,8 +152,8 @@ export class Follower {
   }
 
   /**
-   * Waits until every member of the cover has answered a question: then it has told what it accepted before. One of them
-   * is in every quorum.
+   * Waits until every store in the cover has acknowledged a new request, and has thus reported its earlier accepts. The
+   * cover intersects every quorum.
    */
   async #echo(): Promise<boolean> {
     const { streams } = this.#options;
@@ -162,7 +165,7 @@ export class Follower {
     return false;
   }
 
-  /** Looks through the whole range, as soon as the members tell what they accept, if they know how to. */
+  /** Scans the whole range, after subscribing to the members that support it. */
   async #pass(): Promise<boolean> {
     const { streams, clock, number, passes } = this.#options;
     const endMs = clock.now() + timeoutMs;
@@ -172,11 +175,11 @@ export class Follower {
     return passes.run(() => this.#lookThrough());
   }
 
-  /** Learns all that differs from what is known. */
+  /** Scans the range, and learns every difference from the view. */
   async #lookThrough(): Promise<boolean> {
     const { streams, lister, finder, clock, position, number } = this.#options;
     const runs = streams.hasQuorum(number) ? streams.runs(number) : undefined;
-    // Whoever is asked for a page tells already: what it accepts behind the page is not missed.
+    // Scan only subscribed stores, so that accepts after a page are not missed.
     const among = runs && ((store: StoreId) => runs.has(store));
     const stores = new Set<StoreId>();
     const present = this.view.present().toSorted(compareKeys);
@@ -200,7 +203,7 @@ export class Follower {
     return false;
   }
 
-  /** Learns one part of a pass. Of the keys that were present, those before `seen` were in earlier ones. */
+  /** Learns one part of a scan. The keys in `present` before index `seen` belonged to earlier parts. */
   #learnPart(
     { found, upTo }: Passed,
     {
@@ -214,7 +217,7 @@ export class Follower {
     for (const { key, ballot, value } of found) {
       keys.add(key);
       const known = this.view.get(key);
-      // Nobody has written it since that was chosen, whatever stores lack it, and in whichever epoch that was.
+      // The key has not been written since the known value was chosen, in whichever epoch, even if some stores lack it.
       if (known !== undefined && compareBallots(known.accepted, ballot) >= 0) continue;
       const content = value && contentOf(value);
       if (value === undefined || isHeld(content)) finder.read(key, ballot);

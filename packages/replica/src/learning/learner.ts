@@ -26,28 +26,31 @@ export interface LearnerOptions
   readonly checkServing: () => void;
 }
 
-/** A range that is watched, or was until lately, with its watchers. */
+/** A range that is or was recently watched, with its watchers. */
 interface Followed {
-  /** Part of each position, which means nothing to any other range. */
+  /** Included in every position, so that a position is valid only for this range. */
   readonly id: number;
   readonly follower: Follower;
   readonly watchers: Set<Watcher>;
   cancelEnd: (() => void) | undefined;
 }
 
-/** How long a range is followed after its last watcher has gone, who may only have lost a connection. */
+/** How long a range is followed after its last watcher leaves, in case it reconnects. */
 const lingerMs = 30_000;
 
-/** How often watchers are told how far they are, unasked. */
+/** The interval of unsolicited progress events. */
 const remindMs = 5_000;
 
-/** Ranges that are looked through at a time: after a change of members all of them have to be. */
+/** The maximum number of ranges scanned at once. A membership change requires rescanning all of them. */
 const passesMax = 32;
 
-/** The memory for payloads that watchers have not taken yet, or may take again. */
+/** The memory limit for payloads that watchers have not read yet, or may read again. */
 const payloadBytesMax = 64 * 1024 * 1024;
 
-/** Tells watchers what was chosen (R22): one follower for each distinct range, and one row of questions to the members for all. */
+/**
+ * Delivers chosen values to watchers (R22). Each distinct range has one follower, and all share one subscription per
+ * member.
+ */
 export class Learner {
   readonly #options: LearnerOptions;
   readonly #streams: Streams;
@@ -57,7 +60,7 @@ export class Learner {
   readonly #followed = new Map<string, Followed>();
   readonly #index = new RangeIndex<Follower>();
   readonly #changed = new Set<Followed>();
-  /** All that is watched, and perhaps more. */
+  /** A range that covers all watched ranges. */
   #hull: KeyRange | undefined;
   #isHullDue = false;
   #position = 0;
@@ -111,7 +114,7 @@ export class Learner {
     return watcher;
   }
 
-  /** Ends all watches with a reason to go on elsewhere. */
+  /** Fails all watches, so that their clients resume on another node. */
   stop(reason: OperationError): void {
     this.#isStopped = true;
     this.#end(reason);
@@ -181,7 +184,7 @@ export class Learner {
     this.#narrow();
   }
 
-  /** Asks for no more than is watched, once in a tick in which ranges went. */
+  /** Narrows the subscription to the remaining ranges, at most once per tick. */
   #narrow(): void {
     if (this.#followed.size === 0) {
       this.#hull = undefined;
@@ -201,7 +204,7 @@ export class Learner {
     });
   }
 
-  /** What comes in one tick is told at once. `isHeard`: the members have answered, or something is missing. */
+  /** Batches the notifications of one tick. `isHeard` is true if members replied or a gap was detected. */
   #lookSoon(isHeard: boolean): void {
     this.#isHeard ||= isHeard;
     if (this.#isLookDue) return;
@@ -236,7 +239,7 @@ export class Learner {
       .every(Boolean);
   }
 
-  /** Looks up a payload: in the own store, if that has the very revision, or else by asking the others. */
+  /** Loads a payload from the local store if it has the same revision, and otherwise with a quorum read. */
   async #payloadOf(known: Known): Promise<Uint8Array | undefined> {
     const { key, at } = known;
     for (let isAsked = false; known.at === at && !this.#isStopped; isAsked = true) {
@@ -254,12 +257,12 @@ export class Learner {
   }
 }
 
-/** No text has an unpaired surrogate. */
+/** An unpaired surrogate is a safe separator, because no key contains one. */
 function nameOf({ from, end }: KeyRange): string {
   return end === undefined ? from : `${from}\ud800${end}`;
 }
 
-/** The position that a text names, if it is one of this range and this process, up to the last one. */
+/** Parses a position. Returns undefined unless this process issued it for this range. */
 function positionIn(text: string, print: (position: number) => string, last: number): number | undefined {
   const position = Number(text.slice(text.lastIndexOf(".") + 1));
   return position <= last && print(position) === text ? position : undefined;

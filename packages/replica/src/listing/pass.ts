@@ -12,30 +12,33 @@ import type { KeyRange } from "../api/listing.ts";
 import { compareKeys } from "../content/keys.ts";
 import { firstPlace } from "../content/search.ts";
 
-/** What a pass found out about one key. */
+/** The result of a listing pass for one key. */
 export interface Found {
   readonly key: string;
-  /** The highest at which any store accepted it. */
+  /** The highest ballot at which any store accepted a value. */
   readonly ballot: Ballot;
   /**
-   * The value that was chosen at some moment during the pass. Undefined if the stores differ, or if it was written before
-   * the members changed: then the key has to be read by itself.
+   * A value that was chosen at some moment during the pass. Undefined if the stores disagree or the value predates a
+   * membership change; the key must then be read individually.
    */
   readonly value: Uint8Array | undefined;
 }
 
 export interface Passed {
-  /** In the order of the keys. */
+  /** The keys found, in order. */
   readonly found: readonly Found[];
-  /** The pass covers the range up to this key, included; undefined if it covers the whole range. */
+  /** The last key that the pass covers, or undefined if it covers the whole range. */
   readonly upTo: string | undefined;
-  /** Whose pages it was found on. */
+  /** The stores whose pages were merged. */
   readonly stores: readonly StoreId[];
 }
 
 interface Context {
   readonly self: StoreId;
-  /** The epoch that the pages were asked for in, and the first with the same members: see {@link isPresent}. */
+  /**
+   * The epoch in which the pages were requested. `since` is the first epoch with the same members; see {@link
+   * isPresent}.
+   */
   readonly epoch: number;
   readonly since: number;
   readonly quorum: Quorum;
@@ -49,9 +52,9 @@ interface Cursor {
 }
 
 /**
- * Merges the pages of a quorum from the beginning of a range on (R21). All were asked for at once, and each shows
- * everything that its store had accepted before. So a key that existed all the time is on one of them; and if a quorum
- * shows the highest ballot of a key, its value was chosen (R8). Only the own store sends values.
+ * Merges a quorum's pages for the start of a range (R21). They were requested together, and each shows all that its
+ * store had accepted. So a key that existed throughout is on at least one page, and its value was chosen if a quorum
+ * shows its highest ballot (R8). Only the local store supplies values.
  */
 export function judged(pages: ReadonlyMap<StoreId, ScanPage>, { from, end }: KeyRange, context: Context): Passed {
   const own = pages.get(context.self);
@@ -76,7 +79,7 @@ export function judged(pages: ReadonlyMap<StoreId, ScanPage>, { from, end }: Key
   return { found, upTo: isWhole ? undefined : least, stores };
 }
 
-/** What the own page comes to where a quorum showed the very same one: a sum told so, and no key has to be compared. */
+/** The fast path for when all checksums matched the local page, so that no keys need to be compared. */
 function agreed(
   { keys, ballots, values, end: upTo }: ScanPage,
   { from, end }: KeyRange,
@@ -94,14 +97,14 @@ function agreed(
 }
 
 /**
- * Whether what a quorum accepted at this ballot is chosen (R8). A page is read behind its question, and may show what its
- * store accepted in a later epoch, where other members decide.
+ * Whether a quorum's acceptance of this ballot proves that it was chosen (R8). A page is read after its request
+ * arrives, and may show accepts from a later epoch with other members.
  */
 function isPresent(ballot: Ballot, { epoch, since }: Context): boolean {
   return ballot.epoch >= since && ballot.epoch <= epoch;
 }
 
-/** Where the first of these keys is, which are in order, that is not below this one. */
+/** Returns the index of the first of the sorted keys that is not below `key`. */
 function placeOf(key: string, keys: readonly string[]): number {
   return firstPlace(keys.length, (place) => compareKeys(keys[place] as string, key) >= 0);
 }
@@ -116,7 +119,10 @@ function leastKey(cursors: readonly Cursor[]): string | undefined {
   return least;
 }
 
-/** The value of the own store, if a quorum accepted it at the highest ballot there is, and the members are the same since. */
+/**
+ * Returns the local store's value if a quorum accepted it at the highest ballot seen, and the members have not changed
+ * since.
+ */
 function chosenOf(holders: readonly Cursor[], context: Context): Uint8Array | undefined {
   const { self, quorum } = context;
   const own = holders.find(({ store }) => store === self);

@@ -18,23 +18,25 @@ export interface SnapshotsOptions {
   readonly clock: Clock;
 }
 
-/** How often a snapshot is tried whose keys change meanwhile. */
+/** The maximum number of attempts at a snapshot whose keys keep changing. */
 const triesMax = 10;
 
-/** Keys of the second pass that are listed at a time; their contents are not kept. */
+/** The page size of the second pass, which does not keep values. */
 const comparedMax = 1_000;
 
-/** Keys that are listed side by side. */
+/** The number of individual keys that are read concurrently. */
 const keysAtOnce = 16;
 
 /**
- * Lists as of one instant (R21): two passes that agree in every revision, tombstones included. All answers of the first are
- * there before the second begins, so that whatever both show held between them. A key that was created, deleted and
- * collected between them shows in neither; but it is collected only after the own store accepted its tombstone.
+ * Lists a range atomically (R21), with two passes that must agree on every revision, including tombstones. The first
+ * ends before the second starts, so their common result was current between them.
+ *
+ * A key that is created, deleted and garbage-collected between the passes appears in neither. That is detected
+ * separately, because the local store must accept a tombstone before it is collected.
  */
 export class Snapshots {
   readonly #options: SnapshotsOptions;
-  /** Of keys that showed no revision. */
+  /** Counts the keys that showed no revision. */
   #unsure = 0;
 
   constructor(options: SnapshotsOptions) {
@@ -68,12 +70,12 @@ export class Snapshots {
       }
       if (second.sum === sent && this.#isUntouched(begun, [range]))
         return { entries, next: undefined, mark: undefined };
-      // What was answered before cannot be taken back here.
+      // Parts that have already been returned cannot be retracted, so the caller must restart.
       if (before !== undefined || tries === triesMax || clock.now() > restAtMs) throw changed();
     }
   }
 
-  /** What some keys held at one instant, without those that were absent. */
+  /** Reads several keys atomically, and omits absent ones. */
   async keys(keys: readonly string[], bytesMax: number, deadline: number): Promise<readonly ListedEntry[]> {
     const ranges = keys.map((key) => ({ from: key, end: keyAfter(key) }));
     const restAtMs = (this.#options.clock.now() + deadline) / 2;
@@ -98,7 +100,7 @@ export class Snapshots {
     return mark;
   }
 
-  /** Whether all was asked in one epoch, and nothing in the ranges can have been collected unseen. */
+  /** Whether the epoch is unchanged, and no key in the ranges can have been garbage-collected unseen. */
   #isUntouched({ epoch, deletions: since }: Mark, ranges: readonly KeyRange[]): boolean {
     const { deletions, inForce } = this.#options;
     if (inForce.dataElectorate().context.epoch !== epoch) return false;
@@ -116,7 +118,7 @@ export class Snapshots {
     return { entries, next, sum };
   }
 
-  /** The second pass, as far as there is time. */
+  /** Runs the second pass, as far as time allows. */
   async #compare(
     { from, end }: KeyRange,
     before: number,
@@ -155,12 +157,13 @@ export class Snapshots {
 
   #hashOf({ key, current, tombstone }: Held): number {
     const revision = current?.revision ?? (tombstone && revisionOf(tombstone));
-    // It was read by itself, and found absent: whether it was deleted once more meanwhile, the next pass has to show.
+    // An individual read found the key absent, which hides any further deletion. Use a unique hash, to force another
+    // attempt.
     return hashOfRevision(key, revision ?? `unsure ${++this.#unsure}`);
   }
 }
 
-/** What is left of a range behind a place, in either order. */
+/** Returns the bounds of the rest of a range after a cursor, in either direction. */
 function rest(isReverse: boolean, next: string): Partial<KeyRange> {
   return isReverse ? { end: next } : { from: keyAfter(next) };
 }

@@ -18,7 +18,7 @@ import type { Electorate } from "../rounds/phase.ts";
 import type { Clock } from "../api/ports.ts";
 import { CutGate } from "../rounds/cut-gate.ts";
 
-/** The least time between two answers to refusals of a member that is behind. */
+/** The minimum interval between two sends of the configuration chain to a lagging member. */
 const helpEveryMs = 100;
 
 /** The history that is sent to a newcomer takes at most this share of a frame. */
@@ -32,8 +32,8 @@ export interface ConfigurationInForceOptions {
 }
 
 /**
- * Knows the configuration in force for this node's own rounds: the last one its store adopted durably. Brings
- * this node forward with the links others send, and others with its own (R2, R3).
+ * Tracks the current configuration for this node's rounds: the last one that its store adopted durably. It adopts newer
+ * links from peers, and sends its own to lagging ones (R2, R3).
  */
 export class ConfigurationInForce {
   readonly #host: AcceptorHost;
@@ -48,7 +48,7 @@ export class ConfigurationInForce {
   /** Cached for the configuration in force: every round asks for it. */
   #electorate: Electorate | undefined;
   #gate: CutGate | undefined;
-  /** Stores that were heard of in a later epoch than the one in force here. */
+  /** The stores that were seen in a later epoch than the current one. */
   readonly #ahead = new Map<StoreId, number>();
 
   constructor(options: ConfigurationInForceOptions) {
@@ -61,7 +61,7 @@ export class ConfigurationInForce {
     this.#close();
   }
 
-  /** What keeps rounds on data back; undefined where the configuration in force is no cut (R25). */
+  /** The gate that delays data rounds, if the current configuration is a cut (R25). */
   get gate(): CutGate | undefined {
     return this.#gate;
   }
@@ -91,7 +91,7 @@ export class ConfigurationInForce {
     for (const listener of this.#listeners) listener(link);
   }
 
-  /** A frame with a question shows which epoch its store has adopted. */
+  /** Records a peer's epoch. Only a frame with a request proves which epoch its sender has adopted. */
   hears({ from: { store }, epoch, messages }: Frame): void {
     const own = this.#adopted?.configuration.epoch ?? 0;
     const isAhead = epoch > own;
@@ -101,7 +101,7 @@ export class ConfigurationInForce {
     else this.#gate?.heard(store);
   }
 
-  /** Rounds wait for those that a cut names. */
+  /** Creates a closed gate if the configuration is a cut. */
   #close(): void {
     this.#gate?.end();
     const { configuration } = this;
@@ -112,7 +112,7 @@ export class ConfigurationInForce {
     this.#ahead.clear();
   }
 
-  /** Calls back at each adoption; the returned function ends it. */
+  /** Registers a listener for adoptions. Returns a function that removes it. */
   onAdopted(listener: (link: Link) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -130,7 +130,7 @@ export class ConfigurationInForce {
     });
   }
 
-  /** Whom a round on data asks, in the configuration in force. */
+  /** Returns the members and quorum for data rounds in the current configuration. */
   dataElectorate(): Electorate {
     const configuration = this.#inForce();
     this.#electorate ??= {
@@ -143,7 +143,10 @@ export class ConfigurationInForce {
     return this.#electorate;
   }
 
-  /** Whom a collection asks: every member of a stable configuration that names this store, all of whom must agree (R14). */
+  /**
+   * Returns the electorate for garbage collection, in which all members must agree (R14). Undefined unless the
+   * configuration is stable and includes this store.
+   */
   unanimousElectorate(): Electorate | undefined {
     const { configuration } = this;
     if (configuration?.kind !== "stable") return undefined;
@@ -152,18 +155,21 @@ export class ConfigurationInForce {
     return { ...this.dataElectorate(), quorum: unanimityOf(members.map(({ store }) => store)) };
   }
 
-  /** Whom a round on the configuration register asks: while joint, the old set alone (R10). */
+  /**
+   * Returns the electorate for the configuration register. In a joint configuration it is the old members only (R10).
+   */
   registerElectorate(): Electorate {
     const configuration = this.#inForce();
     const deciding = configuration.kind === "stable" ? configuration.members : configuration.old;
-    // A member that moves is reached at its new address already.
+    // A member whose address is changing is already at its new address.
     const members = deciding.map((member) => memberWith(configuration, member.store) ?? member);
-    // Its value is of the epoch before that in which it is in force, and current only at this one (R3).
+    // A configuration is chosen in the previous epoch, so only a ballot of this epoch proves that it is still current
+    // (R3).
     const since = configuration.epoch;
     return { context: this.context(), members, quorum: registerQuorum(configuration), since };
   }
 
-  /** The cluster and configuration that this node's questions name. Epoch 0 before the first configuration. */
+  /** Returns the cluster and configuration to name in requests. The epoch is 0 before the first configuration. */
   context(): Context {
     const { cluster } = this.#host.state.identity;
     const configuration = this.#adopted?.configuration;
@@ -171,8 +177,8 @@ export class ConfigurationInForce {
   }
 
   /**
-   * Acts on a store's refusal: adopts the links this node lacks, or sends the ones the other lacks (R2). Refusals of
-   * questions that are over count too: a quorum may have answered long ago.
+   * Handles a refusal: adopts the links that this node is missing, or sends those that the peer is missing (R2). Late
+   * refusals count too, because a quorum may have replied long before.
    */
   refused(store: StoreId, refusal: Refusal): void {
     if (refusal.why === "stale") {
@@ -186,7 +192,7 @@ export class ConfigurationInForce {
   /** Adopts chosen links durably. If the host stops meanwhile, it reports the reason itself. */
   async adopt(links: readonly Link[]): Promise<void> {
     const epoch = links.at(-1)?.configuration.epoch ?? 0;
-    // Every refusal of a tick brings the same links.
+    // All refusals in one tick carry the same links.
     if (epoch <= this.#adopting) return;
     this.#adopting = epoch;
     const { cluster } = this.context();
@@ -194,15 +200,17 @@ export class ConfigurationInForce {
     this.#adopting = this.#adopted?.configuration.epoch ?? 0;
   }
 
-  /** The links a store at `epoch` lacks; one without any configuration takes the history of the last (R3). */
+  /**
+   * Returns the links that a store at `epoch` is missing. A store without a configuration gets the recent history (R3).
+   */
   linksFor(epoch: number): readonly Link[] {
     if (epoch > 0) return missingLinks(this.#host.state, epoch);
     return this.#adopted === undefined ? [] : this.linksTo(this.#adopted);
   }
 
   /**
-   * A link, after as many of the links that lead to it as fit into one message. Below `truncationLevel` no member can
-   * jump, so a newcomer needs this history to bring forward a member that was down when it joined (R3).
+   * Returns a link, preceded by as many predecessors as fit in one message. Below `truncationLevel` members cannot skip
+   * epochs, so a new member needs this history to update a member that was down when it joined (R3).
    */
   linksTo(link: Link): readonly Link[] {
     const { epoch } = link.configuration;
@@ -213,7 +221,7 @@ export class ConfigurationInForce {
     return [...before.slice(lastOmitted + 1), link];
   }
 
-  /** Sends a member the chain from its epoch on, not more often than it can use it. */
+  /** Sends a lagging member the chain from its epoch on, rate-limited. */
   #help(member: Member, epoch: number): void {
     const now = this.#clock.now();
     const key = `${member.store}@${epoch}`;

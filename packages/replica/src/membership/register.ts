@@ -12,8 +12,8 @@ export type RegisterResult =
   | { readonly kind: "undecided"; readonly detail: string };
 
 /**
- * Rounds on the configuration register, one at a time (R15), at the epoch in force and under its own quorum
- * (R9, R10). Its value is changed by compare-and-set on the configuration's id alone.
+ * Runs rounds on the configuration register, one at a time (R15), in the current epoch and with the register's own
+ * quorum (R9, R10). The value changes only by compare-and-set on the configuration id.
  */
 export class ConfigurationRegister {
   readonly #inForce: Pick<ConfigurationInForce, "linkAt" | "registerElectorate">;
@@ -36,12 +36,12 @@ export class ConfigurationRegister {
     return this.#inTurn(() => this.#round(epoch, (found) => found));
   }
 
-  /** Replaces `from` by `to` if the register still holds `from`; answers with what is chosen then. */
+  /** Replaces `from` with `to` if the register still holds `from`. Resolves with the chosen value. */
   decide(from: ConfigurationId, to: Configuration): Promise<RegisterResult> {
     return this.#inTurn(() => this.#round(to.epoch - 1, (found) => (found.id === from ? to : found)));
   }
 
-  /** Reads the register without writing if a quorum agrees (R8), and consults it otherwise. */
+  /** Reads the register with a quorum read (R8), and falls back to a full round if that is inconclusive. */
   look(): Promise<RegisterResult> {
     return this.#inTurn(async () => {
       const electorate = this.#inForce.registerElectorate();

@@ -4,42 +4,41 @@ import type { Context, Exchange } from "../rounds/exchange.ts";
 import { configurationKey } from "../content/keys.ts";
 import type { Clock } from "../api/ports.ts";
 
-/** How often the members that have not answered are asked again. */
+/** The retry interval for members that have not answered. */
 const askEveryMs = 100;
 
-/** Patience in rounds: enough for a connection to be made and one answer. */
+/** The wait for a member, in round timeouts: enough to connect and get one reply. */
 const timeoutRounds = 2;
 
 export interface RestartCheckOptions {
   readonly self: StoreId;
-  /** Whether this very process formatted the store, so that no other member has seen a batch of it. */
+  /** Whether this process formatted the store, so that no peer can have seen an earlier batch. */
   readonly isNew: boolean;
-  /** The configuration in force as stepped, which may be ahead of the one that is durable. */
+  /** Returns the acceptor's current configuration, which may not be durable yet. */
   readonly inForce: () => Configuration | undefined;
   readonly exchange: Exchange;
   readonly clock: Clock;
   readonly roundMs: number;
-  /** Called when all other members were heard, if there are any; not when the wait for some has merely ended. */
+  /** Called once all other members, if there are any, have answered. Not called on a timeout. */
   readonly onHeard: () => void;
 }
 
 /**
- * Has a store that was just opened hear the other members before it votes (R19): any of them may have seen more of this
- * store than its disk still holds, and says so in its frames. Silent members are waited for, but not for long: a
- * cluster must go on without its dead, and a late witness is heard all the same.
+ * Keeps a restarted store from voting until the other members have answered (R19). Any of them may have seen batches
+ * that the disk has since lost, and reports that in its frames. The wait is short, so that failed members do not block
+ * the cluster; a late report is still acted on.
  *
- * The configuration on the disk need not be the last one that the store had adopted. So a member that is ahead counts
- * as heard only after this store has caught up, and until all are heard, every adoption adds its new members to the
- * wait.
+ * The configuration on disk may be older than the last one that the store adopted. So a member in a later epoch counts
+ * only after this store has caught up, and each adoption adds its new members to the wait until all have answered.
  */
 export class RestartCheck {
   readonly #options: RestartCheckOptions;
   readonly #heard = new Set<StoreId>();
-  /** When the wait for each member ends, heard or not. */
+  /** When the wait for each member times out. */
   readonly #waitedUntilMs = new Map<StoreId, number>();
-  /** All others were heard, or the store is new: no member can know more of it. */
+  /** Whether the check is complete: all other members have answered, or the store is new. */
   #isSettled: boolean;
-  /** The last configuration in which the store was found free to vote. */
+  /** The last configuration in which the store was allowed to vote. */
   #cleared: Configuration | undefined;
   #attempts: (() => void)[] = [];
   #cancel: () => void = () => {};
@@ -49,9 +48,9 @@ export class RestartCheck {
     this.#isSettled = options.isNew;
   }
 
-  /** Whether all other members of a configuration were heard, or waited for long enough. */
+  /** Whether all other members of a configuration have answered or timed out. */
   mayVoteIn(configuration: Configuration): boolean {
-    // Cached, because every question asks for it: a wait that is over stays over.
+    // Cached, because every request checks it and a finished wait stays finished.
     if (this.#isSettled || configuration === this.#cleared) return true;
     const now = this.#options.clock.now();
     if (!this.#silentIn(configuration).every(({ store }) => this.#isWaitedOut(store, now))) return false;
@@ -59,7 +58,7 @@ export class RestartCheck {
     return true;
   }
 
-  /** Hears the members of a configuration that was adopted durably; nobody is waited for twice. */
+  /** Starts checking the members of a durably adopted configuration. No member is waited for twice. */
   hear(configuration: Configuration, context: Context): void {
     if (this.#isSettled) return;
     this.stop();
@@ -73,18 +72,20 @@ export class RestartCheck {
     if (!this.#isSettled) this.#ask(configuration, context);
   }
 
-  /** Asks nobody any more and hears no more answers. */
+  /** Stops sending requests, and ignores further replies. */
   stop(): void {
     this.#cancel();
     for (const forget of this.#attempts) forget();
     this.#attempts = [];
   }
 
-  /** Asks the silent members again and again until they are waited out; late answers to each attempt still count. */
+  /**
+   * Repeats the request until the remaining members answer or time out. Late replies to earlier attempts still count.
+   */
   #ask(configuration: Configuration, context: Context): void {
     const { exchange, clock } = this.#options;
     const silent = this.#silentIn(configuration);
-    // A fenced question, so that a member that is ahead refuses it, and brings this store forward.
+    // Use a fenced request, so that a member in a later epoch refuses it and sends the newer configuration.
     const question = { kind: "read", key: configurationKey } as const;
     const forget = exchange.ask(silent, context, question, (store, body) => {
       if (body.kind === "refused" && body.why === "stale") return;

@@ -18,12 +18,12 @@ export interface WatcherOptions {
   readonly onFatal: (error: Error) => void;
 }
 
-/** A coordinator this many watch periods silent is taken for dead. */
+/** A coordinator that is silent for this many watch periods is presumed dead. */
 const silentPeriods = 3;
 
 /**
- * Watches changes that other nodes started (R9): looks at the configuration register from time to time, adopts what was
- * chosen, and takes over a joint phase whose coordinator fell silent.
+ * Monitors membership changes that other nodes started (R9). It periodically reads the configuration register, adopts
+ * the chosen configuration, and takes over a change whose coordinator has stopped responding.
  */
 export class Watcher {
   readonly #options: WatcherOptions;
@@ -45,7 +45,7 @@ export class Watcher {
     return this.#heard.progress;
   }
 
-  /** A coordinator is alive. */
+  /** Records a coordinator's heartbeat. */
   hear(progress: Progress): void {
     this.#heard = { progress, atMs: this.#options.clock.now() };
   }
@@ -58,7 +58,7 @@ export class Watcher {
     const { inForce, register } = this.#options;
     const epoch = inForce.configuration?.epoch ?? 0;
     const result = await register.look();
-    // A joint configuration that its coordinator chose and told nobody about must not stay pending.
+    // Do not leave a joint configuration pending if its coordinator failed before announcing it.
     if (result.kind === "chosen" && result.link.configuration.epoch > epoch) await inForce.adopt([result.link]);
     return result.kind === "chosen";
   }
@@ -71,7 +71,7 @@ export class Watcher {
   #later(): void {
     if (this.#stopped) return;
     const { clock, random, watchMs } = this.#options;
-    // Spread, so that watchers do not duel over the register.
+    // Jitter keeps the members from competing for the register.
     const delayMs = watchMs * (0.5 + random.uint32() / 2 ** 32);
     this.#cancel = clock.after(delayMs, () => {
       this.#watch().then(
@@ -87,7 +87,7 @@ export class Watcher {
     if (adopted === undefined || reconfigurations.progress !== undefined) return;
     const { configuration } = adopted;
     const rank = membersOf(configuration).findIndex(({ store }) => store === this.#options.self);
-    // A store that is in no set in force has nothing to watch over.
+    // A store that is not a member has nothing to monitor.
     if (rank < 0) return;
     if (configuration.kind === "joint") await this.#watchJoint(adopted, rank);
     else await this.look();
@@ -95,7 +95,7 @@ export class Watcher {
 
   async #watchJoint(joint: Link, rank: number): Promise<void> {
     const { reconfigurations, clock, watchMs, narrate } = this.#options;
-    // Members lose patience one after the other, so that usually only one takes over.
+    // Stagger the timeouts by rank, so that usually only one member takes over.
     const timeoutMs = watchMs * (silentPeriods + rank);
     if (clock.now() - this.#heard.atMs < timeoutMs) return;
     narrate(
