@@ -337,16 +337,8 @@ function createServing(options: ReplicaOptions, voting: VotingParts): ServingPar
   const hasRoom = () => !isRoomShort() || hasQuorumWithRoom(inForce.dataElectorate(), isFull);
   const mayTag = () => inForce.configuration === undefined || levelOf(inForce.configuration) >= transactionsLevel;
   const bounds = { payloadBytesMax, hasRoom, mayTag };
-  const forwardReceiver = new ForwardReceiver({
-    self,
-    host,
-    inForce,
-    ballots,
-    proposer,
-    commands,
-    keyBytesMax,
-    bounds,
-  });
+  const receiving = { self, host, inForce, ballots, proposer, commands, keyBytesMax, bounds };
+  const forwardReceiver = new ForwardReceiver(receiving);
   const pendingMax = limits.pendingOperationsMax;
   const transactions = new Transactions({
     proposer,
