@@ -12,7 +12,7 @@ export {
   type TxnStep,
   writeRequest,
 } from "./session/request.ts";
-export { TxnError, type TxnOutcome, readTxnDocument, txnOutcomes } from "./txn/document.ts";
+export { TxnError, type TxnOutcome, readTxnDocument, txnOutcomes } from "./txn-document.ts";
 export type { Txn, TxnAnswer, TxnComparison, TxnRelation, TxnTarget } from "./txn/txn.ts";
 export {
   type ListedKey,

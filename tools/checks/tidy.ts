@@ -1,6 +1,7 @@
 import { existsSync, globSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { folders } from "../layout.ts";
+import { folderCycles } from "./folder-cycles.ts";
 import { linkProblems } from "./links.ts";
 import { mutantsFolder, ruleProblems, rulesFile } from "./rules.ts";
 import { readManifest, root, type WorkspacePackage, workspacePackages } from "../workspace.ts";
@@ -99,6 +100,7 @@ function problems(): readonly string[] {
       .flatMap((file) => pathProblems(file, readText(file) ?? "", isPresent)),
     ...pages.flatMap((file) => linkProblems(file, { exists: isPresent, read: readText })),
     ...ruleProblems(sources, readText(rulesFile) ?? "", mutants.join("\n")),
+    ...folderCycles(sources),
     ...[".", ...all.map(({ path }) => path).filter((path) => path !== "test")].flatMap((path) =>
       existsSync(join(root, path, "README.md")) ? [] : [`${path}: README.md is missing`],
     ),

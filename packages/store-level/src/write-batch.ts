@@ -1,6 +1,7 @@
 import type { StoreBatch } from "@quorate/replica";
 import type { Change } from "./engine.ts";
 import type { Reclaim } from "./disk-space/reclaim.ts";
+import { assertCount } from "./records/assert-count.ts";
 import { type RecordCodec, encodeFormat, formatKey, kinds, ringKey, textKey } from "./records/record.ts";
 import type { Reserve } from "./disk-space/reserve.ts";
 
@@ -42,11 +43,4 @@ export function encodeBatch(
   const ring = ringKey(sequence);
   changes.push([ring, codec.encodeRing({ sequence, registers: registersTotal, counter })]);
   return { changes, bytes: changes.reduce((sum, [key, record]) => sum + key.length + (record?.length ?? 0), 0) };
-}
-
-/** Throws a RangeError for what is no count. */
-export function assertCount(name: string, value: number, min: number): void {
-  if (!Number.isSafeInteger(value) || value < min) {
-    throw new RangeError(`${name} must be an integer of at least ${min}, got ${value}`);
-  }
 }

@@ -1,5 +1,5 @@
 import type { Register, StorePage } from "@quorate/replica";
-import { assertCount } from "../write-batch.ts";
+import { assertCount } from "./assert-count.ts";
 import { type Database, rangeOf } from "./head.ts";
 import { keysAsText, kinds, textKey, textOf } from "./record.ts";
 

@@ -1,7 +1,7 @@
-import type { Txn, TxnAnswer, TxnComparison, TxnRelation, TxnTarget } from "./txn.ts";
-import type { TxnStep } from "../session/request.ts";
-import type { TxnStepAnswer } from "../session/response.ts";
-import { brandError } from "../error-brand.ts";
+import type { Txn, TxnAnswer, TxnComparison, TxnRelation, TxnTarget } from "./txn/txn.ts";
+import type { TxnStep } from "./session/request.ts";
+import type { TxnStepAnswer } from "./session/response.ts";
+import { brandError } from "./error-brand.ts";
 
 // A transaction as people write it: `{ compare, then, else }`, in JSON as in TypeScript.
 
