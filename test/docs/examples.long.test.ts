@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, it } from "vitest";
@@ -16,7 +16,7 @@ import { type Step, isRun, stepsOf } from "./steps.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-docs-"));
 const clone = join(folder, "clone");
-/** The project for pages without installation commands, which run in its subdirectories. */
+/** A project with every package. Pages without installation commands run in its subdirectories. */
 const shared = join(folder, "shared");
 const deadlineMs = 240_000;
 
@@ -34,9 +34,8 @@ beforeAll(async () => {
   symlinkSync(join(root, "protos"), join(clone, "protos"));
   mkdirSync(shared);
   writeFileSync(join(shared, "package.json"), "{}");
-  const names = ["node", "client", "machine", "simulator", "visualizer"];
-  const tarballs = names.map((name) => join(clone, `packed/quorate-${name}.tgz`));
-  await succeed("npm", ["install", ...tarballs, `zod@${catalogVersion("zod")}`], shared);
+  const others = ["xstate", "zod"].map((name) => `${name}@${catalogVersion(name)}`);
+  await succeed("npm", ["install", ...globSync(join(clone, "packed/*.tgz")), ...others], shared);
 }, 2 * deadlineMs);
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -77,7 +76,9 @@ for (const { page, steps } of pages) {
       }
     }
 
-    if (installs.length > 0) await follow([], "echo {} >package.json", installs);
+    // An installation takes seconds. The manual's run as written; a README's reuses the one in the shared project.
+    const npm = page.startsWith("docs/") ? "" : `npm() { install_from_shared "$@"; }`;
+    if (installs.length > 0) await follow([], `echo {} >package.json\n${npm}`, installs);
     const network = `${ip} link set lo up; ${ip} address add 10.0.0.1/24 dev lo`;
     const others = steps.filter((step) => !installs.includes(step));
     await follow(["unshare", ...namespace], `${network}\n${setup}`, others);

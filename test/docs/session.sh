@@ -53,8 +53,22 @@ stop_all() {
   wait
 }
 
-# provide PACKAGE...: adds packages that an example's own files need to a project that the page installed itself.
+# provide PACKAGE...: links packages of the shared project into the page's own project.
 provide() {
   local name
-  for name; do ln -s "$SHARED/node_modules/$name" "node_modules/$name"; done
+  for name; do
+    ls -d "$SHARED/node_modules/$name" >/dev/null
+    mkdir -p "$(dirname "node_modules/$name")"
+    ln -s "$SHARED/node_modules/$name" "node_modules/$name"
+  done
+}
+
+# install_from_shared install ARGUMENT...: like `npm install`, but links the packages that the shared project installed.
+install_from_shared() {
+  local argument
+  [[ $1 == install ]]
+  for argument in "${@:2}"; do
+    if [[ -f $argument && $argument =~ /quorate-([a-z-]+)\.tgz$ ]]; then argument=@quorate/${BASH_REMATCH[1]}; fi
+    provide "$argument"
+  done
 }
