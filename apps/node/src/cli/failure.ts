@@ -119,8 +119,7 @@ function isBackupError(error: unknown): error is BackupError {
 
 /** Converts any error thrown by a command to its printable form. */
 export function explain(error: unknown, attempt: Attempt): Explanation {
-  const through = attempt.endpoints.length === 0 ? [] : [`via ${attempt.endpoints.join(", ")}`];
-  const to = [...(attempt.subject === "" ? [] : [attempt.subject]), ...through].join(", ");
+  const to = [attempt.subject, attempt.endpoints.join(", ")].filter((part) => part !== "").join(", via ");
   if (error instanceof CommandError) return { ...error.details, message: error.message, to };
   if (isBackupError(error)) {
     const { reason, message, next } = error;

@@ -34,7 +34,7 @@ export function importCommand(shell: Shell): Command {
   return command
     .argument("<file>", 'the file to import; "-" reads standard input')
     .addOption(
-      new Option("--format <format>", "the input format (default: detected)").choices(["jsonl", "etcd", "consul"]),
+      new Option("--format <format>", "override the detected input format").choices(["jsonl", "etcd", "consul"]),
     )
     .option("--prefix <prefix>", "import only keys with this prefix")
     .option("--dest-prefix <prefix>", 'replace --prefix with this in each key, or prepend it; "" strips --prefix')

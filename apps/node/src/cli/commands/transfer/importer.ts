@@ -195,6 +195,11 @@ class Importer {
       return failed("INVALID_ARGUMENT", ExitCode.invalidInput, error.message, error.next);
     }
     if (!isPartial || !isQuorateError(error)) return error;
-    return failed(error.reason, ExitCode.outcomeUnknown, error.message, `fix the cause, then ${resume}`);
+    return failed(
+      error.reason,
+      ExitCode.outcomeUnknown,
+      `a request failed (${error.message})`,
+      `fix the cause, then ${resume}`,
+    );
   }
 }

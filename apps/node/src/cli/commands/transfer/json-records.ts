@@ -3,6 +3,9 @@
 /** The longest record: a 2 MiB value in which every byte needs a six-character escape still fits. */
 const recordCharsMax = 16 * 1024 ** 2;
 
+/** Skips the content of a string up to its next special character, much faster than a loop. */
+const plainText = /[^"\\\n]+/y;
+
 /** The position of a record in the input. */
 export interface Position {
   readonly line: number;
@@ -95,6 +98,11 @@ class Splitter {
   push(chunk: string): readonly JsonRecord[] {
     [this.#chunk, this.#copied, this.#records] = [chunk, 0, []];
     for (let at = 0; at < chunk.length; at++) {
+      if (this.#isInString && !this.#isEscaped) {
+        plainText.lastIndex = at;
+        if (plainText.test(chunk)) at = plainText.lastIndex;
+        if (at === chunk.length) break;
+      }
       const character = chunk[at] as string;
       if (this.#isInString) this.#inString(character);
       else if (character === "\n") this.line++;
