@@ -46,7 +46,8 @@ export async function contrastsOf(page: Page): Promise<readonly Contrast[]> {
       if (
         element === null ||
         text === "" ||
-        element.closest("svg, option, [aria-disabled=true], .visually-hidden") !== null
+        element instanceof SVGElement ||
+        element.closest("option, [aria-disabled=true], .visually-hidden") !== null
       )
         continue;
       if (!element.checkVisibility({ opacityProperty: true, visibilityProperty: true })) continue;

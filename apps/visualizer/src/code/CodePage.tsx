@@ -2,12 +2,12 @@ import { useSignalEffect } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect } from "preact/hooks";
 import { lessonOf } from "../lessons/index.ts";
+import { Lazy } from "../ui/Lazy.tsx";
 import type { Route } from "../ui/routes.ts";
 import { Cards } from "./panels/Cards.tsx";
 import { Feed, SpaceTimePanel } from "./panels/Happened.tsx";
 import { Judgement, Operations } from "./panels/Judgement.tsx";
 import { onKey } from "./key-commands.ts";
-import { LessonView } from "./lesson/LessonView.tsx";
 import { Network } from "./panels/Network.tsx";
 import { type Page, tabs } from "./page.ts";
 import { StageView } from "./panels/StageView.tsx";
@@ -18,6 +18,8 @@ import { words } from "./words.ts";
 import "./code.css";
 import "./panels.css";
 import "./stage.css";
+
+const loadLessonView = async () => (await import("./lesson/LessonView.tsx")).LessonView;
 
 /** One run, shown either as a lesson or in the two-column Code view. */
 export function CodePage({ page, route }: { readonly page: Page; readonly route: Route }): JSX.Element {
@@ -38,7 +40,7 @@ export function CodePage({ page, route }: { readonly page: Page; readonly route:
   useSignalEffect(() => page.rememberSoon(page.session.run.value));
   useSignalEffect(() => page.keepDraft());
   const lesson = page.course.lesson.value;
-  if (lesson !== undefined) return <LessonView page={page} lesson={lesson} />;
+  if (lesson !== undefined) return <Lazy load={loadLessonView} props={{ page, lesson }} />;
   // The effect above is about to start the lesson: avoid a flash of the Code view.
   if (route.kind === "lesson" && lessonOf(route.id) !== undefined) return <main />;
   return (
