@@ -109,7 +109,7 @@ interface DiskProps {
 function Disk({ page, view, index }: DiskProps): JSX.Element {
   const { acceptors } = page.session.world.value;
   const stored = slotsOf(acceptors[index]?.disk ?? {});
-  const slots = view.slots.filter((slot) => slot.kind === "slot").toSorted((a, b) => a.key.localeCompare(b.key));
+  const slots = view.slots.filter((slot) => slot.kind === "slot").toSorted((a, b) => (a.key < b.key ? -1 : 1));
   const hasManyKeys = acceptors.some(
     ({ disk }) => Object.values(slotsOf(disk)).filter((slot) => "promised" in fieldsOf(slot)).length > 1,
   );

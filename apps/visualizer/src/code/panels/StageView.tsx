@@ -72,7 +72,7 @@ interface ChosenProps {
 
 /** The chosen value of each key, and the missile once its launch is chosen. */
 export function ChosenNow({ page, describe }: ChosenProps): JSX.Element {
-  const chosen = page.chosen.value.toSorted((a, b) => a.key.localeCompare(b.key));
+  const chosen = page.chosen.value.toSorted((a, b) => (a.key < b.key ? -1 : 1));
   const isLaunched = chosen.some(({ value }) => fieldsOf(value)["launched"] === true);
   return (
     <div class="stage-chosen">
