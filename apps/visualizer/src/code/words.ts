@@ -129,7 +129,7 @@ export const words = {
   nothingInFlight: "No message is in flight.",
   networkHint: "Drag or press Alt + ↑ ↓ to reorder. Messages can be delivered in any order.",
   deliverAll: "Deliver all",
-  loseAll: "Lose all",
+  loseAll: "Drop all",
   copyOf: (id: number): string => `copy of #${id}`,
   staleAnswer: "late: will be ignored",
   staleRequest: "late: the acceptor still processes it",
