@@ -95,15 +95,27 @@ function readStep(where: string, step: unknown, inputText: (input: unknown) => s
     };
   }
   if (name === "put") {
-    const fields = fieldsOf(place, given[name], ["key", "value", "valueBase64"]);
+    const fields = fieldsOf(place, given[name], ["key", "value", "valueBase64", "ttlMs", "lease"]);
     const value = valueOf(place, fields);
     if (value === undefined) throw new TxnError(`${place} has no value`);
-    return { kind: name, key: textOf(place, fields, "key"), value };
+    const [key, expiry] = [textOf(place, fields, "key"), expiryOf(place, fields)];
+    return expiry === undefined ? { kind: name, key, value } : { kind: "expiringPut", key, value, expiry };
   }
   const { key, machine, id } = subjectOf(place, fieldsOf(place, given[name], ["key", "machine", "id"]));
   if (name === "get") return key === "" ? { kind: "readState", machine, id } : { kind: name, key };
   const ifRevision = undefined;
   return key === "" ? { kind: "deleteState", machine, id, ifRevision } : { kind: "delete", key, ifRevision };
+}
+
+function expiryOf(where: string, fields: Fields): Extract<TxnStep, { readonly kind: "expiringPut" }>["expiry"] {
+  const { ttlMs, lease } = fields;
+  if (ttlMs === undefined)
+    return lease === undefined ? undefined : { kind: "lease", lease: textOf(where, fields, "lease") };
+  if (lease !== undefined) throw new TxnError(`${where} must have either "ttlMs" or "lease", not both`);
+  if (typeof ttlMs === "number" && Number.isSafeInteger(ttlMs) && ttlMs > 0) return { kind: "ttlMs", ttlMs };
+  throw new TxnError(
+    `${where}.ttlMs must be a positive integer, got ${typeof ttlMs === "number" ? ttlMs : typeof ttlMs}`,
+  );
 }
 
 function readComparison(where: string, comparison: unknown): TxnComparison {

@@ -1,17 +1,15 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
 import { type Backup, type BackupEntry, backup, putState } from "./backup/backup.ts";
 import { type Auth, authOf } from "./users/auth.ts";
-import { Cluster } from "./cluster.ts";
-import type { ChangeOptions, Members, Progress, ReconfigurationStatus } from "./cluster.ts";
+import { Cluster, type ChangeOptions, type Members, type Progress, type ReconfigurationStatus } from "./cluster.ts";
 import type { Health } from "./connection/health.ts";
 import { http2Transport } from "./connection/http2-transport.ts";
 import { type Inspectable, type InspectOptions, type Inspected, inspect } from "./inspection/register.ts";
 import { type Examined, examine } from "./inspection/examine.ts";
-import { KeyValue } from "./kv.ts";
-import type { DeleteOptions, Entry, ExpectedEntry, Written } from "./kv.ts";
+import { KeyValue, type DeleteOptions, type Entry, type ExpectedEntry, type PutOptions, type Written } from "./kv.ts";
 import { type Election, electionOf } from "./leases/election.ts";
 import { type Lease, type LeaseOptions, beginLease } from "./leases/lease.ts";
-import { type Leases, type Life, leasesOf, putFor } from "./leases/leases.ts";
+import { type Leases, type Life, leasesOf } from "./leases/leases.ts";
 import { type Lock, type LockOptions, Locks } from "./leases/lock.ts";
 import { timeoutMsDefault } from "./limits.ts";
 import {
@@ -23,17 +21,14 @@ import {
   listStates,
   readTogether,
 } from "./lists.ts";
-import { alarmsOf, untypedMachine } from "./machines.ts";
-import type { PendingAlarm, TypedMachine, UntypedMachine } from "./machines.ts";
-import { Nodes } from "./nodes.ts";
-import type { NodeStatus } from "./nodes.ts";
+import { alarmsOf, untypedMachine, type PendingAlarm, type TypedMachine, type UntypedMachine } from "./machines.ts";
+import { Nodes, type NodeStatus } from "./nodes.ts";
 import type { OnceOptions } from "./operations/idempotency.ts";
 import type { Transaction } from "./transactions/run.ts";
 import { transaction } from "./transactions/transaction.ts";
 import { type TxnRequest, type TxnResponse, transact } from "./transactions/txn.ts";
 import { type JsonObject, update } from "./transactions/update.ts";
-import { Runner } from "./operations/runner.ts";
-import type { CallOptions, Operator } from "./operations/runner.ts";
+import { Runner, type CallOptions, type Operator } from "./operations/runner.ts";
 import { type Follow, followBy } from "./watching/followed.ts";
 import { NetworkSource } from "./watching/network.ts";
 import type { Source } from "./watching/source.ts";
@@ -85,12 +80,11 @@ export interface Client {
   readonly endpoints: readonly string[];
   /** Reads a key. Resolves with undefined if the key does not exist. */
   get(key: string, options?: CallOptions): Promise<Entry | undefined>;
-  /** Writes a key. With the `lease` or `ttlMs` option, the key is deleted when the lease or TTL expires. */
-  put(
-    key: string,
-    value: string | Uint8Array,
-    options?: CallOptions & Life & OnceOptions,
-  ): Promise<Written & { readonly created: boolean }>;
+  /**
+   * Writes a key. The options add a condition, a TTL or lease, and an idempotency key, in any combination. A node of
+   * release 0.2.0 rejects a TTL or lease together with either of the others as `UNIMPLEMENTED`, and changes nothing.
+   */
+  put(key: string, value: string | Uint8Array, options?: PutOptions): Promise<Written & { readonly created: boolean }>;
   /** Deletes a key. `deleted` is 1 if the key existed, otherwise 0. */
   delete(key: string, options?: DeleteOptions): Promise<{ readonly deleted: number }>;
   /**
@@ -101,7 +95,7 @@ export interface Client {
     key: string,
     expected: ExpectedEntry,
     value: string | Uint8Array,
-    options?: CallOptions & OnceOptions,
+    options?: CallOptions & Life & OnceOptions,
   ): Promise<Written>;
   /**
    * Iterates over keys and their values in key order. Each entry is a value that its key had at some time during the
@@ -150,7 +144,7 @@ export interface Client {
   update<Value = JsonObject>(
     key: string,
     act: (old: Value | undefined) => Value | Promise<Value>,
-    options?: CallOptions,
+    options?: CallOptions & Life,
   ): Promise<Written & { readonly value: Value }>;
   /**
    * Runs an etcd-style transaction: atomically evaluates the comparisons, then runs either the `then` or the `else`
@@ -262,10 +256,7 @@ export function clientOf(runner: Runner, operator: Operator, source: Source): Cl
       return runner.urls();
     },
     get: (key, options) => kv.get(key, options),
-    put: (key, value, options) => {
-      const isFor = options?.lease !== undefined || options?.ttlMs !== undefined;
-      return isFor ? putFor(runner, key, value, options) : kv.put(key, value, options);
-    },
+    put: (key, value, options) => kv.put(key, value, options),
     delete: (key, options) => kv.delete(key, options),
     compareAndSet: (key, expected, value, options) => kv.compareAndSet(key, expected, value, options),
     list: listOf(operator),

@@ -53,8 +53,11 @@ const turnedAwayCodes: ReadonlySet<number> = new Set([
   status.PERMISSION_DENIED,
 ]);
 
-/** The exact message with which release 0.1.0 rejects a session operation that was added later. */
-const unknownOperation = "the request has no operation that this node knows";
+/** The exact messages with which releases 0.1.0 and 0.2.0 reject an operation that was added later. */
+const unknownOperation: ReadonlySet<string> = new Set([
+  "the request has no operation that this node knows",
+  "the transaction has an operation that this node does not know",
+]);
 
 /**
  * Classifies a call that was sent and failed. A write is retried only if it is known not to have been applied (R16).
@@ -62,7 +65,7 @@ const unknownOperation = "the request has no operation that this node knows";
 export function judge(error: SessionFailure, kind: Kind, url: string): Judgement {
   const { reason, message, metadata } = error;
   if (reason === "") return judgeForeign(error, kind, url);
-  if (reason === "INVALID_ARGUMENT" && message === unknownOperation) {
+  if (reason === "INVALID_ARGUMENT" && unknownOperation.has(message)) {
     return judgeForeign({ ...error, code: status.UNIMPLEMENTED, reason: "" }, kind, url);
   }
   // A read changes nothing, even if the outcome of its consensus round is unknown.
@@ -116,7 +119,9 @@ function judgeForeign(error: SessionFailure, kind: Kind, url: string): Judgement
   const reason = name === "DEADLINE_EXCEEDED" ? "DEADLINE" : certain ? name : "OUTCOME_UNKNOWN";
   const shown = reason === name ? "" : `${name} `;
   const words = certain
-    ? ""
+    ? error.code === status.UNIMPLEMENTED
+      ? "; the node may run an older release that must be updated"
+      : ""
     : "; the request may have been sent, so the outcome is unknown: read the current state before retrying";
   return {
     error: new QuorateError(`${error.message} (${shown}from ${url}${words})`, {

@@ -6,7 +6,7 @@ export { type ErrorFacts, type MachineRefusal, type Outcome, QuorateError } from
 export type { Health } from "./connection/health.ts";
 export type { Inspectable, InspectOptions, Inspected, StoredRegister } from "./inspection/register.ts";
 export type { CertificateFacts, Examined, HostFacts, SecurityFinding } from "./inspection/examine.ts";
-export type { DeleteOptions, Entry, ExpectedEntry, Written } from "./kv.ts";
+export type { DeleteOptions, Entry, ExpectedEntry, Written, PutOptions } from "./kv.ts";
 export type { Election, Leader, Leadership } from "./leases/election.ts";
 export { Fence } from "./leases/fence.ts";
 export type { Lease, LeaseOptions } from "./leases/lease.ts";
@@ -14,6 +14,7 @@ export type { LeaseStatus, Leases, Life } from "./leases/leases.ts";
 export type { Lock, LockOptions } from "./leases/lock.ts";
 export type { ListOptions, ListedEntry, ListedState } from "./lists.ts";
 export type {
+  ExecuteOptions,
   ExecuteArguments,
   Executed,
   MachineState,

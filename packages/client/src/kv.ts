@@ -1,7 +1,9 @@
-import type { ExpectedContent } from "@quorate/protos/contract";
+import { type ExpectedContent, type WriteRequest, services } from "@quorate/protos/calls";
+import { integer } from "./input/integer.ts";
+import { type Life, requireExpiry } from "./leases/leases.ts";
 import type { CallOptions, Operator, Runner } from "./operations/runner.ts";
-import { type OnceOptions, deleteOnce, stepOnce } from "./operations/idempotency.ts";
-import { invalid, requireText, requireValue, requireOptions } from "./input/validate.ts";
+import { type OnceOptions, deleteOnce, stepIf } from "./operations/idempotency.ts";
+import { invalid, requireFlags, requireText, requireValue, requireOptions } from "./input/validate.ts";
 
 /** The value of a key, with its revision and version. */
 export interface Entry {
@@ -26,6 +28,14 @@ export interface Written {
 export type ExpectedEntry =
   | { readonly revision: string; readonly absent?: never }
   | { readonly absent: true; readonly revision?: never };
+
+/** Options for a put. A condition, an expiry and an idempotency key can be combined. */
+export interface PutOptions extends CallOptions, Life, OnceOptions {
+  /** Rejects with `KEY_EXISTS` if the key exists. */
+  readonly ifAbsent?: boolean | undefined;
+  /** Rejects with `REVISION_MISMATCH` unless the current revision equals this one. */
+  readonly ifRevision?: string | undefined;
+}
 
 /** Options for a delete. */
 export interface DeleteOptions extends CallOptions, OnceOptions {
@@ -58,14 +68,11 @@ export class KeyValue {
   async put(
     key: string,
     value: string | Uint8Array,
-    options: CallOptions & OnceOptions = {},
+    options: PutOptions = {},
   ): Promise<Written & { readonly created: boolean }> {
-    requireOptions(options, "idempotencyKey", "ttlMs", "lease");
+    requireOptions(options, "ifAbsent", "ifRevision", "ttlMs", "lease", "idempotencyKey");
     const operation = { kind: "put", key: requireText("key", key), value: requireValue(value) } as const;
-    const { revision, version, created } =
-      options.idempotencyKey === undefined
-        ? await this.operator.operate("put", "write", operation, options)
-        : await stepOnce(this.runner, "put", operation, options);
+    const { revision, version, created } = await this.write("put", operation, conditionOf(options), options);
     return { revision, version, created };
   }
 
@@ -81,7 +88,7 @@ export class KeyValue {
     const { deleted } =
       options.idempotencyKey === undefined
         ? await this.operator.operate("delete", "write", operation, options)
-        : await deleteOnce(this.runner, operation, options);
+        : await deleteOnce(this.runner, this.operator, operation, options);
     return { deleted };
   }
 
@@ -90,27 +97,57 @@ export class KeyValue {
     key: string,
     expected: ExpectedEntry,
     value: string | Uint8Array,
-    options: CallOptions & OnceOptions = {},
+    options: CallOptions & Life & OnceOptions = {},
   ): Promise<Written> {
-    requireOptions(options, "idempotencyKey");
-    const operation = {
-      kind: "compareAndSet",
-      key: requireText("key", key),
-      expected: requireExpected(expected),
-      value: requireValue(value),
-    } as const;
-    const { revision, version } =
-      options.idempotencyKey === undefined
-        ? await this.operator.operate("compareAndSet", "write", operation, options)
-        : await stepOnce(
-            this.runner,
-            "compareAndSet",
-            { kind: "put", key, value: operation.value },
-            options,
-            operation.expected,
-          );
+    requireOptions(options, "ttlMs", "lease", "idempotencyKey");
+    const put = { kind: "put", key: requireText("key", key), value: requireValue(value) } as const;
+    const { revision, version } = await this.write("compareAndSet", put, requireExpected(expected), options);
     return { revision, version };
   }
+
+  /** Uses the RPCs of release 0.2.0 wherever they can express the options, so that a rolling upgrade does not interrupt writes. */
+  private write(
+    name: string,
+    put: { readonly kind: "put"; readonly key: string; readonly value: Buffer },
+    expected: ExpectedContent | undefined,
+    options: CallOptions & Life & OnceOptions,
+  ): Promise<Written & { readonly created: boolean }> {
+    const expiry = requireExpiry(options);
+    if (expiry !== undefined) return this.writeExpiring(name, { ...put, ...expiry }, expected, options);
+    if (options.idempotencyKey !== undefined) return stepIf(this.runner, this.operator, name, put, options, expected);
+    if (expected === undefined) return this.operator.operate(name, "write", put, options);
+    const setting = this.operator.operate(name, "write", { ...put, kind: "compareAndSet", expected }, options);
+    return setting.then((written) => ({ ...written, created: expected.kind === "absent" }));
+  }
+
+  private async writeExpiring(
+    name: string,
+    put: WriteRequest,
+    expected: ExpectedContent | undefined,
+    { idempotencyKey, ...options }: CallOptions & OnceOptions,
+  ): Promise<Written & { readonly created: boolean }> {
+    const request: WriteRequest = {
+      ...put,
+      ...(expected && (expected.kind === "absent" ? { absent: {} } : { revision: expected.revision })),
+      ...(idempotencyKey !== undefined && { idempotencyKey: requireText("idempotencyKey", idempotencyKey) }),
+    };
+    const method = expected === undefined && idempotencyKey === undefined ? services.Lease.Put : services.KV.Write;
+    const kind = idempotencyKey === undefined ? "write" : "idempotent";
+    const { revision, version, created } = await this.runner.unary({ name, kind, method, request }, options);
+    return { revision, version: integer(version), created };
+  }
+}
+
+function conditionOf({ ifAbsent, ifRevision }: PutOptions): ExpectedContent | undefined {
+  if (ifAbsent !== undefined) requireFlags({ ifAbsent });
+  if (ifAbsent !== true) return revisionCondition(ifRevision);
+  if (ifRevision !== undefined) throw invalid("ifAbsent and ifRevision cannot be combined");
+  return { kind: "absent" };
+}
+
+/** Validates the optional `ifRevision` of a write. */
+export function revisionCondition(ifRevision: string | undefined): ExpectedContent | undefined {
+  return ifRevision === undefined ? undefined : { kind: "revision", revision: requireText("ifRevision", ifRevision) };
 }
 
 /** Validates the condition of a write. An {@link Entry} from a read is a valid condition. */

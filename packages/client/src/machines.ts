@@ -1,10 +1,16 @@
 import type { AnyMachine, InputOf, Json, OutputOf, StateOf, TransitionName } from "@quorate/machine";
 import { services } from "@quorate/protos/calls";
 import { decodeJson, encodeInput } from "./input/json.ts";
-import type { DeleteOptions } from "./kv.ts";
+import { type DeleteOptions, revisionCondition } from "./kv.ts";
 import type { CallOptions, Operator, Runner } from "./operations/runner.ts";
 import { requireText, requireOptions } from "./input/validate.ts";
-import { type OnceOptions, deleteOnce, stepOnce } from "./operations/idempotency.ts";
+import { type OnceOptions, deleteOnce, stepIf } from "./operations/idempotency.ts";
+
+/** Options for a transition. */
+export interface ExecuteOptions extends CallOptions, OnceOptions {
+  /** Rejects with `REVISION_MISMATCH` unless the state has this revision. The result then has no revision. */
+  readonly ifRevision?: string | undefined;
+}
 
 /** The result of a transition. */
 export interface Executed<Output> {
@@ -30,8 +36,8 @@ export interface MachineState<State> {
  * the options.
  */
 export type ExecuteArguments<Input> = undefined extends Input
-  ? [input?: Input, options?: CallOptions & OnceOptions]
-  : [input: Input, options?: CallOptions & OnceOptions];
+  ? [input?: Input, options?: ExecuteOptions]
+  : [input: Input, options?: ExecuteOptions];
 
 /** A handle for one state machine instance, typed by the machine's definition. */
 export interface TypedMachine<Machine extends AnyMachine> {
@@ -54,7 +60,7 @@ export interface TypedMachine<Machine extends AnyMachine> {
 /** A handle for one state machine instance whose inputs, outputs and state are untyped JSON. */
 export interface UntypedMachine {
   /** Atomically runs a transition; see {@link TypedMachine.execute}. */
-  execute(transition: string, input?: unknown, options?: CallOptions & OnceOptions): Promise<Executed<Json>>;
+  execute(transition: string, input?: unknown, options?: ExecuteOptions): Promise<Executed<Json>>;
   /** Reads the state. Returns the machine's initial state if the instance has no stored state. */
   get(options?: CallOptions): Promise<MachineState<Json>>;
   /** Deletes the stored state, resetting the instance to the initial state. */
@@ -93,7 +99,8 @@ export async function alarmsOf(
 export function untypedMachine(operator: Operator, name: string, id: string, runner: Runner): UntypedMachine {
   return {
     async execute(transition, input, options = {}) {
-      requireOptions(options, "idempotencyKey");
+      requireOptions(options, "ifRevision", "idempotencyKey");
+      const expected = revisionCondition(options.ifRevision);
       const operation = {
         kind: "execute",
         machine: requireText("machine name", name),
@@ -102,9 +109,9 @@ export function untypedMachine(operator: Operator, name: string, id: string, run
         inputJson: encodeInput(input),
       } as const;
       const { outputJson, revision, version } =
-        options.idempotencyKey === undefined
+        options.idempotencyKey === undefined && expected === undefined
           ? await operator.operate("execute", "write", operation, options)
-          : await stepOnce(runner, "execute", operation, options);
+          : await stepIf(runner, operator, "execute", operation, options, expected);
       return { output: decodeJson(outputJson, "applied") as Json, revision, version };
     },
     async get(options = {}) {
@@ -130,7 +137,7 @@ export function untypedMachine(operator: Operator, name: string, id: string, run
       const { deleted } =
         options.idempotencyKey === undefined
           ? await operator.operate("delete", "write", operation, options)
-          : await deleteOnce(runner, operation, options);
+          : await deleteOnce(runner, operator, operation, options);
       return { deleted };
     },
   };

@@ -25,6 +25,7 @@ import type { ExamineRequest as _quorate_v1_ExamineRequest, ExamineRequest__Outp
 import type { ExamineResponse as _quorate_v1_ExamineResponse, ExamineResponse__Output as _quorate_v1_ExamineResponse__Output } from './quorate/v1/ExamineResponse.ts';
 import type { ExecuteRequest as _quorate_v1_ExecuteRequest, ExecuteRequest__Output as _quorate_v1_ExecuteRequest__Output } from './quorate/v1/ExecuteRequest.ts';
 import type { ExecuteResponse as _quorate_v1_ExecuteResponse, ExecuteResponse__Output as _quorate_v1_ExecuteResponse__Output } from './quorate/v1/ExecuteResponse.ts';
+import type { ExpiringPutRequest as _quorate_v1_ExpiringPutRequest, ExpiringPutRequest__Output as _quorate_v1_ExpiringPutRequest__Output } from './quorate/v1/ExpiringPutRequest.ts';
 import type { GetRequest as _quorate_v1_GetRequest, GetRequest__Output as _quorate_v1_GetRequest__Output } from './quorate/v1/GetRequest.ts';
 import type { GetResponse as _quorate_v1_GetResponse, GetResponse__Output as _quorate_v1_GetResponse__Output } from './quorate/v1/GetResponse.ts';
 import type { GetStateRequest as _quorate_v1_GetStateRequest, GetStateRequest__Output as _quorate_v1_GetStateRequest__Output } from './quorate/v1/GetStateRequest.ts';
@@ -68,6 +69,7 @@ import type { TxnRequest as _quorate_v1_TxnRequest, TxnRequest__Output as _quora
 import type { TxnResponse as _quorate_v1_TxnResponse, TxnResponse__Output as _quorate_v1_TxnResponse__Output } from './quorate/v1/TxnResponse.ts';
 import type { TxnResult as _quorate_v1_TxnResult, TxnResult__Output as _quorate_v1_TxnResult__Output } from './quorate/v1/TxnResult.ts';
 import type { UpgradeRequest as _quorate_v1_UpgradeRequest, UpgradeRequest__Output as _quorate_v1_UpgradeRequest__Output } from './quorate/v1/UpgradeRequest.ts';
+import type { WriteRequest as _quorate_v1_WriteRequest, WriteRequest__Output as _quorate_v1_WriteRequest__Output } from './quorate/v1/WriteRequest.ts';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
   new(...args: ConstructorParameters<Constructor>): Subtype;
@@ -100,6 +102,7 @@ export interface ProtoGrpcType {
       ExamineResponse: MessageTypeDefinition<_quorate_v1_ExamineResponse, _quorate_v1_ExamineResponse__Output>
       ExecuteRequest: MessageTypeDefinition<_quorate_v1_ExecuteRequest, _quorate_v1_ExecuteRequest__Output>
       ExecuteResponse: MessageTypeDefinition<_quorate_v1_ExecuteResponse, _quorate_v1_ExecuteResponse__Output>
+      ExpiringPutRequest: MessageTypeDefinition<_quorate_v1_ExpiringPutRequest, _quorate_v1_ExpiringPutRequest__Output>
       GetRequest: MessageTypeDefinition<_quorate_v1_GetRequest, _quorate_v1_GetRequest__Output>
       GetResponse: MessageTypeDefinition<_quorate_v1_GetResponse, _quorate_v1_GetResponse__Output>
       GetStateRequest: MessageTypeDefinition<_quorate_v1_GetStateRequest, _quorate_v1_GetStateRequest__Output>
@@ -143,6 +146,7 @@ export interface ProtoGrpcType {
       TxnResponse: MessageTypeDefinition<_quorate_v1_TxnResponse, _quorate_v1_TxnResponse__Output>
       TxnResult: MessageTypeDefinition<_quorate_v1_TxnResult, _quorate_v1_TxnResult__Output>
       UpgradeRequest: MessageTypeDefinition<_quorate_v1_UpgradeRequest, _quorate_v1_UpgradeRequest__Output>
+      WriteRequest: MessageTypeDefinition<_quorate_v1_WriteRequest, _quorate_v1_WriteRequest__Output>
     }
   }
 }

@@ -48,6 +48,7 @@ export type { ExamineRequest, ExamineRequest__Output as ExamineRequestReceived }
 export type { ExamineResponse, ExamineResponse__Output as ExamineResponseReceived } from "./quorate/v1/ExamineResponse.ts";
 export type { ExecuteRequest, ExecuteRequest__Output as ExecuteRequestReceived } from "./quorate/v1/ExecuteRequest.ts";
 export type { ExecuteResponse, ExecuteResponse__Output as ExecuteResponseReceived } from "./quorate/v1/ExecuteResponse.ts";
+export type { ExpiringPutRequest, ExpiringPutRequest__Output as ExpiringPutRequestReceived } from "./quorate/v1/ExpiringPutRequest.ts";
 export type { Fetch, Fetch__Output as FetchReceived } from "./quorate/v1/Fetch.ts";
 export type { Filled, Filled__Output as FilledReceived } from "./quorate/v1/Filled.ts";
 export type { Follow, Follow__Output as FollowReceived } from "./quorate/v1/Follow.ts";
@@ -161,3 +162,4 @@ export type { WatchTold, WatchTold__Output as WatchToldReceived } from "./quorat
 export type { WatchedMachine, WatchedMachine__Output as WatchedMachineReceived } from "./quorate/v1/WatchedMachine.ts";
 export type { WhoAmIRequest, WhoAmIRequest__Output as WhoAmIRequestReceived } from "./quorate/v1/WhoAmIRequest.ts";
 export type { WhoAmIResponse, WhoAmIResponse__Output as WhoAmIResponseReceived } from "./quorate/v1/WhoAmIResponse.ts";
+export type { WriteRequest, WriteRequest__Output as WriteRequestReceived } from "./quorate/v1/WriteRequest.ts";

@@ -239,6 +239,7 @@ export const schema: Namespace = {
                 "Put": { "requestType": "PutRequest", "responseType": "PutResponse" },
                 "Delete": { "requestType": "DeleteRequest", "responseType": "DeleteResponse" },
                 "CompareAndSet": { "requestType": "CompareAndSetRequest", "responseType": "CompareAndSetResponse" },
+                "Write": { "requestType": "WriteRequest", "responseType": "PutResponse" },
                 "List": { "requestType": "ListRequest", "responseType": "ListResponse" },
                 "Txn": { "requestType": "TxnRequest", "responseType": "TxnResponse" },
                 "TxnOnce": { "requestType": "TxnOnceRequest", "responseType": "TxnResponse" }
@@ -318,6 +319,37 @@ export const schema: Namespace = {
                 "version": { "type": "uint64", "id": 3 }
               }
             },
+            "WriteRequest": {
+              "oneofs": {
+                "expected": { "oneof": [ "revision", "absent" ] },
+                "expiry": { "oneof": [ "lease", "ttlMs" ] },
+                "_idempotencyKey": { "oneof": [ "idempotencyKey" ] }
+              },
+              "fields": {
+                "key": { "type": "string", "id": 1 },
+                "value": { "type": "bytes", "id": 2 },
+                "revision": { "type": "string", "id": 3 },
+                "absent": { "type": "Absent", "id": 4 },
+                "lease": { "type": "string", "id": 5 },
+                "ttlMs": { "type": "uint64", "id": 6 },
+                "idempotencyKey": {
+                  "type": "string",
+                  "id": 7,
+                  "options": { "proto3_optional": true }
+                }
+              }
+            },
+            "ExpiringPutRequest": {
+              "oneofs": {
+                "expiry": { "oneof": [ "lease", "ttlMs" ] }
+              },
+              "fields": {
+                "key": { "type": "string", "id": 1 },
+                "value": { "type": "bytes", "id": 2 },
+                "lease": { "type": "string", "id": 3 },
+                "ttlMs": { "type": "uint64", "id": 4 }
+              }
+            },
             "ListRequest": {
               "fields": {
                 "prefix": { "type": "string", "id": 1 },
@@ -391,7 +423,7 @@ export const schema: Namespace = {
             },
             "TxnOperation": {
               "oneofs": {
-                "operation": { "oneof": [ "get", "put", "delete", "execute", "readState", "deleteState" ] }
+                "operation": { "oneof": [ "get", "put", "delete", "execute", "readState", "deleteState", "expiringPut" ] }
               },
               "fields": {
                 "get": { "type": "GetRequest", "id": 3 },
@@ -399,7 +431,8 @@ export const schema: Namespace = {
                 "delete": { "type": "DeleteRequest", "id": 5 },
                 "execute": { "type": "ExecuteRequest", "id": 7 },
                 "readState": { "type": "GetStateRequest", "id": 8 },
-                "deleteState": { "type": "DeleteStateRequest", "id": 9 }
+                "deleteState": { "type": "DeleteStateRequest", "id": 9 },
+                "expiringPut": { "type": "ExpiringPutRequest", "id": 15 }
               }
             },
             "TxnResponse": {

@@ -541,8 +541,57 @@ export function toWireTxnCompare(m: TxnCompare): any {
   return wire;
 }
 
+/** A put in a transaction whose key expires. One of `lease` and `ttl_ms` is required. */
+export interface ExpiringPutRequest {
+  readonly key: string;
+  readonly value: Uint8Array;
+  readonly expiry: { readonly kind: "lease"; readonly lease: string } | { readonly kind: "ttlMs"; readonly ttlMs: number } | undefined;
+}
+
+export function readExpiringPutRequest(reader: WireReader, m: any = { key: "", value: noBytes, expiry: undefined }, isNested = true): ExpiringPutRequest {
+  const outer = isNested ? reader.enter() : 0;
+  for (let field = reader.next(); field !== 0; field = reader.next()) {
+    switch (field) {
+      case 1: m.key = reader.text(); break;
+      case 2: m.value = reader.bytes(); break;
+      case 3: m.expiry = { kind: "lease", lease: reader.text() }; break;
+      case 4: m.expiry = { kind: "ttlMs", ttlMs: reader.varint() }; break;
+      default: reader.skip();
+    }
+  }
+  if (isNested) reader.leave(outer);
+  return m;
+}
+
+export function writeExpiringPutRequest(writer: WireWriter, m: ExpiringPutRequest): void {
+  if (m.key !== undefined && m.key !== "") writer.text(1, m.key);
+  if (m.value !== undefined && m.value.length !== 0) writer.bytes(2, m.value);
+  switch (m.expiry?.kind) {
+    case "lease": writer.text(3, m.expiry.lease); break;
+    case "ttlMs": writer.varint(4, m.expiry.ttlMs); break;
+  }
+}
+
+export function fromWireExpiringPutRequest(wire: any): ExpiringPutRequest {
+  const m: any = { key: "", value: noBytes, expiry: undefined };
+  if (wire.key != null) m.key = wire.key;
+  if (wire.value != null) m.value = wire.value;
+  if (wire.expiry === "lease") m.expiry = { kind: "lease", lease: wire.lease };
+  if (wire.expiry === "ttlMs") m.expiry = { kind: "ttlMs", ttlMs: Number(wire.ttlMs) };
+  return m;
+}
+
+export function toWireExpiringPutRequest(m: ExpiringPutRequest): any {
+  const wire: any = {};
+  if (m.key !== undefined) wire.key = m.key;
+  if (m.value !== undefined) wire.value = m.value;
+  if (m.expiry?.kind === "lease") wire.lease = m.expiry.lease;
+  if (m.expiry?.kind === "ttlMs") wire.ttlMs = m.expiry.ttlMs;
+  return wire;
+}
+
 /** One operation in a transaction. The field numbers match those of SessionRequest. */
-export type TxnOperation = ({ readonly kind: "get" } & GetRequest) | ({ readonly kind: "put" } & PutRequest) | ({ readonly kind: "delete" } & DeleteRequest) | ({ readonly kind: "execute" } & ExecuteRequest) | ({ readonly kind: "readState" } & GetStateRequest) | ({ readonly kind: "deleteState" } & DeleteStateRequest) | undefined;
+export type TxnOperation = ({ readonly kind: "get" } & GetRequest) | ({ readonly kind: "put" } & PutRequest) | ({ readonly kind: "delete" } & DeleteRequest) | ({ readonly kind: "execute" } & ExecuteRequest) | ({ readonly kind: "readState" } & GetStateRequest) | ({ readonly kind: "deleteState" } & DeleteStateRequest) | ({ readonly kind: "expiringPut" } & ExpiringPutRequest) | undefined;
 
 export function readTxnOperation(reader: WireReader, m: any, isNested = true): TxnOperation {
   const outer = isNested ? reader.enter() : 0;
@@ -554,6 +603,7 @@ export function readTxnOperation(reader: WireReader, m: any, isNested = true): T
       case 7: m = readExecuteRequest(reader, m?.kind === "execute" ? m : { kind: "execute", machine: "", id: "", transition: "", inputJson: "" }); break;
       case 8: m = readGetStateRequest(reader, m?.kind === "readState" ? m : { kind: "readState", machine: "", id: "" }); break;
       case 9: m = readDeleteStateRequest(reader, m?.kind === "deleteState" ? m : { kind: "deleteState", machine: "", id: "", ifRevision: undefined }); break;
+      case 15: m = readExpiringPutRequest(reader, m?.kind === "expiringPut" ? m : { kind: "expiringPut", key: "", value: noBytes, expiry: undefined }); break;
       default: reader.skip();
     }
   }
@@ -567,6 +617,7 @@ let sizeTxnOperation5 = 0;
 let sizeTxnOperation7 = 0;
 let sizeTxnOperation8 = 0;
 let sizeTxnOperation9 = 0;
+let sizeTxnOperation15 = 0;
 export function writeTxnOperation(writer: WireWriter, m: TxnOperation): void {
   switch (m?.kind) {
     case "get": { writer.begin(3, sizeTxnOperation3); writeGetRequest(writer, m); sizeTxnOperation3 = writer.end(); } break;
@@ -575,6 +626,7 @@ export function writeTxnOperation(writer: WireWriter, m: TxnOperation): void {
     case "execute": { writer.begin(7, sizeTxnOperation7); writeExecuteRequest(writer, m); sizeTxnOperation7 = writer.end(); } break;
     case "readState": { writer.begin(8, sizeTxnOperation8); writeGetStateRequest(writer, m); sizeTxnOperation8 = writer.end(); } break;
     case "deleteState": { writer.begin(9, sizeTxnOperation9); writeDeleteStateRequest(writer, m); sizeTxnOperation9 = writer.end(); } break;
+    case "expiringPut": { writer.begin(15, sizeTxnOperation15); writeExpiringPutRequest(writer, m); sizeTxnOperation15 = writer.end(); } break;
   }
 }
 
@@ -586,6 +638,7 @@ export function fromWireTxnOperation(wire: any): TxnOperation {
   if (wire.operation === "execute") m = { kind: "execute", ...fromWireExecuteRequest(wire.execute ?? {}) };
   if (wire.operation === "readState") m = { kind: "readState", ...fromWireGetStateRequest(wire.readState ?? {}) };
   if (wire.operation === "deleteState") m = { kind: "deleteState", ...fromWireDeleteStateRequest(wire.deleteState ?? {}) };
+  if (wire.operation === "expiringPut") m = { kind: "expiringPut", ...fromWireExpiringPutRequest(wire.expiringPut ?? {}) };
   return m;
 }
 
@@ -597,6 +650,7 @@ export function toWireTxnOperation(m: TxnOperation): any {
   if (m?.kind === "execute") wire.execute = toWireExecuteRequest(m);
   if (m?.kind === "readState") wire.readState = toWireGetStateRequest(m);
   if (m?.kind === "deleteState") wire.deleteState = toWireDeleteStateRequest(m);
+  if (m?.kind === "expiringPut") wire.expiringPut = toWireExpiringPutRequest(m);
   return wire;
 }
 

@@ -12,6 +12,7 @@ import type { DeleteStateRequest as _quorate_v1_DeleteStateRequest, DeleteStateR
 import type { DeleteStateResponse as _quorate_v1_DeleteStateResponse, DeleteStateResponse__Output as _quorate_v1_DeleteStateResponse__Output } from './quorate/v1/DeleteStateResponse.ts';
 import type { ExecuteRequest as _quorate_v1_ExecuteRequest, ExecuteRequest__Output as _quorate_v1_ExecuteRequest__Output } from './quorate/v1/ExecuteRequest.ts';
 import type { ExecuteResponse as _quorate_v1_ExecuteResponse, ExecuteResponse__Output as _quorate_v1_ExecuteResponse__Output } from './quorate/v1/ExecuteResponse.ts';
+import type { ExpiringPutRequest as _quorate_v1_ExpiringPutRequest, ExpiringPutRequest__Output as _quorate_v1_ExpiringPutRequest__Output } from './quorate/v1/ExpiringPutRequest.ts';
 import type { GetRequest as _quorate_v1_GetRequest, GetRequest__Output as _quorate_v1_GetRequest__Output } from './quorate/v1/GetRequest.ts';
 import type { GetResponse as _quorate_v1_GetResponse, GetResponse__Output as _quorate_v1_GetResponse__Output } from './quorate/v1/GetResponse.ts';
 import type { GetStateRequest as _quorate_v1_GetStateRequest, GetStateRequest__Output as _quorate_v1_GetStateRequest__Output } from './quorate/v1/GetStateRequest.ts';
@@ -47,6 +48,7 @@ import type { WatchRequest as _quorate_v1_WatchRequest, WatchRequest__Output as 
 import type { WatchResponse as _quorate_v1_WatchResponse, WatchResponse__Output as _quorate_v1_WatchResponse__Output } from './quorate/v1/WatchResponse.ts';
 import type { WatchTold as _quorate_v1_WatchTold, WatchTold__Output as _quorate_v1_WatchTold__Output } from './quorate/v1/WatchTold.ts';
 import type { WatchedMachine as _quorate_v1_WatchedMachine, WatchedMachine__Output as _quorate_v1_WatchedMachine__Output } from './quorate/v1/WatchedMachine.ts';
+import type { WriteRequest as _quorate_v1_WriteRequest, WriteRequest__Output as _quorate_v1_WriteRequest__Output } from './quorate/v1/WriteRequest.ts';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
   new(...args: ConstructorParameters<Constructor>): Subtype;
@@ -66,6 +68,7 @@ export interface ProtoGrpcType {
       DeleteStateResponse: MessageTypeDefinition<_quorate_v1_DeleteStateResponse, _quorate_v1_DeleteStateResponse__Output>
       ExecuteRequest: MessageTypeDefinition<_quorate_v1_ExecuteRequest, _quorate_v1_ExecuteRequest__Output>
       ExecuteResponse: MessageTypeDefinition<_quorate_v1_ExecuteResponse, _quorate_v1_ExecuteResponse__Output>
+      ExpiringPutRequest: MessageTypeDefinition<_quorate_v1_ExpiringPutRequest, _quorate_v1_ExpiringPutRequest__Output>
       GetRequest: MessageTypeDefinition<_quorate_v1_GetRequest, _quorate_v1_GetRequest__Output>
       GetResponse: MessageTypeDefinition<_quorate_v1_GetResponse, _quorate_v1_GetResponse__Output>
       GetStateRequest: MessageTypeDefinition<_quorate_v1_GetStateRequest, _quorate_v1_GetStateRequest__Output>
@@ -101,6 +104,7 @@ export interface ProtoGrpcType {
       WatchResponse: MessageTypeDefinition<_quorate_v1_WatchResponse, _quorate_v1_WatchResponse__Output>
       WatchTold: MessageTypeDefinition<_quorate_v1_WatchTold, _quorate_v1_WatchTold__Output>
       WatchedMachine: MessageTypeDefinition<_quorate_v1_WatchedMachine, _quorate_v1_WatchedMachine__Output>
+      WriteRequest: MessageTypeDefinition<_quorate_v1_WriteRequest, _quorate_v1_WriteRequest__Output>
     }
   }
 }

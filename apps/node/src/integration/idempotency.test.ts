@@ -3,7 +3,7 @@ import type { TxnStep } from "@quorate/protos/contract";
 import { describe, expect, it } from "vitest";
 import { exact, rest } from "../http/rest.test-support.ts";
 import { FakeReplica, fakeNode, stableOf } from "@quorate/services/testing/fake-node.test-support";
-import { stepOnce, transactOnce } from "@quorate/services/idempotency/idempotency";
+import { runStep, transactOnce } from "@quorate/services/idempotency/idempotency";
 
 const counter = defineMachine({
   name: "counter",
@@ -18,7 +18,7 @@ const soon = () => performance.now() + 5_000;
 function setUp() {
   const replica = new FakeReplica();
   const node = fakeNode(replica, { machines: new Map([[counter.name, counter]]) });
-  const add = (key: string) => stepOnce(node, key, addStep, soon());
+  const add = (key: string) => runStep(node, addStep, { idempotencyKey: key }, soon());
   return { replica, node, add };
 }
 
@@ -45,7 +45,7 @@ describe("an operation with an idempotency key", () => {
 
   it("has one result on nodes that disagree about whether it is valid", async () => {
     const { add, replica } = setUp();
-    const withoutMachine = (key: string) => stepOnce(fakeNode(replica), key, addStep, soon());
+    const withoutMachine = (key: string) => runStep(fakeNode(replica), addStep, { idempotencyKey: key }, soon());
     const applied = await add("applied first");
     expect(await withoutMachine("applied first")).toEqual(applied);
     await expect(withoutMachine("rejected first")).rejects.toMatchObject({ reason: "UNKNOWN_MACHINE" });
@@ -75,8 +75,12 @@ describe("an operation with an idempotency key", () => {
     const { add, node } = setUp();
     await add("one");
     const put: TxnStep = { kind: "put", key: "k", value: Buffer.from("v") };
-    await expect(stepOnce(node, "one", put, soon())).rejects.toMatchObject({ reason: "INVALID_ARGUMENT" });
-    await expect(async () => stepOnce(node, "", put, soon())).rejects.toMatchObject({ reason: "INVALID_ARGUMENT" });
+    await expect(runStep(node, put, { idempotencyKey: "one" }, soon())).rejects.toMatchObject({
+      reason: "INVALID_ARGUMENT",
+    });
+    await expect(async () => runStep(node, put, { idempotencyKey: "" }, soon())).rejects.toMatchObject({
+      reason: "INVALID_ARGUMENT",
+    });
   });
 
   it("may be a whole transaction, whose answer is not too large to be remembered", async () => {

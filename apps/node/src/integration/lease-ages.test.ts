@@ -89,7 +89,7 @@ it("R24: only a keep-alive renews a lease", async () => {
   const leaseExpiry = new LeaseExpiry(clock);
   const node = fakeNode(replica, { clock, leaseExpiry });
   replica.attention = { prefix: "time/", stored: (key, current) => leaseExpiry.stored(key, current) };
-  const put = (key: string) => putWithLease(node, { key, value: new Uint8Array(), life: { lease: "l" } }, never);
+  const put = (key: string) => putWithLease(node, { key, value: new Uint8Array(), expiry: { lease: "l" } }, never);
   const leftMs = async () => (await showLease(node, "l", never)).remainingMs;
   await grantLease(node, { id: "l", ttlMs: 20_000 }, never);
   await clock.move(5_000);

@@ -1,4 +1,4 @@
-import type { SessionAnswer, SessionFailure, SessionHeader, SessionOperation } from "@quorate/protos/contract";
+import type { SessionAnswer, SessionFailure, SessionHeader, SessionOperation, TxnStep } from "@quorate/protos/contract";
 import type { Kind } from "../failure.ts";
 
 /** The reason a session call has no response. */
@@ -37,9 +37,10 @@ export abstract class SessionCall {
 }
 
 /** Returns the size in bytes of the potentially large fields of an operation. */
-export function sizeOf(operation: SessionOperation): number {
+export function sizeOf(operation: SessionOperation | TxnStep): number {
   switch (operation.kind) {
     case "put":
+    case "expiringPut":
     case "compareAndSet":
       return operation.key.length + operation.value.length;
     case "execute":

@@ -1,9 +1,7 @@
-import { services } from "@quorate/protos/calls";
+import { type TxnStep, services } from "@quorate/protos/calls";
 import { integer } from "../input/integer.ts";
-import { invalid, requireOptions, requireText, requireValue } from "../input/validate.ts";
-import type { Written } from "../kv.ts";
+import { invalid, requireOptions, requireText } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
-import type { OnceOptions } from "../operations/idempotency.ts";
 import { requireTtl } from "./lease.ts";
 
 /** The current status of a lease. */
@@ -85,26 +83,9 @@ export function leasesOf(runner: Runner): Leases {
   };
 }
 
-/** Writes a key with a lease or a TTL. */
-export async function putFor(
-  runner: Runner,
-  key: string,
-  value: string | Uint8Array,
-  { lease, ttlMs, idempotencyKey, ...options }: CallOptions & Life & OnceOptions,
-): Promise<Written & { readonly created: boolean }> {
-  requireOptions(options, "ttlMs", "lease", "idempotencyKey");
-  if (lease !== undefined && ttlMs !== undefined) throw invalid("lease and ttlMs cannot be combined");
-  const id = typeof lease === "object" && lease !== null ? lease.id : lease;
-  const life = lease === undefined ? { ttlMs: requireTtl(ttlMs) } : { lease: requireText("lease", id) };
-  const request = { key: requireText("key", key), value: requireValue(value), ...life };
-  const { Put, PutOnce } = services.Lease;
-  const once =
-    idempotencyKey === undefined
-      ? undefined
-      : { idempotencyKey: requireText("idempotencyKey", idempotencyKey), put: request };
-  const { revision, version, created } =
-    once === undefined
-      ? await runner.unary({ name: "put", kind: "write", method: Put, request }, options)
-      : await runner.unary({ name: "put", kind: "idempotent", method: PutOnce, request: once }, options);
-  return { revision, version: integer(version), created };
+/** Validates the options that make a key expire. Returns undefined if neither is set. */
+export function requireExpiry({ lease, ttlMs }: Life): Extract<TxnStep, { readonly kind: "expiringPut" }>["expiry"] {
+  if (lease === undefined) return ttlMs === undefined ? undefined : { kind: "ttlMs", ttlMs: requireTtl(ttlMs) };
+  if (ttlMs !== undefined) throw invalid("lease and ttlMs cannot be combined");
+  return { kind: "lease", lease: requireText("lease", typeof lease === "object" && lease !== null ? lease.id : lease) };
 }

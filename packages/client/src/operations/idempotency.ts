@@ -2,7 +2,7 @@ import { type Txn, type TxnStep, type TxnStepAnswer, services, txnAnswerOf, txnR
 import type { ExpectedContent, TxnAnswer, TxnComparison } from "@quorate/protos/contract";
 import { QuorateError } from "../error.ts";
 import { requireText } from "../input/validate.ts";
-import type { CallOptions, Runner } from "./runner.ts";
+import type { CallOptions, Operator, Runner } from "./runner.ts";
 import { status } from "../status.ts";
 
 /** The option that makes a write safe to retry. */
@@ -30,9 +30,10 @@ export async function transactOnce(
   return txnAnswerOf(await runner.unary({ name, kind: "idempotent", method: services.KV.TxnOnce, request }, options));
 }
 
-/** Runs one write at most once. Rejects with REVISION_MISMATCH or KEY_EXISTS if the `expected` condition fails. */
-export async function stepOnce<Kind extends Write["kind"]>(
+/** Runs one write as a transaction, at most once if it has an idempotency key. Rejects if `expected` does not hold. */
+export async function stepIf<Kind extends Write["kind"]>(
   runner: Runner,
+  operator: Operator,
   name: string,
   step: Write & { readonly kind: Kind },
   options: CallOptions & OnceOptions,
@@ -41,7 +42,10 @@ export async function stepOnce<Kind extends Write["kind"]>(
   const compare: readonly TxnComparison[] =
     expected === undefined ? [] : [{ ...subjectOf(step), result: "EQUAL", target: expected }];
   const txn: Txn<TxnStep> = { kind: "txn", compare, success: [step], failure: [], preview: false };
-  const { succeeded, results } = await transactOnce(runner, name, txn, options);
+  const { succeeded, results } =
+    options.idempotencyKey === undefined
+      ? await operator.operate(name, "write", txn, options)
+      : await transactOnce(runner, name, txn, options);
   if (expected !== undefined && !succeeded) throw mismatch(step, expected);
   return results[0] as Extract<TxnStepAnswer, { readonly kind: Kind }>;
 }
@@ -49,11 +53,12 @@ export async function stepOnce<Kind extends Write["kind"]>(
 /** Runs a delete at most once. In a transaction its condition has to be a comparison. */
 export function deleteOnce(
   runner: Runner,
+  operator: Operator,
   { ifRevision, ...step }: Write & { readonly kind: "delete" | "deleteState" },
   options: CallOptions & OnceOptions,
 ): Promise<{ readonly deleted: number }> {
   const expected = ifRevision === undefined ? undefined : ({ kind: "revision", revision: ifRevision } as const);
-  return stepOnce(runner, "delete", { ...step, ifRevision: undefined }, options, expected);
+  return stepIf(runner, operator, "delete", { ...step, ifRevision: undefined }, options, expected);
 }
 
 function subjectOf(step: Write): Pick<TxnComparison, "key" | "machine" | "id"> {

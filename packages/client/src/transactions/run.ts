@@ -4,6 +4,7 @@ import { QuorateError } from "../error.ts";
 import { decodeJson, encodeInput } from "../input/json.ts";
 import { invalid, requireOnly, requireText, requireValue } from "../input/validate.ts";
 import type { Entry } from "../kv.ts";
+import { type Life, requireExpiry } from "../leases/leases.ts";
 import type { Executed, MachineState } from "../machines.ts";
 import { status } from "../status.ts";
 
@@ -13,8 +14,8 @@ import { status } from "../status.ts";
 export interface Transaction {
   /** Reads a key, including the transaction's own writes. Resolves with undefined if the key does not exist. */
   get(key: string): Promise<Entry | undefined>;
-  /** Writes a key when the transaction commits. */
-  put(key: string, value: string | Uint8Array): Promise<void>;
+  /** Writes a key when the transaction commits, optionally with a TTL or lease. */
+  put(key: string, value: string | Uint8Array, options?: Life): Promise<void>;
   /** Deletes a key when the transaction commits. */
   delete(key: string): Promise<void>;
   /**
@@ -132,15 +133,19 @@ export class Run implements Transaction {
       const subject = this.keyed(key);
       const last = subject.steps.at(-1);
       if (last !== undefined)
-        return last.kind === "put" ? { value: new Uint8Array(last.value), revision: "", version: 0 } : undefined;
+        return "value" in last ? { value: new Uint8Array(last.value), revision: "", version: 0 } : undefined;
       const found = await this.find(subject);
       if (found.kind !== "get" || found.value === undefined) return undefined;
       return { value: new Uint8Array(found.value), revision: found.revision, version: found.version };
     });
   }
 
-  put(key: string, value: string | Uint8Array, options?: unknown): Promise<void> {
-    return this.act(options, async () => this.add(this.keyed(key), { kind: "put", key, value: requireValue(value) }));
+  put(key: string, value: string | Uint8Array, options: Life = {}): Promise<void> {
+    return this.act(undefined, async () => {
+      requireOnly(options, ["ttlMs", "lease"]);
+      const [subject, put, expiry] = [this.keyed(key), { key, value: requireValue(value) }, requireExpiry(options)];
+      this.add(subject, expiry === undefined ? { kind: "put", ...put } : { kind: "expiringPut", ...put, expiry });
+    });
   }
 
   delete(key: string, options?: unknown): Promise<void> {
@@ -239,8 +244,8 @@ export class Run implements Transaction {
   }
 
   /**
-   * Starts an operation at once, so that operations keep the caller's order whether or not each is awaited. No operation of
-   * a transaction has options; those that the same call takes outside of one, such as `ttlMs`, are rejected.
+   * Starts an operation at once, so that operations keep the caller's order whether or not each is awaited. Any `options` are
+   * rejected, so that one that applies only outside a transaction, such as `ifRevision`, is not ignored.
    */
   private act<Result>(options: unknown, act: () => Promise<Result>): Promise<Result> {
     if (this.isOver) return Promise.reject(tooLate());

@@ -26,7 +26,16 @@ export type TxnComparison = TxnSubject & {
 /** One operation of a {@link TxnRequest}. */
 export type TxnOperation =
   | { readonly get: TxnSubject }
-  | { readonly put: { readonly key: string; readonly value: string | Uint8Array } }
+  | {
+      readonly put: {
+        readonly key: string;
+        readonly value: string | Uint8Array;
+        /** Deletes the key this many milliseconds after the transaction, unless it has been overwritten. */
+        readonly ttlMs?: number | undefined;
+        /** Attaches the key to the lease with this ID. Cannot be combined with `ttlMs`. */
+        readonly lease?: string | undefined;
+      };
+    }
   | { readonly delete: TxnSubject }
   | {
       readonly execute: {
@@ -100,7 +109,7 @@ function txnOf(request: TxnRequest): Txn<TxnStep> {
   try {
     const txn = readTxnDocument(request, encodeInput);
     const steps = [...txn.success, ...txn.failure];
-    for (const step of steps) if (step?.kind === "put") requireSize("value", step.value.length);
+    for (const step of steps) if (step !== undefined && "value" in step) requireSize("value", step.value.length);
     return txn;
   } catch (error) {
     throw error instanceof TxnError ? invalid(error.message) : error;

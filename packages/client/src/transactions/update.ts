@@ -1,7 +1,8 @@
 import type { Json } from "@quorate/machine";
 import { QuorateError } from "../error.ts";
 import { encodeInput } from "../input/json.ts";
-import { invalid, typeName } from "../input/validate.ts";
+import { invalid, requireOptions, typeName } from "../input/validate.ts";
+import { type Life, requireExpiry } from "../leases/leases.ts";
 import { type Entry, KeyValue, type Written } from "../kv.ts";
 import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
 import { repeat } from "./retry.ts";
@@ -22,12 +23,15 @@ export async function update<Value>(
   operator: Operator,
   key: string,
   act: (old: Value | undefined) => Value | Promise<Value>,
-  options: CallOptions = {},
+  options: CallOptions & Life = {},
 ): Promise<Written & { readonly value: Value }> {
   if (typeof act !== "function")
     throw invalid(`update requires a function such as (old) => ({ … }) as its second argument, got ${typeName(act)}`);
+  requireOptions(options, "ttlMs", "lease", "idempotencyKey");
+  requireExpiry(options);
+  const { ttlMs, lease, ...call } = options;
   const kv = new KeyValue(runner, operator);
-  return await repeat({ runner, operator, name: "update" }, options, async (attempt) => {
+  return await repeat({ runner, operator, name: "update" }, call, async (attempt) => {
     const entry = await attempt.ask((within) => kv.get(key, within));
     const old = entry && jsonIn(key, entry);
     const acted = await attempt.act(() => act(old as Value | undefined));
@@ -42,7 +46,7 @@ export async function update<Value>(
       throw invalid("the update function must return a value, got undefined; return the old value to keep it");
     const expected = entry === undefined ? ({ absent: true } as const) : { revision: entry.revision };
     try {
-      const written = await attempt.ask((within) => kv.compareAndSet(key, expected, text, within));
+      const written = await attempt.ask((within) => kv.compareAndSet(key, expected, text, { ...within, ttlMs, lease }));
       return { kind: "done", result: { value, ...written } };
     } catch (error) {
       if (error instanceof QuorateError && faster.has(error.reason)) return { kind: "changed" };

@@ -2,7 +2,7 @@ import { defineMachine, reject } from "@quorate/machine";
 import type { TxnStep } from "@quorate/protos/contract";
 import { OperationError, type Replica } from "@quorate/replica";
 import { describe, expect, it, vi } from "vitest";
-import { stepOnce } from "../idempotency/idempotency.ts";
+import { runStep } from "../idempotency/idempotency.ts";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
 import { commandsOf, type RequestContext } from "../assembly/services.ts";
 import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
@@ -65,7 +65,7 @@ describe.each<[string, (node: RequestContext, replica: FakeReplica) => Promise<u
   ["a forwarded transition", (node, replica) => run(forwarding(node, replica), "pay")],
   ["a transaction", (node) => transact(node, txnOf([payment("a"), payment("b")]), soon())],
   ["a preview", (node) => transact(node, txnOf([payment("a")], true), soon())],
-  ["a transition with an idempotency key", (node) => stepOnce(node, "key", payment("a"), soon())],
+  ["a transition with an idempotency key", (node) => runStep(node, payment("a"), { idempotencyKey: "key" }, soon())],
 ])("R24: %s", (_, pay) => {
   it("runs after all due alarms, including those that they set", async () => {
     const { node, replica, state } = await setUp(8_000);

@@ -6,19 +6,17 @@ import { type Condition, checkText, shown, nameOfKey, conditionFailed } from "..
 import { type Operation, type Plan, planOf, type TxnContext } from "../txn/plan.ts";
 import { type Answer, type Recorder, answerOf, runPlan } from "../txn/txn.ts";
 import { isFinal, recorderOf } from "./record.ts";
-import type { Expiry } from "../leases/attach.ts";
-import type { ExpiringPut } from "../leases/put.ts";
 
 const keyBytesMax = 255;
 
 /** Members and the programs that embed them share one scope of keys. No user has this id. */
 const nodeScope = "~node";
 
-type AnswerTo<Kind> = Extract<TxnStepAnswer, { readonly kind: Kind }>;
+type AnswerTo<Kind> = Extract<TxnStepAnswer, { readonly kind: Kind extends "expiringPut" ? "put" : Kind }>;
 
 /**
  * Runs a transaction at most once for its idempotency key, on whichever nodes its retries arrive: the result is recorded
- * atomically with the writes (R23). `node` must be the caller's view, because keys are scoped to the user.
+ * atomically with the writes (R23). Keys are scoped to the user.
  */
 export async function transactOnce(
   node: TxnContext,
@@ -38,68 +36,29 @@ export interface Precondition extends Condition {
   readonly text: string;
 }
 
-/** The options of a single write that runs as a transaction. */
-export interface StepOptions {
-  readonly idempotencyKey?: string | undefined;
-  readonly precondition?: Precondition | undefined;
-  /** Only for a put. */
-  readonly expiry?: Expiry | undefined;
-}
-
 /** Runs one write as a transaction. With an idempotency key, a precondition that failed once fails for every retry. */
-export async function runStep<Kind extends TxnStepAnswer["kind"]>(
+export async function runStep<Step extends TxnStep>(
   node: TxnContext,
-  step: TxnStep & { readonly kind: Kind },
-  { idempotencyKey, precondition, expiry }: StepOptions,
+  step: Step,
+  {
+    idempotencyKey,
+    precondition,
+  }: { readonly idempotencyKey?: string | undefined; readonly precondition?: Precondition | undefined },
   deadline: number,
-): Promise<AnswerTo<Kind>> {
-  const plain: TxnStep = step;
-  const expiring =
-    expiry !== undefined && plain.kind === "put" ? { ...plain, kind: "expiringPut" as const, expiry } : plain;
-  const modifier =
-    expiry === undefined ? precondition?.text : ["lease" in expiry ? expiry.lease : expiry.ttlMs, precondition?.text];
+): Promise<AnswerTo<Step["kind"]>> {
+  const txn: Txn<TxnStep> = { kind: "txn", compare: [], success: [step], failure: [], preview: false };
   const recorder =
-    idempotencyKey === undefined ? undefined : recorderFor(node, idempotencyKey, contentOf(txnOf(step), modifier));
-  const planning = planOf(node, { ...txnOf(step), success: [expiring] }, deadline).then((plan) =>
-    precondition ? conditional(plan, precondition) : plan,
-  );
+    idempotencyKey === undefined ? undefined : recorderFor(node, idempotencyKey, contentOf(txn, precondition?.text));
+  const planning = planOf(node, txn, deadline).then((plan) => (precondition ? conditional(plan, precondition) : plan));
   const { succeeded, results } = await (recorder === undefined
     ? runPlan(node, await planning, undefined, deadline)
     : runOnce(node, recorder, planning, deadline));
-  if (succeeded || precondition === undefined) return results[0] as AnswerTo<Kind>;
-  const name = "key" in plain ? nameOfKey(plain.key) : `${plain.machine} ${shown(plain.id)}`;
-  throw conditionFailed(name, precondition, (results[0] as AnswerTo<"get">).revision || undefined);
+  if (succeeded || precondition === undefined) return results[0] as AnswerTo<Step["kind"]>;
+  throw conditionFailed(nameOf(step), precondition, (results[0] as AnswerTo<"get">).revision || undefined);
 }
 
-/** Runs one operation at most once for its idempotency key. */
-export function stepOnce<Kind extends TxnStepAnswer["kind"]>(
-  node: TxnContext,
-  idempotencyKey: string,
-  step: TxnStep & { readonly kind: Kind },
-  deadline: number,
-): Promise<AnswerTo<Kind>> {
-  return runStep<Kind>(node, step, { idempotencyKey }, deadline);
-}
-
-/** Like {@link stepOnce}, if the precondition holds. */
-export function stepOnceIf<Kind extends TxnStepAnswer["kind"]>(
-  node: TxnContext,
-  idempotencyKey: string,
-  step: TxnStep & { readonly kind: Kind },
-  precondition: Precondition | undefined,
-  deadline: number,
-): Promise<AnswerTo<Kind>> {
-  return runStep<Kind>(node, step, { idempotencyKey, precondition }, deadline);
-}
-
-/** Writes a key with a TTL or a lease at most once. */
-export function putWithLeaseOnce(
-  node: TxnContext,
-  idempotencyKey: string,
-  { key, value, life }: ExpiringPut,
-  deadline: number,
-): Promise<AnswerTo<"put">> {
-  return runStep(node, { kind: "put", key, value }, { idempotencyKey, expiry: life }, deadline);
+function nameOf(step: TxnStep): string {
+  return "key" in step ? nameOfKey(step.key) : `${step.machine} ${shown(step.id)}`;
 }
 
 /** A failed comparison, unlike a rejection, can be recorded at every format level. Its result is the revision it found. */
@@ -142,12 +101,8 @@ function recorderFor(node: TxnContext, idempotencyKey: string, content: Uint8Arr
   return recorderOf({ idempotencyKey, content, user, level: configuration === undefined ? 1 : levelOf(configuration) });
 }
 
-function txnOf(step: TxnStep): Txn<TxnStep> {
-  return { kind: "txn", compare: [], success: [step], failure: [], preview: false };
-}
-
 /** Without a `modifier` these are the bytes whose digest release 0.2.0 records. */
-function contentOf(txn: Txn<TxnStep>, modifier?: unknown): Buffer {
+function contentOf(txn: Txn<TxnStep>, modifier?: string): Buffer {
   const bytes = services.KV.Txn.requestSerialize(txnRequestOf(txn));
   return modifier === undefined ? bytes : Buffer.concat([Buffer.from(JSON.stringify(modifier)), bytes]);
 }

@@ -153,7 +153,7 @@ describe("R24: a lease that only gets keys, in the same storm", () => {
         const standing = await ask((node) => acquireLock(node, { name: "file", lease, by: "", value: "" }, 0));
         if (standing?.ahead === 0) fences.push(standing.fence);
         while ((await ask(async (node, until) => (await readLease(node, lease, until)) === undefined)) !== true) {
-          const put = { key: `k${keys++}`, value: new Uint8Array(), life: { lease } };
+          const put = { key: `k${keys++}`, value: new Uint8Array(), expiry: { lease } };
           await ask((node, until) => putWithLease(node, put, until));
           await sleep(300);
         }

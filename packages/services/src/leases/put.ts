@@ -14,11 +14,11 @@ const waitingMax = 10_000;
 export interface ExpiringPut {
   readonly key: string;
   readonly value: Uint8Array;
-  readonly life: Expiry;
+  readonly expiry: Expiry;
   readonly condition?: Condition | undefined;
 }
 
-interface PendingPut extends Omit<ExpiringPut, "life"> {
+interface PendingPut extends Omit<ExpiringPut, "expiry"> {
   readonly register: string;
   /** Each put keeps its own principal, because puts of different users are batched together. */
   readonly context: LeaseContext;
@@ -39,7 +39,7 @@ const waiting = new WeakMap<Replica, Map<string, PendingPut[]>>();
 /** Writes a key that is deleted when its lease or TTL expires, unless it has been overwritten by then. */
 export function putWithLease(
   node: LeaseContext,
-  { key, value, life, condition }: ExpiringPut,
+  { key, value, expiry, condition }: ExpiringPut,
   deadline: number,
 ): Promise<Written> {
   return new Promise((resolve, reject) => {
@@ -54,7 +54,7 @@ export function putWithLease(
       resolve,
       reject,
     };
-    const lease = leaseFor(key, life);
+    const lease = leaseFor(key, expiry);
     (lease.ttlMs === undefined ? enqueue(node, lease, put) : writeBatch(node, lease, [put])).catch(reject);
   });
 }

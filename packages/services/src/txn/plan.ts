@@ -22,15 +22,6 @@ import { type Expiry, type LeaseTarget, type LeaseChanges, pruneLease, leaseFor,
 /** The dependencies of transactions. */
 export type TxnContext = MachineContext & LeaseContext;
 
-export type Step =
-  | TxnStep
-  | {
-      readonly kind: "expiringPut";
-      readonly key: string;
-      readonly value: Uint8Array;
-      readonly expiry: Expiry | undefined;
-    };
-
 /** The maximum number of comparisons, and of operations in each list. */
 const partsMax = 128;
 
@@ -68,7 +59,7 @@ export interface Made {
 export type Refusal = () => ServiceError;
 
 /** Validates everything that does not depend on stored values. Throws a ServiceError. */
-export async function planOf(node: TxnContext, txn: Txn<Step>, deadline: number): Promise<Plan> {
+export async function planOf(node: TxnContext, txn: Txn<TxnStep>, deadline: number): Promise<Plan> {
   const lists = [["compare", txn.compare] as const, ["then", txn.success] as const, ["else", txn.failure] as const];
   for (const [name, parts] of lists) {
     if (parts.length <= partsMax) continue;
@@ -78,7 +69,7 @@ export async function planOf(node: TxnContext, txn: Txn<Step>, deadline: number)
     throw invalid(name, `"${name}" must have at most ${partsMax} entries, got ${parts.length}${hint}`, facts);
   }
   const compare = txn.compare.map((comparison) => comparisonOf(node, comparison));
-  const checked = (steps: Txn<Step>["success"]): Promise<readonly Operation[]> =>
+  const checked = (steps: Txn<TxnStep>["success"]): Promise<readonly Operation[]> =>
     Promise.all(steps.map((step) => operationOf(node, step, deadline, txn.preview)));
   const [success, failure] = await Promise.all([checked(txn.success), checked(txn.failure)]);
   await Promise.all([success, failure].map((operations) => pruneLeases(node, operations, deadline)));
@@ -130,7 +121,7 @@ const relations = {
 
 async function operationOf(
   node: TxnContext,
-  step: Step | undefined,
+  step: TxnStep | undefined,
   deadline: number,
   isPreview: boolean,
 ): Promise<Operation> {

@@ -28,11 +28,16 @@ export interface Put extends WriteOptions {
 export function put(node: TxnContext, request: Put, deadline: number): Promise<Written> {
   const { key, value, condition, expiry, idempotencyKey } = request;
   if (idempotencyKey !== undefined) {
-    const options = { idempotencyKey, expiry, precondition: preconditionOf(condition) };
-    return runStep(node, { kind: "put", key, value }, options, deadline);
+    const options = { idempotencyKey, precondition: preconditionOf(condition) };
+    if (expiry === undefined) return runStep(node, { kind: "put", key, value }, options, deadline);
+    const tagged =
+      "lease" in expiry
+        ? ({ kind: "lease", lease: expiry.lease } as const)
+        : ({ kind: "ttlMs", ttlMs: expiry.ttlMs } as const);
+    return runStep(node, { kind: "expiringPut", key, value, expiry: tagged }, options, deadline);
   }
   if (expiry !== undefined) {
-    return putWithLease(node, { key, value, life: expiry, condition: preconditionOf(condition) }, deadline);
+    return putWithLease(node, { key, value, expiry, condition: preconditionOf(condition) }, deadline);
   }
   if (condition === undefined) return putKey(node, key, value, deadline);
   if ("holds" in condition) return putKeyIf(node, key, condition, value, deadline);

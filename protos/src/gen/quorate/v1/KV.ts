@@ -15,6 +15,7 @@ import type { PutResponse as _quorate_v1_PutResponse, PutResponse__Output as _qu
 import type { TxnOnceRequest as _quorate_v1_TxnOnceRequest, TxnOnceRequest__Output as _quorate_v1_TxnOnceRequest__Output } from '../../quorate/v1/TxnOnceRequest.ts';
 import type { TxnRequest as _quorate_v1_TxnRequest, TxnRequest__Output as _quorate_v1_TxnRequest__Output } from '../../quorate/v1/TxnRequest.ts';
 import type { TxnResponse as _quorate_v1_TxnResponse, TxnResponse__Output as _quorate_v1_TxnResponse__Output } from '../../quorate/v1/TxnResponse.ts';
+import type { WriteRequest as _quorate_v1_WriteRequest, WriteRequest__Output as _quorate_v1_WriteRequest__Output } from '../../quorate/v1/WriteRequest.ts';
 
 export interface KVClient extends grpc.Client {
   CompareAndSet(argument: _quorate_v1_CompareAndSetRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_CompareAndSetResponse__Output>): grpc.ClientUnaryCall;
@@ -80,6 +81,15 @@ export interface KVClient extends grpc.Client {
   txnOnce(argument: _quorate_v1_TxnOnceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_TxnResponse__Output>): grpc.ClientUnaryCall;
   txnOnce(argument: _quorate_v1_TxnOnceRequest, callback: grpc.requestCallback<_quorate_v1_TxnResponse__Output>): grpc.ClientUnaryCall;
   
+  Write(argument: _quorate_v1_WriteRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_PutResponse__Output>): grpc.ClientUnaryCall;
+  Write(argument: _quorate_v1_WriteRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_quorate_v1_PutResponse__Output>): grpc.ClientUnaryCall;
+  Write(argument: _quorate_v1_WriteRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_PutResponse__Output>): grpc.ClientUnaryCall;
+  Write(argument: _quorate_v1_WriteRequest, callback: grpc.requestCallback<_quorate_v1_PutResponse__Output>): grpc.ClientUnaryCall;
+  write(argument: _quorate_v1_WriteRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_PutResponse__Output>): grpc.ClientUnaryCall;
+  write(argument: _quorate_v1_WriteRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_quorate_v1_PutResponse__Output>): grpc.ClientUnaryCall;
+  write(argument: _quorate_v1_WriteRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_PutResponse__Output>): grpc.ClientUnaryCall;
+  write(argument: _quorate_v1_WriteRequest, callback: grpc.requestCallback<_quorate_v1_PutResponse__Output>): grpc.ClientUnaryCall;
+  
 }
 
 export interface KVHandlers extends grpc.UntypedServiceImplementation {
@@ -97,6 +107,8 @@ export interface KVHandlers extends grpc.UntypedServiceImplementation {
   
   TxnOnce: grpc.handleUnaryCall<_quorate_v1_TxnOnceRequest__Output, _quorate_v1_TxnResponse>;
   
+  Write: grpc.handleUnaryCall<_quorate_v1_WriteRequest__Output, _quorate_v1_PutResponse>;
+  
 }
 
 export interface KVDefinition extends grpc.ServiceDefinition {
@@ -107,4 +119,5 @@ export interface KVDefinition extends grpc.ServiceDefinition {
   Put: MethodDefinition<_quorate_v1_PutRequest, _quorate_v1_PutResponse, _quorate_v1_PutRequest__Output, _quorate_v1_PutResponse__Output>
   Txn: MethodDefinition<_quorate_v1_TxnRequest, _quorate_v1_TxnResponse, _quorate_v1_TxnRequest__Output, _quorate_v1_TxnResponse__Output>
   TxnOnce: MethodDefinition<_quorate_v1_TxnOnceRequest, _quorate_v1_TxnResponse, _quorate_v1_TxnOnceRequest__Output, _quorate_v1_TxnResponse__Output>
+  Write: MethodDefinition<_quorate_v1_WriteRequest, _quorate_v1_PutResponse, _quorate_v1_WriteRequest__Output, _quorate_v1_PutResponse__Output>
 }

@@ -6,6 +6,7 @@ import type { DeleteRequest as _quorate_v1_DeleteRequest, DeleteRequest__Output 
 import type { ExecuteRequest as _quorate_v1_ExecuteRequest, ExecuteRequest__Output as _quorate_v1_ExecuteRequest__Output } from '../../quorate/v1/ExecuteRequest.ts';
 import type { GetStateRequest as _quorate_v1_GetStateRequest, GetStateRequest__Output as _quorate_v1_GetStateRequest__Output } from '../../quorate/v1/GetStateRequest.ts';
 import type { DeleteStateRequest as _quorate_v1_DeleteStateRequest, DeleteStateRequest__Output as _quorate_v1_DeleteStateRequest__Output } from '../../quorate/v1/DeleteStateRequest.ts';
+import type { ExpiringPutRequest as _quorate_v1_ExpiringPutRequest, ExpiringPutRequest__Output as _quorate_v1_ExpiringPutRequest__Output } from '../../quorate/v1/ExpiringPutRequest.ts';
 
 export interface TxnOperation {
   'get'?: (_quorate_v1_GetRequest | null);
@@ -14,7 +15,8 @@ export interface TxnOperation {
   'execute'?: (_quorate_v1_ExecuteRequest | null);
   'readState'?: (_quorate_v1_GetStateRequest | null);
   'deleteState'?: (_quorate_v1_DeleteStateRequest | null);
-  'operation'?: "get"|"put"|"delete"|"execute"|"readState"|"deleteState";
+  'expiringPut'?: (_quorate_v1_ExpiringPutRequest | null);
+  'operation'?: "get"|"put"|"delete"|"execute"|"readState"|"deleteState"|"expiringPut";
 }
 
 export interface TxnOperation__Output {
@@ -24,5 +26,6 @@ export interface TxnOperation__Output {
   'execute'?: (_quorate_v1_ExecuteRequest__Output | null);
   'readState'?: (_quorate_v1_GetStateRequest__Output | null);
   'deleteState'?: (_quorate_v1_DeleteStateRequest__Output | null);
-  'operation'?: "get"|"put"|"delete"|"execute"|"readState"|"deleteState";
+  'expiringPut'?: (_quorate_v1_ExpiringPutRequest__Output | null);
+  'operation'?: "get"|"put"|"delete"|"execute"|"readState"|"deleteState"|"expiringPut";
 }
