@@ -91,7 +91,8 @@ describe("an argument that no node would take", () => {
       (client) => client.delete("k", wrong({ revision: "r" })),
       "option revision; valid options are ifRevision",
     ],
-    ["a condition of a put", (client) => client.put("k", "v", wrong({ ifRevision: "r" })), "unknown option ifRevision"],
+    ["two conditions of a put", (client) => client.put("k", "v", { ifRevision: "r", ifAbsent: true }), "combined"],
+    ["a condition that is not a boolean", (client) => client.put("k", "v", wrong({ ifAbsent: "false" })), "ifAbsent"],
     ["no expectation", (client) => client.compareAndSet("k", wrong({}), "v"), "{ revision } or { absent: true }"],
     [
       "two expectations",

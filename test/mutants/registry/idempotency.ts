@@ -27,6 +27,26 @@ export const idempotency: readonly Mutant[] = [
     killer: scripted("apps/node/src/grpc/idempotency-client.test.ts", "are scoped to the user at format level 4"),
   },
   {
+    name: "expiry-drops-condition",
+    rule: "R24",
+    breaks: "a put with a TTL or lease ignores its condition",
+    rewrites: [
+      {
+        file: "packages/services/src/leases/put.ts",
+        from: "condition?.holds(current?.revision) === false",
+        to: "condition === null",
+      },
+    ],
+    killer: scripted("packages/services/src/writes/write.test.ts", "fails alone in a batch"),
+  },
+  {
+    name: "transaction-drops-lease",
+    rule: "R24",
+    breaks: "a transaction writes a key without recording it in its lease, so the key never expires",
+    rewrites: [{ file: "packages/services/src/txn/txn.ts", from: "  leases.addTo(writes);\n", to: "" }],
+    killer: scripted("packages/services/src/txn/expiring-put.test.ts", "attaches several keys to one lease"),
+  },
+  {
     name: "last-attempt-decides",
     rule: "R16",
     breaks: "the client reports the outcome of its last attempt, although an earlier one got no answer",

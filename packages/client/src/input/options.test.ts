@@ -16,7 +16,11 @@ describe("an option that a call does not have is rejected by name, and nothing i
     ["get", "timeout", (client) => client.get("k", misspelt)],
     ["get with a signal for options", "AbortSignal", (client) => client.get("k", untyped(AbortSignal.abort()))],
     ["put with a number for options", "number", (client) => client.put("k", "v", untyped(5_000))],
-    ["compareAndSet", "ttlMs", (client) => client.compareAndSet("k", { absent: true }, "v", untyped({ ttlMs: 1 }))],
+    [
+      "compareAndSet",
+      "ifAbsent",
+      (client) => client.compareAndSet("k", { absent: true }, "v", untyped({ ifAbsent: true })),
+    ],
     ["the expected content", "ttlMs", (client) => client.compareAndSet("k", untyped({ absent: true, ttlMs: 1 }), "v")],
     [
       "list with two objects",
@@ -30,7 +34,7 @@ describe("an option that a call does not have is rejected by name, and nothing i
     ["alarms", "timeout", (client) => client.alarms("m", "1", misspelt)],
     ["transaction", "idempotencyKey", (client) => client.transaction(() => 1, key)],
     ["update", "idempotencyKey", (client) => client.update("k", () => ({}), key)],
-    ["tx.put", "ttlMs", (client) => client.transaction((tx) => withExtra(tx.put.bind(tx), "k", "v", { ttlMs: 1_000 }))],
+    ["tx.put", "ifAbsent", (client) => client.transaction((tx) => tx.put("k", "v", untyped({ ifAbsent: true })))],
     [
       "tx.delete",
       "ifRevision",

@@ -1,5 +1,4 @@
-import type { Command } from "commander";
-import { Option } from "commander";
+import { type Command, Option } from "commander";
 import { writeEntry } from "../entry.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { countArgument, durationArgument, orderArgument } from "../arguments.ts";
@@ -75,6 +74,7 @@ export function putCommand(shell: Shell): Command {
       "put config/limit 11 --if-revision REVISION   # only if the key is unchanged",
       "put leader n1 --if-absent         # only if the key does not exist",
       "put session/7 here --ttl 30s      # expires 30s after this write",
+      "put leader n1 --if-absent --ttl 30s   # conditions and expiry can be combined",
       "put offset -- -5                  # a value that starts with a dash",
     ],
   );
@@ -94,27 +94,16 @@ export function putCommand(shell: Shell): Command {
     .addOption(
       new Option("--ttl <duration>", "delete the key after this TTL, between 1s and 24h, unless it is written again")
         .argParser(durationArgument)
-        .conflicts(["lease", "ifRevision", "ifAbsent"]),
+        .conflicts("lease"),
     )
-    .addOption(
-      new Option(
-        "--lease <id>",
-        "attach the key to this lease; the key is deleted when the lease expires or is revoked",
-      ).conflicts(["ifRevision", "ifAbsent"]),
-    )
+    .option("--lease <id>", "attach the key to this lease; the key is deleted when the lease expires or is revoked")
     .addOption(idempotencyOption())
     .action(async (key: string, value: string, { ifRevision, ifAbsent, ttl, lease, idempotencyKey }: PutFlags) => {
       await run(command, shell, WRITE, `key "${key}"`, async (session) => {
         const { client } = session;
         const bytes = await valueArgument(shell, value);
-        if (ifRevision === undefined && ifAbsent === undefined) {
-          return writeOk(
-            session,
-            await client.put(key, bytes, ...optionsArgument({ ttlMs: ttl, lease, idempotencyKey })),
-          );
-        }
-        const expected = ifRevision === undefined ? ({ absent: true } as const) : { revision: ifRevision };
-        writeOk(session, await client.compareAndSet(key, expected, bytes, ...optionsArgument({ idempotencyKey })));
+        const options = optionsArgument({ ifRevision, ifAbsent, ttlMs: ttl, lease, idempotencyKey });
+        writeOk(session, await client.put(key, bytes, ...options));
       });
     });
 }

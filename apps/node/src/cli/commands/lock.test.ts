@@ -103,5 +103,5 @@ it("put writes a key for a time, or as long as a lease", async () => {
   expect(await args("--ttl", "30s")).toEqual(["a", value, { ttlMs: 30_000 }]);
   expect(await args("--lease", "abc")).toEqual(["a", value, { lease: "abc" }]);
   expect(await args()).toEqual(["a", value]);
-  expect((await quorate(["put", "a", "b", "--ttl", "1s", "--if-absent"])).code).toBe(64);
+  expect((await quorate(["put", "a", "b", "--ttl", "1s", "--lease", "l"])).code).toBe(64);
 });

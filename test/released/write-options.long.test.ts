@@ -1,0 +1,62 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { type Client, connect } from "@quorate/client";
+import { expect, it } from "vitest";
+import { eventually, withEmptyCluster } from "../cluster/support/bed.ts";
+import { createProject } from "./support/release.ts";
+
+const ttlMs = 600_000;
+
+/** Writes whose options release 0.2.0 cannot express. Each creates its key. */
+const newWrites: Readonly<Record<string, (client: Client, key: string, lease: string) => Promise<unknown>>> = {
+  conditionAndTtl: (client, key) => client.put(key, "v", { ifAbsent: true, ttlMs }),
+  conditionAndLease: (client, key, lease) => client.compareAndSet(key, { absent: true }, "v", { lease }),
+  allThree: (client, key, lease) => client.put(key, "v", { ifAbsent: true, lease, idempotencyKey: key }),
+  txn: (client, key, lease) =>
+    client.txn({ else: [{ put: { key, value: "v", lease } }], compare: [{ key, version: 1 }] }),
+  txnOnce: (client, key) =>
+    client.txn(
+      { else: [{ put: { key, value: "v", ttlMs } }], compare: [{ key, version: 1 }] },
+      { idempotencyKey: key },
+    ),
+  transaction: (client, key, lease) => client.transaction((tx) => tx.put(key, "v", { lease })),
+  update: (client, key, lease) => client.update(key, () => ({}), { lease }),
+};
+
+it("a node of release 0.2.0 rejects the write options that it lacks, and expires keys written with them", async () => {
+  const project = await createProject("0.2.0");
+  const script = join(project, "node_modules/@quorate/node/dist/main.js");
+  const clients: Client[] = [];
+  try {
+    await withEmptyCluster({ flags: [] }, async (cluster) => {
+      await cluster.form(...["n1", "n2", "n3"].map((name) => ({ name, script })));
+      const { grpcUrl } = cluster.node("n3").info;
+      await cluster.node("n3").stop();
+      await cluster.start("n3", ["--listen-url", grpcUrl]);
+      clients.push(...["n1", "n3"].map((name) => connect({ endpoints: cluster.endpoints(name), discovery: false })));
+      const [old, current] = clients as [Client, Client];
+      const { id: lease } = await old.leases.grant(ttlMs);
+      for (const [key, write] of Object.entries(newWrites)) {
+        await expect(write(old, key, lease), key).rejects.toMatchObject({
+          reason: "UNIMPLEMENTED",
+          outcome: "not-applied",
+        });
+        expect(await old.get(key), key).toBeUndefined();
+        await write(current, key, lease);
+        expect(await old.get(key), key).toMatchObject({ version: 1 });
+      }
+      // The combinations that it has still work.
+      await old.put("plain", "v", { ifAbsent: true, idempotencyKey: "plain" });
+      await old.put("ttl", "v", { ttlMs });
+
+      await current.put("short", "v", { ifAbsent: true, ttlMs: 1_000, idempotencyKey: "short" });
+      await cluster.node("n3").stop();
+      await eventually("the expiry", 30_000, async () => (await old.get("short")) === undefined || undefined);
+      await old.leases.revoke(lease);
+      expect(await Array.fromAsync(old.listKeys())).toEqual(["conditionAndTtl", "plain", "ttl", "txnOnce"]);
+    });
+  } finally {
+    for (const client of clients) client.close();
+    rmSync(project, { recursive: true });
+  }
+});
