@@ -91,7 +91,14 @@ const libraries: readonly Folder[] = [
   {
     path: "packages/services",
     name: "@quorate/services",
-    imports: ["@quorate/synod", "@quorate/membership", "@quorate/replica", "@quorate/machine", "@quorate/protos"],
+    imports: [
+      "@quorate/synod",
+      "@quorate/membership",
+      "@quorate/replica",
+      "@quorate/machine",
+      "@quorate/protos/codecs",
+      "@quorate/protos/calls",
+    ],
     importsOnly: { "node:crypto": ["createHash"], "node:zlib": ["crc32"] },
     inTests: ["@quorate/simulator"],
     pure: true,

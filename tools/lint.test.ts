@@ -24,6 +24,7 @@ const forbidden: readonly (readonly [file: string, source: string, rule: string]
   ["packages/replica/src/repair/i.ts", `import "../core.ts";`, "no-restricted-imports"],
   ["packages/services/src/kv/a.ts", `import "../leases/lease.ts";`, "no-restricted-imports"],
   ["packages/services/src/kv/b.ts", `import "node:net";`, "no-restricted-imports"],
+  ["packages/services/src/kv/f.ts", `import "@quorate/protos/contract";`, "no-restricted-imports"],
   ["packages/services/src/kv/c.ts", `import "pino";`, "no-restricted-imports"],
   ["packages/services/src/kv/d.ts", `export { randomBytes } from "node:crypto";`, "no-restricted-imports"],
   ["packages/services/src/kv/e.ts", `export const timer: unknown = setTimeout(() => {});`, "no-restricted-globals"],
@@ -83,7 +84,10 @@ const allowed: readonly (readonly [file: string, source: string])[] = [
   ["packages/synod/src/ok.test-support.ts", `import "fast-check"; export const now: number = Date.now();`],
   ["packages/replica/src/repair/ok.ts", `import "../api/ports.ts"; import "./tour.ts";`],
   ["packages/replica/src/api/ok.test.ts", `import "../core.ts";`],
-  ["packages/services/src/kv/ok.ts", `export { createHash } from "node:crypto"; import "../base/error.ts";`],
+  [
+    "packages/services/src/kv/ok.ts",
+    `export { createHash } from "node:crypto"; import "../base/error.ts"; import "@quorate/protos/codecs";`,
+  ],
   ["apps/node/src/net/tls/ok.ts", `import "../listener.ts"; import "../../base/log.ts";`],
   ["apps/node/src/ok.ts", `import "@quorate/store-level"; import "fastify";`],
 ];

@@ -1,5 +1,5 @@
 import { defineMachine, reject } from "@quorate/machine";
-import type { TxnStep } from "@quorate/protos/contract";
+import type { TxnStep } from "@quorate/protos/codecs";
 import { OperationError, type Replica } from "@quorate/replica";
 import { describe, expect, it, vi } from "vitest";
 import { runStep } from "../idempotency/idempotency.ts";

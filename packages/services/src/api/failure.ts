@@ -1,4 +1,4 @@
-import type { SessionFailure } from "@quorate/protos/contract";
+import type { SessionFailure } from "@quorate/protos/codecs";
 import type { Services } from "../assembly/services.ts";
 import { ServiceError, serviceErrorOf, wireStatus } from "../base/error.ts";
 

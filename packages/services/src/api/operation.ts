@@ -1,4 +1,4 @@
-import type { services } from "@quorate/protos/contract";
+import type { services } from "@quorate/protos/codecs";
 import type { RequestContext, Services } from "../assembly/services.ts";
 import type { RequiredPermission } from "../auth/rights.ts";
 import type { TraceHeaders } from "../base/tracing.ts";

@@ -1,4 +1,4 @@
-import type { ListPart } from "@quorate/protos/contract";
+import type { ListPart } from "@quorate/protos/codecs";
 import { type KeyRange, type ListedEntry, type Listing, compareKeys, keyAfter, withPrefix } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
 import type { Caller } from "./caller.ts";

@@ -1,6 +1,5 @@
 import type { Clock } from "@quorate/replica";
 import { ServiceError } from "./error.ts";
-import type { DeadlineTimer } from "./deadline-timer.ts";
 
 /** Time reserved for the response, which tells the client more than its own timeout would. */
 const answerMarginMs = 50;
@@ -16,15 +15,6 @@ export function deadlineOf(clock: Clock, limitMs: number, callerMs: number): num
 export function timeoutOf(limitMs: number, callerMs: number): number {
   const margin = Math.min(answerMarginMs, callerMs / 10);
   return Math.max(0, Math.min(limitMs, callerMs - margin));
-}
-
-/** Settles like the operation, or rejects with OUTCOME_UNKNOWN well after its deadline, so that no request hangs. */
-export function bounded<Result>(
-  { deadlines }: { readonly deadlines: DeadlineTimer },
-  deadline: number,
-  operation: Promise<Result>,
-): Promise<Result> {
-  return deadlines.within(deadline + graceMs, operation, overdueError);
 }
 
 /** The error for an operation that has no result well after its deadline. */

@@ -4,15 +4,6 @@ export class InFlight {
   #total = 0;
   #idle: (() => void)[] = [];
 
-  async track<Result>(request: Promise<Result>): Promise<Result> {
-    this.begin();
-    try {
-      return await request;
-    } finally {
-      this.end();
-    }
-  }
-
   /** The number of requests in progress. */
   get count(): number {
     return this.#count;

@@ -1,4 +1,4 @@
-import type { ExamineResponse } from "@quorate/protos/contract";
+import type { ExamineResponse } from "@quorate/protos/codecs";
 
 type Reported<Field extends keyof ExamineResponse> = NonNullable<ExamineResponse[Field]>;
 

@@ -1,4 +1,4 @@
-import type { Member, StoredRegister as WireRegister } from "@quorate/protos/contract";
+import type { Member, StoredRegister as WireRegister } from "@quorate/protos/codecs";
 import type { ReplicaStatus, StoredRegister } from "@quorate/replica";
 import { formatBallot, isZeroBallot } from "@quorate/synod";
 import type { Caller } from "../auth/caller.ts";

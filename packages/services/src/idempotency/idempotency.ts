@@ -1,6 +1,6 @@
 import { levelOf } from "@quorate/membership";
 import { txnRequestOf } from "@quorate/protos/calls";
-import { type Txn, type TxnStep, type TxnStepAnswer, services } from "@quorate/protos/contract";
+import { type Txn, type TxnStep, type TxnStepAnswer, services } from "@quorate/protos/codecs";
 import { ServiceError } from "../base/error.ts";
 import { type Condition, checkText, shown, nameOfKey, conditionFailed } from "../kv/kv.ts";
 import { type Operation, type Plan, planOf, type TxnContext } from "../txn/plan.ts";

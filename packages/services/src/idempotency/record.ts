@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { txnAnswerOf } from "@quorate/protos/calls";
-import { services, txnResponseOf } from "@quorate/protos/contract";
+import { services, txnResponseOf } from "@quorate/protos/codecs";
 import type { Contents, Current, Resolution, Transform } from "@quorate/replica";
 import { ServiceError, type ErrorReason } from "../base/error.ts";
 import type { Refusal } from "../txn/plan.ts";

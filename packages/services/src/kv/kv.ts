@@ -1,6 +1,6 @@
 import { compareAndSetChange, deleteChange, putChange } from "@quorate/machine";
 import { type Applied, type Change, type Command, type Current, copyBriefly } from "@quorate/replica";
-import { cutText } from "@quorate/protos/contract";
+import { cutText } from "@quorate/protos/codecs";
 import { unreachable } from "@quorate/synod";
 import { smallBytes, type ByteBudget } from "../base/byte-budget.ts";
 import { compareAndSetCommand, deleteCommand, putCommand } from "./commands.ts";

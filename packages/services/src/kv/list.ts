@@ -1,4 +1,4 @@
-import type { ListPart, ListedKey } from "@quorate/protos/contract";
+import type { ListPart, ListedKey } from "@quorate/protos/codecs";
 import {
   type KeyRange,
   type ListedEntry,

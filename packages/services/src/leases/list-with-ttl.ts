@@ -1,4 +1,4 @@
-import type { ListedKey } from "@quorate/protos/contract";
+import type { ListedKey } from "@quorate/protos/codecs";
 import { ServiceError } from "../base/error.ts";
 import { type Page, type PageQuery, keyEntry, keyPrefix, listPage } from "../kv/list.ts";
 import { leaseIn, leasePrefix, renewalOf } from "./content.ts";

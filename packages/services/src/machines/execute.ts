@@ -1,6 +1,6 @@
 import { type Moment, type Rejection, decodeState, inexactNumber } from "@quorate/machine";
 import type { Current } from "@quorate/replica";
-import { cutText } from "@quorate/protos/contract";
+import { cutText } from "@quorate/protos/codecs";
 import { unreachable } from "@quorate/synod";
 import { type NamedAlarm, versionIn } from "../transitions/tag.ts";
 import { AlarmsDue, afterDueAlarms } from "../alarms/catch-up.ts";

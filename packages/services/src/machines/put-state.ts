@@ -1,4 +1,4 @@
-import type { PutStateRequestReceived } from "@quorate/protos/contract";
+import type { PutStateRequestReceived } from "@quorate/protos/codecs";
 import type { Change } from "@quorate/replica";
 import { alarmsIn, setBy } from "../transitions/tag.ts";
 import { ServiceError } from "../base/error.ts";

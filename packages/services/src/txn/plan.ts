@@ -1,4 +1,4 @@
-import type { Txn, TxnComparison, TxnStep, TxnStepAnswer } from "@quorate/protos/contract";
+import type { Txn, TxnComparison, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
 import { type Moment, decodeState } from "@quorate/machine";
 import { type Current, type Decision, Unready } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";

@@ -1,5 +1,5 @@
 import { defineMachine, reject } from "@quorate/machine";
-import { type Txn, type TxnStep, readTxnDocument } from "@quorate/protos/contract";
+import { type Txn, type TxnStep, readTxnDocument } from "@quorate/protos/codecs";
 import { describe, expect, it, vi } from "vitest";
 import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
 import { getKey, putKey } from "../kv/kv.ts";

@@ -1,4 +1,4 @@
-import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/contract";
+import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
 import type { Contents, Current, Resolution, Transform } from "@quorate/replica";
 import { type DueBy, afterDueAlarms, checkAlarms } from "../alarms/catch-up.ts";
 import { smallBytes } from "../base/byte-budget.ts";

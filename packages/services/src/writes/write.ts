@@ -1,4 +1,4 @@
-import type { Txn, TxnStep } from "@quorate/protos/contract";
+import type { Txn, TxnStep } from "@quorate/protos/codecs";
 import { type Precondition, runStep, transactOnce } from "../idempotency/idempotency.ts";
 import { type Expected, type Written, compareAndSetKey, deleteKey, putKey, putKeyIf } from "../kv/kv.ts";
 import type { Expiry } from "../leases/attach.ts";

@@ -8,6 +8,10 @@ import { run, defineCommand, WRITE } from "../command.ts";
 /** The hint for a transition input that is not valid JSON. */
 export const inputAdvice = `quote the JSON for the shell, for example '{"general":"Lee"}'`;
 
+interface ExecuteFlags extends IdempotencyFlag {
+  readonly ifRevision?: string;
+}
+
 /** `quorate execute MACHINE ID TRANSITION [JSON]`: runs one transition and prints its output as JSON. */
 export function executeCommand(shell: Shell): Command {
   const command = defineCommand(
@@ -20,29 +24,21 @@ export function executeCommand(shell: Shell): Command {
     .argument("<id>", "the instance ID")
     .argument("<transition>", "the name of the transition")
     .argument("[json]", "the transition's input, as JSON")
+    .option("--if-revision <revision>", "run only if the state has this revision; otherwise exit with code 4")
     .addOption(idempotencyOption())
-    .action(
-      async (machine: string, id: string, transition: string, json: string | undefined, flags: IdempotencyFlag) => {
-        const subject = `machine "${machine}", id "${id}", transition "${transition}"`;
-        const stateCommand = `state ${quoted(machine)} ${quoted(id)}`;
-        await run(command, shell, { ...WRITE, stateCommand }, subject, async ({ client, writeOut }) => {
-          const input = json === undefined ? undefined : await parseInput(json);
-          const options = optionsArgument({ idempotencyKey: flags.idempotencyKey });
-          const { output, revision, version } = await client
-            .machine(machine, id)
-            .execute(transition, input, ...options);
-          if (writeOut === "json") return writeJson(shell.stdout, { output, revision, version });
-          if (writeOut !== "table") return writeJson(shell.stdout, output);
-          const row = [JSON.stringify(output), revision, String(version)];
-          return writeRows(
-            shell.stdout,
-            "table",
-            { columns: ["OUTPUT", "REVISION", "VERSION"], rows: [row] },
-            undefined,
-          );
-        });
-      },
-    );
+    .action(async (machine: string, id: string, transition: string, json: string | undefined, flags: ExecuteFlags) => {
+      const subject = `machine "${machine}", id "${id}", transition "${transition}"`;
+      const stateCommand = `state ${quoted(machine)} ${quoted(id)}`;
+      await run(command, shell, { ...WRITE, stateCommand }, subject, async ({ client, writeOut }) => {
+        const input = json === undefined ? undefined : await parseInput(json);
+        const options = optionsArgument({ ifRevision: flags.ifRevision, idempotencyKey: flags.idempotencyKey });
+        const { output, revision, version } = await client.machine(machine, id).execute(transition, input, ...options);
+        if (writeOut === "json") return writeJson(shell.stdout, { output, revision, version });
+        if (writeOut !== "table") return writeJson(shell.stdout, output);
+        const row = [JSON.stringify(output), revision, String(version)];
+        return writeRows(shell.stdout, "table", { columns: ["OUTPUT", "REVISION", "VERSION"], rows: [row] }, undefined);
+      });
+    });
 }
 
 /** Quotes a word for a POSIX shell. */

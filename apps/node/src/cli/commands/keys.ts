@@ -102,8 +102,11 @@ export function putCommand(shell: Shell): Command {
       await run(command, shell, WRITE, `key "${key}"`, async (session) => {
         const { client } = session;
         const bytes = await valueArgument(shell, value);
-        const options = optionsArgument({ ifRevision, ifAbsent, ttlMs: ttl, lease, idempotencyKey });
-        writeOk(session, await client.put(key, bytes, ...options));
+        const options = optionsArgument({ ttlMs: ttl, lease, idempotencyKey });
+        if (ifRevision === undefined && ifAbsent === undefined)
+          return writeOk(session, await client.put(key, bytes, ...options));
+        const expected = ifRevision === undefined ? ({ absent: true } as const) : { revision: ifRevision };
+        writeOk(session, await client.compareAndSet(key, expected, bytes, ...options));
       });
     });
 }

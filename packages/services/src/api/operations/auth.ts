@@ -1,4 +1,4 @@
-import type { AuthChangeRequestReceived, Permission, PermissionReceived } from "@quorate/protos/contract";
+import type { AuthChangeRequestReceived, Permission, PermissionReceived } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
 import { newToken, storedToken, system } from "../../auth/caller.ts";
 import { type UsersChange, operator } from "../../auth/change.ts";

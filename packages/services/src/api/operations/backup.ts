@@ -1,4 +1,4 @@
-import type { BackupPart } from "@quorate/protos/contract";
+import type { BackupPart } from "@quorate/protos/codecs";
 import { type CutEntry, Settling } from "@quorate/replica";
 import type { RequestContext } from "../../assembly/services.ts";
 import { allow } from "../../auth/context.ts";

@@ -1,5 +1,5 @@
 import { type Progress, levelOf } from "@quorate/membership";
-import type { ChangeOptionsReceived, ChangeProgress } from "@quorate/protos/contract";
+import type { ChangeOptionsReceived, ChangeProgress } from "@quorate/protos/codecs";
 import { administrator, anyUser } from "../../auth/required-permissions.ts";
 import { deadlineOf } from "../../base/deadline.ts";
 import { type MembershipChange, abortChange, changeMembers, runningChange } from "../../cluster/membership.ts";

@@ -1,5 +1,5 @@
-import { type SessionAnswer, type SessionOperation, safeInteger } from "@quorate/protos/contract";
-import type { WriteOptions } from "../../writes/write.ts";
+import { type SessionAnswer, type SessionOperation, safeInteger } from "@quorate/protos/codecs";
+import type { Put, WriteOptions } from "../../writes/write.ts";
 import { invalid } from "../failure.ts";
 
 /** The input of an operation that sessions carry too. */
@@ -27,4 +27,10 @@ export function integer(field: string, value: Uint64): number {
   const found = safeInteger(String(value));
   if (found === undefined) throw invalid(field, `${field} must be at most ${Number.MAX_SAFE_INTEGER}, got ${value}`);
   return found;
+}
+
+/** The expiry of a put request, if it has one. */
+export function expiryOf({ lease, ttlMs }: { readonly lease?: string; readonly ttlMs?: Uint64 }): Put["expiry"] {
+  if (lease !== undefined) return { lease };
+  return ttlMs === undefined ? undefined : { ttlMs: integer("ttl_ms", ttlMs) };
 }

@@ -1,4 +1,4 @@
-import { txnOf, txnResponseOf } from "@quorate/protos/contract";
+import { type ExpectedContent, type WriteRequestReceived, txnOf, txnResponseOf } from "@quorate/protos/codecs";
 import { anyUser, keyPermission, machinePermission, rangePermission } from "../../auth/required-permissions.ts";
 import type { RequiredPermission } from "../../auth/rights.ts";
 import { getKey } from "../../kv/kv.ts";
@@ -7,7 +7,7 @@ import { listKeysWithTtl } from "../../leases/list-with-ttl.ts";
 import * as writes from "../../writes/write.ts";
 import { invalid } from "../failure.ts";
 import type { Operation, Service } from "../operation.ts";
-import { type AnswerOf, type DeleteOptions, type InputOf, withCondition } from "./fields.ts";
+import { type AnswerOf, type DeleteOptions, type InputOf, expiryOf, withCondition } from "./fields.ts";
 import { deleteState, execute, readState } from "./machines.ts";
 
 export const get: Operation<InputOf<"get">, AnswerOf<"get">> = {
@@ -82,12 +82,15 @@ export const KV: Service<"KV"> = {
   List: list,
   CompareAndSet: {
     permission: ({ key, value }) => put.permission({ key, value }),
-    run(context, { key, value, expected: kind, revision = "" }, call) {
-      return compareAndSet.run(
-        context,
-        { key, value, expected: kind === "absent" ? { kind } : { kind: "revision", revision } },
-        call,
-      );
+    run: (context, { key, value, ...request }, call) =>
+      compareAndSet.run(context, { key, value, expected: conditionOf(request) }, call),
+  },
+  Write: {
+    permission: ({ key, value }) => put.permission({ key, value }),
+    run(context, { key, value, idempotencyKey, ...request }, call) {
+      const [condition, expiry] = [conditionOf(request), expiryOf(request)];
+      if (request.revision === "") throw invalid("revision", "revision must not be empty");
+      return put.run(context, { key, value, condition, expiry, idempotencyKey }, call);
     },
   },
   Txn: {
@@ -102,6 +105,17 @@ export const KV: Service<"KV"> = {
     },
   },
 };
+
+function conditionOf({
+  expected,
+  revision,
+}: Pick<WriteRequestReceived, "expected" | "revision">): ExpectedContent | undefined {
+  return expected === "absent"
+    ? { kind: expected }
+    : revision === undefined
+      ? undefined
+      : { kind: "revision", revision };
+}
 
 function all(permissions: readonly RequiredPermission[]): RequiredPermission {
   return { kind: "each", wanted: permissions.flatMap((one) => (one.kind === "each" ? one.wanted : [])) };

@@ -1,10 +1,10 @@
-import type { LeasePutRequestReceived } from "@quorate/protos/contract";
+import type { LeasePutRequestReceived } from "@quorate/protos/codecs";
 import { administrator, anyUser, anyWriter } from "../../auth/required-permissions.ts";
 import { type LeaseShown, grantLease, listLeases, renewLease, revokeLease, showLease } from "../../leases/lease.ts";
 import type { Put } from "../../writes/write.ts";
 import { invalid } from "../failure.ts";
 import type { Operation, Service } from "../operation.ts";
-import { type Uint64, integer } from "./fields.ts";
+import { expiryOf, type Uint64, integer } from "./fields.ts";
 import { put } from "./kv.ts";
 
 export const grant: Operation<{ id: string; ttlMs: Uint64 }, { id: string; ttlMs: number }> = {
@@ -52,8 +52,8 @@ export const Lease: Service<"Lease"> = {
   },
 };
 
-function leasedPutOf({ key, value, lease, ttlMs }: LeasePutRequestReceived): Put {
-  if (lease !== undefined) return { key, value, expiry: { lease } };
-  if (ttlMs === undefined) throw invalid("life", "either lease or ttl_ms is required");
-  return { key, value, expiry: { ttlMs: integer("ttl_ms", ttlMs) } };
+function leasedPutOf({ key, value, ...request }: LeasePutRequestReceived): Put {
+  const expiry = expiryOf(request);
+  if (expiry === undefined) throw invalid("life", "either lease or ttl_ms is required");
+  return { key, value, expiry };
 }

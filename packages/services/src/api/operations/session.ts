@@ -1,4 +1,4 @@
-import type { SessionAnswer, SessionOperation } from "@quorate/protos/contract";
+import type { SessionAnswer, SessionOperation, TxnStep } from "@quorate/protos/codecs";
 import type { Operation } from "../operation.ts";
 import type { AnswerOf, InputOf } from "./fields.ts";
 import { compareAndSet, get, list, put, remove, txn } from "./kv.ts";
@@ -23,7 +23,7 @@ export function operationFor({ kind }: SessionOperation): Operation<SessionOpera
 }
 
 /** The size of the parts of a request that can be large. */
-export function bytesOf(operation: SessionOperation): number {
+export function bytesOf(operation: SessionOperation | TxnStep): number {
   if (operation.kind === "txn") {
     const { compare, success, failure } = operation;
     const compared = compare.map(({ target }) => (target?.kind === "value" ? target.value.length : 0));

@@ -1,4 +1,4 @@
-import type { SessionFailure } from "@quorate/protos/contract";
+import type { SessionFailure } from "@quorate/protos/codecs";
 import type { Credentials } from "../../auth/caller.ts";
 import { failureOf } from "../failure.ts";
 import type { Method, RpcCall, RpcServer } from "./server.ts";

@@ -1,4 +1,4 @@
-import { isMalformed, lenient, operateMethod, services as definitions } from "@quorate/protos/contract";
+import { isMalformed, lenient, operateMethod, services as definitions } from "@quorate/protos/codecs";
 import type { RequestContext, Services } from "../../assembly/services.ts";
 import type { Credentials } from "../../auth/caller.ts";
 import { anyUser } from "../../auth/required-permissions.ts";
@@ -142,5 +142,5 @@ function requestError(request: unknown, rpc: RpcCall): Error | undefined {
   if (isMalformed(request)) return malformedError(request.malformed);
   // Older nodes ignore this metadata, so honouring it would be unsafe in a mixed cluster.
   if (rpc.metadata("idempotency-key").length === 0) return undefined;
-  return invalid("idempotency_key", "idempotency-key is not supported as metadata; call KV.TxnOnce or Lease.PutOnce");
+  return invalid("idempotency_key", "idempotency-key is not supported as metadata; call KV.Write or KV.TxnOnce");
 }

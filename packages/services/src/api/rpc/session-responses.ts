@@ -5,7 +5,7 @@ import {
   writeDraining,
   writeHeader,
   writeResponse,
-} from "@quorate/protos/contract";
+} from "@quorate/protos/codecs";
 import type { Services } from "../../assembly/services.ts";
 import { smallBytes } from "../../base/byte-budget.ts";
 import { wireStatus } from "../../base/error.ts";

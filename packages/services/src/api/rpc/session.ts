@@ -4,7 +4,7 @@ import {
   type SessionOperation,
   type SessionResult,
   readRequests,
-} from "@quorate/protos/contract";
+} from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
 import { timeoutOf } from "../../base/deadline.ts";
 import { ServiceError } from "../../base/error.ts";

@@ -5,7 +5,7 @@ import {
   type WatchResponse,
   type WatchTold,
   isMalformed,
-} from "@quorate/protos/contract";
+} from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
 import { smallBytes } from "../../base/byte-budget.ts";
 import { ServiceError } from "../../base/error.ts";
