@@ -36,9 +36,9 @@ export const access: readonly Mutant[] = [
     breaks: "a transaction compares what its caller may not read, and so finds it out",
     rewrites: [
       {
-        file: "packages/services/src/auth/required-permissions.ts",
-        from: "wanted: [...compared, ...done]",
-        to: "wanted: done",
+        file: "packages/services/src/api/operations/kv.ts",
+        from: "...compare.map(",
+        to: "...compare.slice(0, 0).map(",
       },
     ],
     killer: scripted(accessTest, "does all of a transaction or nothing"),
