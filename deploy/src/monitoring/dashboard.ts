@@ -1,4 +1,4 @@
-import { told } from "./manual.ts";
+import { metricDescriptions } from "./manual.ts";
 import { type Panel, rowsFor } from "./panels.ts";
 
 const datasource = { type: "prometheus", uid: "${datasource}" };
@@ -8,7 +8,7 @@ const size = { w: 24 / columns, h: 7 };
 /** Returns the dashboard in Grafana's import format. */
 export function dashboard(): object {
   let y = 0;
-  const panels = rowsFor(told.keys()).flatMap(([title, all]) => {
+  const panels = rowsFor(metricDescriptions.keys()).flatMap(([title, all]) => {
     const row = { type: "row", title, collapsed: false, gridPos: { x: 0, y, w: 24, h: 1 }, panels: [] };
     const below = y + 1;
     y = below + Math.ceil(all.length / columns) * size.h;
@@ -40,7 +40,7 @@ function shownAt({ title, metric, queries, unit = "short" }: Panel, index: numbe
   return {
     type: "timeseries",
     title,
-    description: told.get(metric),
+    description: metricDescriptions.get(metric),
     datasource,
     gridPos,
     fieldConfig: { defaults: { unit, min: 0 }, overrides: [] },

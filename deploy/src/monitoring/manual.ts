@@ -3,14 +3,14 @@ import { join } from "node:path";
 
 const read = (page: string): string => readFileSync(join(import.meta.dirname, "../../..", page), "utf8");
 
-/** What the manual says of each metric, by its name. A test of the node keeps that table complete. */
-export const told: ReadonlyMap<string, string> = new Map(
+/** The description of each metric by name, from the generated reference. */
+export const metricDescriptions: ReadonlyMap<string, string> = new Map(
   read("docs/reference/metrics.md")
     .split("\n")
     .filter((line) => line.startsWith("| `quorate_"))
-    .flatMap((line) => {
-      const [, names = "", tells = ""] = line.split("|");
-      return [...names.matchAll(/`(quorate_\w+)/g)].map(([, name = ""]) => [name, tells.trim()] as const);
+    .map((line) => {
+      const cells = line.split("|").map((cell) => cell.trim());
+      return [(cells[1] ?? "").replaceAll("`", ""), cells.at(-2) ?? ""] as const;
     }),
 );
 

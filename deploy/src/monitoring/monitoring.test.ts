@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { alerts } from "./alerts.ts";
-import { headings, told } from "./manual.ts";
+import { headings, metricDescriptions } from "./manual.ts";
 import { rowsFor } from "./panels.ts";
 
-const panels = rowsFor(told.keys()).flatMap(([, all]) => all);
+const panels = rowsFor(metricDescriptions.keys()).flatMap(([, all]) => all);
 const metricsIn = (expr: string): readonly string[] =>
   [...expr.matchAll(/quorate_\w+/g)].map(([name]) => name.replace(/_bucket$/, ""));
 
@@ -11,7 +11,7 @@ describe("the alerts", () => {
   it("ask only for metrics that the manual has", () => {
     const asked = alerts.flatMap(({ expr }) => metricsIn(expr));
     expect(asked.length).toBeGreaterThan(alerts.length);
-    expect(asked.filter((name) => !told.has(name))).toEqual([]);
+    expect(asked.filter((name) => !metricDescriptions.has(name))).toEqual([]);
   });
 
   it("each have a heading in the manual, which says what to do", () => {
@@ -22,11 +22,11 @@ describe("the alerts", () => {
 describe("the dashboard", () => {
   it("shows every metric of the manual, and no other one of the node's", () => {
     const shown = panels.flatMap(({ queries }) => queries.flatMap(([, expr]) => metricsIn(expr)));
-    expect([...new Set(shown)].toSorted()).toEqual([...told.keys()].toSorted());
+    expect([...new Set(shown)].toSorted()).toEqual([...metricDescriptions.keys()].toSorted());
   });
 
   it("has a place for a metric that is new", () => {
-    expect(rowsFor([...told.keys(), "quorate_new_total"]).at(-1)).toMatchObject([
+    expect(rowsFor([...metricDescriptions.keys(), "quorate_new_total"]).at(-1)).toMatchObject([
       "Others",
       [{ metric: "quorate_new_total" }],
     ]);
