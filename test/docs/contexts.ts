@@ -140,6 +140,33 @@ export const contexts: Readonly<Record<string, PageContext>> = {
     setup: `${saveMachine("account", {}, "withdraw")}\nstart_node --machines account.ts`,
     blocks: { idempotencyKey: { prelude: `import account from "./account.ts"; const requestId = "request-1";` } },
   },
+  "docs/guides/import-export.md": {
+    setup: "start_node; quorate put app/name shop",
+    blocks: {
+      "quorate export": {
+        before: `quorate start --form --name target --insecure \\
+          --listen-url http://10.0.0.9:4270 --listen-http-url http://10.0.0.9:4280`,
+        after: "quorate get app/name --endpoints http://10.0.0.9:4270",
+        prints: /^shop$/m,
+      },
+      valueBase64: {
+        saveAs: "sample.jsonl",
+        after: "quorate import sample.jsonl; quorate get app/session/7",
+        prints: /^alice$/m,
+      },
+      // Samples of their output stand in for etcd and Consul.
+      etcdctl: {
+        before: `etcdctl() { echo '{"header":{"revision":2},"kvs":[{"key":"YQ==","value":"ZXRjZA=="}],"count":1}'; }`,
+        after: "quorate get a",
+        prints: /^etcd$/m,
+      },
+      "consul kv": {
+        before: `consul() { echo '[{"key":"b","flags":0,"value":"Y29uc3Vs"}]'; }`,
+        after: "quorate get b",
+        prints: /^consul$/m,
+      },
+    },
+  },
   "docs/guides/leases.md": { setup: "start_node" },
   "docs/guides/locks.md": {
     setup: "start_node",
