@@ -1,8 +1,9 @@
 import { spawnSync } from "node:child_process";
-import { globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { afterAll, beforeAll, it } from "vitest";
+import { packAll } from "../../tools/pack/pack.ts";
 import { run } from "../../tools/run.ts";
 import { catalogVersion, root } from "../../tools/workspace.ts";
 import { requireProgram } from "../support/programs.ts";
@@ -34,9 +35,11 @@ beforeAll(async () => {
   symlinkSync(join(root, "protos"), join(clone, "protos"));
   mkdirSync(shared);
   writeFileSync(join(shared, "package.json"), "{}");
+  // Without bundled copies of each other, the packages install several times faster.
+  const tarballs = await packAll(shared);
   const others = ["xstate", "zod"].map((name) => `${name}@${catalogVersion(name)}`);
-  await succeed("npm", ["install", ...globSync(join(clone, "packed/*.tgz")), ...others], shared);
-}, 2 * deadlineMs);
+  await succeed("npm", ["install", ...tarballs, ...others], shared);
+}, 3 * deadlineMs);
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
