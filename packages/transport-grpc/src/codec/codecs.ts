@@ -2,10 +2,8 @@ import { peerFields } from "@quorate/protos/contract";
 import type { Message } from "@quorate/replica";
 import type { BodyCodec } from "./body-codec.ts";
 import { copyCodecs } from "./copy-codec.ts";
-import { cutCodecs } from "./cut-codec.ts";
 import { followCodecs } from "./follow-codec.ts";
 import { forwardingCodecs } from "./forward-codec.ts";
-import { levelCodecs } from "./level-codec.ts";
 import { repairCodecs } from "./repair-codec.ts";
 import { roundCodecs } from "./round-codec.ts";
 
@@ -15,9 +13,7 @@ type Codecs = typeof roundCodecs &
   typeof copyCodecs &
   typeof repairCodecs &
   typeof forwardingCodecs &
-  typeof levelCodecs &
-  typeof followCodecs &
-  typeof cutCodecs;
+  typeof followCodecs;
 
 /** Every kind that is written and read field by field, by itself. Runs have their own way, and the generated codec the rest. */
 const codecs: Codecs = {
@@ -25,9 +21,7 @@ const codecs: Codecs = {
   ...copyCodecs,
   ...repairCodecs,
   ...forwardingCodecs,
-  ...levelCodecs,
   ...followCodecs,
-  ...cutCodecs,
 };
 
 /** The bodies that have a codec here. */

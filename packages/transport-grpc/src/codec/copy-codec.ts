@@ -1,13 +1,5 @@
 import { DecodeError, type WireReader, type WireWriter } from "@quorate/protos/contract";
-import {
-  type Ballot,
-  type Copies,
-  type ProposerId,
-  type QuestionBody,
-  type ScanPage,
-  copyBriefly,
-  isBallot,
-} from "@quorate/replica";
+import { type Ballot, type Copies, type ProposerId, type ScanPage, copyBriefly, isBallot } from "@quorate/replica";
 import type { BodyCodecs } from "./body-codec.ts";
 import type { ProcessTable, Processes } from "./process-table.ts";
 
@@ -15,18 +7,7 @@ import type { ProcessTable, Processes } from "./process-table.ts";
 const rowBytes = 20;
 
 /** The messages of a catch-up by copies, a thousand registers to one. */
-export const copyCodecs: BodyCodecs<"scan" | "scanned" | "fill" | "filled"> = {
-  scan: {
-    write: (writer, { after, values, entriesMax, end, sum, isPassing }) => {
-      if (after !== undefined) writer.text(1, after);
-      writer.bool(2, values);
-      if (entriesMax !== undefined) writer.varint(3, entriesMax);
-      if (end !== undefined) writer.text(4, end);
-      if (sum !== undefined) writer.varint(5, sum);
-      if (isPassing === true) writer.bool(6, true);
-    },
-    read: readScan,
-  },
+export const copyCodecs: BodyCodecs<"scanned" | "fill" | "filled"> = {
   scanned: {
     bytes: ({ page }) => 50 + copiesBytes(page),
     write: (writer, { page }, processes) => writePage(writer, page, processes),
@@ -82,35 +63,6 @@ export function writeColumns(
     const value = values?.[index];
     if (value !== undefined) writer.bytes(5, value);
   }
-}
-
-function readScan(reader: WireReader): Extract<QuestionBody, { readonly kind: "scan" }> {
-  let after: string | undefined;
-  let values = false;
-  let entriesMax = 0;
-  let end: string | undefined;
-  let sum = 0;
-  let isPassing = false;
-  const outer = reader.enter();
-  for (let field = reader.next(); field !== 0; field = reader.next()) {
-    if (field === 1) after = reader.text();
-    else if (field === 2) values = reader.bool();
-    else if (field === 3) entriesMax = reader.varint();
-    else if (field === 4) end = reader.text();
-    else if (field === 5) sum = reader.varint();
-    else if (field === 6) isPassing = reader.bool();
-    else reader.skip();
-  }
-  reader.leave(outer);
-  return {
-    kind: "scan",
-    after,
-    values,
-    ...(entriesMax === 0 ? {} : { entriesMax }),
-    ...(end === undefined ? {} : { end }),
-    ...(sum === 0 ? {} : { sum }),
-    ...(isPassing ? { isPassing } : {}),
-  };
 }
 
 /** Reads what {@link writePage} writes. */

@@ -54,6 +54,23 @@ function questionFrom(message: wire.PeerMessageReceived, processes: Processes): 
       const { token, list, former } = there(message.reserve, "reserve");
       return { kind: "reserve", token, list, former: former as StoreId };
     }
+    case "scan":
+      return scanFrom(there(message.scan, "scan"));
+    case "follow": {
+      const { from, end, number } = there(message.follow, "follow");
+      return { kind: "follow", from, end, number: count(Number(number), "number") };
+    }
+    case "note":
+      return { kind: "note", level: there(message.note, "note").level };
+    case "meet":
+      return { kind: "meet" };
+    case "cut": {
+      const { epoch, after, end, entriesMax, sum } = there(message.cut, "cut");
+      const counts = { epoch: count(Number(epoch), "epoch"), sum: sum === "0" ? undefined : count(Number(sum), "sum") };
+      return { kind: "cut", after, end, entriesMax, ...counts };
+    }
+    case "release":
+      return { kind: "release", epoch: count(Number(there(message.release, "release").epoch), "epoch") };
     default:
       return undefined;
   }
@@ -79,11 +96,31 @@ function answerFrom(message: wire.PeerMessageReceived, processes: Processes): An
       return { kind: "probed", answer: probeAnswerFrom(there(message.probed, "probed")) };
     case "reserved":
       return { kind: "reserved" };
+    case "noted":
+      return { kind: "noted", level: there(message.noted, "noted").level };
+    case "met": {
+      const { mayBegin, isKept } = there(message.met, "met");
+      return { kind: "met", mayBegin, isKept };
+    }
+    case "released":
+      return { kind: "released" };
     case "refused":
       return refusalFrom(there(message.refused, "refused"), processes);
     default:
       throw new Error(`the message body ${message.body} has an unexpected encoding`);
   }
+}
+
+function scanFrom({ after, values, entriesMax, end, sum, passing }: wire.ScanReceived): QuestionBody {
+  return {
+    kind: "scan",
+    after,
+    values,
+    ...(entriesMax === 0 ? {} : { entriesMax }),
+    ...(end === undefined ? {} : { end }),
+    ...(sum === "0" ? {} : { sum: count(Number(sum), "sum") }),
+    ...(passing ? { isPassing: true } : {}),
+  };
 }
 
 function progressFrom(received: wire.AnnouncementReceived): Progress {

@@ -129,6 +129,24 @@ function questionOf(body: OtherQuestion, processes: ProcessTable): wire.PeerMess
       return { probe: {} };
     case "reserve":
       return { reserve: { token: body.token, list: [...body.list], former: body.former } };
+    case "scan": {
+      const { after, values, entriesMax = 0, end, sum = 0, isPassing = false } = body;
+      return {
+        scan: { ...rangeOf(after, end), values, entriesMax: count(entriesMax), sum: count(sum), passing: isPassing },
+      };
+    }
+    case "follow":
+      return { follow: { from: body.from, ...rangeOf(undefined, body.end), number: count(body.number) } };
+    case "note":
+      return { note: { level: count(body.level) } };
+    case "meet":
+      return { meet: {} };
+    case "cut": {
+      const { epoch, after, end, entriesMax, sum = 0 } = body;
+      return { cut: { epoch: count(epoch), ...rangeOf(after, end), entriesMax: count(entriesMax), sum: count(sum) } };
+    }
+    case "release":
+      return { release: { epoch: count(body.epoch) } };
   }
 }
 
@@ -152,9 +170,19 @@ function answerOf(body: OtherAnswer, processes: ProcessTable): wire.PeerMessage 
       return { probed: probedOf(body.answer) };
     case "reserved":
       return { reserved: {} };
+    case "noted":
+      return { noted: { level: count(body.level) } };
+    case "met":
+      return { met: { mayBegin: body.mayBegin, isKept: body.isKept } };
+    case "released":
+      return { released: {} };
     case "refused":
       return { refused: refusedOf(body, processes) };
   }
+}
+
+function rangeOf(after: string | undefined, end: string | undefined): { after?: string; end?: string } {
+  return { ...(after === undefined ? {} : { after }), ...(end === undefined ? {} : { end }) };
 }
 
 const stages = { blank: "BLANK", member: "MEMBER", retired: "RETIRED" } as const;

@@ -1,19 +1,11 @@
 import { DecodeError, type WireReader } from "@quorate/protos/contract";
-import type { AnswerBody, QuestionBody } from "@quorate/replica";
+import type { AnswerBody } from "@quorate/replica";
 import type { BodyCodecs } from "./body-codec.ts";
 import { type Columns, copiesBytes, readColumns, writeColumns } from "./copy-codec.ts";
 import type { Processes } from "./process-table.ts";
 
 /** What members say when one of them serves watchers. */
-export const followCodecs: BodyCodecs<"follow" | "told"> = {
-  follow: {
-    write: (writer, { from, end, number }) => {
-      writer.text(1, from);
-      if (end !== undefined) writer.text(2, end);
-      writer.varint(3, number);
-    },
-    read: readFollow,
-  },
+export const followCodecs: BodyCodecs<"told"> = {
   told: {
     bytes: ({ keys }) => 50 + copiesBytes({ keys, values: undefined }),
     write: (writer, { number, after, upTo, keys, ballots }, processes) => {
@@ -27,21 +19,6 @@ export const followCodecs: BodyCodecs<"follow" | "told"> = {
     read: readTold,
   },
 };
-
-function readFollow(reader: WireReader): Extract<QuestionBody, { readonly kind: "follow" }> {
-  let from = "";
-  let end: string | undefined;
-  let number = 0;
-  const outer = reader.enter();
-  for (let field = reader.next(); field !== 0; field = reader.next()) {
-    if (field === 1) from = reader.text();
-    else if (field === 2) end = reader.text();
-    else if (field === 3) number = reader.varint();
-    else reader.skip();
-  }
-  reader.leave(outer);
-  return { kind: "follow", from, end, number };
-}
 
 function readTold(reader: WireReader, processes: Processes): Extract<AnswerBody, { readonly kind: "told" }> {
   let columns: Columns = { keys: [], ballots: [], values: [] };

@@ -1,0 +1,124 @@
+import { resolve } from "node:path";
+import { type Message, type ProposerId, copyBriefly } from "../../packages/replica/src/index.ts";
+import { frameWith, sampleMessages } from "../../packages/replica/src/testing/index.ts";
+import { decodeFrame } from "../../packages/transport-grpc/src/codec/decode.ts";
+import { encodeFrame } from "../../packages/transport-grpc/src/codec/encode.ts";
+import { type Codec, codecOf } from "../../protos/src/codec.ts";
+import * as protos from "../../protos/src/index.ts";
+
+// Compares the CPU time to encode and decode hot-path messages with the codec in use, the schema interpreter of the unary
+// calls, and protobufjs. The last two only round-trip their own objects, so their figures omit the conversion to and from
+// the objects that a node uses, except for accepts. An argument adds the session codec of another checkout:
+//
+//   node --conditions=@quorate/source tools/protos/benchmark.ts [OTHER/protos/src/index.ts]
+
+const batch = 100;
+const [, , otherPath] = process.argv;
+const other = otherPath === undefined ? undefined : ((await import(resolve(otherPath))) as typeof protos);
+
+/** Returns the lowest CPU time of each task in nanoseconds per item. Samples are interleaved, to share any noise. */
+function measure(items: number, tasks: Readonly<Record<string, () => unknown>>): Record<string, number> {
+  const best: Record<string, number> = {};
+  const runs = Math.ceil(10_000 / items);
+  for (let sample = 0; sample < 15; sample++) {
+    for (const [name, task] of Object.entries(tasks)) {
+      const before = process.cpuUsage();
+      for (let run = 0; run < runs; run++) task();
+      const { user, system } = process.cpuUsage(before);
+      const ns = Math.round(((user + system) * 1_000) / (runs * items));
+      best[name] = Math.min(best[name] ?? ns, ns);
+    }
+  }
+  return best;
+}
+
+function alternatives(
+  type: string,
+  bytes: Buffer,
+  convert = (message: never): object => message,
+): Record<string, () => unknown> {
+  const roundTrip = ({ serialize, deserialize }: Codec): (() => unknown) => {
+    const message = deserialize(bytes);
+    return () => convert(deserialize(serialize(message)) as never);
+  };
+  return {
+    interpreter: roundTrip(codecOf(`quorate.v1.${type}`)),
+    protobufjs: roundTrip(protos.packageDefinition[`quorate.v1.${type}`] as unknown as Codec),
+  };
+}
+
+function session(
+  type: "SessionRequests" | "SessionResponses",
+  write: (codec: typeof protos, writer: protos.WireWriter, id: number) => void,
+): Record<string, number> {
+  const encoder = (codec: typeof protos): (() => Buffer) => {
+    const writer = new codec.WireWriter();
+    return () => {
+      for (let id = 1; id <= batch; id++) write(codec, writer, id);
+      return writer.finish();
+    };
+  };
+  const roundTrip = (codec: typeof protos): (() => unknown) => {
+    const encode = encoder(codec);
+    return () => (type === "SessionRequests" ? codec.readRequests : codec.readResponses)(encode());
+  };
+  const baseline = other === undefined ? {} : { other: roundTrip(other) };
+  return measure(batch, { "in use": roundTrip(protos), ...alternatives(type, encoder(protos)()), ...baseline });
+}
+
+function peer(
+  messages: readonly Message[],
+  items = messages.length,
+  convert?: (frame: protos.FrameReceived) => object,
+): Record<string, number> {
+  const frame = frameWith(messages);
+  return measure(items, {
+    "in use": () => decodeFrame(encodeFrame(frame)),
+    ...alternatives("Frame", encodeFrame(frame), convert),
+  });
+}
+
+/** A batch of one kind of message, with consecutive attempt numbers. */
+function batchOf(kind: Message["body"]["kind"]): readonly Message[] {
+  const sample = sampleMessages.find(({ body }) => body.kind === kind);
+  if (sample === undefined) throw new Error(`no sample message has the kind ${kind}`);
+  return Array.from({ length: batch }, (_, index) => ({ ...sample, attempt: index + 1 }));
+}
+
+/** Converts decoded accepts to the messages that a node uses, without validating them. */
+function acceptsOf({ messages, processes }: protos.FrameReceived): object {
+  return messages.flatMap(({ attempt, accept }) => {
+    const { epoch, proposer: index, keys, counters, nexts, values } = accept as protos.AcceptsReceived;
+    const proposer = processes[index - 1];
+    return keys.map((key, row) => {
+      const ballot = { epoch, counter: Number(counters[row]), proposer };
+      const next = nexts[row] === "0" ? undefined : { epoch, counter: Number(nexts[row]), proposer };
+      const body = { kind: "accept", key, ballot, value: copyBriefly(values[row] as Buffer), next };
+      return { kind: "question", attempt: attempt + row, body };
+    });
+  });
+}
+
+const [key, value, revision] = ["users/000123", Buffer.alloc(256, 1), "3.1234.0123456789abcdef.0"];
+const ballot = { epoch: 3, counter: 1234, proposer: "0123456789abcdef" as ProposerId };
+const page = <Item>(item: Item): Item[] => Array.from({ length: 1_000 }, () => item);
+const copies = { keys: page(key), ballots: page(ballot), values: page(value) };
+
+console.table({
+  "session put request": session("SessionRequests", (codec, writer, id) =>
+    codec.writeRequest(writer, id, 9_500, { kind: "put", key, value }),
+  ),
+  "session get request": session("SessionRequests", (codec, writer, id) =>
+    codec.writeRequest(writer, id, 9_500, { kind: "get", key }),
+  ),
+  "session put response": session("SessionResponses", (codec, writer, id) =>
+    codec.writeResponse(writer, id, { kind: "put", revision, version: 7, created: false }),
+  ),
+  "session get response": session("SessionResponses", (codec, writer, id) =>
+    codec.writeResponse(writer, id, { kind: "get", value, revision, version: 7 }),
+  ),
+  "peer accept": peer(batchOf("accept"), batch, acceptsOf),
+  "peer prepare": peer(batchOf("prepare")),
+  "peer forward": peer(batchOf("forward")),
+  "peer copied register": peer([{ kind: "question", attempt: 1, body: { kind: "fill", copies } }], 1_000),
+});
