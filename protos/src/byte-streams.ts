@@ -1,12 +1,15 @@
 import type { MethodDefinition } from "@grpc/grpc-js";
 import { services } from "./services.ts";
 
-/** Hands bytes through: gRPC itself would end the stream of a malformed message before anybody can answer it. */
+/**
+ * Passes bytes through. With a real decoder, grpc-js would end the stream on a malformed message before the handler
+ * could respond.
+ */
 function asIs(bytes: Buffer): Buffer {
   return bytes;
 }
 
-/** A method whose two ends write and read its messages by themselves. Both ends stream unless told otherwise. */
+/** Defines a gRPC method whose messages are raw bytes. It is bidirectional streaming by default. */
 export function overBytes(
   path: string,
   { requestStream = true, responseStream = true }: Partial<MethodDefinition<Buffer, Buffer>> = {},
@@ -23,11 +26,10 @@ export function overBytes(
 }
 
 /**
- * `Session.Operate` over bytes, for both ends. The requests are written with `writeRequest` and read with
- * `readRequests`, the responses with `writeResponse` and `readResponses`: the codec of session.proto, without an
- * object for every part of a message.
+ * `Session.Operate` over raw bytes. Encode and decode requests with `writeRequest` and `readRequests`, and responses
+ * with `writeResponse` and `readResponses`.
  */
 export const operateMethod: MethodDefinition<Buffer, Buffer> = overBytes(services.Session.Operate.path);
 
-/** `Peer.Exchange` over bytes, for both ends: each message is a frame of peer.proto. */
+/** `Peer.Exchange` over raw bytes. Each message is one encoded `Frame`. */
 export const exchangeMethod: MethodDefinition<Buffer, Buffer> = overBytes(services.Peer.Exchange.path);

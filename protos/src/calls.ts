@@ -1,4 +1,4 @@
-// What a client needs of the wire contract, without any other library: the package's other entry adds grpc-js.
+// The codecs that a client needs. This entry point loads no gRPC library.
 
 import { type Definitions, services as all } from "./services.ts";
 
@@ -30,14 +30,14 @@ export { cutText } from "./status-text.ts";
 export { txnAnswerOf, txnRequestOf } from "./txn/txn.ts";
 export { WireWriter } from "./wire/wire-writer.ts";
 
-/** The caller's side of a method. */
+/** The client side of a method definition. */
 export type Call<Method> = Pick<Method, Extract<keyof Method, "path" | "requestSerialize" | "responseDeserialize">>;
 
 type Calls<Service> = { readonly [Name in keyof Service]: Call<Service[Name]> };
 
-/** The services for clients, as their side of each method. */
+/** The client side of each public service. */
 export const services: { readonly [Name in Exclude<keyof Definitions, "Peer" | "Session">]: Calls<Definitions[Name]> } =
   all;
 
-/** The path of `Session.Operate`, whose messages `writeRequest` and `readResponses` write and read. */
+/** The gRPC path of `Session.Operate`, for use with `writeRequest` and `readResponses`. */
 export const operatePath: string = all.Session.Operate.path;

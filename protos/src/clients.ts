@@ -12,14 +12,14 @@ import type { PeerClient } from "./gen/quorate/v1/Peer.ts";
 import type { SessionClient } from "./gen/quorate/v1/Session.ts";
 import type { WatchClient } from "./gen/quorate/v1/Watch.ts";
 
-/** What a client class of grpc-js is constructed with. */
+/** The constructor of a grpc-js client class. */
 export type ClientConstructor<Client> = new (
   address: string,
   credentials: ChannelCredentials,
   options?: ClientOptions,
 ) => Client;
 
-/** The callback clients of grpc-js for every service. */
+/** The grpc-js callback client class of each service. */
 export interface Clients {
   readonly KV: ClientConstructor<KVClient>;
   readonly Machine: ClientConstructor<MachineClient>;
@@ -51,8 +51,8 @@ export function clientsOf(services: Readonly<Record<keyof Clients, ServiceDefini
 type Method = (this: unknown, ...args: readonly unknown[]) => unknown;
 
 /**
- * The client class of a service. A tree of packages may hold several copies of grpc-js, each of which refuses the
- * credentials and the metadata of the others; this class takes those of any copy.
+ * Creates the client class of a service. A program can have several copies of grpc-js installed, and each rejects the
+ * credentials and metadata of the others. This class accepts them from any copy.
  */
 function clientOf<Client>(service: ServiceDefinition, name: string): ClientConstructor<Client> {
   const Stub = makeClientConstructor(service, name);
@@ -65,7 +65,7 @@ function clientOf<Client>(service: ServiceDefinition, name: string): ClientConst
     const withOwn: Method = function (...args) {
       return call.apply(this, args.map(ownMetadata));
     };
-    // The definition of the method, which the library leaves there.
+    // Keep the method definition that grpc-js attaches to the function.
     Object.defineProperty(AnyCopy.prototype, method, { value: Object.assign(withOwn, call), enumerable: true });
   }
   return AnyCopy as unknown as ClientConstructor<Client>;
@@ -75,11 +75,11 @@ function ownCredentials(credentials: ChannelCredentials): ChannelCredentials {
   if (credentials instanceof ChannelCredentials) return credentials;
   const { _isSecure: isSecure, _createSecureConnector: connector }: Partial<ChannelCredentials> = credentials ?? {};
   if (isSecure?.call(credentials) === false) return ChannelCredentials.createInsecure();
-  // What is neither is left to the library to refuse.
+  // Let grpc-js reject anything that is not a credentials object.
   return connector === undefined ? credentials : new ForeignCredentials(credentials);
 }
 
-/** Those of an encrypted connection, made by another copy of the library. */
+/** Wraps TLS credentials that were created by another copy of grpc-js. */
 class ForeignCredentials extends ChannelCredentials {
   readonly #made: ChannelCredentials;
 

@@ -3,22 +3,22 @@ import type { FieldDefinition } from "./schema.ts";
 import { WireReader } from "./wire/wire-reader.ts";
 import { WireWriter } from "./wire/wire-writer.ts";
 
-/** A message as an object: fields by their names, uint64 as decimal strings, enums as their names. */
+/** A message as an object, with uint64 as decimal strings and enums as their names. */
 type Message = Readonly<Record<string, unknown>>;
 
-/** Writes and reads messages of one type. */
+/** Encodes and decodes messages of one type. */
 export interface Codec<Sent = object, Received = object> {
   readonly serialize: (message: Sent) => Buffer;
-  /** Throws a DecodeError. Bytes are views on the message. */
+  /** Throws a DecodeError if the message is malformed. Decoded bytes fields are views of the input. */
   readonly deserialize: (bytes: Buffer) => Received;
 }
 
-/** How the values of one type are written and read. */
+/** Encodes and decodes the values of one field type. */
 interface Kind {
   write(writer: WireWriter, field: number, value: unknown): void;
   /** A message is merged into `previous`, the value of an earlier occurrence of the same field. */
   read(reader: WireReader, previous?: unknown): unknown;
-  /** What a field has that was not sent. */
+  /** The default value of a field that was not sent. */
   absent(): unknown;
 }
 
@@ -27,20 +27,20 @@ interface Field {
   readonly id: number;
   readonly kind: Kind;
   readonly shape: "one" | "many" | "map";
-  /** The name of the oneof it belongs to; it is left out unless it was sent. */
+  /** The name of the oneof that the field belongs to. Such a field has no default value. */
   readonly choice: string | undefined;
 }
 
 /**
- * The codec of a message type, such as "quorate.v1.PutRequest": it takes and answers the same objects as the generated
- * types say, and reads no file, loads no library and makes no code. It is built when it is first used.
+ * Returns the codec of a message type, such as "quorate.v1.PutRequest". It interprets the generated schema, and takes
+ * and returns objects of the generated types. It is built on first use, which keeps startup fast.
  */
 export function codecOf<Sent = object, Received = object>(fullName: string): Codec<Sent, Received> {
   let fields: readonly Field[] | undefined;
   const known = (): readonly Field[] => (fields ??= fieldsOf(fullName));
   return {
     serialize: (message) => {
-      // Whatever an error left there.
+      // Discard anything that a failed call left in the writer.
       writer.reset();
       writeMessage(writer, known(), message as Message);
       return writer.finish();
@@ -89,7 +89,7 @@ const scalars: ReadonlyMap<string, Kind> = new Map([
   ["bytes", bytes],
   ["bool", bool],
   ["uint32", uint32],
-  // Of those there are here none is negative.
+  // No int32 field in these protos is ever negative.
   ["int32", number],
   ["uint64", uint64],
   ["double", double],
@@ -100,7 +100,7 @@ function enumOf(values: Readonly<Record<string, number>>): Kind {
   return {
     write: (writer, field, value) =>
       writer.varint(field, typeof value === "number" ? value : (values[String(value)] ?? 0)),
-    // One of a later version keeps its number.
+    // An unknown enum value is returned as its number.
     read: (reader) => {
       const value = reader.varint();
       return names.get(value) ?? value;
@@ -112,7 +112,7 @@ function enumOf(values: Readonly<Record<string, number>>): Kind {
 function messageOf(fullName: string): Kind {
   let fields: readonly Field[] | undefined;
   const known = (): readonly Field[] => (fields ??= fieldsOf(fullName));
-  // The messages of a list are about as long as each other.
+  // The size of the last message predicts the width of the next length prefix.
   let lastBytes = 0;
   return {
     write: (writer, field, value) => {
@@ -190,7 +190,7 @@ function readEntry(reader: WireReader, kind: Kind, map: Record<string, unknown>)
     else reader.skip();
   }
   reader.leave(outer);
-  // Defined, not assigned, so that no name is special.
+  // Assignment would treat the key "__proto__" specially.
   Object.defineProperty(map, key, { value, enumerable: true, configurable: true, writable: true });
 }
 

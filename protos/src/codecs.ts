@@ -14,13 +14,13 @@ export { type SessionResult, writeDraining, writeHeader, writeResponse } from ".
 export { statusText } from "./status-text.ts";
 export { txnOf, txnResponseOf } from "./txn/txn.ts";
 export { DecodeError, WireReader } from "./wire/wire-reader.ts";
-// Both sides of each method, in place of the callers'.
+// Replaces the client-side definitions of calls.ts with the complete ones.
 export { services };
 
-/** The codec of the greeting that peers exchange. */
+/** The codec of the `Hello` message that peers exchange when they connect. */
 export const helloType: Codec<Hello, HelloReceived> = codecOf("quorate.v1.Hello");
 
-/** The number of each field of a `PeerMessage`, by its name. */
+/** The field numbers of `PeerMessage`, by field name. */
 export const peerFields: ReadonlyMap<string, number> = new Map(
   Object.entries(definitionOf("quorate.v1.PeerMessage")?.fields ?? {}).map(([name, { id }]) => [name, id]),
 );

@@ -6,5 +6,5 @@ import { services } from "./services.ts";
 export * from "./codecs.ts";
 export type { ClientConstructor } from "./clients.ts";
 
-/** The callback clients of grpc-js, typed: `new clients.KV("127.0.0.1:4270", credentials.createInsecure())`. */
+/** The typed grpc-js callback clients: `new clients.KV("127.0.0.1:4270", credentials.createInsecure())`. */
 export const clients: Clients = clientsOf(services);

@@ -4,10 +4,10 @@ import { cutText } from "./status-text.ts";
 /** The trailer that carries the details of an error. */
 export const errorDetailsKey = "grpc-status-details-bin";
 
-/** The domain of every reason of this project. */
+/** The `ErrorInfo.domain` of all quorate errors. */
 export const errorDomain = "quorate.dev";
 
-/** An error as other languages read it: a stable reason with small facts. */
+/** The structured details of a gRPC error: a stable reason code and metadata. */
 export interface ErrorDetails {
   /** The gRPC status code, repeated inside the details by convention. */
   readonly code: number;
@@ -16,14 +16,14 @@ export interface ErrorDetails {
   readonly metadata: Readonly<Record<string, string>>;
 }
 
-// HTTP/2 peers commonly refuse headers above 8 KiB, base64 adds a third, and other trailers want room.
+// HTTP/2 peers commonly reject headers above 8 KiB, base64 adds a third, and other trailers need space too.
 const detailsBytesMax = 4096;
 const messageLengthMax = 512;
 const errorInfoUrl = "type.googleapis.com/google.rpc.ErrorInfo";
 
 /**
- * A `google.rpc.Status` with one `ErrorInfo`, the value of {@link errorDetailsKey}. Above 4 KiB the metadata is
- * left out and the message is cut, so that the trailers always arrive.
+ * Encodes a `google.rpc.Status` with one `ErrorInfo`, for the {@link errorDetailsKey} trailer. If it would exceed 4
+ * KiB, the metadata is omitted and the message truncated, so that the trailers are always delivered.
  */
 export function encodeErrorDetails(details: ErrorDetails): Buffer {
   const whole = encode(details);
@@ -31,7 +31,9 @@ export function encodeErrorDetails(details: ErrorDetails): Buffer {
   return encode({ ...details, message: cutText(details.message, messageLengthMax), metadata: {} });
 }
 
-/** Reads what {@link encodeErrorDetails} wrote; undefined for anything else, foreign domains included. */
+/**
+ * Decodes the output of {@link encodeErrorDetails}. Returns undefined if it is malformed or from another error domain.
+ */
 export function decodeErrorDetails(bytes: Uint8Array): ErrorDetails | undefined {
   try {
     const { code, message, details } = statusType.deserialize(Buffer.from(bytes));
@@ -41,7 +43,7 @@ export function decodeErrorDetails(bytes: Uint8Array): ErrorDetails | undefined 
       if (domain === errorDomain) return { code, message, reason, metadata };
     }
   } catch {
-    // Whatever a proxy put there instead is no error of ours.
+    // Malformed details come from a proxy, not from a node.
   }
   return undefined;
 }

@@ -1,3 +1,3 @@
 export * from "./contract.ts";
-// In place of the contract's own, so that `packageDefinition` holds the very same services.
+// These replace the exports of contract.ts, so that `packageDefinition` contains the same service objects.
 export { clients, helloType, packageDefinition, services } from "./load.ts";

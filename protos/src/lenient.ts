@@ -1,11 +1,11 @@
 import type { ServiceDefinition } from "@grpc/grpc-js";
 
-/** What a handler of a lenient service receives for a message that could not be decoded. */
+/** The request that a handler of a {@link lenient} service receives in place of a malformed message. */
 export interface Malformed {
   readonly malformed: Error;
 }
 
-/** Whether this request is the marker of an undecodable message. Check it first in every handler. */
+/** Whether the request could not be decoded. Check this first in every handler of a {@link lenient} service. */
 export function isMalformed(request: unknown): request is Malformed {
   return (
     typeof request === "object" && request !== null && "malformed" in request && request.malformed instanceof Error
@@ -13,8 +13,8 @@ export function isMalformed(request: unknown): request is Malformed {
 }
 
 /**
- * The same service, whose request deserializers never throw: an undecodable message arrives in the handler
- * as {@link Malformed}, which can answer INVALID_ARGUMENT where grpc-js alone would answer INTERNAL.
+ * Wraps a service so that its request decoders never throw. A malformed message reaches the handler as {@link
+ * Malformed}, so the handler can return INVALID_ARGUMENT where grpc-js would return INTERNAL.
  */
 export function lenient<Definition extends ServiceDefinition>(definition: Definition): Definition {
   const methods = Object.entries(definition).map(([name, method]) => {

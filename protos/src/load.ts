@@ -8,8 +8,8 @@ import type { Hello, Hello__Output as HelloReceived } from "./gen/quorate/v1/Hel
 import { schema } from "./gen/schema.ts";
 import type { Definitions } from "./services.ts";
 
-// The options the committed types were generated with (`generate` in package.json). Where a proto file says uint64 a
-// string arrives, and bytes are views on the received frame: copy them before keeping them.
+// These options must match the `generate` script in package.json. uint64 fields decode to strings, and bytes fields to
+// views of the received message.
 const loaded = fromJSON(schema, { keepCase: false, longs: String, enums: String, defaults: true, oneofs: true });
 
 // The loader merges each package into one file and renames the fields, so its descriptors do not match the proto files.
@@ -23,7 +23,10 @@ files.splice(
   ),
 );
 
-/** Every loaded type and service by its full name, as gRPC reflection wants it. Answers are read leniently. */
+/**
+ * All types and services by fully qualified name, for gRPC reflection. Requests are decoded strictly, responses
+ * leniently.
+ */
 export const packageDefinition: PackageDefinition = Object.fromEntries(
   Object.entries(loaded).map(([name, definition]) => [
     name,
@@ -31,7 +34,7 @@ export const packageDefinition: PackageDefinition = Object.fromEntries(
   ]),
 );
 
-/** The service definitions of `quorate.v1`, for servers and clients alike. */
+/** The service definitions of `quorate.v1`, for servers and clients. */
 export const services: { readonly [Name in keyof Definitions]: Definitions[Name] } = {
   KV: definition("quorate.v1.KV"),
   Machine: definition("quorate.v1.Machine"),
@@ -45,10 +48,10 @@ export const services: { readonly [Name in keyof Definitions]: Definitions[Name]
   Auth: definition("quorate.v1.Auth"),
 };
 
-/** The callback clients of grpc-js, typed: `new clients.KV("127.0.0.1:4270", credentials.createInsecure())`. */
+/** The typed grpc-js callback clients: `new clients.KV("127.0.0.1:4270", credentials.createInsecure())`. */
 export const clients: Clients = clientsOf(services);
 
-/** The codec of the greeting that peers exchange. */
+/** The codec of the `Hello` message that peers exchange when they connect. */
 export const helloType: MessageTypeDefinition<Hello, HelloReceived> = definition("quorate.v1.Hello");
 
 function definition<Definition>(name: string): Definition {

@@ -1,6 +1,6 @@
 /**
- * The number in a received uint64, which arrives as a decimal string. Undefined above 2^53 - 1, where a number
- * would be rounded: answer INVALID_ARGUMENT or drop the message, never use a neighbour of what was meant.
+ * Converts a decoded uint64, which is a decimal string, to a number. Returns undefined above 2^53 - 1 instead of
+ * rounding; reject the message in that case.
  */
 export function safeInteger(received: string): number | undefined {
   const value = Number(received);

@@ -1,13 +1,13 @@
-/** What the proto files define, as protobufjs writes it in JSON. */
+/** The contents of the .proto files, in the JSON format of protobufjs. */
 export interface Namespace {
   readonly options?: Readonly<Record<string, unknown>>;
   readonly nested?: Readonly<Record<string, Definition>>;
 }
 
-/** A package, a message, an enum or a service: each has some of these. */
+/** A package, message, enum or service. Each kind has a subset of these properties. */
 export interface Definition extends Namespace {
   readonly fields?: Readonly<Record<string, FieldDefinition>>;
-  /** The fields of which a message has one at most; an optional field is alone in one. */
+  /** The members of each oneof. An `optional` field is the only member of a synthetic oneof. */
   readonly oneofs?: Readonly<Record<string, { readonly oneof: readonly string[] }>>;
   /** The members of an enum. */
   readonly values?: Readonly<Record<string, number>>;
@@ -16,10 +16,10 @@ export interface Definition extends Namespace {
 
 export interface FieldDefinition {
   readonly id: number;
-  /** A type of the language, or the name of a message or an enum, relative to where it is used. */
+  /** A scalar type, or the name of a message or enum relative to the field's scope. */
   readonly type: string;
   readonly rule?: string;
-  /** Of a map: its keys; `type` is that of its values. */
+  /** For a map: the key type. `type` is then the value type. */
   readonly keyType?: string;
   readonly options?: Readonly<Record<string, unknown>>;
 }

@@ -11,12 +11,12 @@ import type { PeerDefinition } from "./gen/quorate/v1/Peer.ts";
 import type { SessionDefinition } from "./gen/quorate/v1/Session.ts";
 import type { WatchDefinition } from "./gen/quorate/v1/Watch.ts";
 
-/** A method as servers and clients use it, without the descriptors that the loaded definitions carry for reflection. */
+/** A method definition without the descriptors for reflection. */
 type Method<Loaded> = Omit<Loaded, "requestType" | "responseType" | "options">;
 
 type Service<Loaded> = { readonly [Name in keyof Loaded]: Method<Loaded[Name]> };
 
-/** The services of `quorate.v1` as the generated types have them. */
+/** The generated types of the `quorate.v1` service definitions. */
 export interface Definitions {
   readonly KV: KVDefinition;
   readonly Machine: MachineDefinition;
@@ -30,7 +30,7 @@ export interface Definitions {
   readonly Auth: AuthDefinition;
 }
 
-/** The service definitions of `quorate.v1`, made without a library: nothing is loaded, parsed or compiled for them. */
+/** The service definitions of `quorate.v1`, built from the generated schema without loading a protobuf library. */
 export const services: { readonly [Name in keyof Definitions]: Service<Definitions[Name]> } = {
   KV: serviceOf("KV"),
   Machine: serviceOf("Machine"),
@@ -52,7 +52,7 @@ function serviceOf<Definition>(service: string): Definition {
       const response = codecOf(`quorate.v1.${responseType}`);
       const method = {
         path: `/quorate.v1.${service}/${name}`,
-        // By which clients of grpc-js know it too.
+        // The camel-case alias that grpc-js clients also expose.
         originalName: name.charAt(0).toLowerCase() + name.slice(1),
         requestStream,
         responseStream,

@@ -1,16 +1,19 @@
-/** What a message may take in its trailer, where most of what is not a plain letter takes three bytes for one. */
+/**
+ * The size limit of a status message in its trailer, where percent-encoding triples most bytes that are not printable
+ * ASCII.
+ */
 const encodedBytesMax = 1_900;
-/** The most that one UTF-16 unit takes there. */
+/** The maximum encoded size of one UTF-16 code unit. */
 const encodedUnitMax = 9;
 
-/** At most `lengthMax` UTF-16 units of a text, cut between two characters. */
+/** Truncates a string to at most `lengthMax` UTF-16 code units, without splitting a surrogate pair. */
 export function cutText(text: string, lengthMax: number): string {
   return text.length <= lengthMax ? text : text.slice(0, lengthMax).replace(/[\ud800-\udbff]$/, "");
 }
 
 /**
- * A status message that arrives whatever it was made of: valid Unicode, because nothing else can be percent-encoded, and
- * short enough when it is, because common peers refuse headers above 8 KiB.
+ * Makes any string safe to send as a gRPC status message: valid Unicode, so that it can be percent-encoded, and short
+ * enough for peers that reject headers above 8 KiB.
  */
 export function statusText(text: string): string {
   const valid = text.toWellFormed();

@@ -3,9 +3,9 @@ import type { TxnStep } from "./session/request.ts";
 import type { TxnStepAnswer } from "./session/response.ts";
 import { brandError } from "./error-brand.ts";
 
-// A transaction as people write it: `{ compare, then, else }`, in JSON as in TypeScript.
+// The user-facing form of a transaction, `{ compare, then, else }`, shared by the JSON and TypeScript APIs.
 
-/** What is wrong with a transaction, for whoever wrote it. */
+/** The error for an invalid transaction document. Its message is addressed to the user. */
 export class TxnError extends Error {
   static {
     brandError(this, "@quorate/protos.TxnError");
@@ -14,17 +14,17 @@ export class TxnError extends Error {
   override readonly name = "TxnError";
 }
 
-/** What an operation of a transaction answered. A field that the operation does not have is not there. */
+/** The result of one operation in a transaction. The fields that are set depend on the operation. */
 export interface TxnOutcome {
   readonly key?: string;
-  /** Undefined if there is no such key. */
+  /** Undefined if the key does not exist. */
   readonly value?: Uint8Array | undefined;
-  /** JSON texts. */
+  /** The state of an instance, as JSON. */
   readonly stateJson?: string;
   readonly outputJson?: string;
   readonly created?: boolean;
   readonly deleted?: number;
-  /** Undefined where nothing is stored, or only what the transaction itself wrote. */
+  /** Undefined if nothing is stored, or if the transaction itself wrote the value. */
   readonly revision?: string | undefined;
   readonly version?: number;
 }
@@ -35,7 +35,10 @@ const relations: ReadonlySet<unknown> = new Set<TxnRelation>(["EQUAL", "NOT_EQUA
 const operations =
   '{"get":{"key"}}, {"put":{"key","value"}}, {"delete":{"key"}} or {"execute":{"machine","id","transition","input"}}';
 
-/** Reads a transaction whole, or throws a {@link TxnError}. `inputText` gives the JSON text of a transition's input. */
+/**
+ * Validates a transaction document and converts it to session form. Throws a {@link TxnError} if it is invalid.
+ * `inputText` encodes a transition's input as JSON.
+ */
 export function readTxnDocument(document: unknown, inputText: (input: unknown) => string): Txn<TxnStep> {
   const given = fieldsOf("the transaction", document, ["compare", "then", "else"]);
   const steps = (name: string): readonly TxnStep[] =>
@@ -49,7 +52,7 @@ export function readTxnDocument(document: unknown, inputText: (input: unknown) =
   };
 }
 
-/** What each operation answered that was done. */
+/** Returns the result of each operation that ran. */
 export function txnOutcomes(
   { success, failure }: Txn<TxnStep>,
   { succeeded, results }: TxnAnswer<TxnStepAnswer>,
@@ -81,7 +84,8 @@ function outcomeOf(step: TxnStep | undefined, answer: TxnStepAnswer | undefined)
 function readStep(where: string, step: unknown, inputText: (input: unknown) => string): TxnStep {
   const given = fieldsOf(where, step, ["get", "put", "delete", "execute"]);
   const [name, ...more] = Object.keys(given);
-  if (name === undefined || more.length > 0) throw new TxnError(`${where} is one operation: ${operations}`);
+  if (name === undefined || more.length > 0)
+    throw new TxnError(`${where} must contain exactly one operation: ${operations}`);
   const place = `${where}.${name}`;
   if (name === "execute") {
     const fields = fieldsOf(place, given[name], ["machine", "id", "transition", "input"]);
@@ -97,7 +101,7 @@ function readStep(where: string, step: unknown, inputText: (input: unknown) => s
   if (name === "put") {
     const fields = fieldsOf(place, given[name], ["key", "value", "valueBase64", "ttlMs", "lease"]);
     const value = valueOf(place, fields);
-    if (value === undefined) throw new TxnError(`${place} has no value`);
+    if (value === undefined) throw new TxnError(`${place} has no value; set "value" or "valueBase64"`);
     const [key, expiry] = [textOf(place, fields, "key"), expiryOf(place, fields)];
     return expiry === undefined ? { kind: name, key, value } : { kind: "expiringPut", key, value, expiry };
   }
@@ -122,10 +126,11 @@ function readComparison(where: string, comparison: unknown): TxnComparison {
   const targets = ["revision", "version", "value", "valueBase64", "absent"];
   const fields = fieldsOf(where, comparison, ["key", "machine", "id", "result", ...targets]);
   const { result = "EQUAL" } = fields;
-  if (!relations.has(result)) throw new TxnError(`${where}.result is one of ${[...relations].join(", ")}`);
+  if (!relations.has(result))
+    throw new TxnError(`${where}.result must be one of ${[...relations].join(", ")}, got ${describe(result)}`);
   const [name, ...more] = targets.filter((one) => fields[one] !== undefined);
   if (name === undefined || more.length > 0) {
-    throw new TxnError(`${where} compares one thing: "revision", "version", "value" or "absent":true`);
+    throw new TxnError(`${where} must contain exactly one of "revision", "version", "value" and "absent":true`);
   }
   return { ...subjectOf(where, fields), result: result as TxnRelation, target: targetOf(where, fields, name) };
 }
@@ -135,65 +140,79 @@ function targetOf(where: string, fields: Fields, name: string): TxnTarget {
   if (name === "version") {
     const version = fields[name];
     if (typeof version === "number" && Number.isSafeInteger(version) && version >= 0) return { kind: name, version };
-    throw new TxnError(`${where}.version is a whole number from 0`);
+    throw new TxnError(`${where}.version must be a non-negative integer, got ${describe(version)}`);
   }
   if (name === "absent") {
     if (fields[name] === true) return { kind: name };
-    throw new TxnError(`${where}.absent is true; for a key that is there add "result":"NOT_EQUAL"`);
+    throw new TxnError(`${where}.absent must be true; to test that a key exists, add "result":"NOT_EQUAL"`);
   }
   return { kind: "value", value: valueOf(where, fields) ?? new Uint8Array() };
 }
 
-/** A key, or an instance of a machine; what does not apply is empty. */
+/** Reads a key, or a machine and instance ID. The unused properties are empty. */
 function subjectOf(
   where: string,
   fields: Fields,
 ): { readonly key: string; readonly machine: string; readonly id: string } {
   const isKey = fields["key"] !== undefined;
   if (isKey === (fields["machine"] !== undefined || fields["id"] !== undefined)) {
-    throw new TxnError(`${where} names either a "key", or a "machine" and its "id"`);
+    throw new TxnError(`${where} must contain either "key", or "machine" and "id"`);
   }
   if (isKey) return { key: textOf(where, fields, "key"), machine: "", id: "" };
   return { key: "", machine: textOf(where, fields, "machine"), id: textOf(where, fields, "id") };
 }
 
 function valueOf(where: string, { value, valueBase64 }: Fields): Uint8Array | undefined {
-  if (value !== undefined && valueBase64 !== undefined) throw new TxnError(`${where} has two values`);
+  if (value !== undefined && valueBase64 !== undefined)
+    throw new TxnError(`${where} must not contain both "value" and "valueBase64"`);
   if (typeof valueBase64 === "string") {
     const bytes = Buffer.from(valueBase64, "base64");
     if (bytes.toString("base64") === valueBase64) return bytes;
   }
-  if (valueBase64 !== undefined) throw new TxnError(`${where}.valueBase64 is not base64 with its padding`);
+  if (valueBase64 !== undefined) throw new TxnError(`${where}.valueBase64 must be padded base64`);
   if (value === undefined) return undefined;
   if (typeof value === "string" && value.isWellFormed()) return Buffer.from(value);
-  // A copy: the caller may change its own meanwhile.
+  // Copy the value, so that the caller can reuse its buffer.
   if (value instanceof Uint8Array) return Buffer.from(value);
-  const why = typeof value === "string" ? "holds half a surrogate pair, which UTF-8 cannot express" : "is a text";
-  throw new TxnError(`${where}.value ${why}; other bytes go into "valueBase64"`);
+  const why =
+    typeof value === "string"
+      ? "must be valid Unicode, got a lone surrogate"
+      : `must be a string, got ${describe(value)}`;
+  throw new TxnError(`${where}.value ${why}; use "valueBase64" for binary data`);
 }
 
 function textOf(where: string, fields: Fields, name: string): string {
   const text = fields[name];
-  if (typeof text !== "string" || text === "") throw new TxnError(`${where}.${name} is a text that is not empty`);
+  if (typeof text !== "string" || text === "")
+    throw new TxnError(`${where}.${name} must be a non-empty string, got ${describe(text)}`);
   return text;
 }
 
 function listOf(name: string, list: unknown = []): readonly unknown[] {
   if (Array.isArray(list)) return list as readonly unknown[];
-  throw new TxnError(`"${name}" is a list`);
+  throw new TxnError(`"${name}" must be an array, got ${describe(list)}`);
 }
 
-/** Under another name a condition would be ignored. */
+/** Rejects unknown properties, because a misspelt condition would otherwise be ignored. */
 function fieldsOf(where: string, given: unknown, known: readonly string[]): Fields {
   if (typeof given !== "object" || given === null || Array.isArray(given)) {
-    throw new TxnError(`${where} is an object with ${known.map((name) => `"${name}"`).join(", ")}`);
+    throw new TxnError(
+      `${where} must be an object with ${known.map((name) => `"${name}"`).join(", ")}, got ${describe(given)}`,
+    );
   }
   const fields = Object.entries(given).filter(([, value]) => value !== undefined);
   const unknown = fields.find(([name]) => !known.includes(name));
   if (unknown !== undefined) {
     throw new TxnError(
-      `${where} has no "${unknown[0].slice(0, 100)}", only ${known.map((name) => `"${name}"`).join(", ")}`,
+      `${where} has the unknown property "${unknown[0].slice(0, 100)}"; valid properties are ${known.map((name) => `"${name}"`).join(", ")}`,
     );
   }
   return Object.fromEntries(fields);
+}
+
+/** Describes a received value for an error message. */
+function describe(value: unknown): string {
+  if (typeof value === "string") return JSON.stringify(value.slice(0, 100));
+  if (typeof value === "number" || typeof value === "boolean" || value === null) return String(value);
+  return Array.isArray(value) ? "an array" : typeof value;
 }

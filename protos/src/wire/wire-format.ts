@@ -1,4 +1,4 @@
-/** The wire types that fields here have: a varint, eight bytes, or a length and as many bytes. */
+/** The protobuf wire types in use: varint, 64-bit and length-delimited. */
 export const varintType = 0;
 export const doubleType = 1;
 export const bytesType = 2;

@@ -3,7 +3,7 @@ import { readVarint, varintEnd } from "@quorate/varint";
 import { bytesType, doubleType, shortTextLength, varintType, viewOf } from "./wire-format.ts";
 import { brandError } from "../error-brand.ts";
 
-/** Thrown by a {@link WireReader}, and nothing else is: the bytes are no whole message of the expected kind. */
+/** The error that a {@link WireReader} throws for a malformed or truncated message. */
 export class DecodeError extends Error {
   static {
     brandError(this, "@quorate/protos.DecodeError");
@@ -19,23 +19,23 @@ const fieldNumberMax = 2 ** 29 - 1;
 const nestingMax = 32;
 
 /**
- * Reads a message in the protobuf wire format, field by field: `next` until it answers 0, and after each the method
- * for what the field is, or `skip`. Throws {@link DecodeError} on anything that is not such a message.
+ * Reads the protobuf wire format field by field. Call `next` until it returns 0, and after each call use the method for
+ * the field's type, or `skip`. Throws {@link DecodeError} on malformed input.
  */
 export class WireReader {
   readonly #buffer: Buffer;
   readonly #view: DataView;
   #position: number;
-  /** Where the message ends that is being read. */
+  /** The end of the current message. */
   #end: number;
   #depth = 0;
   #field = 0;
   #fieldName: string | undefined;
   #wireType = 0;
-  /** Where the field begins, with its tag. */
+  /** The offset of the current field's tag. */
   #fieldStart = 0;
 
-  /** Reads these bytes; what `bytes` answers are views on them. */
+  /** Creates a reader for `buffer`, without copying it. */
   constructor(buffer: Buffer) {
     this.#buffer = buffer;
     this.#view = viewOf(buffer);
@@ -43,7 +43,7 @@ export class WireReader {
     this.#end = buffer.length;
   }
 
-  /** Goes on to the next field and answers its number, 0 at the end of the message. */
+  /** Advances to the next field and returns its number, or 0 at the end of the message. */
   next(): number {
     if (this.#position >= this.#end) return 0;
     this.#fieldStart = this.#position;
@@ -62,20 +62,20 @@ export class WireReader {
     this.#fieldName = name;
   }
 
-  /** A whole number up to 2^53 - 1; a larger one is refused rather than rounded. */
+  /** Reads a varint up to 2^53 - 1. Rejects a larger one instead of rounding it. */
   varint(): number {
     this.#expect(varintType);
     return this.#varint();
   }
 
-  /** A number of 32 bits; a larger one is refused rather than cut. */
+  /** Reads a uint32. Rejects a larger value instead of truncating it. */
   uint32(): number {
     const value = this.varint();
     if (value > 2 ** 32 - 1) throw this.#wrong("is a number above 2^32 - 1");
     return value;
   }
 
-  /** Any uint64, as a decimal text. */
+  /** Reads a uint64 as a decimal string. */
   uint64(): string {
     this.#expect(varintType);
     const start = this.#position;
@@ -87,7 +87,7 @@ export class WireReader {
     return BigInt.asUintN(64, value).toString();
   }
 
-  /** Any non-zero 64-bit varint is true. */
+  /** Reads a bool. Any non-zero 64-bit varint is true. */
   bool(): boolean {
     this.#expect(varintType);
     const start = this.#position;
@@ -98,14 +98,14 @@ export class WireReader {
     return this.uint64() !== "0";
   }
 
-  /** Any double, NaN and the infinities included. */
+  /** Reads a double, which can be NaN or infinite. */
   double(): number {
     this.#expect(doubleType);
     const position = this.#advance(8);
     return this.#view.getFloat64(position, true);
   }
 
-  /** A text; bytes that are not UTF-8 are refused. */
+  /** Reads a string. Rejects invalid UTF-8. */
   text(): string {
     this.#expect(bytesType);
     const length = this.#varint();
@@ -119,7 +119,7 @@ export class WireReader {
     return buffer.toString("latin1", start, end);
   }
 
-  /** A view on the bytes. Copy it before you keep it. */
+  /** Reads a bytes field as a view of the input. Copy it before retaining it. */
   bytes(): Buffer {
     this.#expect(bytesType);
     const length = this.#varint();
@@ -127,7 +127,7 @@ export class WireReader {
     return this.#buffer.subarray(start, start + length);
   }
 
-  /** Enters the nested message that the field is. Answers what {@link leave} wants, once `next` has answered 0. */
+  /** Enters the nested message in the current field. Pass the result to {@link leave} once `next` has returned 0. */
   enter(): number {
     this.#expect(bytesType);
     const length = this.#varint();
@@ -139,14 +139,14 @@ export class WireReader {
     return outer;
   }
 
-  /** Goes back to the message around, behind the nested one. */
+  /** Returns to the enclosing message, after the nested one. */
   leave(outer: number): void {
     this.#position = this.#end;
     this.#end = outer;
     this.#depth--;
   }
 
-  /** Passes over the field, whatever it is; it only has to be whole. */
+  /** Skips the current field, checking only that it is complete. */
   skip(): void {
     switch (this.#wireType) {
       case 0: {
@@ -169,7 +169,7 @@ export class WireReader {
     }
   }
 
-  /** Passes over the field and answers a view on all of it, to be read by something else: see {@link WireWriter.fields}. */
+  /** Skips the current field and returns a view of it, including its tag; see {@link WireWriter.fields}. */
   whole(): Buffer {
     const start = this.#fieldStart;
     this.skip();
@@ -180,7 +180,7 @@ export class WireReader {
     if (this.#wireType !== wireType) throw this.#wrong(`has wire type ${this.#wireType}, expected ${wireType}`);
   }
 
-  /** Passes over so many bytes of the message; answers where they begin. */
+  /** Advances by `length` bytes and returns their start offset. */
   #advance(length: number): number {
     const start = this.#position;
     if (length > this.#end - start) throw this.#wrong("ends beyond its message");

@@ -4,16 +4,16 @@ import { bytesType, doubleType, shortTextLength, varintType, viewOf } from "./wi
 const chunkBytes = 64 * 1024;
 
 /**
- * Writes messages in the protobuf wire format, without an object for any of their parts. A field is written whatever
- * its value is; leave out what is the default. Numbers are whole and from 0 to 2^53 - 1, anything else is a RangeError.
+ * Writes the protobuf wire format field by field, without intermediate objects. Every field is written, even with its
+ * default value. A varint must be an integer between 0 and 2^53 - 1, or a RangeError is thrown.
  */
 export class WireWriter {
   #chunk: Buffer = Buffer.allocUnsafeSlow(chunkBytes);
   #view: DataView = viewOf(this.#chunk);
-  /** Where the message begins in the chunk; what lies before it belongs to whoever took it. */
+  /** The start of the current message in the chunk. Earlier bytes belong to finished messages. */
   #start = 0;
   #position = 0;
-  /** Of each message that is begun and not ended: where its content begins, and how many bytes its length was given. */
+  /** For each open nested message: the offset of its content, and the bytes reserved for its length prefix. */
   readonly #contents: number[] = [];
   readonly #reserved: number[] = [];
   #depth = 0;
@@ -23,14 +23,14 @@ export class WireWriter {
     return this.#position - this.#start;
   }
 
-  /** A number as a varint; also an enum's. */
+  /** Writes an integer or enum field. */
   varint(field: number, value: number): void {
     this.#reserve(20);
     this.#varint(field * 8 + varintType);
     this.#varint(value);
   }
 
-  /** Any uint64, as a number or as a decimal text. */
+  /** Writes a uint64 field, given as a number or a decimal string. */
   uint64(field: number, value: number | string): void {
     const whole = Number(value);
     if (Number.isSafeInteger(whole)) return this.varint(field, whole);
@@ -52,7 +52,7 @@ export class WireWriter {
     this.#position += 8;
   }
 
-  /** A text as UTF-8. Half a surrogate pair becomes U+FFFD. */
+  /** Writes a string field as UTF-8. A lone surrogate becomes U+FFFD. */
   text(field: number, value: string): void {
     const { length } = value;
     if (length <= shortTextLength) {
@@ -78,7 +78,7 @@ export class WireWriter {
     this.#position += length;
   }
 
-  /** Whole fields that were written elsewhere. */
+  /** Appends fields that are already encoded. */
   fields(encoded: Uint8Array): void {
     this.#reserve(encoded.length);
     this.#chunk.set(encoded, this.#position);
@@ -86,8 +86,8 @@ export class WireWriter {
   }
 
   /**
-   * Begins a nested message; {@link end} ends it. `expectedBytes` is a guess at its length: a right number of digits
-   * there saves moving its content.
+   * Starts a nested message, which {@link end} completes. `expectedBytes` estimates its size. If the length prefix
+   * turns out to have a different width, the content has to be moved.
    */
   begin(field: number, expectedBytes = 0): void {
     this.#reserve(20);
@@ -99,17 +99,17 @@ export class WireWriter {
     this.#depth++;
   }
 
-  /** Ends the nested message that was begun last, and answers how many bytes it has. */
+  /** Completes the innermost nested message and returns its size in bytes. */
   end(): number {
     const level = this.#depth - 1;
     const reserved = this.#reserved[level];
-    if (reserved === undefined || level < 0) throw new Error("a message was ended that was not begun");
+    if (reserved === undefined || level < 0) throw new Error("end() was called without a matching begin()");
     let content = this.#contents[level] ?? 0;
     const length = this.#position - content;
     const moved = varintLength(length) - reserved;
     if (moved !== 0) {
       this.#reserve(moved);
-      // The chunk may be another one now.
+      // Reserving may have replaced the chunk.
       content = this.#contents[level] ?? 0;
       this.#chunk.copyWithin(content + moved, content, content + length);
     }
@@ -120,15 +120,15 @@ export class WireWriter {
     return length;
   }
 
-  /** The message that was written, which is the caller's from now on; the next one starts empty. */
+  /** Returns the encoded message, which the caller then owns, and starts a new one. */
   finish(): Buffer {
-    if (this.#depth !== 0) throw new Error("a message was begun that was not ended");
+    if (this.#depth !== 0) throw new Error("finish() was called after begin() without a matching end()");
     const message = this.#chunk.subarray(this.#start, this.#position);
     this.#start = this.#position;
     return message;
   }
 
-  /** Forgets what was written since the last {@link finish}. */
+  /** Discards everything written since the last {@link finish}. */
   reset(): void {
     this.#position = this.#start;
     this.#depth = 0;

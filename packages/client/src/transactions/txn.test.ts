@@ -53,7 +53,7 @@ describe("txn", () => {
   });
 
   it.each<[string, object, string]>([
-    ["an operation that there is not", { then: [{ increment: { key: "a" } }] }, 'no "increment"'],
+    ["an operation that there is not", { then: [{ increment: { key: "a" } }] }, 'property "increment"'],
     [
       "an input that JSON would change",
       { then: [{ execute: { machine: "m", id: "1", transition: "t", input: new Map() } }] },
