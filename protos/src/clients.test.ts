@@ -3,7 +3,7 @@ import { Server, ServerCredentials } from "@grpc/grpc-js";
 import type * as Grpc from "@grpc/grpc-js";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { clients, services } from "./index.ts";
-import type { KVHandlers } from "./messages.ts";
+import type { KVHandlers } from "./gen/messages.ts";
 
 /** A second copy of the library, as another folder of the tree would hold it. */
 function otherCopy(): typeof Grpc {

@@ -14,7 +14,7 @@ import {
   safeInteger,
   services,
 } from "./index.ts";
-import type { KVHandlers } from "./messages.ts";
+import type { KVHandlers } from "./gen/messages.ts";
 
 const cleanups: (() => void)[] = [];
 

@@ -93,7 +93,7 @@ function acceptsOf({ messages, processes }: protos.FrameReceived): object {
     return keys.map((key, row) => {
       const ballot = { epoch, counter: Number(counters[row]), proposer };
       const next = nexts[row] === "0" ? undefined : { epoch, counter: Number(nexts[row]), proposer };
-      const body = { kind: "accept", key, ballot, value: copyBriefly(values[row] as Buffer), next };
+      const body = { kind: "accept", key, ballot, value: copyBriefly(values[row] ?? Buffer.of()), next };
       return { kind: "question", attempt: attempt + row, body };
     });
   });

@@ -46,7 +46,7 @@ it("answers a read that was asked during a cut once the way is whole, though the
   await client.put("k", "v");
   relay.hold();
   const read = client.get("k");
-  await expect.poll(() => relay.held(), { timeout: 5_000 }).toBeGreaterThan(0);
+  await expect.poll(() => relay.held()).toBeGreaterThan(0);
   relay.release();
   expect(Buffer.from((await read)?.value ?? []).toString()).toBe("v");
   await client.put("k", "w");
