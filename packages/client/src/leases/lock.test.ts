@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { http2Transport } from "../connection/http2-transport.ts";
 import { QuorateError } from "../error.ts";
 import type { CallOptions } from "../operations/runner.ts";
 import { Runner } from "../operations/runner.ts";
@@ -59,7 +60,7 @@ async function within(ms: number, promise: Promise<unknown>): Promise<unknown> {
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ["Date", "performance", "setInterval", "clearInterval", "setTimeout", "clearTimeout"] });
   [plans, calls] = [{}, []];
-  runner = new Nodes(["http://127.0.0.1:1"], undefined, 10_000);
+  runner = new Nodes(["http://127.0.0.1:1"], undefined, 10_000, http2Transport());
   locks = new Locks(runner);
 });
 afterEach(() => {
