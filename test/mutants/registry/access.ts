@@ -24,7 +24,7 @@ export const access: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/auth/access.ts",
-        from: "    if (this.#isHeard) return undefined;",
+        from: "    if (this.#isFresh) return undefined;",
         to: "    if (this.#version >= 0) return undefined;",
       },
     ],

@@ -8,7 +8,7 @@ import { JobQueue, type Stopped } from "./job-queue.ts";
 import { Quarantine, type Try } from "./quarantine.ts";
 import { RestartBudget } from "./restart-budget.ts";
 import type { Failure } from "./watchdog.ts";
-import type { Conviction, Start, Ruling } from "@quorate/services/transitions/transition-result";
+import type { RunnerRejection, Start, RunnerResult } from "@quorate/services/transitions/transition-result";
 
 /** Which instance's transitions are run, and whether another node asked for them. */
 export interface Subject {
@@ -107,7 +107,7 @@ export class Runner {
   }
 
   /** Validates an input against its transition's schema. */
-  async check(subject: Subject, step: Step): Promise<CheckedText | Conviction> {
+  async check(subject: Subject, step: Step): Promise<CheckedText | RunnerRejection> {
     const { machine, bornAt } = subject;
     const result =
       (this.isSuspect(subject, step) ? undefined : await this.#checks.do(machine, step, bornAt)) ??
@@ -115,7 +115,7 @@ export class Runner {
     return result === 0 ? { kind: "ok", input: step[1] ?? undefined } : result;
   }
 
-  async #checkByItself(subject: Subject, step: Step): Promise<Checked | Conviction> {
+  async #checkByItself(subject: Subject, step: Step): Promise<Checked | RunnerRejection> {
     const job = { kind: "check", machine: subject.machine, steps: [step] } as const;
     const done = (await this.#together(subject, job, [step])) ?? (await this.#alone(subject, job, step));
     const [result] = done.kind === "checked" ? done.results : [];
@@ -123,7 +123,7 @@ export class Runner {
   }
 
   /** Runs transitions in sequence from `start`. May return fewer results if time runs out. */
-  async run(subject: Subject, start: Start, steps: readonly Step[]): Promise<readonly Ruling[]> {
+  async run(subject: Subject, start: Start, steps: readonly Step[]): Promise<readonly RunnerResult[]> {
     const { machine, id, isForwarded } = subject;
     const done = await this.#together(subject, { kind: "run", machine, ...start, steps }, steps);
     if (done?.kind === "ran") return this.#cleared(subject, steps, done.results);
@@ -160,13 +160,17 @@ export class Runner {
     return await this.#apart.do(job, { isOwn: true, bornAt, blame, isSuspect });
   }
 
-  #cleared({ machine, id }: Subject, steps: readonly Step[], results: readonly Ruling[]): readonly Ruling[] {
+  #cleared(
+    { machine, id }: Subject,
+    steps: readonly Step[],
+    results: readonly RunnerResult[],
+  ): readonly RunnerResult[] {
     for (const [transition] of steps.slice(0, results.length)) this.#suspects.clear(machine, transition, id);
     return results;
   }
 
-  async #runApart(subject: Subject, start: Start, steps: readonly Step[]): Promise<readonly Ruling[]> {
-    const rulings: Ruling[] = [];
+  async #runApart(subject: Subject, start: Start, steps: readonly Step[]): Promise<readonly RunnerResult[]> {
+    const rulings: RunnerResult[] = [];
     let at = start;
     for (const step of steps) {
       const done = await this.#alone(subject, { kind: "run", machine: subject.machine, ...at, steps: [step] }, step);
@@ -186,7 +190,7 @@ export class Runner {
     return this.machines.find(({ name }) => name === machine)?.version ?? 1;
   }
 
-  #convicted(subject: Subject, step: Step, done: Done | Stopped): Conviction {
+  #convicted(subject: Subject, step: Step, done: Done | Stopped): RunnerRejection {
     const { machine, id } = subject;
     const [transition] = step;
     const why = done.kind === "stopped" ? done.why : undefined;
@@ -196,7 +200,7 @@ export class Runner {
     const isUntried = why === "late" || why === "barred" || why === "start";
     const rejection = { kind: "rejected", message, isMistake: true, isFinal: true, isLate, isUntried } as const;
     // Log here, because the client may have timed out. A blocked transition was logged already.
-    if (!isLate && why !== "barred") this.#failureLog.hear({ machine, transition, id }, rejection);
+    if (!isLate && why !== "barred") this.#failureLog.report({ machine, transition, id }, rejection);
     return rejection;
   }
 }

@@ -73,7 +73,7 @@ async function fire(
   if (ran?.kind !== "rejected") return { retryMs: undefined, left };
   if ("isOutdated" in ran) return { retryMs: elsewhereMs, left: [] };
   if ("isFinal" in ran) return { retryMs: ran.isUntried ? untriedMs : undefined, left };
-  node.failureLog.hear({ machine: machine.name, id, transition: alarm.transition }, ran);
+  node.failureLog.report({ machine: machine.name, id, transition: alarm.transition }, ran);
   return { retryMs: undefined, left };
 }
 
@@ -84,7 +84,7 @@ async function callOf(
   alarm: NamedAlarm,
 ): Promise<Change<Ran> | number | undefined> {
   const { transition, input, name, at, code, by } = alarm;
-  if (by !== undefined && !(await node.access.mayStill(by, register))) {
+  if (by !== undefined && !(await node.access.mayExecute(by, register))) {
     node.access.audit.refused({ user: by, from: "an alarm", call: transition, on: register }, "PERMISSION_DENIED");
     return undefined;
   }

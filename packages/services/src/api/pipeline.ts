@@ -187,7 +187,8 @@ export function authorize<Input>(
   };
   if (peer === "name") return check();
   // A peer is served without a quorum, but if there is one, it tells whether the certificate belongs to a user.
-  const refresh = peer === "ca" || rule.isLocal?.(input) === true ? access.heardIfAnybodyIs() : access.heard();
+  const refresh =
+    peer === "ca" || rule.isLocal?.(input) === true ? access.refreshIfPossible() : access.refreshIfStale();
   return refresh === undefined ? check() : refresh.then(check);
 }
 

@@ -8,7 +8,7 @@ import { type RequiredPermission, type Wanted, refusalOf } from "./rights.ts";
 import { UserIndex } from "./user-index.ts";
 
 /** If its copy of the users is older than this, a node reads them from a quorum before it allows anything. */
-const heardMsMax = 10_000;
+const staleMs = 10_000;
 /** The longest that a diagnostic request waits for that read, so that it works during an outage. */
 const localMsMax = 500;
 
@@ -26,7 +26,7 @@ export interface AccessOptions {
 }
 
 /** One request to authorize. */
-export interface Asked {
+export interface AccessRequest {
   readonly caller: Caller;
   /** The name of the operation in the audit log. */
   readonly call: string;
@@ -52,7 +52,7 @@ export class Access {
   #askedAtWall = Number.NEGATIVE_INFINITY;
   #asking: Promise<void> | undefined;
   #pass: string | undefined;
-  #passHash: string | undefined;
+  #memberTokenHash: string | undefined;
   readonly #listeners = new Set<() => void>();
   #ownReads = 0;
 
@@ -66,7 +66,7 @@ export class Access {
    * for.
    */
   get isOff(): boolean {
-    return !this.#userIndex.users.isEnabled && this.#isHeard;
+    return !this.#userIndex.users.isEnabled && this.#isFresh;
   }
 
   /**
@@ -79,7 +79,7 @@ export class Access {
 
   set pass(pass: string) {
     this.#pass = pass;
-    this.#passHash = hashOf(pass);
+    this.#memberTokenHash = hashOf(pass);
   }
 
   /** The number of reads of the users register that this node has made. */
@@ -153,8 +153,8 @@ export class Access {
    * Returns undefined if the users are up to date. Otherwise returns a promise for a refresh, which rejects without a
    * quorum.
    */
-  heard(): Promise<void> | undefined {
-    if (this.#isHeard) return undefined;
+  refreshIfStale(): Promise<void> | undefined {
+    if (this.#isFresh) return undefined;
     const { clock, askMs } = this.#options;
     this.#asking ??= this.ask(clock.now() + askMs).finally(() => {
       this.#asking = undefined;
@@ -162,22 +162,22 @@ export class Access {
     return this.#asking;
   }
 
-  /** Like {@link heard}, for requests that need no quorum. After a short wait it falls back to the last known users. */
-  heardIfAnybodyIs(): Promise<void> | undefined {
-    const heard = this.heard();
-    if (heard === undefined) return undefined;
+  /** Like {@link refreshIfStale}, for requests that need no quorum. After a short wait it falls back to the last known users. */
+  refreshIfPossible(): Promise<void> | undefined {
+    const refreshIfStale = this.refreshIfStale();
+    if (refreshIfStale === undefined) return undefined;
     return new Promise((resolve) => {
       const cancel = this.#options.clock.after(localMsMax, resolve);
       const settle = (): void => {
         cancel();
         resolve();
       };
-      heard.then(settle, settle);
+      refreshIfStale.then(settle, settle);
     });
   }
 
   /** Throws UNAUTHENTICATED or PERMISSION_DENIED unless the caller has the required permission. */
-  check(asked: Asked): void {
+  check(asked: AccessRequest): void {
     const refusal = this.judge(asked);
     if (refusal !== undefined) throw refusal;
   }
@@ -185,7 +185,7 @@ export class Access {
   /**
    * Returns the error if the caller lacks the required permission. Denials and administrative operations are audited.
    */
-  judge({ caller, call, required, on: subject }: Asked): ServiceError | undefined {
+  judge({ caller, call, required, on: subject }: AccessRequest): ServiceError | undefined {
     const { rights, known } = caller;
     const reason = refusalOf(rights, required);
     const about = (): { user: string | undefined; from: string; call: string; on: string | undefined } => {
@@ -201,15 +201,15 @@ export class Access {
   }
 
   /** Whether the user with this id may still execute the instance on which it set an alarm. */
-  async mayStill(id: string, register: string): Promise<boolean> {
-    await this.heard();
+  async mayExecute(id: string, register: string): Promise<boolean> {
+    await this.refreshIfStale();
     return !this.#userIndex.users.isEnabled || this.#userIndex.ofId(id)?.rights.allows("execute", register) === true;
   }
 
-  get #isHeard(): boolean {
+  get #isFresh(): boolean {
     const { clock } = this.#options;
-    if (clock.now() - this.#askedAt >= heardMsMax) return false;
-    return clock.wall === undefined || clock.wall() - this.#askedAtWall < heardMsMax;
+    if (clock.now() - this.#askedAt >= staleMs) return false;
+    return clock.wall === undefined || clock.wall() - this.#askedAtWall < staleMs;
   }
 
   #take(current: Current | undefined): void {
@@ -223,14 +223,14 @@ export class Access {
   #know(current: Current | undefined): void {
     this.#userIndex = new UserIndex(
       decodeUsers(current?.payload),
-      (hash, store) => hash === this.#passHash || (store !== undefined && this.#options.isMember(store)),
+      (hash, store) => hash === this.#memberTokenHash || (store !== undefined && this.#options.isMember(store)),
     );
     for (const listener of this.#listeners) listener();
   }
 }
 
 function unknownCaller(caller: Caller): ServiceError {
-  const detail = caller.isSilent
+  const detail = caller.isAnonymous
     ? "authentication is required: send a token or a client certificate"
     : "the token or client certificate does not belong to any user";
   return new ServiceError("UNAUTHENTICATED", detail);

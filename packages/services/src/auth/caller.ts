@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { Random } from "@quorate/replica";
 import type { Token } from "./content.ts";
 import { type Rights, allRights } from "./rights.ts";
-import { type Known, UserIndex, nodeKnownAs } from "./user-index.ts";
+import { type Identity, UserIndex, nodeIdentity } from "./user-index.ts";
 import { randomId } from "../base/random.ts";
 
 /** The credentials that a request presents. */
@@ -32,10 +32,10 @@ export class Caller {
   readonly token: string | undefined;
   readonly #certified: string | undefined;
   readonly #userIndex: () => UserIndex;
-  readonly #node: Known | undefined;
+  readonly #node: Identity | undefined;
   readonly #unlessUser: readonly string[];
   #seen: UserIndex | undefined;
-  #known: Known | undefined;
+  #known: Identity | undefined;
 
   constructor(
     userIndex: () => UserIndex,
@@ -46,14 +46,14 @@ export class Caller {
     this.#unlessUser = unlessUser;
     if (isNode) {
       const name = certified() ?? "without a name";
-      this.#node = nodeKnownAs(`node with certificate ${name}`, name);
+      this.#node = nodeIdentity(`node with certificate ${name}`, name);
     }
     this.token = authorization === undefined ? undefined : hashOf(tokenIn(authorization));
     this.#certified = this.token === undefined ? certified() : undefined;
   }
 
   /** The authenticated identity; undefined if the credentials match no user or node. */
-  get known(): Known | undefined {
+  get known(): Identity | undefined {
     const userIndex = this.#userIndex();
     if (this.#node !== undefined && userIndex.restrictedAmong(this.#unlessUser) === undefined) return this.#node;
     // A node's identity is not cached, because membership changes independently of the users.
@@ -76,7 +76,7 @@ export class Caller {
   }
 
   /** Whether the caller presented no credentials at all. */
-  get isSilent(): boolean {
+  get isAnonymous(): boolean {
     return this.token === undefined && this.#certified === undefined;
   }
 }

@@ -1,6 +1,6 @@
 import { ServiceError } from "../base/error.ts";
 import {
-  type NodePass,
+  type MemberToken,
   type Role,
   type Token,
   type User,
@@ -24,7 +24,7 @@ export type UsersChange =
   | { readonly kind: "revokeToken"; readonly token: string }
   | { readonly kind: "addRole" | "deleteRole"; readonly role: string }
   /** Also removes the member tokens of stores that are no longer members. */
-  | { readonly kind: "addNode"; readonly node: NodePass; readonly members: readonly string[] }
+  | { readonly kind: "addNode"; readonly node: MemberToken; readonly members: readonly string[] }
   | { readonly kind: "grant" | "revoke"; readonly role: string; readonly grant: Grant };
 
 /** The authenticated author of a change. */

@@ -28,7 +28,7 @@ export interface Role {
 }
 
 /** The hash of the token with which a member authenticates its client requests to other members. */
-export interface NodePass {
+export interface MemberToken {
   readonly store: string;
   readonly hash: string;
 }
@@ -48,7 +48,7 @@ export interface Users {
   readonly isEnabled: boolean;
   readonly users: readonly User[];
   readonly roles: readonly Role[];
-  readonly nodes?: readonly NodePass[];
+  readonly nodes?: readonly MemberToken[];
   readonly peerKeys?: PeerKeys;
   /** Names of recently deleted users, newest first. Their certificates may still be valid, and must not pass as a node's. */
   readonly deleted?: readonly string[];

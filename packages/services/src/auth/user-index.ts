@@ -2,7 +2,7 @@ import { type User, type Users, grantsOf, isAdministrator, nobody } from "./cont
 import { Rights, allRights } from "./rights.ts";
 
 /** An authenticated identity. */
-export interface Known {
+export interface Identity {
   readonly name: string;
   readonly id: string;
   readonly roles: readonly string[];
@@ -12,7 +12,7 @@ export interface Known {
 }
 
 /** The identity of an authenticated node. */
-export function nodeKnownAs(name: string, id: string): Known {
+export function nodeIdentity(name: string, id: string): Identity {
   return { name, id, roles: [], rights: allRights, isNode: true };
 }
 
@@ -24,7 +24,7 @@ export class UserIndex {
   readonly #byName = new Map<string, User>();
   readonly #byId = new Map<string, User>();
   /** Filled on first lookup. */
-  readonly #known = new Map<User, Known>();
+  readonly #known = new Map<User, Identity>();
 
   /** `isNode` tells whether a token hash is this node's own, or belongs to the member with this store. */
   constructor(users: Users = nobody, isNode: (hash: string, store: string | undefined) => boolean = () => false) {
@@ -37,18 +37,18 @@ export class UserIndex {
     }
   }
 
-  ofToken(hash: string): Known | undefined {
-    const known = this.#knownAs(this.#byToken.get(hash));
+  ofToken(hash: string): Identity | undefined {
+    const known = this.#identityOf(this.#byToken.get(hash));
     if (known !== undefined) return known;
     const store = this.users.nodes?.find((each) => each.hash === hash)?.store;
     if (!this.#isNode(hash, store)) return undefined;
     const id = store ?? "this node";
-    return nodeKnownAs(`node with store ${id}`, id);
+    return nodeIdentity(`node with store ${id}`, id);
   }
 
   /** Looks up the common name of a verified certificate. */
-  ofName(name: string): Known | undefined {
-    return this.#knownAs(this.#byName.get(name.normalize("NFC")));
+  ofName(name: string): Identity | undefined {
+    return this.#identityOf(this.#byName.get(name.normalize("NFC")));
   }
 
   /** The first of a certificate's names that belongs to a deleted user, or to one who is not an administrator. */
@@ -61,11 +61,11 @@ export class UserIndex {
     });
   }
 
-  ofId(id: string): Known | undefined {
-    return this.#knownAs(this.#byId.get(id));
+  ofId(id: string): Identity | undefined {
+    return this.#identityOf(this.#byId.get(id));
   }
 
-  #knownAs(user: User | undefined): Known | undefined {
+  #identityOf(user: User | undefined): Identity | undefined {
     if (user === undefined) return undefined;
     const found = this.#known.get(user);
     if (found !== undefined) return found;

@@ -50,14 +50,6 @@ export async function changeMembers(
   }
 }
 
-/**
- * Aborts the running membership change and resolves with the stable configuration that results. Rejects with
- * EPOCH_MISMATCH if no change is running or it can no longer be aborted.
- */
-export function abortChange(node: BaseContext, deadline: number): Promise<Link> {
-  return node.replica().abort(deadline);
-}
-
 /** The running membership change, if this node knows of one. */
 export function runningChange(
   replica: Replica,

@@ -97,7 +97,7 @@ function recorderFor(node: TxnContext, idempotencyKey: string, content: Uint8Arr
   checkText("idempotency_key", idempotencyKey, keyBytesMax);
   const { configuration } = node.replica().status();
   const { caller, access } = node;
-  const user = access.userIndex.users.isEnabled && !caller.isSilent ? (caller.actor ?? nodeScope) : undefined;
+  const user = access.userIndex.users.isEnabled && !caller.isAnonymous ? (caller.actor ?? nodeScope) : undefined;
   return recorderOf({ idempotencyKey, content, user, level: configuration === undefined ? 1 : levelOf(configuration) });
 }
 

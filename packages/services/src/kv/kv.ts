@@ -1,7 +1,6 @@
-import { compareAndSetChange, deleteChange, putChange } from "@quorate/machine";
-import { type Applied, type Change, type Command, type Current, copyBriefly } from "@quorate/replica";
+import { type Expected, compareAndSetChange, deleteChange, putChange } from "@quorate/machine";
+import { type Applied, type Change, type Current, copyBriefly } from "@quorate/replica";
 import { cutText } from "@quorate/protos/codecs";
-import { unreachable } from "@quorate/synod";
 import { smallBytes, type ByteBudget } from "../base/byte-budget.ts";
 import { compareAndSetCommand, deleteCommand, putCommand } from "./commands.ts";
 import { ServiceError } from "../base/error.ts";
@@ -20,9 +19,6 @@ export interface Written {
   readonly version: number;
   readonly created: boolean;
 }
-
-/** The condition of a compare-and-set. */
-export type Expected = { readonly kind: "revision"; readonly revision: string } | { readonly kind: "absent" };
 
 /** A precondition of a write. */
 export interface Condition {
@@ -56,50 +52,29 @@ export async function readRegister(node: KvContext, register: string, deadline: 
 /** Writes a key unconditionally. */
 export async function putKey(node: KvContext, key: string, value: Uint8Array, deadline: number): Promise<Written> {
   const checked = checkedValue(node, value);
-  const applied = await changeKey(node, key, putChange(checked), deadline, putCommand(checked));
+  const applied = await node.replica().change(registerOfKey(key), putChange(checked), deadline, putCommand(checked));
   return written(applied, applied.output.created);
 }
 
-/** Writes a key if the condition holds. Otherwise fails with the condition's error reason. */
+/** Writes a key if the condition holds. Only a compare-and-set can be forwarded to another node. */
 export async function putKeyIf(
   node: KvContext,
   key: string,
-  condition: Condition,
+  condition: Condition | Expected,
   value: Uint8Array,
   deadline: number,
 ): Promise<Written> {
-  const change = provided(condition, putChange(checkedValue(node, value)));
-  const applied = await changeKey(node, key, change, deadline);
-  const { output } = applied;
-  if (output.kind === "refused") throw conditionFailed(nameOfKey(key), condition, output.current);
-  return written(applied, output.output.created);
-}
-
-/**
- * Writes a key if it has the expected revision or is absent as expected. Otherwise fails with REVISION_MISMATCH or
- * KEY_EXISTS.
- */
-export async function compareAndSetKey(
-  node: KvContext,
-  key: string,
-  expected: Expected,
-  value: Uint8Array,
-  deadline: number,
-): Promise<Written> {
-  const checked = checkedValue(node, value);
-  const command = compareAndSetCommand(expected, checked);
-  const applied = await changeKey(node, key, compareAndSetChange(expected, checked), deadline, command);
-  const { output } = applied;
-  switch (output.kind) {
-    case "set":
-      return written(applied, output.created);
-    case "revision-mismatch":
-      throw conditionFailed(nameOfKey(key), { refusal: "REVISION_MISMATCH" }, output.current);
-    case "key-exists":
-      throw conditionFailed(nameOfKey(key), { refusal: "KEY_EXISTS" }, output.current);
-    default:
-      return unreachable(output);
+  const [checked, register] = [checkedValue(node, value), registerOfKey(key)];
+  if ("holds" in condition) {
+    const applied = await node.replica().change(register, provided(condition, putChange(checked)), deadline);
+    if ("found" in applied.output) throw conditionFailed(nameOfKey(key), condition, applied.output.found);
+    return written(applied, applied.output.created);
   }
+  const command = compareAndSetCommand(condition, checked);
+  const applied = await node.replica().change(register, compareAndSetChange(condition, checked), deadline, command);
+  if (applied.output.kind === "set") return written(applied, applied.output.created);
+  const refusal = applied.output.kind === "key-exists" ? "KEY_EXISTS" : "REVISION_MISMATCH";
+  throw conditionFailed(nameOfKey(key), { refusal }, applied.output.current);
 }
 
 /** The condition of a delete: a revision, a general condition, or none. */
@@ -125,31 +100,17 @@ export async function deleteRegister(
     return output.count;
   }
   const { output } = await node.replica().change(register, provided(expected, deleteChange()), deadline);
-  if (output.kind === "refused") throw conditionFailed(name, expected, output.current);
-  return output.output.kind === "deleted" ? output.output.count : 0;
+  if ("found" in output) throw conditionFailed(name, expected, output.found);
+  return output.kind === "deleted" ? output.count : 0;
 }
 
-type Provided<Output> =
-  | { readonly kind: "done"; readonly output: Output }
-  | { readonly kind: "refused"; readonly current: string | undefined };
-
-function provided<Output>(condition: Condition, change: Change<Output>): Change<Provided<Output>> {
-  return (current) => {
-    if (!condition.holds(current?.revision))
-      return { kind: "keep", output: { kind: "refused", current: current?.revision } };
-    const decision = change(current);
-    return { ...decision, output: { kind: "done", output: decision.output } };
-  };
-}
-
-function changeKey<Output>(
-  node: KvContext,
-  key: string,
+/** The change if the condition holds. Otherwise the output is the revision that was found. */
+function provided<Output>(
+  condition: Condition,
   change: Change<Output>,
-  deadline: number,
-  command?: Command<Output>,
-): Promise<Applied<Output>> {
-  return node.replica().change(registerOfKey(key), change, deadline, command);
+): Change<Output | { readonly found: string | undefined }> {
+  return (current) =>
+    condition.holds(current?.revision) ? change(current) : { kind: "keep", output: { found: current?.revision } };
 }
 
 /** The register of a key. Throws INVALID_ARGUMENT for an invalid key. */

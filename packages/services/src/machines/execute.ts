@@ -5,7 +5,7 @@ import { unreachable } from "@quorate/synod";
 import { type NamedAlarm, versionIn } from "../transitions/tag.ts";
 import { AlarmsDue, afterDueAlarms } from "../alarms/catch-up.ts";
 import { alarmsInOrder, unlessAlarmDue } from "../transitions/due-alarm.ts";
-import { type Outdated, outdated, type Conviction } from "../transitions/transition-result.ts";
+import { type Outdated, outdated, type RunnerRejection } from "../transitions/transition-result.ts";
 import { type Place, failureOf } from "../transitions/failure-log.ts";
 import { type Step, stepOf } from "../transitions/job.ts";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
@@ -114,7 +114,7 @@ export async function prepare(
 export function rejected(
   node: MachineContext,
   place: Place,
-  rejection: Rejection | Conviction | Outdated,
+  rejection: Rejection | RunnerRejection | Outdated,
 ): ServiceError {
   if ("isOutdated" in rejection) {
     const detail = `${rejection.message}; restart this node with the newer machine file, or use another node`;
@@ -122,7 +122,7 @@ export function rejected(
   }
   if ("isLate" in rejection && rejection.isLate) return tooBusy();
   // The runner has already logged a transition that it killed.
-  if (!("isFinal" in rejection)) node.failureLog.hear(place, rejection);
+  if (!("isFinal" in rejection)) node.failureLog.report(place, rejection);
   const { message, code, details, isMistake } = rejection;
   if (isMistake === true) return new ServiceError("TRANSITION_FAILED", failureOf(place, message));
   const facts = {

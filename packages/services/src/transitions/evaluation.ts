@@ -1,11 +1,11 @@
 import type { AlarmChanges } from "@quorate/machine";
 import { type Change, type Current, type Decision, Unready } from "@quorate/replica";
 import { type Step, authorOf, nameOf } from "./job.ts";
-import { type Ran, outdated, type Ruling, type Start } from "./transition-result.ts";
+import { type Ran, outdated, type RunnerResult, type Start } from "./transition-result.ts";
 import { versionIn, withAlarms } from "./tag.ts";
 
 /** Runs transitions in sequence, the first on `start`. Returns the results of as many as there was time for. */
-export type Run = (start: Start, steps: readonly Step[]) => Promise<readonly Ruling[]>;
+export type Run = (start: Start, steps: readonly Step[]) => Promise<readonly RunnerResult[]>;
 
 /**
  * The runner of a transition. Forwarded and local transitions are not batched together, because their limits differ.
@@ -166,7 +166,7 @@ class Evaluation {
     return at;
   }
 
-  async #results({ payload, version }: Content): Promise<readonly Ruling[]> {
+  async #results({ payload, version }: Content): Promise<readonly RunnerResult[]> {
     let state: string | undefined;
     try {
       state = payload && new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(payload);
@@ -182,14 +182,14 @@ class Evaluation {
 }
 
 /** Converts the result of a transition to a decision for its register. */
-export function decisionOf(result: Ruling): Decision<Ran> {
+export function decisionOf(result: RunnerResult): Decision<Ran> {
   if (result.kind === "rejected") return { kind: "keep", output: result };
   const output = { kind: "applied", output: result.output } as const;
   if (result.state === undefined) return { kind: "keep", output };
   return { kind: "write", payload: Buffer.from(result.state), output };
 }
 
-export function alarmsOf(result: Ruling): AlarmChanges | undefined {
+export function alarmsOf(result: RunnerResult): AlarmChanges | undefined {
   return result.kind === "applied" ? result.alarms : undefined;
 }
 

@@ -32,7 +32,7 @@ export class FailureLog {
   }
 
   /** A deliberate rejection is not logged. */
-  hear(place: Place, { message, code, isMistake, stack }: Rejection): void {
+  report(place: Place, { message, code, isMistake, stack }: Rejection): void {
     if (code !== undefined) return;
     const name = `${place.machine}.${place.transition}`;
     const facts = stack === undefined ? place : { ...place, err: Object.assign(new Error(message), { stack }) };

@@ -1,11 +1,11 @@
 import type { Change } from "@quorate/replica";
 import type { CheckedText, MachineFacts, Step } from "./job.ts";
-import type { Conviction, Ran, Ruling, Start } from "./transition-result.ts";
+import type { RunnerRejection, Ran, RunnerResult, Start } from "./transition-result.ts";
 
 /** A state machine as the services use it. A machine runner implements this interface. */
 export interface HostedMachine extends MachineFacts {
   /** Validates the name and input of a transition before anything is sent or stored. */
-  check(id: string, transition: string, input: unknown): Promise<CheckedText | Conviction>;
+  check(id: string, transition: string, input: unknown): Promise<CheckedText | RunnerRejection>;
   /** The transition as a change of the instance's register. The input must be the one that `check` returned. */
   change(id: string, step: Step): Change<Ran>;
   /** Whether the transition may be forwarded to another node. */
@@ -13,7 +13,7 @@ export interface HostedMachine extends MachineFacts {
   /** The change for a transition that another node forwarded; undefined to decline it. */
   forwardedChange(id: string, step: Step): Change<Ran> | undefined;
   /** Migrates a state that an earlier machine version wrote. */
-  migrated(id: string, start: Start): Promise<Ruling | undefined>;
+  migrated(id: string, start: Start): Promise<RunnerResult | undefined>;
 }
 
 /** The machines a node runs, by name. */

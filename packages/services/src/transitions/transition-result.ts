@@ -1,7 +1,7 @@
 import type { Rejection, TransitionRun } from "@quorate/machine";
 
 /** The result of a transition: its output as JSON, or the reason that it was not applied. */
-export type Ran = { readonly kind: "applied"; readonly output: string } | Rejection | Conviction | Outdated;
+export type Ran = { readonly kind: "applied"; readonly output: string } | Rejection | RunnerRejection | Outdated;
 
 /** A newer version of the machine wrote the state, so this version must not change it (R30). */
 export interface Outdated {
@@ -24,10 +24,14 @@ export interface Start {
 }
 
 /** The result of a transition in a runner. With `isFinal` it was killed, and is not retried on another state. */
-export type Ruling = TransitionRun | Conviction;
+export type RunnerResult = TransitionRun | RunnerRejection;
 
 /**
  * A transition that the runner killed or did not run. `isLate`: it timed out in the queue, through no fault of its own.
  * `isUntried`: this attempt did not show whether it terminates.
  */
-export type Conviction = Rejection & { readonly isFinal: true; readonly isLate: boolean; readonly isUntried: boolean };
+export type RunnerRejection = Rejection & {
+  readonly isFinal: true;
+  readonly isLate: boolean;
+  readonly isUntried: boolean;
+};

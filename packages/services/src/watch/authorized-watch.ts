@@ -54,14 +54,14 @@ class BoundWatch implements Subscription {
   async next(): Promise<readonly WatchNotification[] | undefined> {
     const { access } = this.#node;
     while (!this.#isClosed) {
-      await access.heard();
+      await access.refreshIfStale();
       // Nothing would close a watch that starts after close().
       if (this.#isClosed) break;
       if (!access.isOff) access.check({ caller: this.#caller, call: "watch", required: this.#required() });
       const inner = this.#inner ?? this.#begin();
       const events = await inner.next();
       // The user index may have become stale during the wait.
-      await access.heard();
+      await access.refreshIfStale();
       // The events were selected under permissions that have since changed.
       if (inner !== this.#inner) continue;
       if (events === undefined) return undefined;

@@ -1,6 +1,7 @@
+import type { Expected } from "@quorate/machine";
 import type { Txn, TxnStep } from "@quorate/protos/codecs";
 import { type Precondition, runStep, transactOnce } from "../idempotency/idempotency.ts";
-import { type Expected, type Written, compareAndSetKey, deleteKey, putKey, putKeyIf } from "../kv/kv.ts";
+import { type Written, deleteKey, putKey, putKeyIf } from "../kv/kv.ts";
 import type { Expiry } from "../leases/attach.ts";
 import { putWithLease } from "../leases/put.ts";
 import { type Executed, type Execution, deleteState, execute } from "../machines/execute.ts";
@@ -39,9 +40,7 @@ export function put(node: TxnContext, request: Put, deadline: number): Promise<W
   if (expiry !== undefined) {
     return putWithLease(node, { key, value, expiry, condition: preconditionOf(condition) }, deadline);
   }
-  if (condition === undefined) return putKey(node, key, value, deadline);
-  if ("holds" in condition) return putKeyIf(node, key, condition, value, deadline);
-  return compareAndSetKey(node, key, condition, value, deadline);
+  return condition === undefined ? putKey(node, key, value, deadline) : putKeyIf(node, key, condition, value, deadline);
 }
 
 /** Deletes a key. Resolves with 1 if it existed. */

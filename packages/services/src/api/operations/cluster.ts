@@ -2,7 +2,7 @@ import { type Progress, levelOf } from "@quorate/membership";
 import type { ChangeOptionsReceived, ChangeProgress } from "@quorate/protos/codecs";
 import { administrator, anyUser } from "../../auth/required-permissions.ts";
 import { deadlineOf } from "../../base/deadline.ts";
-import { type MembershipChange, abortChange, changeMembers, runningChange } from "../../cluster/membership.ts";
+import { type MembershipChange, changeMembers, runningChange } from "../../cluster/membership.ts";
 import { headerOf, knownMembership, wireMember } from "../../cluster/header.ts";
 import type { Operation, Service, StreamOperation } from "../operation.ts";
 import { integer } from "./fields.ts";
@@ -61,7 +61,7 @@ export const Cluster: Service<"Cluster"> = {
     permission: () => administrator,
     timeoutMs: ({ requestTimeoutMs, reconfigTimeoutMs }) => requestTimeoutMs + reconfigTimeoutMs,
     async run(context, _, { deadline }) {
-      const { configuration } = await abortChange(context, deadline);
+      const { configuration } = await context.replica().abort(deadline);
       const members = configuration.kind === "stable" ? configuration.members : configuration.old;
       // This node may not have adopted the epoch yet: a joining node that is left out learns of it last.
       return { header: { ...headerOf(context), epoch: configuration.epoch }, members: members.map(wireMember) };
