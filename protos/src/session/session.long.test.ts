@@ -37,7 +37,7 @@ const listPart = {
   snapshot: fc.boolean(),
   mark: text,
 };
-const step: fc.Arbitrary<TxnStep> = fc.oneof(
+const step: fc.Arbitrary<TxnStep & SessionOperation> = fc.oneof(
   fc.record({ kind: constant("get"), key: text }),
   fc.record({ kind: constant("put"), key: text, value: bytes }),
   fc.record({ kind: constant("delete"), key: text, ifRevision: fc.option(text, { nil: undefined }) }),

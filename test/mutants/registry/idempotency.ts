@@ -44,7 +44,7 @@ export const idempotency: readonly Mutant[] = [
     rule: "R24",
     breaks: "a transaction writes a key without recording it in its lease, so the key never expires",
     rewrites: [{ file: "packages/services/src/txn/txn.ts", from: "  leases.addTo(writes);\n", to: "" }],
-    killer: scripted("packages/services/src/txn/expiring-put.test.ts", "attaches several keys to one lease"),
+    killer: scripted("packages/services/src/txn/txn-expiring-put.test.ts", "attaches several keys to one lease"),
   },
   {
     name: "last-attempt-decides",

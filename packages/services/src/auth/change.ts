@@ -121,12 +121,8 @@ function changed(before: Users, change: UsersChange): Users {
         // A retry after a lost response must not add the token twice.
         const others = user.tokens.filter(({ id }) => id !== change.token.id);
         if (others.length < tokensMax) return { ...user, tokens: [...others, change.token] };
-        const facts = { limit: String(tokensMax) };
-        throw new ServiceError(
-          "OVERLOADED",
-          `user ${user.name} already has the maximum of ${tokensMax} tokens; revoke one first`,
-          facts,
-        );
+        const detail = `user ${user.name} already has the maximum of ${tokensMax} tokens; revoke one first`;
+        throw new ServiceError("OVERLOADED", detail, { limit: String(tokensMax) });
       });
     case "revokeToken": {
       const owner = before.users.find(({ tokens }) => tokens.some(({ id }) => id === change.token));

@@ -146,7 +146,7 @@ describe("R24: a lease that only gets keys, in the same storm", () => {
       const ask: Clients["askSome"] = (act) => askSome(act).catch(() => undefined);
       // The last lease is granted after the storm, when no outage can end it.
       for (let isLast = false, keys = 0; !isLast; ) {
-        isLast = isCalm();
+        isLast = isCalm() && fences.length >= 2;
         while ((await ask((node, until) => grantLease(node, { id: lease, ttlMs }, until))) === undefined);
         const sentAt = now();
         const isRenewed = (await ask((node, until) => renewLease(node, lease, until))) !== undefined;
@@ -259,7 +259,10 @@ describe("R24: due alarms in the same storm", () => {
     const violation = await runInStorm(seed, { machines: new Map([[gate.name, gate]]) }, async (around) => {
       const { sleep, stream, askSome, isCalm } = around;
       const repeat = async (act: Parameters<typeof askSome>[0]) => {
-        for (; !isCalm(); await sleep(stream.between(0, 1_000))) await askSome(act);
+        // A storm can leave little time with a quorum, so the client goes on until it has made enough progress.
+        for (let done = 0; !isCalm() || done < 6; await sleep(stream.between(0, 1_000))) {
+          if ((await askSome(act)) !== undefined) done++;
+        }
       };
       await Promise.all([
         repeat((node, until) => execute(node, { ...open, input: undefined }, until)),

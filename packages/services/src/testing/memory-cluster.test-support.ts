@@ -43,7 +43,7 @@ export async function memoryCluster(size: number, definitions: readonly AnyMachi
     return withCaller(services, services.access.anonymous);
   });
   const nodes = await Promise.all(opening);
-  const first = nodes[0]!.replica();
+  const first = nodes.at(0)!.replica();
   await first.form();
   const request = { target, replace: [], expectedEpoch: undefined, dryRun: false };
   if (size > 1) await first.reconfigure(request, () => {}, farDeadline());

@@ -7,7 +7,7 @@ it("does not start a watch that was closed while the node was refreshing its use
   const node = fakeNode(new FakeReplica());
   const refresh = Promise.withResolvers<void>();
   vi.spyOn(node.access, "isOff", "get").mockReturnValueOnce(false);
-  vi.spyOn(node.access, "heard").mockReturnValueOnce(refresh.promise);
+  vi.spyOn(node.access, "refreshIfStale").mockReturnValueOnce(refresh.promise);
   const begin = vi.spyOn(node.watchers, "begin");
   const request = { machine: undefined, name: undefined, prefix: "", keysOnly: false, after: "" };
   const watch = watchFor(withCaller(node, node.access.anonymous), request);

@@ -12,7 +12,7 @@ const counter = defineMachine({
 });
 const { nodes, close } = await memoryCluster(3, [counter]);
 afterAll(close);
-const [n1, n2] = [nodes[0]!, nodes[1]!];
+const [n1, n2] = [nodes.at(0)!, nodes.at(1)!];
 
 let count = 0;
 const unique = (): string => `u${count++}`;
@@ -41,7 +41,9 @@ describe.each(combinations)("a put with expiry $expiry, idempotency key $once", 
       expect.stringMatching(once ? /^created$/ : /^(created|OUTCOME_UNKNOWN)$/),
     ]);
     const stored = await read(key);
-    expect(Buffer.from(stored!.payload).toString()).toBe(nodes[reasons.findIndex((one) => one !== "KEY_EXISTS")]!.name);
+    expect(Buffer.from(stored!.payload).toString()).toBe(
+      nodes.at(reasons.findIndex((one) => one !== "KEY_EXISTS"))!.name,
+    );
     expect(stored!.tag !== undefined).toBe(expiry !== "none");
   });
 
@@ -94,9 +96,9 @@ describe("a conditional put with an expiry", () => {
   it("fails alone in a batch, and attaches nothing", async () => {
     const [lease, taken, free] = [await newLease(), unique(), [unique(), unique()]];
     await put(n1, { key: taken, value: first }, soon());
-    const puts = [free[0]!, taken, free[1]!].map((key) =>
-      put(n1, { key, value: second, condition: absent, expiry: { lease } }, soon()),
-    );
+    const puts = free
+      .toSpliced(1, 0, taken)
+      .map((key) => put(n1, { key, value: second, condition: absent, expiry: { lease } }, soon()));
     expect((await Promise.allSettled(puts)).map(({ status }) => status)).toEqual([
       "fulfilled",
       "rejected",

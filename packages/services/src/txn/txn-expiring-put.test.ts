@@ -7,7 +7,7 @@ import { runTxn } from "../writes/write.ts";
 
 const { nodes, close } = await memoryCluster(1);
 afterAll(close);
-const node = nodes[0]!;
+const node = nodes.at(0)!;
 
 const run = (document: object, idempotencyKey?: string) =>
   runTxn(node, { txn: readTxnDocument(document, JSON.stringify), idempotencyKey }, soon());
