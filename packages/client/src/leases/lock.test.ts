@@ -6,7 +6,8 @@ import { Runner } from "../operations/runner.ts";
 import { pause } from "../wait.ts";
 import { electionOf } from "./election.ts";
 import { beginLease } from "./lease.ts";
-import { leasesOf, putFor } from "./leases.ts";
+import { KeyValue } from "../kv.ts";
+import { leasesOf } from "./leases.ts";
 import { Locks, holders } from "./lock.ts";
 
 interface Call {
@@ -173,7 +174,7 @@ it("rejects unknown and contradictory options before any call", async () => {
     leases.status("a", ttl),
     leases.list({ prefix: "a" } as never).next(),
     ...[{ lease: "a", ttlMs: 5_000 }, { lease: "" }, { lease: null }, { lease: {} }].map((life) =>
-      putFor(runner, "k", "v", life as never),
+      new KeyValue(runner, runner).put("k", "v", life as never),
     ),
   ];
   const reasons = await Promise.all(attempts.map((attempt) => within(0, attempt)));
