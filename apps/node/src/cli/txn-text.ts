@@ -1,4 +1,5 @@
 import type { TxnComparison, TxnOperation, TxnRequest } from "@quorate/client";
+import { parseDurationMs } from "@quorate/services/base/units";
 import { InvalidInput } from "./failure.ts";
 
 /** The parts of a transaction, in the order in which they are written. An empty line ends each. */
@@ -14,7 +15,7 @@ const results = { "=": "EQUAL", "!=": "NOT_EQUAL", "<": "LESS", ">": "GREATER" }
 
 const forms = {
   compare: `value("KEY") = "VALUE", version("KEY") > "0" or mod("KEY") = "REVISION"`,
-  operation: "get KEY, put KEY VALUE, del KEY or execute MACHINE ID TRANSITION [JSON]",
+  operation: "get KEY, put KEY VALUE [--ttl DURATION | --lease ID], del KEY or execute MACHINE ID TRANSITION [JSON]",
 };
 
 /** Parses etcdctl's transaction syntax line by line: comparisons, success operations and failure operations. */
@@ -56,16 +57,34 @@ export class TxnText {
     const [name, ...given] = (line.match(word) ?? []).map((one) => textIn(one, line));
     const [first = "", second = "", third = "", input] = given;
     if (name === "get" && given.length === 1) return { get: { key: first } };
-    if (name === "put" && given.length === 2) return { put: { key: first, value: second } };
+    if (name === "put" && given.length >= 2)
+      return { put: { key: first, value: second, ...expiryIn(given.slice(2), line) } };
     if (name === "del" && given.length === 1) return { delete: { key: first } };
     if (name === "execute" && (given.length === 3 || given.length === 4)) {
       const execution = { machine: first, id: second, transition: third };
       return { execute: input === undefined ? execution : { ...execution, input: this.#inputOf(input) } };
     }
-    throw new InvalidInput(
-      `invalid operation: ${line}`,
-      `use ${forms.operation}, and quote arguments that contain spaces`,
-    );
+    throw invalidOperation(line);
+  }
+}
+
+function invalidOperation(line: string): InvalidInput {
+  return new InvalidInput(
+    `invalid operation: ${line}`,
+    `use ${forms.operation}, and quote arguments that contain spaces`,
+  );
+}
+
+/** Parses the words after the value of a put. */
+function expiryIn(words: readonly string[], line: string): { readonly ttlMs?: number; readonly lease?: string } {
+  if (words.length === 0) return {};
+  const [, flag, value = ""] = /^--(ttl|lease)[= ](\S+)$/.exec(words.join(" ")) ?? [];
+  if (flag === undefined) throw invalidOperation(line);
+  if (flag === "lease") return { lease: value };
+  try {
+    return { ttlMs: parseDurationMs(value) };
+  } catch (error) {
+    throw new InvalidInput(`invalid --ttl in: ${line}`, (error as Error).message);
   }
 }
 

@@ -91,12 +91,8 @@ export function putCommand(shell: Shell): Command {
       ).conflicts("ifAbsent"),
     )
     .option("--if-absent", "write only if the key does not exist; otherwise exit with code 4")
-    .addOption(
-      new Option("--ttl <duration>", "delete the key after this TTL, between 1s and 24h, unless it is written again")
-        .argParser(durationArgument)
-        .conflicts("lease"),
-    )
-    .option("--lease <id>", "attach the key to this lease; the key is deleted when the lease expires or is revoked")
+    .addOption(ttlOption())
+    .addOption(leaseOption())
     .addOption(idempotencyOption())
     .action(async (key: string, value: string, { ifRevision, ifAbsent, ttl, lease, idempotencyKey }: PutFlags) => {
       await run(command, shell, WRITE, `key "${key}"`, async (session) => {
@@ -166,13 +162,29 @@ export function casCommand(shell: Shell): Command {
       "<value>",
       'the value, or "-" to read it from standard input; put "--" before a value that starts with a dash',
     )
+    .addOption(ttlOption())
+    .addOption(leaseOption())
     .addOption(idempotencyOption())
-    .action(async (key: string, revision: string, value: string, { idempotencyKey }: IdempotencyFlag) => {
+    .action(async (key: string, revision: string, value: string, { ttl, lease, idempotencyKey }: PutFlags) => {
       await run(command, shell, WRITE, `key "${key}"`, async (session) => {
-        const [bytes, options] = [await valueArgument(shell, value), optionsArgument({ idempotencyKey })];
+        const bytes = await valueArgument(shell, value);
+        const options = optionsArgument({ ttlMs: ttl, lease, idempotencyKey });
         writeOk(session, await session.client.compareAndSet(key, { revision }, bytes, ...options));
       });
     });
+}
+
+function ttlOption(): Option {
+  return new Option("--ttl <duration>", "delete the key after this TTL, between 1s and 24h, unless it is written again")
+    .argParser(durationArgument)
+    .conflicts("lease");
+}
+
+function leaseOption(): Option {
+  return new Option(
+    "--lease <id>",
+    "attach the key to this lease; the key is deleted when the lease expires or is revoked",
+  );
 }
 
 interface PutFlags extends IdempotencyFlag {

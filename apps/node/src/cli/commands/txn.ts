@@ -43,6 +43,7 @@ export function txnCommand(shell: Shell): Command {
     [
       "txn                               # prompts for each part; an empty line ends a part",
       "txn transfer.json",
+      String.raw`txn - <<<$'create("a") = "0"\n\nput a 1 --ttl 30s\n'   # creates a key with a TTL`,
       `txn - <<<'{"compare":[{"key":"a","value":"1"}],"then":[{"put":{"key":"a","value":"2"}}]}'`,
       String.raw`txn - <<<$'value("a") = "1"\n\nput a 2\n\nget a\n'   # etcdctl's syntax`,
     ],

@@ -145,15 +145,10 @@ class Importer {
     const { client, timeoutMs } = this.#session;
     const { key, value, ttlMs } = write;
     const { ifExists } = this.#flags;
-    const options = { timeoutMs, signal: this.#interruption };
-    if (ifExists !== "overwrite" && ttlMs !== undefined) {
-      const result = await this.#preview(write);
-      if (result !== "written") return result;
-    }
+    const options = { ifAbsent: ifExists !== "overwrite", ttlMs, timeoutMs, signal: this.#interruption };
     for (;;) {
       try {
-        if (ifExists === "overwrite" || ttlMs !== undefined) await client.put(key, value, { ...options, ttlMs });
-        else await client.compareAndSet(key, { absent: true }, value, options);
+        await client.put(key, value, options);
         return "written";
       } catch (error) {
         if (!isQuorateError(error) || error.reason !== "KEY_EXISTS") throw error;

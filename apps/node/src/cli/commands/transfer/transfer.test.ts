@@ -167,9 +167,9 @@ describe("quorate import", () => {
   it("reports what an interrupted import wrote, and finishes when it is run again", async () => {
     const interrupt = new AbortController();
     const interrupting = intercepting((real) => ({
-      async compareAndSet(...args) {
+      async put(...args) {
         if (args[0] === "k1400") interrupt.abort();
-        return await real.compareAndSet(...args);
+        return await real.put(...args);
       },
     }));
     const given = { ...interrupting, interruption: interrupt.signal };
@@ -187,11 +187,11 @@ describe("quorate import", () => {
   it("retries writes whose outcome is unknown, whether or not they were applied", async () => {
     const attempted = new Set<string>();
     const lossy = intercepting((real) => ({
-      async compareAndSet(...args) {
-        const [key, expected] = args;
-        if (expected.absent !== true || attempted.has(key)) return await real.compareAndSet(...args);
+      async put(...args) {
+        const [key, , options] = args;
+        if (options?.ifAbsent !== true || attempted.has(key)) return await real.put(...args);
         attempted.add(key);
-        if (key === "k1000") await real.compareAndSet(...args);
+        if (key === "k1000") await real.put(...args);
         throw failure("OUTCOME_UNKNOWN", "unknown", 14);
       },
     }));

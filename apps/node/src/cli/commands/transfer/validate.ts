@@ -62,7 +62,9 @@ export async function validate(
     survey.add(write);
     onProgress(survey.count);
   }
-  const { count, largest, commonPrefix = "" } = survey;
+  const { count, largest, expiring, commonPrefix = "" } = survey;
+  // An older node rejects a conditional write with a TTL, and must do so before any key is written.
+  if (expiring !== undefined && flags.ifExists !== "overwrite") await probe(client, expiring.key, "", expiring.ttlMs);
   const limit = largest && (await exceededLimit(client, largest));
   valueBytesMax = limit ?? valueBytesMax;
   // Sorted keys are distinct. With a lower limit, this pass also finds the first value that exceeds it.
@@ -99,11 +101,14 @@ class Survey {
   isSorted = true;
   commonPrefix: string | undefined;
   largest: Write | undefined;
+  /** The first write with a TTL. */
+  expiring: Write | undefined;
   #previous = Buffer.alloc(0);
 
   add(write: Write): void {
     const bytes = Buffer.from(write.key);
     this.count++;
+    if (write.ttlMs !== undefined) this.expiring ??= write;
     this.isSorted &&= Buffer.compare(this.#previous, bytes) < 0;
     this.#previous = bytes;
     if (write.value.length > (this.largest?.value.length ?? -1)) this.largest = write;
@@ -128,18 +133,21 @@ async function checkDistinct(writes: AsyncIterable<Write>, isSorted: boolean): P
   }
 }
 
-/**
- * Returns the node's value size limit if this write exceeds it. No call reports the limit, so this sends the write with a
- * revision that no key has: the node checks the size first, and then rejects the condition.
- */
+/** Returns the node's value size limit if this write exceeds it. No call reports the limit directly. */
 async function exceededLimit(client: Client, { key, value }: Write): Promise<number | undefined> {
   try {
-    await client.compareAndSet(key, { revision: "none" }, value);
+    await probe(client, key, value, undefined);
     return undefined;
   } catch (error) {
-    if (isQuorateError(error) && error.reason === "REVISION_MISMATCH") return undefined;
     const limit = isQuorateError(error) && error.reason === "VALUE_TOO_LARGE" ? error.metadata["limit"] : undefined;
     if (limit === undefined) throw error;
     return Number(limit);
   }
+}
+
+/** Has a node validate a write without applying it, by requiring a revision that no key has. */
+async function probe(client: Client, key: string, value: string | Buffer, ttlMs: number | undefined): Promise<void> {
+  await client.put(key, value, { ifRevision: "none", ttlMs }).catch((error: unknown) => {
+    if (!isQuorateError(error) || error.reason !== "REVISION_MISMATCH") throw error;
+  });
 }
