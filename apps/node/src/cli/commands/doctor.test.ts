@@ -134,7 +134,9 @@ describe("doctor before the first start", () => {
     writeFileSync(join(begun, "CURRENT"), "");
     const wrong = ["--form", "--standby"];
     expect((await quorate([...flags, "--data-dir", fresh])).stdout).toMatch(/note {2}n1 flags: .* pass one of --form/);
-    expect((await quorate([...flags, "--data-dir", fresh, ...wrong])).stdout).toMatch(/must {2}n1 flags: .* exclude/);
+    expect((await quorate([...flags, "--data-dir", fresh, ...wrong])).stdout).toMatch(
+      /must {2}n1 flags: .*--form and --standby/,
+    );
     const { code, stdout } = await quorate([...flags, "--data-dir", begun, ...wrong]);
     expect([code, stdout]).toEqual([0, expect.not.stringContaining("n1 flags")]);
   });

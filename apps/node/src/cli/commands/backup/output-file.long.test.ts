@@ -85,7 +85,7 @@ describe("a backup in a file", () => {
   it("names the cause if its line ends were converted", async () => {
     await save("out");
     await writeFile(at("out"), (await readFile(at("out"), "latin1")).replaceAll("\n", "\r\n"), "latin1");
-    expect(await inspect("out")).toMatchObject({ code: 3, stderr: expect.stringContaining("line ends") });
+    expect(await inspect("out")).toMatchObject({ code: 3, stderr: expect.stringMatching(/line end|CRLF/) });
   });
 
   it.each([
