@@ -1,13 +1,13 @@
 import type { Host } from "../start/host.ts";
 
-/** A program that lives on when its node has ended, and hears how it did. */
+/** The host of an embedded node. It reports how the node ended instead of exiting the process. */
 export class Ending implements Host {
-  /** Resolves when the node has let go of everything, with what it failed of if it did. */
+  /** Resolves when the node has released all resources, with its failure if it failed. */
   readonly over: Promise<{ readonly error: unknown } | undefined>;
-  /** What the node failed of, at once. */
+  /** Set as soon as the node fails. */
   failure: { readonly error: unknown } | undefined;
   begun: Promise<void> | undefined;
-  /** Called at once when it fails. */
+  /** Called as soon as the node fails. */
   onFailure: (error: unknown) => void = () => {};
   readonly #settle: (failure: { readonly error: unknown } | undefined) => void;
 

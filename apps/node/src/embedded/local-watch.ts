@@ -6,7 +6,7 @@ import type { RequestContext } from "@quorate/services/assembly/services";
 const nothing = { key: "", value: new Uint8Array(0), revision: "", version: 0 };
 const kinds = { put: "PUT", delete: "DELETE", reset: "RESET", synced: "SYNCED", progress: "PROGRESS" } as const;
 
-/** A watch for the program that the node is in: what a stream tells, without the stream. */
+/** A watch for a client in the same process. It delivers the events of a watch stream without encoding them. */
 export function localWatch(node: RequestContext, target: Target, after: string): LocalWatch {
   let watched: Subscription | undefined;
   return {

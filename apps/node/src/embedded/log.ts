@@ -1,32 +1,35 @@
 import { type Logger, pino } from "pino";
 import { type LogLevel, createLogger } from "../base/log.ts";
 
-/** One line of a node's log. */
+/** One log entry of an embedded node, as passed to the `log` option of `open()`. */
 export interface LogEntry {
+  /** The severity of the entry. */
   readonly level: Exclude<LogLevel, "silent">;
-  /** As in `toISOString()`. */
+  /** The time of the entry, in the format of `Date.prototype.toISOString()`. */
   readonly time: string;
+  /** The name of the node. */
   readonly node: string;
+  /** The log message. */
   readonly message: string;
-  /** Facts of this line, such as `err`. */
+  /** Additional structured fields of the entry, such as `err`. */
   readonly [fact: string]: unknown;
 }
 
-/** What a program may say of its node's log: a level, for lines on stderr, or a function that gets them. */
+/** The logging options of `open()`. */
 export interface LogOptions {
   readonly log: ((entry: LogEntry) => void) | undefined;
-  /** As given; undefined if it was not. */
+  /** Undefined if the option was omitted. */
   readonly logLevel: LogLevel | undefined;
 }
 
-/** The log of a node in somebody's program: silent unless that says otherwise. */
+/** Creates the logger of an embedded node, which is silent by default. */
 export function embeddedLogger(name: string, { log, logLevel }: LogOptions): Logger {
   if (log === undefined && logLevel !== undefined) return createLogger(name, logLevel, "json");
   const write = (line: string): void => {
     try {
       log?.(JSON.parse(line) as LogEntry);
     } catch {
-      // It was called from the midst of the node, which has to go on.
+      // An exception from the application's callback must not interrupt the node.
     }
   };
   const options = {

@@ -1,6 +1,11 @@
-/** Whether a value has options in it: no list, and nothing that only seems to have none, such as a promise. */
+/** Whether a value can be an options object. Arrays and instances without own keys, such as promises, cannot. */
 export function isObject(value: unknown): value is object {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null || Object.keys(value).length > 0;
+}
+
+/** The type of a value for an error message. The value itself may be a secret. */
+export function typeOf(value: unknown): string {
+  return value === null ? "null" : Array.isArray(value) ? "array" : typeof value;
 }

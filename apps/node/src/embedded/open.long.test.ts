@@ -151,8 +151,8 @@ describe("a node in a program", () => {
     await expect(openIn("b", { listen: "http://0.0.0.0:0" })).rejects.toThrow(
       /^listening on a non-loopback address requires TLS .* or insecure/,
     );
-    await expect(openIn("b", { nam: "b" } as object)).rejects.toThrow(/^there is no option nam;/);
-    await expect(openIn("b", { signal: {} as AbortSignal })).rejects.toThrow(new TypeError("signal is an AbortSignal"));
+    await expect(openIn("b", { nam: "b" } as object)).rejects.toThrow(/^unknown option nam;/);
+    await expect(openIn("b", { signal: {} as AbortSignal })).rejects.toThrow(/signal must be an AbortSignal/);
     await expect(openIn("b", { join: [node.url], standby: true })).rejects.toThrow(
       "join and standby cannot be combined",
     );

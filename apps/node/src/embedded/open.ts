@@ -18,31 +18,40 @@ import { embeddedTransport } from "./transport.ts";
 import { withCaller } from "@quorate/services/auth/context";
 import { system } from "@quorate/services/auth/caller";
 
-/** How a node ended: it was closed, its cluster removed it, or it failed and nothing it keeps is used any more. */
+/** Why an embedded node stopped: it was closed, it was removed from its cluster, or it failed with `error`. */
 export type End = { readonly reason: "closed" | "removed" } | { readonly reason: "failed"; readonly error: unknown };
 
-/** A member of a cluster in this process, and a client of it: its operations on keys and machines need no connection. */
+/**
+ * A cluster member that runs in this process, with the methods of a client. Calls go directly to the node, without a
+ * socket.
+ */
 export interface OpenNode extends Omit<Client, "status" | "health" | "close">, AsyncDisposable {
+  /** The node's name. */
   readonly name: string;
-  /** Where other nodes and clients reach it. */
+  /** The gRPC URL at which other nodes and clients reach this node. */
   readonly url: string;
-  /** Where it serves HTTP; undefined if it does not. */
+  /** The URL of the node's HTTP server; undefined unless the `http` option was set. */
   readonly httpUrl: string | undefined;
-  /** Resolves when the node has ended, however that came. Operations reject from then on, if not before. */
+  /** Resolves when the node has stopped, for any reason. All operations reject from then on. */
   readonly closed: Promise<End>;
-  /** The same as a client's, of this node unless another one is named. */
+  /** Returns the status of this node, or of the node at `endpoint`. */
   status(endpoint?: string, options?: CallOptions): Promise<NodeStatus>;
+  /** Returns the gRPC health status of this node, or of the node at `endpoint`. */
   health(endpoint?: string, options?: CallOptions): Promise<Health>;
-  /** Answers what was begun, leaves the other nodes and closes the store; resolves when nothing is left open. */
+  /**
+   * Finishes running operations, disconnects from peers and closes the store. The node remains a member of its cluster.
+   */
   close(): Promise<void>;
 }
 
-/** How often a member looks whether a quorum answers, before anybody uses it. */
+/** How often `open()` checks for a quorum while it waits. */
 const lookMs = 50;
 
 /**
- * Opens a node in this process. Resolves when it is a member and a quorum answers. Rejects, with everything closed again,
- * with a TypeError for options that cannot be, a QuorateError if this node cannot run, or the reason of the signal.
+ * Starts a node in this process. Resolves when the node is a member of a cluster and reaches a quorum.
+ *
+ * On failure it releases all resources and rejects: with a TypeError for invalid options, a QuorateError if the node
+ * cannot start, or the reason of `options.signal`.
  */
 export async function open(options: OpenOptions = {}): Promise<OpenNode> {
   const opening = checked(options);
@@ -76,7 +85,7 @@ function checked(options: OpenOptions): Opening {
   }
 }
 
-/** Resolves when the node is a member and reaches a quorum. What it does as a member goes on. */
+/** Resolves when the node is a member and reaches a quorum. Its membership tasks continue in the background. */
 async function becomeUseful(node: RunningNode, { exits, node: shared }: Parts, log: Logger): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     let isMember = false;
@@ -98,7 +107,7 @@ async function becomeUseful(node: RunningNode, { exits, node: shared }: Parts, l
 function clientOf(node: RunningNode, parts: Parts, ending: Ending, { timeoutMs }: Opening): OpenNode {
   const { exits, node: shared } = parts;
   const { replica, address, httpUrl, options } = node;
-  // A certificate is for the address that others use.
+  // With TLS, the certificate is issued for the advertised address.
   const own = options.listen.secure === true ? address : formatUrl(reachable(options.listen));
   const transport = embeddedTransport(parts, [own, address]);
   const connection = connectLocally(localNode(withCaller(shared, system), own), timeoutMs, undefined, transport);
@@ -131,7 +140,7 @@ function clientOf(node: RunningNode, parts: Parts, ending: Ending, { timeoutMs }
   };
 }
 
-/** Every address of this machine is none to connect to. */
+/** Replaces a wildcard address, which cannot be connected to, with loopback. */
 function reachable({ host, port }: NodeUrl): NodeUrl {
   if (!isWildcard({ host, port })) return { host, port };
   return { host: host === "0.0.0.0" ? "127.0.0.1" : "[::1]", port };

@@ -5,7 +5,7 @@ import { inOptions, type OpenOptions } from "./options.ts";
 import { open } from "./open.ts";
 
 const dir = join(tmpdir(), "quorate-never-opened");
-const anObject = /^tls is an object such as \{ certFile: "a\.pem", keyFile: "a\.key" \}$/;
+const anObject = /^tls must be an object/;
 
 it.each([
   [{ tls: true }, anObject],
@@ -27,7 +27,7 @@ it.each([
 });
 
 it.each([[null], [true], [5], ["a"], [[]], [new Map()]])("%o is no object of options", async (options) => {
-  await expect(open(options as OpenOptions)).rejects.toThrow(/^open takes an object of options/);
+  await expect(open(options as OpenOptions)).rejects.toThrow(/^options must be an object/);
 });
 
 it("has no word of a command line in what it says of options", () => {

@@ -4,53 +4,57 @@ import type { FlagName } from "../start/settings/flags.ts";
 import { type StartOptions, readOptions } from "../start/settings/options.ts";
 import { type Given, UsageError } from "../start/settings/sources.ts";
 import { requireBootstrapModeIfEmpty } from "../start/settings/bootstrap-mode.ts";
-import { isObject } from "./object.ts";
+import { isObject, typeOf } from "./object.ts";
 import { type OpenTls, tlsGiven, tlsOptionOf } from "./tls.ts";
 import type { LogEntry, LogOptions } from "./log.ts";
 import type { LogLevel } from "../base/log.ts";
 
-/** What {@link open} takes. Everything has a default, the same as the flag of `quorate start`. */
+/** The options of {@link open}. Most correspond to a flag of `quorate start`, and all are optional. */
 export interface OpenOptions {
-  /** The node's name; the host's unless given. */
+  /** The node's name, unique in its cluster. Default: the host name. */
   readonly name?: string | undefined;
-  /** Where it keeps its data, `NAME.quorate` unless given. One directory, one node; never restore it from a copy. */
+  /** The data directory. It belongs to one node and must never be restored from a copy. Default: `NAME.quorate`. */
   readonly dir?: string | undefined;
   /**
-   * The cluster that is formed: the URLs of all its nodes by name, this one among them, the same on every node. Without
-   * this, `join` and `standby` the node forms a cluster of its own. A directory that has a cluster goes on with it.
+   * Bootstraps a cluster: the URLs of all initial members by name, including this node. It must be the same on every
+   * node. Without `peers`, `join` or `standby`, the node forms a single-node cluster. Ignored once `dir` belongs to a
+   * cluster.
    */
   readonly peers?: Readonly<Record<string, string>> | undefined;
-  /** Nodes of a running cluster, any of which admits this one. */
+  /** Joins a running cluster through any of the members at these URLs. */
   readonly join?: readonly string[] | undefined;
-  /** An administrator's token, for `join` where the cluster has users. */
+  /** An administrator's token. Required for `join` if the cluster has authentication enabled. */
   readonly token?: string | undefined;
-  /** Wait to be added, as by `addMember`, or put in another's place by `replaceMember`. */
+  /** Waits until a cluster adds this node with `addMember` or `replaceMember`. */
   readonly standby?: boolean | undefined;
-  /** State machines that this node runs. Their code runs in this process: a loop in it stops everything here. */
+  /** The state machines to host. They run in this process without a sandbox, so an endless loop blocks the process. */
   readonly machines?: readonly AnyMachine[] | undefined;
-  /** Where other nodes and clients connect: the node's URL in `peers`, else `http://127.0.0.1:4270`; port 0 takes any. */
+  /** The gRPC listen URL; port 0 picks a free port. Default: the node's URL in `peers`, or `http://127.0.0.1:4270`. */
   readonly listen?: string | undefined;
-  /** Where they reach the node, if that is not where it listens. */
+  /** The URL that other nodes and clients use to reach this node, if it differs from `listen`. */
   readonly advertise?: string | undefined;
-  /** Where to serve HTTP: REST, metrics and the page. Nowhere unless given. */
+  /** The listen URL for the REST API, metrics and the UI. Default: no HTTP server. */
   readonly http?: string | undefined;
-  /** Allows listening beyond loopback, where whoever reaches the port reads and writes everything. */
+  /**
+   * Allows listening beyond loopback without TLS. Unless authentication is enabled, anyone who connects has full
+   * access.
+   */
   readonly insecure?: boolean | undefined;
-  /** Certificates for `https://` URLs. */
+  /** The TLS settings for `https://` URLs. */
   readonly tls?: OpenTls | undefined;
-  /** How long an operation may take unless it says otherwise; 10 s unless given. */
+  /** The default timeout of an operation, in milliseconds. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
-  /** The longest value in bytes; 1 MiB unless given, and at most 2 MiB. */
+  /** The maximum size of a value in bytes, up to 2 MiB. Default: 1 MiB. */
   readonly valueBytesMax?: number | undefined;
-  /** Gets what the node logs. Without this and `logLevel` it logs nothing. */
+  /** Receives the node's log entries. Without `log` and `logLevel`, the node logs nothing. */
   readonly log?: ((entry: LogEntry) => void) | undefined;
-  /** From which level on; `info` unless given. Without `log` the lines go to stderr, as JSON. */
+  /** The minimum level to log. Without `log`, entries are written to stderr as JSON. Default with `log`: `info`. */
   readonly logLevel?: LogLevel | undefined;
-  /** Gives the opening up, and with it the wait for other nodes. */
+  /** Cancels `open()`, including its wait for other nodes. It has no effect once the node is open. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The same, checked. */
+/** The validated options. */
 export interface Opening extends LogOptions {
   readonly wanted: StartOptions;
   readonly definitions: readonly AnyMachine[];
@@ -58,7 +62,7 @@ export interface Opening extends LogOptions {
   readonly signal: AbortSignal | undefined;
 }
 
-/** Options that are flags under a shorter name. */
+/** The options that map to a flag of `quorate start`. */
 const flagOf = {
   name: "name",
   dir: "data-dir",
@@ -83,17 +87,17 @@ const others = [
 ] as const satisfies readonly (keyof OpenOptions)[];
 const known: readonly string[] = [...Object.keys(flagOf), ...others];
 
-/** Reads the options of a program. Throws a {@link UsageError} that speaks of options. */
+/** Validates the options of `open()`. Throws a {@link UsageError}. */
 export function readOpenOptions(options: OpenOptions): Opening {
-  if (!isObject(options)) throw new UsageError('open takes an object of options, such as { name: "a" }');
+  if (!isObject(options)) throw new UsageError(`options must be an object such as { name: "a" }, got ${typeOf(options)}`);
   for (const [name, value] of Object.entries(options)) {
     if (value !== undefined && !known.includes(name)) {
-      throw new UsageError(`there is no option ${name}; the options are ${known.join(", ")}`);
+      throw new UsageError(`unknown option ${name}; the options are ${known.join(", ")}`);
     }
   }
   const { name, peers, join, standby, listen, http, log, logLevel, timeoutMs, signal, token } = options;
   const words = Object.entries({ peers, join, standby: standby || undefined }).filter(([, word]) => word !== undefined);
-  if (words.length > 1) throw new UsageError(`${words.map(([word]) => word).join(" and ")} exclude each other`);
+  if (words.length > 1) throw new UsageError(`${words.map(([word]) => word).join(" and ")} are mutually exclusive`);
   const given = new Map<FlagName, Given>();
   for (const [option, flag] of Object.entries(flagOf) as [keyof typeof flagOf, FlagName][]) {
     const value = options[option];
@@ -106,10 +110,10 @@ export function readOpenOptions(options: OpenOptions): Opening {
   }
   for (const [flag, value, origin] of tlsGiven(options.tls)) given.set(flag, { value, origin });
   if (words.length === 0) given.set("form", { value: true, origin: "peers" });
-  if (log !== undefined && typeof log !== "function") throw new UsageError("log is a function that gets the entries");
-  if (signal !== undefined && !(signal instanceof AbortSignal)) throw new UsageError("signal is an AbortSignal");
+  if (log !== undefined && typeof log !== "function") throw new UsageError(`log must be a function, got ${typeOf(log)}`);
+  if (signal !== undefined && !(signal instanceof AbortSignal)) throw new UsageError(`signal must be an AbortSignal, got ${typeOf(signal)}`);
   const read = readOptions(given);
-  // A variable of the environment that is empty says nothing.
+  // An empty token usually comes from an unset environment variable.
   const wanted = {
     ...read,
     token: token === "" ? undefined : checkToken(token),
@@ -121,32 +125,32 @@ export function readOpenOptions(options: OpenOptions): Opening {
 
 function listOf(peers: unknown): readonly string[] {
   if (typeof peers !== "object" || peers === null || Array.isArray(peers)) {
-    throw new UsageError('peers are URLs by name, such as { a: "http://10.0.0.1:4270", b: "http://10.0.0.2:4270" }');
+    throw new UsageError(`peers must be an object of URLs by node name, such as { a: "http://10.0.0.1:4270" }, got ${typeOf(peers)}`);
   }
   return Object.entries(peers).map(([name, url]) => `${name}=${String(url)}`);
 }
 
 function machinesIn({ machines = [] }: OpenOptions): readonly AnyMachine[] {
   if (!Array.isArray(machines) || !machines.every(isMachineDefinition)) {
-    throw new UsageError("machines is a list of what defineMachine made");
+    throw new UsageError("machines must be an array of definitions created by defineMachine()");
   }
   const names = machines.map(({ name }) => name);
   const twice = names.find((name, index) => names.indexOf(name) !== index);
-  if (twice !== undefined) throw new UsageError(`machines has two of the name ${twice}`);
+  if (twice !== undefined) throw new UsageError(`machines must have unique names, got ${twice} twice`);
   return machines;
 }
 
 const optionOf: ReadonlyMap<string, string> = new Map([
   ...Object.entries(flagOf).map(([option, flag]) => [flag, option] as const),
   ["machines", "machines"],
-  // No option says it: a node forms a cluster where none of these does.
+  // This flag has no option: it is implied by the absence of the other three.
   ["form", "neither peers, join nor standby"],
 ]);
 
-/** A message about flags for somebody who has options. */
+/** Rewrites a message about flags in terms of the options of `open()`. */
 export function inOptions(message: string): string {
   return message
-    .replaceAll(/^ {2}quorate start .*$/gm, "  open({ standby: true, … }), with everything else as it is")
+    .replaceAll(/^ {2}quorate start .*$/gm, "  open({ standby: true, … }), with the other options unchanged")
     .replaceAll(
       /(?<!^ {2}quorate .*)--([a-z-]+)/gm,
       (flag, name: string) => optionOf.get(name) ?? tlsOptionOf(name) ?? flag,

@@ -6,8 +6,8 @@ import { UsageError } from "../start/settings/sources.ts";
 import { inOptions } from "./options.ts";
 
 /**
- * Why a node was not opened, for the program that asked: a TypeError for options that cannot be, a QuorateError for a
- * port, a directory or a cluster that will not have it.
+ * Converts a startup error for the caller of `open()`: a TypeError for invalid options, and a QuorateError if the port,
+ * the data directory or the cluster prevents the start.
  */
 export function refusalOf(error: unknown): unknown {
   if (error instanceof UsageError) return new TypeError(inOptions(error.message), { cause: error });

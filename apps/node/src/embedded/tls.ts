@@ -1,46 +1,53 @@
 import { type TlsFlagName, tlsFlags } from "../start/settings/tls-flags.ts";
 import { UsageError } from "../start/settings/sources.ts";
-import { isObject } from "./object.ts";
+import { isObject, typeOf } from "./object.ts";
 
-/** The flags about TLS as options of a program. Files are read again when they change. */
+/**
+ * The TLS options of an embedded node, named after the flags of `quorate start`. Files are reloaded when they change.
+ */
 export interface OpenTls {
-  /** The paths of this node's certificate and its key. */
+  /** The path of the node's certificate, in PEM format. */
   readonly certFile?: string | undefined;
+  /** The path of the private key for `certFile`. */
   readonly keyFile?: string | undefined;
-  /** The path of the authority that the certificates of clients, and of other nodes, come from. */
+  /** The path of the CA certificate that verifies client certificates. */
   readonly trustedCaFile?: string | undefined;
-  /** Serve nobody without such a certificate. */
+  /** Requires every client to present a certificate issued by `trustedCaFile`. */
   readonly clientCertAuth?: boolean | undefined;
-  /** Make a certificate at every start: encrypts, and proves nothing. */
+  /** Generates a self-signed certificate at startup. It prevents eavesdropping, but not man-in-the-middle attacks. */
   readonly autoTls?: boolean | undefined;
-  /** The same for other nodes, where that differs. */
+  /** The path of the certificate for peer connections, if it differs from `certFile`. */
   readonly peerCertFile?: string | undefined;
+  /** The path of the private key for `peerCertFile`. */
   readonly peerKeyFile?: string | undefined;
+  /** The path of the CA certificate that verifies peers, if it differs from `trustedCaFile`. */
   readonly peerTrustedCaFile?: string | undefined;
+  /** Accepted for etcd compatibility. `peerTrustedCaFile` alone already requires peer certificates. */
   readonly peerClientCertAuth?: boolean | undefined;
+  /** Generates a self-signed certificate for peer connections at startup. */
   readonly peerAutoTls?: boolean | undefined;
-  /** The common names that nodes may have. */
+  /** The common names that a peer's certificate may have. */
   readonly peerCertAllowedCn?: readonly string[] | undefined;
-  /** `TLS1.2` unless given. */
+  /** The minimum TLS version. Default: `TLS1.2`. */
   readonly tlsMinVersion?: "TLS1.2" | "TLS1.3" | undefined;
 }
 
-/** What the options say for each flag. Throws a {@link UsageError} for one that there is not. */
+/** Maps the options to their flags. Throws a {@link UsageError} for an unknown option. */
 export function tlsGiven(tls: OpenTls = {}): readonly (readonly [flag: TlsFlagName, value: unknown, origin: string])[] {
-  // What is not understood must not leave a node without TLS.
-  if (!isObject(tls)) throw new UsageError('tls is an object such as { certFile: "a.pem", keyFile: "a.key" }');
+  // A malformed value must not silently disable TLS.
+  if (!isObject(tls)) throw new UsageError(`tls must be an object such as { certFile: "a.pem", keyFile: "a.key" }, got ${typeOf(tls)}`);
   return Object.entries(tls).flatMap(([option, value]) => {
     const flag = tlsFlags.find(({ name }) => camelCase(name) === option);
     if (flag === undefined) {
       throw new UsageError(
-        `there is no option tls.${option}; the options are ${tlsFlags.map(({ name }) => camelCase(name)).join(", ")}`,
+        `unknown option tls.${option}; the options are ${tlsFlags.map(({ name }) => camelCase(name)).join(", ")}`,
       );
     }
     return value === undefined ? [] : [[flag.name, value, `tls.${option}`] as const];
   });
 }
 
-/** The option that is this flag, if any is. */
+/** The name of the option for a TLS flag; undefined for other flags. */
 export function tlsOptionOf(flag: string): string | undefined {
   return tlsFlags.some(({ name }) => name === flag) ? `tls.${camelCase(flag)}` : undefined;
 }

@@ -7,7 +7,7 @@ import { errorResponse } from "./adapter.ts";
 import { warnOfMissingField } from "./private-fields.ts";
 import type { Services } from "@quorate/services/assembly/services";
 
-/** A flag whether it is compressed, and its length in four bytes. */
+/** The prefix of a gRPC message: a compression flag and a four-byte length. */
 const prefixBytes = 5;
 
 /**
@@ -60,6 +60,6 @@ function isStream(value: unknown): value is ServerHttp2Stream {
 }
 
 function lengthIn(first: Buffer, most: number): number {
-  // How long it is uncompressed shows only at its end.
+  // The uncompressed length is unknown until the whole message has arrived.
   return first.length < prefixBytes || first[0] !== 0 ? most : first.readUInt32BE(1);
 }

@@ -1,15 +1,15 @@
 import type { ServerInterceptingCall, ServerInterceptor } from "@grpc/grpc-js";
 import { statusText } from "@quorate/protos/contract";
 
-/** Files whose errors are those of one answer: what reads requests and writes responses, here and in the libraries. */
+/** Files that only read requests and write responses, in this project and in its libraries. */
 const answering =
   /[\\/](@grpc[\\/]grpc-js[\\/].*[\\/](server|stream-decoder|metadata)[\w-]*\.js|@grpc[\\/]reflection|fastify|@fastify|node[\\/](src|dist)[\\/](grpc|http)|services[\\/](src|dist)[\\/]api)\b/;
-/** Files that keep promises: after an error in the midst of them nothing can be believed (R18). */
+/** The consensus and storage code. After an uncaught error in it, the node's state cannot be trusted (R18). */
 const engine = /[\\/](replica|store-level|synod|membership|transport-grpc|classic-level)[\\/]/;
 
 /**
- * Every status of every service, those of the library itself included, passes here: one that cannot be encoded would
- * throw where nobody catches it, and end the process (R28).
+ * Sanitizes the status text of every call. A text that cannot be encoded would throw inside grpc-js and end the process
+ * (R28).
  */
 export const soundStatus: ServerInterceptor = (_, call) => {
   const send = call.sendStatus.bind(call);
@@ -17,13 +17,13 @@ export const soundStatus: ServerInterceptor = (_, call) => {
     const details = statusText(answer.details);
     send(details === answer.details ? answer : { ...answer, details });
   };
-  // The same call, because one around it would handle every message of the streams between nodes once more.
+  // Not wrapped, because a wrapper would add work to every message of the peer streams.
   return call as ServerInterceptingCall;
 };
 
 /**
- * Whether an error that nobody caught cost no more than the answer it happened in: it was thrown by code that only
- * reads requests or writes answers, not called from within the engine. The caller's deadline ends its wait.
+ * Whether an uncaught error affects only one request: it was thrown by request-handling code, with no consensus or
+ * storage code on the stack. The client of that request times out.
  */
 export function isOfOneAnswer(error: unknown): boolean {
   if (!(error instanceof Error) || error.stack === undefined) return false;

@@ -8,14 +8,14 @@ import {
 import { WireReader, WireWriter, overBytes } from "@quorate/protos/contract";
 import { shown } from "@quorate/services/kv/kv";
 
-/** The numbers of health.proto, which is short enough to be read and written by hand: its library loads two others. */
+/** The enum of health.proto. Its messages are coded by hand, because its library would load two more at startup. */
 const numbers = { SERVING: 1, NOT_SERVING: 2, SERVICE_UNKNOWN: 3 } as const;
 
 export type ServingStatus = Exclude<keyof typeof numbers, "SERVICE_UNKNOWN">;
 
 type Watcher = ServerWritableStream<Buffer, Buffer>;
 
-/** `grpc.health.v1`: what each service says of itself. The empty name stands for the node as a whole. */
+/** Implements `grpc.health.v1`. The empty service name stands for the whole node. */
 export class Health {
   readonly #statuses = new Map<string, ServingStatus>();
   readonly #watchers = new Map<string, Set<Watcher>>();
@@ -24,14 +24,14 @@ export class Health {
     return this.#statuses.get("") === "SERVING";
   }
 
-  /** Tells everybody who watches the service, if this is news. */
+  /** Notifies the watchers of the service if its status changed. */
   setStatus(service: string, serving: ServingStatus): void {
     if (this.#statuses.get(service) === serving) return;
     this.#statuses.set(service, serving);
     for (const watcher of this.#watchers.get(service) ?? []) watcher.write(written(serving));
   }
 
-  /** Ends what would hold up a server that stops: watching has no end of its own. */
+  /** Ends all watch streams, which would otherwise block a graceful shutdown. */
   end(): void {
     for (const watchers of this.#watchers.values()) for (const watcher of watchers) watcher.end();
     this.#watchers.clear();
@@ -43,7 +43,7 @@ export class Health {
       if (service === undefined) return answer(malformed);
       const serving = this.#statuses.get(service);
       if (serving !== undefined) answer(null, written(serving));
-      else answer({ code: status.NOT_FOUND, details: `there is no service ${shown(service)}` });
+      else answer({ code: status.NOT_FOUND, details: `unknown service ${shown(service)}` });
     };
     const Watch: handleServerStreamingCall<Buffer, Buffer> = (call) => {
       const service = serviceIn(call.request);
@@ -63,7 +63,7 @@ export class Health {
     server.addService(methods, { Check, Watch, List });
   }
 
-  /** A map: each entry is a message of its key and its value. */
+  /** Encodes the map of all statuses. */
   #all(): Buffer {
     const writer = new WireWriter();
     for (const [service, serving] of this.#statuses) {
@@ -79,13 +79,13 @@ export class Health {
 }
 
 function written(serving: keyof typeof numbers): Buffer {
-  // One byte for the field, one for its number.
+  // The tag of field 1, and the enum value.
   return Buffer.of(0x08, numbers[serving]);
 }
 
-const malformed = { code: status.INVALID_ARGUMENT, details: "the request cannot be decoded" };
+const malformed = { code: status.INVALID_ARGUMENT, details: "the request message cannot be decoded" };
 
-/** The name in a request; undefined if that cannot be decoded. */
+/** The service name in a request; undefined if the request is malformed. */
 function serviceIn(request: Buffer): string | undefined {
   try {
     const reader = new WireReader(request);

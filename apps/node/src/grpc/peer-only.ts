@@ -1,11 +1,11 @@
 import { type ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
 
-/** Refuses calls that only nodes may make, on connections of others. */
+/** Rejects peer RPCs. For the server that handles connections without a peer certificate. */
 export function refuseNodesCalls(paths: readonly string[]): ServerInterceptor {
   return ({ path }, call) => {
     if (paths.includes(path)) {
       const details =
-        "only nodes speak to a node so, with a certificate of --peer-trusted-ca-file: start this one with --peer-cert-file";
+        "peer RPCs require a certificate issued by the CA in --peer-trusted-ca-file; start the calling node with --peer-cert-file";
       call.start = () => call.sendStatus({ code: status.PERMISSION_DENIED, details, metadata: null });
     }
     return call as ServerInterceptingCall;

@@ -8,7 +8,7 @@ import type {
 
 type Reflect = MethodDefinition<object, object>;
 
-/** The one method of a version of reflection, as the library has it. */
+/** The RPC of one version of the reflection service, as the library implements it. */
 interface Made {
   readonly method: Reflect;
   readonly handler: handleBidiStreamingCall<object, object>;
@@ -22,8 +22,8 @@ const paths = ["v1", "v1alpha"].map((version) => `/grpc.reflection.${version}.Se
 let made: Promise<ReadonlyMap<string, Made>> | undefined;
 
 /**
- * Adds gRPC reflection to a server. What it answers is made when somebody asks: few nodes are ever asked, and it takes an
- * eighth of the work of a start.
+ * Adds gRPC reflection to a server. It is loaded at the first call, because it would take an eighth of the startup
+ * time.
  */
 export function addReflection(server: Pick<Server, "addService">, guard: Guard): void {
   for (const path of paths) server.addService(...lazily(path, guard));
@@ -32,7 +32,7 @@ export function addReflection(server: Pick<Server, "addService">, guard: Guard):
 function lazily(path: string, guard: Guard): Parameters<Server["addService"]> {
   let method: Reflect | undefined;
   const known = (): Reflect => {
-    if (method === undefined) throw new Error("a message of reflection was read before its handler");
+    if (method === undefined) throw new Error("a reflection message was read before its handler was loaded");
     return method;
   };
   const definition: Reflect = {
@@ -45,7 +45,7 @@ function lazily(path: string, guard: Guard): Parameters<Server["addService"]> {
     responseDeserialize: (bytes) => known().responseDeserialize(bytes),
   };
   const reflect: handleBidiStreamingCall<object, object> = (call) => {
-    // Nothing of the call is read until a handler listens.
+    // No message is read until a handler listens.
     (made ??= make()).then(
       (all) => {
         const found = all.get(path) as Made;
@@ -65,7 +65,7 @@ async function make(): Promise<ReadonlyMap<string, Made>> {
     import("@quorate/protos"),
   ]);
   const all = new Map<string, Made>();
-  // It adds itself to whatever takes services.
+  // The library exposes its handlers only by adding them to a server.
   const addService: Server["addService"] = (service: ServiceDefinition, handlers) => {
     for (const [name, method] of Object.entries(service)) {
       all.set(method.path, { method, handler: handlers[name] as Made["handler"] });

@@ -4,7 +4,7 @@ import { ServiceError } from "@quorate/services/base/error";
 import { errorResponse } from "./adapter.ts";
 import type { Services } from "@quorate/services/assembly/services";
 
-/** Answers every call of another method than these with OVERLOADED, on connections beyond the crowd's limit. */
+/** Rejects all calls except those in `paths` with OVERLOADED. For the connections beyond the client limit. */
 export function refuseAllBut(paths: readonly string[], node: Services, crowd: Crowd): ServerInterceptor {
   return ({ path }, call) => {
     if (paths.includes(path)) crowd.keep(call.getPeer());
@@ -12,7 +12,7 @@ export function refuseAllBut(paths: readonly string[], node: Services, crowd: Cr
       call.start = () => {
         const error = new ServiceError(
           "OVERLOADED",
-          `${node.name} has too many connections; use another node, or fewer`,
+          `${node.name} has too many connections; use another node or open fewer connections`,
         );
         const { details = "", metadata = null } = errorResponse(node, path, error);
         call.sendStatus({ code: status.RESOURCE_EXHAUSTED, details, metadata });

@@ -20,16 +20,16 @@ import { addReflection } from "./reflection.ts";
 import { refuseAllBut } from "./reserved-connections.ts";
 import type { Services } from "@quorate/services/assembly/services";
 
-/** The gRPC side of a node: peers, client services, health and reflection on one port. */
+/** The gRPC server of a node: peer RPCs, client RPCs, health and reflection on one port. */
 export interface GrpcServer {
-  /** Resolves with the port that was bound; rejects with what the operating system said. */
+  /** Resolves with the bound port; rejects with the operating system's error. */
   listen(url: NodeUrl): Promise<number>;
-  /** What `grpc.health.v1` answers for the node as a whole and for each of its client services. */
+  /** Sets the `grpc.health.v1` status of the node and of each client service. */
   setHealth(status: ServingStatus): void;
   isServing(): boolean;
-  /** Tells the callers of open sessions to go on elsewhere. */
+  /** Tells the clients of open sessions to move to another node. */
   drain(): void;
-  /** Refuses new calls, ends the sessions, waits for those in flight at most `timeoutMs`, then cuts them off. */
+  /** Rejects new calls, ends the sessions, and waits up to `timeoutMs` for calls in flight before it cancels them. */
   stop(timeoutMs: number): Promise<void>;
 }
 
@@ -37,13 +37,12 @@ const clientServices = ["KV", "Machine", "Session", "Watch", "Lease", "Lock", "C
   (name) => `quorate.v1.${name}`,
 );
 
-/** How long a client that was refused may keep its connection. */
+/** How long a rejected client may keep its connection. */
 const refusedMs = 1_000;
 
 /**
- * Builds the server, not yet listening. `options` are those the peer transport wants. Connections beyond the crowd's
- * limit go to a second server, which serves nobody but the other nodes. With certificates it speaks TLS; where these
- * tell who is a node, nodes have a server of their own, and nobody else may speak as one.
+ * Creates the server without listening. Connections beyond the client limit go to a second server, which serves only
+ * peers. If TLS identifies peers, they get a third server, and the other two reject peer RPCs.
  */
 export function createGrpcServer(
   node: Services,
@@ -89,7 +88,7 @@ export function createGrpcServer(
     if (place === "none") socket.destroy();
     else places[place](socket);
   };
-  // Half open, the connection of a process that has ended would keep its streams until the next ping.
+  // If half-open connections were allowed, a dead process would keep its streams until the next ping.
   const listener = new Listener(isolated(node.log, take), { allowHalfOpen: false });
   const setHealth = (status: ServingStatus): void => {
     for (const service of ["", ...clientServices]) health.setStatus(service, status);
@@ -114,7 +113,7 @@ function injectorOf(server: Server): ReturnType<Server["createConnectionInjector
   return server.createConnectionInjector(ServerCredentials.createInsecure());
 }
 
-/** A call that never ends, such as an open stream, must not hold up the stop. */
+/** The timeout keeps an open stream from blocking the shutdown. */
 function stop(server: Server, timeoutMs: number): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => {

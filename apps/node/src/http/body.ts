@@ -5,12 +5,12 @@ import { type Connection, connectionOf } from "./connection.ts";
 import { HttpError } from "./problem.ts";
 import type { Services } from "@quorate/services/assembly/services";
 
-/** How long a body of a known length may pause: its sender has it, unless the length is wrong. */
+/** How long a body with a Content-Length may stall. A stall usually means that the length is wrong. */
 const pauseMsMax = 30_000;
-/** The same for one in chunks, which may be the output of a program that still works. */
+/** How long a chunked body may stall. It may be the output of a program that is still running. */
 const chunkPauseMsMax = 5 * 60_000;
 
-/** The body of a request, whole. Rejects with an {@link HttpError} for one that is too large, or not what was announced. */
+/** Reads the whole body. Rejects with an {@link HttpError} if it is too large, incomplete or stalled. */
 export async function readBody(node: Services, request: FastifyRequest, payload: IncomingMessage): Promise<Buffer> {
   const limit = request.routeOptions.bodyLimit ?? 0;
   const announced = request.headers["content-length"];
@@ -22,7 +22,7 @@ export async function readBody(node: Services, request: FastifyRequest, payload:
   return await collect(payload, connection, { limit, announced, admit });
 }
 
-/** Undefined if there is memory for so many bytes at once. Rejects with OVERLOADED if there is none in time. */
+/** Reserves memory until the response ends. Returns undefined if it is free now; rejects with OVERLOADED on timeout. */
 function admitted(
   { arriving, clock, requestTimeoutMs }: Services,
   bytes: number,
@@ -60,13 +60,13 @@ function collect(
     const pauseMs = announced === undefined ? chunkPauseMsMax : pauseMsMax;
     const giveUp = (): void => {
       const progress = `${bytes}${announced === undefined ? "" : ` of ${announced}`} bytes`;
-      const problem = `only ${progress} of the body came, and then nothing for ${pauseMs / 1_000} s`;
+      const problem = `the request body stalled for ${pauseMs / 1_000} s after ${progress}; check Content-Length and retry`;
       refuse(new HttpError(408, "INVALID_ARGUMENT", problem));
     };
-    // Most bodies came with their head, and need no timer.
+    // Most bodies arrive with their headers and need no timer.
     const pause = payload.complete ? undefined : setTimeout(giveUp, pauseMs);
     const onData = (chunk: Buffer): void => {
-      // Nobody knows the length of a body in chunks: until it is large it may be the first words of a long work.
+      // The length of a chunked body is unknown, so the maximum is reserved, but only once it has become large.
       const isLarge = announced === undefined && bytes <= smallBytes && bytes + chunk.length > smallBytes;
       bytes += chunk.length;
       pause?.refresh();
@@ -81,13 +81,13 @@ function collect(
       settle();
       resolve(Buffer.concat(chunks, bytes));
     };
-    // Nobody is left to read this.
-    const onClose = (): void => refuse(new HttpError(400, "INVALID_ARGUMENT", "the connection ended within the body"));
+    // No client receives this error.
+    const onClose = (): void => refuse(new HttpError(400, "INVALID_ARGUMENT", "the connection closed before the request body was complete"));
     const settle = (): void => {
       clearTimeout(pause);
       connection.onBroken = undefined;
       payload.off("data", onData).off("end", onEnd).off("close", onClose);
-      // What still comes is read and dropped: a connection closed meanwhile would take the answer with it.
+      // Discard the rest of the body: closing with unread data would reset the connection and lose the response.
       payload.resume();
     };
     connection.onBroken = refuse;
@@ -96,6 +96,6 @@ function collect(
 }
 
 function tooLarge(actual: string, limit: number): HttpError {
-  const detail = `the body has ${actual} bytes; at most ${limit} are allowed (--max-value-bytes)`;
+  const detail = `the request body must be at most ${limit} bytes, got ${actual}; --max-value-bytes sets the limit for values`;
   return new HttpError(413, "VALUE_TOO_LARGE", detail);
 }

@@ -4,12 +4,12 @@ import type { Crowd } from "../net/connection-limiter.ts";
 import { ServiceError } from "@quorate/services/base/error";
 import type { Services } from "@quorate/services/assembly/services";
 
-/** Whether a node is well is told as long as there is any place at all. */
+/** Probes and metrics are also served on the spare connections. */
 const always: ReadonlySet<string> = new Set(["/livez", "/readyz", "/healthz", "/metrics"]);
 
-/** Answers OVERLOADED on connections beyond the crowd's limit, and closes those that nobody uses to make room. */
+/** Responds with OVERLOADED on connections beyond the client limit, and closes idle connections to free slots. */
 export function limitConnections(server: FastifyInstance, node: Services, crowd: Crowd): void {
-  // By their remote addresses: where TLS is spoken, a request has another socket than its connection.
+  // Keyed by remote address, because with TLS a request's socket is not the accepted socket.
   const spare = new Set<string>();
   server.server.prependListener("connection", (socket: Socket) => {
     const place = crowd.admit(socket);
@@ -24,11 +24,11 @@ export function limitConnections(server: FastifyInstance, node: Services, crowd:
     if (spare.size === 0 || !spare.has(remoteOf(raw.socket))) return;
     reply.header("connection", "close");
     if (always.has(raw.url ?? "")) return;
-    throw new ServiceError("OVERLOADED", `${node.name} has too many connections; use another node, or fewer`);
+    throw new ServiceError("OVERLOADED", `${node.name} has too many connections; use another node or open fewer connections`);
   });
 }
 
-/** By which the same connection is known, whatever is spoken on it. */
+/** Identifies a connection, with or without TLS. */
 export function remoteOf({ remoteAddress, remotePort }: Socket): string {
   return `${remoteAddress}:${remotePort}`;
 }

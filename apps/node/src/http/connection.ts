@@ -3,39 +3,38 @@ import type { Socket } from "node:net";
 import { HttpError } from "./problem.ts";
 import { splitTarget } from "./target.ts";
 
-/** How long the rest of a next request may take to come, once its first byte is there. */
+/** How long the headers of the next request may take to arrive after their first byte. */
 const headMsMax = 1_000;
 
-/** One request until it is answered. */
+/** A request and its response. */
 export interface Exchange {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
-  /** Resolves when it is answered, or never will be; made for the first that waits for it. */
+  /** Resolves when the response closes. Created by the first request that waits for it. */
   over?: Promise<unknown>;
 }
 
-/** The last request on a connection for one thing, and the last that may change it. */
+/** The last request and the last write for one resource on a connection. */
 interface Latest {
   readonly any: Exchange;
   readonly change: Exchange | undefined;
 }
 
 /**
- * What came on one connection and is not answered yet. Two things go wrong otherwise (R28): a write is made of a body
- * whose length was announced too short, the rest of which looks like the beginning of another request; and requests that
- * were sent one behind the other without waiting overtake each other.
+ * Tracks the unanswered requests of one connection to prevent two faults (R28): storing a truncated body because
+ * Content-Length was too small, and reordering pipelined requests for the same resource.
  */
 export class Connection {
-  /** Called when the bytes that came are not HTTP, while a body is read. */
+  /** Called if the parser fails while a body is being read. */
   onBroken: ((error: HttpError) => void) | undefined;
-  /** In their order, which is that of their answers too. */
+  /** In request order, which is also response order. */
   #open: Exchange[] = [];
-  /** Of those, by what they are for, as many as {@link #sorted} says: a request alone on its connection needs none. */
+  /** Indexes the first {@link #sorted} open requests by resource. Unused without pipelining. */
   readonly #latest = new Map<string, Latest>();
   #sorted = 0;
   #broken: HttpError | undefined;
   #onNext: (() => void) | undefined;
-  /** The first bytes of another message have come, but not its head. */
+  /** Another message has begun, but its headers are incomplete. */
   #hasMore = false;
 
   constructor(socket: Socket) {
@@ -44,13 +43,13 @@ export class Connection {
     });
   }
 
-  /** The last request whose answer is not sent. */
+  /** The last request, if its response is not sent yet. */
   get last(): Exchange | undefined {
     const last = this.#open.at(-1);
     return last === undefined || isOver(last) ? undefined : last;
   }
 
-  /** What the last request still waits for: its answer, or the rest of itself. */
+  /** The unfinished part of the last request: its response, or else its body. */
   get underWay(): ServerResponse | IncomingMessage | undefined {
     const { last } = this;
     if (last !== undefined) return last.response;
@@ -62,7 +61,7 @@ export class Connection {
     return this.#open.find((exchange) => exchange.request === request)?.response;
   }
 
-  /** A request came. Answers the one before it that it must not overtake, if there is any. */
+  /** Registers a request. Returns the earlier request that it must wait for, if any. */
   enter(request: IncomingMessage, response: ServerResponse): Exchange | undefined {
     if (this.#open.length > 0) this.#forget();
     this.#open.push({ request, response });
@@ -71,14 +70,14 @@ export class Connection {
     return this.#open.length === 1 ? undefined : this.#sort();
   }
 
-  /** What came last is not HTTP. */
+  /** Records that the last bytes received are not valid HTTP. */
   break(error: HttpError): void {
     this.#broken = error;
     if (this.last?.request.complete === false) this.onBroken?.(error);
     this.#onNext?.();
   }
 
-  /** Throws unless the request ends where it says: nothing follows it, or another request. To be asked before a change. */
+  /** Throws unless the request is followed by nothing or by a valid request. Call it before a write. */
   async checkEnd(request: IncomingMessage): Promise<void> {
     if (this.#isLast(request) && this.#broken === undefined && this.#hasMore) await this.#next();
     if (!this.#isLast(request)) return;
@@ -97,7 +96,7 @@ export class Connection {
     }
   }
 
-  /** Sorts in what came, and answers whom the last of it has to wait for. Thousands may come at once. */
+  /** Indexes the new requests, possibly thousands, and returns the one that the last must wait for. */
   #sort(): Exchange | undefined {
     let before: Exchange | undefined;
     for (; this.#sorted < this.#open.length; this.#sorted++) {
@@ -108,7 +107,7 @@ export class Connection {
       before = isSafe(exchange.request) ? latest?.change : latest?.any;
       this.#latest.set(resource, { any: exchange, change });
     }
-    // A change may be over while a read behind it is not.
+    // A write may have finished while a later read has not.
     return before === undefined || isOver(before) ? undefined : before;
   }
 
@@ -138,16 +137,16 @@ export function connectionOf(socket: Socket): Connection {
   return connection;
 }
 
-/** What is under way on a connection, if anything is: it emits `close` when it no longer is. */
+/** The unfinished request or response on a connection, if any. It emits `close` when it finishes. */
 export function underWayOn(socket: Socket): ServerResponse | IncomingMessage | undefined {
   return connections.get(socket)?.underWay;
 }
 
-/** Why a request is refused behind which something came that is none. */
+/** The error for a request that is followed by bytes that are not a request. */
 export const leftOver: string =
-  "more bytes came than the request announced: Content-Length counts bytes, not characters, and must cover the whole body";
+  "the request body is longer than its Content-Length; Content-Length must count all bytes of the body, not characters";
 
-/** The parser's callbacks have numbers, and this one is free. Where there is no such parser, nobody is told. */
+/** Uses a callback slot of the HTTP parser that Node.js leaves free. Does nothing if the socket has no such parser. */
 function watchBeginnings(socket: Socket, onBegin: () => void): void {
   const { parser } = socket as { readonly parser?: Record<number, unknown> | null };
   const { kOnMessageBegin: place } = (parser?.constructor ?? {}) as { readonly kOnMessageBegin?: unknown };
@@ -171,13 +170,13 @@ function resourceOf({ url = "" }: IncomingMessage): string {
   }
 }
 
-/** Resolves when a request is answered. */
+/** Resolves when the response to a request has been sent. */
 export async function answered(exchange: Exchange): Promise<void> {
   const { request, response } = exchange;
   exchange.over ??= new Promise((resolve) => response.once("close", resolve));
   await exchange.over;
-  // Where nobody hears the answer to the first, nothing is built on it.
+  // A pipelined request must not run if the client cannot learn the result of the previous one.
   if (!response.writableFinished || request.socket.destroyed) {
-    throw new HttpError(400, "INVALID_ARGUMENT", "the connection ended before the request's turn came");
+    throw new HttpError(400, "INVALID_ARGUMENT", "the connection closed before the pipelined request could start");
   }
 }

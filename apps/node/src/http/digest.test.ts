@@ -20,7 +20,7 @@ it.each(headersFor("other"))("a body that has not the digest %o is refused, an e
   for (const payload of ["value", ""]) {
     const answer = await ask("PUT", "/v1/kv/k", { payload, headers });
     expect(answer).toMatchObject(exact(400, "INVALID_ARGUMENT"));
-    expect(answer.problem?.["detail"]).toContain(`the ${payload.length} bytes that came`);
+    expect(answer.problem?.["detail"]).toContain(`${payload.length} bytes`);
   }
   expect(replica.registers.size).toBe(0);
 });

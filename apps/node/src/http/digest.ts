@@ -2,14 +2,14 @@ import { createHash } from "node:crypto";
 import type { IncomingHttpHeaders } from "node:http";
 import { HttpError } from "./problem.ts";
 
-/** The hashes by their names in these headers. Others may stay unchecked (RFC 9530, 2). */
+/** The supported algorithms by their names in the headers. Others may be ignored (RFC 9530, 2). */
 const hashes: ReadonlyMap<string, string> = new Map([
   ["sha-256", "sha256"],
   ["sha-512", "sha512"],
   ["md5", "md5"],
 ]);
 
-/** Throws an {@link HttpError} for a body that is not the one that its sender took the digest of. */
+/** Throws an {@link HttpError} if the body does not match a digest header. */
 export function checkDigest(headers: IncomingHttpHeaders, body: Uint8Array): void {
   check("Content-MD5", "md5", headers["content-md5"], body);
   for (const name of ["content-digest", "repr-digest", "digest"]) {
@@ -27,6 +27,6 @@ function check(header: string, algorithm: string, digest: string | string[] | un
   if (hash === undefined || digest === undefined) return;
   const actual = createHash(hash).update(body).digest("base64");
   if (actual === String(digest).trim()) return;
-  const detail = `${header}: the ${body.length} bytes that came have the ${algorithm} ${actual}, not ${String(digest)}`;
+  const detail = `${header} does not match the request body: its ${body.length} bytes have the ${algorithm} digest ${actual}, not ${String(digest)}`;
   throw new HttpError(400, "INVALID_ARGUMENT", detail);
 }

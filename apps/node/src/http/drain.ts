@@ -4,11 +4,11 @@ import { underWayOn } from "./connection.ts";
 import { remoteOf } from "./connection-limits.ts";
 
 /**
- * Makes a stop of this server wait for requests alone. The returned function is called when it begins, and closes every
- * connection as soon as no request is under way on it; Node.js itself keeps those on which there was none yet.
+ * Returns a function that starts draining: each connection is closed as soon as it has no request in progress. Node.js
+ * itself would keep connections that have not sent a request yet.
  */
 export function leaving(server: Server): () => void {
-  /** By remote addresses: where TLS is spoken, a request has another socket than its connection, which this takes over. */
+  /** Keyed by remote address, so that a TLS socket replaces the TCP socket that it wraps. */
   const open = new Map<string, Socket>();
   let hasBegun = false;
   const remember = (socket: Socket): void => {

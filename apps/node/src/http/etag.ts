@@ -1,7 +1,7 @@
 import { ServiceError } from "@quorate/services/base/error";
 import type { Precondition } from "@quorate/services/idempotency/idempotency";
 
-/** The conditional headers of a request, as they came. */
+/** The conditional headers of a request. */
 export interface ConditionalHeaders {
   readonly "if-match"?: string | undefined;
   readonly "if-none-match"?: string | undefined;
@@ -37,7 +37,7 @@ export function deleteConditionOf(headers: ConditionalHeaders): Precondition | u
   return condition && { ...condition, holds: (revision) => revision === undefined || condition.holds(revision) };
 }
 
-const weakNeverMatches = "; a tag with W/, which a proxy may have added, never matches here: send it without";
+const weakNeverMatches = "; a weak tag never matches If-Match, so remove the W/ prefix, which a proxy may have added";
 
 interface Tag {
   readonly weak: boolean;
@@ -52,17 +52,17 @@ function names(tags: Tags, revision: string | undefined, comparison: "strong" | 
   return tags.some(({ weak, value }) => value === revision && (comparison === "weak" || !weak));
 }
 
-/** One entity tag; a comma may be in it. */
+/** One entity tag, which may contain commas. */
 const tag = /(W\/)?"([\u0021\u0023-\u007e\u0080-\u00ff]*)"/g;
 
 function parseTags(header: string, text: string): Tags {
   if (text.trim() === "*") return "*";
-  // What is left has one mark for each tag, and commas between them, some of them without any (RFC 9110, 5.6.1).
+  // With each tag replaced by a marker, only markers, commas and empty elements may remain (RFC 9110, 5.6.1).
   const parts = text.replaceAll(tag, "\0").split(",");
   const wrong = parts.map((part) => part.trim()).find((part) => part !== "" && part !== "\0");
   if (wrong !== undefined || !text.includes('"')) {
     const shown = (wrong ?? text.trim()).replaceAll("\0", '"…"') || "nothing";
-    const problem = `${header}: ${shown} is not an entity tag; write it in double quotes, as ETag has it`;
+    const problem = `${header} must be * or entity tags in double quotes, as in the ETag header, got ${shown}`;
     throw new ServiceError("INVALID_ARGUMENT", problem, { field: header });
   }
   return [...text.matchAll(tag)].map(([, weak, value = ""]) => ({ weak: weak !== undefined, value }));

@@ -19,7 +19,7 @@ describe("a request that is not what it announces", () => {
     const node = rest();
     const [answer, ...more] = await talk(node, [request], 1);
     expect(answer).toMatch(/^400 /);
-    expect(answer).toContain("Content-Length counts bytes");
+    expect(answer).toContain("Content-Length must count");
     expect(answer).toContain('"outcome":"not-applied"');
     expect(more).toEqual([]);
     expect(node.replica.registers.size).toBe(0);

@@ -4,19 +4,19 @@ import type { ConnectionError } from "fastify";
 import { connectionOf, leftOver } from "./connection.ts";
 import { HttpError, problemType, titleOf } from "./problem.ts";
 
-/** Throws an {@link HttpError} for a head that HTTP itself forbids, and the parser lets pass. */
+/** Throws an {@link HttpError} for headers that HTTP forbids but the parser accepts. */
 export function checkHead({ httpVersion, headers, rawHeaders }: IncomingMessage): void {
-  if (httpVersion === "1.1" && headers.host === undefined) throw refusal(400, "the request has no Host header");
+  if (httpVersion === "1.1" && headers.host === undefined) throw refusal(400, "an HTTP/1.1 request must have a Host header");
   const hosts = rawHeaders.filter(
     (name, index) => index % 2 === 0 && name.length === 4 && name.toLowerCase() === "host",
   );
-  if (hosts.length > 1) throw refusal(400, "the request has more than one Host header");
+  if (hosts.length > 1) throw refusal(400, `the request must have one Host header, got ${hosts.length}`);
   const { expect } = headers;
   if (expect !== undefined && expect.toLowerCase() !== "100-continue")
-    throw refusal(417, `Expect: ${expect} is not known here`);
+    throw refusal(417, `Expect must be 100-continue, got ${expect}`);
 }
 
-/** Answers a client that asks before it sends its body: a value that is too large need not travel. */
+/** Handles `Expect: 100-continue`, so that a client need not send a body that is too large. */
 export function refuseBeforeTheBody(server: Server, bodyBytesMax: number): void {
   server.on("checkContinue", (request: IncomingMessage, response: ServerResponse) => {
     if (Number(request.headers["content-length"] ?? 0) <= bodyBytesMax) response.writeContinue();
@@ -26,8 +26,8 @@ export function refuseBeforeTheBody(server: Server, bodyBytesMax: number): void 
 }
 
 /**
- * What is not HTTP. Where a request before it waits for its answer, it may be the end of a body that was announced too
- * short: that request is refused if nothing was changed yet, and else gets its true answer, the last on the connection.
+ * Handles a parser error. If a request is still open, the invalid bytes may be the rest of its body: it is rejected if
+ * it has not started, and otherwise gets its real response, which is the last on the connection.
  */
 export function refuseGarbage(error: ConnectionError, socket: Socket): void {
   if (error.code === "ECONNRESET" || !socket.writable) return void socket.destroy();
@@ -40,12 +40,12 @@ export function refuseGarbage(error: ConnectionError, socket: Socket): void {
 }
 
 function meaningOf({ code, message }: ConnectionError): readonly [status: number, detail: string] {
-  if (code === "HPE_HEADER_OVERFLOW") return [431, "the head of the request has more than 16 KiB"];
-  if (code === "ERR_HTTP_REQUEST_TIMEOUT") return [408, "the request did not arrive in time"];
+  if (code === "HPE_HEADER_OVERFLOW") return [431, "the request line and headers must be at most 16 KiB"];
+  if (code === "ERR_HTTP_REQUEST_TIMEOUT") return [408, "timed out waiting for the rest of the request"];
   return [400, message];
 }
 
-/** As far as the connection allows. */
+/** Writes a problem document directly to the socket. */
 function answerGarbage(socket: Socket, status: number, detail: string): void {
   const title = titleOf(status);
   const facts = { type: "about:blank", title, status, detail, reason: "INVALID_ARGUMENT", outcome: "not-applied" };

@@ -3,24 +3,24 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import { isSafe } from "./connection.ts";
 import { HttpError } from "./problem.ts";
 
-/** Whom a node serves over HTTP. */
+/** The hosts and origins that the HTTP server accepts. */
 export interface VisitorOptions {
-  /** Names by which the node is reached, besides localhost and any IP address. */
+  /** The node's host names, besides localhost and any IP address. */
   readonly hosts?: readonly string[];
   /** Origins of other web pages that may use the node, such as `https://app.example.com`, or `*`. */
   readonly origins?: readonly string[];
 }
 
-/** Paths that tell nothing but whether the node serves. Probes name the host as their load balancer calls it. */
+/** Exempt from the Host check: they reveal only the node's health, and load balancers send their own host names. */
 const probes: ReadonlySet<string> = new Set(["/livez", "/readyz", "/healthz"]);
-/** Host headers that were looked at; few differ, unless somebody makes them up. */
+/** The size of the cache of accepted Host headers. */
 const rememberedMax = 100;
-/** How long a browser may remember what it asked before a request, in seconds: the longest that any of them takes. */
+/** How long a browser may cache a preflight response: the longest that any browser allows. */
 const preflightSeconds = 86_400;
 
 /**
- * Keeps web pages away from a node that their reader reaches (R27): a page elsewhere, told by `Origin` or
- * `Sec-Fetch-Site`, and one whose name was made to lead here, told by `Host`. Programs send neither, or the right one.
+ * Protects a node from web pages in a browser that can reach it (R27): cross-origin requests, detected by `Origin` or
+ * `Sec-Fetch-Site`, and DNS rebinding, detected by `Host`.
  */
 export class Visitors {
   readonly #hosts: ReadonlySet<string>;
@@ -32,7 +32,7 @@ export class Visitors {
     this.#origins = new Set(origins.map((origin) => origin.toLowerCase().replace(/\/$/, "")));
   }
 
-  /** Throws an {@link HttpError} for a request that is not to be served. Answers whether the request asked for no more. */
+  /** Throws an {@link HttpError} for a forbidden request. Returns true for a CORS preflight, which needs no handler. */
   admit(request: FastifyRequest, reply: FastifyReply): boolean {
     const { headers, method, url } = request;
     const { host, origin } = headers;
@@ -44,10 +44,10 @@ export class Visitors {
     }
     const site = headers["sec-fetch-site"];
     if (site === undefined || site === "same-origin" || site === "none" || this.#origins.has("*")) return false;
-    // A link to the page, or to a value, may be followed from anywhere.
+    // A link to the UI or to a value may be followed from any site.
     if (isSafe({ method }) && headers["sec-fetch-mode"] === "navigate") return false;
     if (origin !== undefined) return false;
-    throw foreign("a web page elsewhere");
+    throw foreign("another site");
   }
 
   #checkHost(host: string): void {
@@ -60,8 +60,8 @@ export class Visitors {
       this.#hosts.has(name) ||
       this.#hosts.has("*");
     if (!isKnown) {
-      const advice = `start it with --allowed-hosts ${name} if clients or a proxy reach it by that name`;
-      throw new HttpError(421, "HOST_NOT_ALLOWED", `${name} is not a name of this node; ${advice}`);
+      const advice = `start the node with --allowed-hosts ${name} if clients or a proxy use that name`;
+      throw new HttpError(421, "HOST_NOT_ALLOWED", `the Host ${name} is not allowed; ${advice}`);
     }
     if (this.#welcome.size < rememberedMax) this.#welcome.add(host);
   }
@@ -93,6 +93,6 @@ function isOwn(origin: string, { host, "sec-fetch-site": site }: FastifyRequest[
 }
 
 function foreign(page: string): HttpError {
-  const advice = "start the node with --cors and the page's origin, such as https://app.example.com, if it may";
-  return new HttpError(403, "ORIGIN_NOT_ALLOWED", `${page} may not use this node; ${advice}`);
+  const advice = "to allow them, start the node with --cors and the page's origin, such as https://app.example.com";
+  return new HttpError(403, "ORIGIN_NOT_ALLOWED", `cross-origin requests from ${page} are not allowed; ${advice}`);
 }

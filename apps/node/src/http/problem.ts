@@ -24,7 +24,7 @@ export const problemSchema: v.GenericSchema = v.object({
 /** Programs send a bearer token; a browser prompts for it as a password. Chromium reads one challenge per header line. */
 const challenges = ['Bearer realm="quorate"', 'Basic realm="quorate", charset="UTF-8"'];
 
-/** An error of the HTTP edge itself, which no operation has. */
+/** An error of the HTTP layer, raised before any operation runs. */
 export class HttpError extends Error {
   readonly status: number;
   readonly reason:
@@ -50,13 +50,13 @@ export class HttpError extends Error {
   }
 }
 
-/** The refusal of a path whose escapes are none, or are no text. */
+/** The error for a path with an invalid percent-encoding. */
 export function malformedPath(): HttpError {
-  const detail = "the key or id in the path is not valid percent-encoded UTF-8; write a % itself as %25";
+  const detail = "the key or id in the path must be percent-encoded UTF-8; write a literal % as %25";
   return new HttpError(400, "INVALID_ARGUMENT", detail);
 }
 
-/** Answers with an operation's error; where it tells the key's revision, that is the entity tag. */
+/** Sends the error of an operation. If it includes the current revision, that is also the ETag. */
 export function sendServiceError(reply: FastifyReply, error: ServiceError): FastifyReply {
   const { http, retryAfterSeconds } = wireStatus[error.reason];
   const revision = error.metadata["currentRevision"];
@@ -66,7 +66,7 @@ export function sendServiceError(reply: FastifyReply, error: ServiceError): Fast
   return sendProblem(reply, http, error.reason, error.message, error.outcome, factsOf(error));
 }
 
-/** The refusal of a machine is JSON of its own; everything else is small texts. */
+/** The rejection of a transition carries JSON details; other errors carry string metadata. */
 function factsOf({ reason, metadata }: ServiceError): object {
   const { code, details } = metadata;
   if (reason === "REJECTED_BY_TRANSITION" && code !== undefined) {
@@ -75,7 +75,7 @@ function factsOf({ reason, metadata }: ServiceError): object {
   return Object.keys(metadata).length > 0 ? { metadata } : {};
 }
 
-/** Answers with an error of the edge itself; nothing was applied. */
+/** Sends an error of the HTTP layer, whose outcome is always not-applied. */
 export function sendHttpError(reply: FastifyReply, error: HttpError): FastifyReply {
   return sendProblem(reply.headers(error.headers), error.status, error.reason, error.message, "not-applied");
 }
@@ -90,13 +90,13 @@ function sendProblem(
 ): FastifyReply {
   const title = titleOf(status);
   const type = `https://quorate.dev/problems/${reason.toLowerCase().replaceAll("_", "-")}`;
-  // As bytes: to text the framework adds a charset, which this media type does not have.
+  // Sent as bytes, because Fastify adds a charset to text, and this media type has none.
   const body = Buffer.from(JSON.stringify({ type, title, status, detail, reason, outcome, ...facts }));
   return reply.code(status).header("content-type", problemType).send(body);
 }
 
-/** What HTTP calls a status. */
+/** The reason phrase of a status code. */
 export function titleOf(status: number): string {
-  // An import would load all that the module can do, its client of WebSockets too, at every start.
+  // An ESM import would also load the module's lazy exports, such as its WebSocket client, at every startup.
   return process.getBuiltinModule("node:http").STATUS_CODES[status] ?? "Error";
 }

@@ -83,7 +83,7 @@ describe("a key over HTTP", () => {
 
   it.each(["/v1/kv/%ff", "/v1/kv/%zz", "/v1/machines/icbm/%ff"])("the path %s is told what is wrong", async (path) => {
     const { problem } = await rest().ask("GET", path);
-    expect(problem?.["detail"]).toContain("not valid percent-encoded UTF-8");
+    expect(problem?.["detail"]).toContain("percent-encoded UTF-8");
   });
 
   it("of the greatest length is fine", async () => {
@@ -95,13 +95,13 @@ describe("a key over HTTP", () => {
     const { ask, replica } = rest();
     const tooLarge = await ask("PUT", "/v1/kv/k", { payload: "v".repeat(1_025) });
     expect(tooLarge).toMatchObject(exact(413, "VALUE_TOO_LARGE"));
-    expect(tooLarge.problem?.["detail"]).toContain("has 1025 bytes; at most 1024");
+    expect(tooLarge.problem?.["detail"]).toContain("1024 bytes, got 1025");
     const inChunks = await ask("PUT", "/v1/kv/k", {
       headers: { "transfer-encoding": "chunked" },
       payload: Readable.from([Buffer.alloc(1_000), Buffer.alloc(1_000)]),
     });
     expect(inChunks).toMatchObject(exact(413, "VALUE_TOO_LARGE"));
-    expect(inChunks.problem?.["detail"]).toContain("has more than 1024 bytes; at most 1024");
+    expect(inChunks.problem?.["detail"]).toContain("1024 bytes, got more than 1024");
     expect((await ask("PUT", "/v1/kv/k", { payload: "v".repeat(1_024) })).status).toBe(201);
     expect(replica.registers.size).toBe(1);
   });
@@ -223,7 +223,7 @@ describe("errors over HTTP", () => {
 
   it.each([
     ["what is not HTTP", "nonsense\r\n\r\n", "Parse Error"],
-    ["HTTP/1.1 without a Host header", "GET /livez HTTP/1.1\r\nconnection: close\r\n\r\n", "no Host header"],
+    ["HTTP/1.1 without a Host header", "GET /livez HTTP/1.1\r\nconnection: close\r\n\r\n", "Host header"],
   ])("%s gets a problem document too", async (_, request, detail) => {
     const { node, options } = rest();
     const server = createHttpServer(node, options);

@@ -26,37 +26,37 @@ import { rejectUnsupported } from "./request-validation.ts";
 import type { Services } from "@quorate/services/assembly/services";
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 
-/** A name or id of the longest kind, every byte of it percent-encoded. */
+/** Fits the longest name or id with every byte percent-encoded. */
 const pathParameterMax = 4 * 1024;
 
-/** The longest that a request may take to arrive: the program whose output it is may take its time. */
+/** The longest that a request may take to arrive. Its body may be piped from a slow program. */
 const requestMsMax = 60 * 60_000;
 
-/** What the server needs beside the node. */
+/** The dependencies of the HTTP server besides the services. */
 export interface HttpOptions extends OperatorOptions, VisitorOptions {
-  /** The folder of the built page. */
+  /** The directory of the built UI. */
   readonly pageFolder: string;
   readonly crowd: Crowd;
-  /** With them it speaks TLS. */
+  /** Enables TLS. */
   readonly certificates?: Certificates | undefined;
 }
 
-/** The HTTP side of a node. */
+/** The HTTP server of a node. */
 export interface HttpServer {
-  /** Resolves with the port that was bound; rejects with what the operating system said. */
+  /** Resolves with the bound port; rejects with the operating system's error. */
   listenAt(url: NodeUrl): Promise<number>;
-  /** Refuses new requests, waits for those in flight at most `timeoutMs`, then cuts them off. */
+  /** Rejects new requests, and waits up to `timeoutMs` for those in flight before it closes their connections. */
   stop(timeoutMs: number): Promise<void>;
 }
 
-/** Builds the REST server, not yet listening. Every error it answers is a problem document. */
+/** Creates the REST server without listening. Every error response is a problem document. */
 export function createHttpServer(node: Services, options: HttpOptions): HttpServer {
   const server = createRoutes(node, options);
   limitConnections(server, node, options.crowd);
   const raw = server.server;
   if (options.certificates === undefined) tellOfTls(raw, node.log);
   const leave = leaving(raw);
-  // A server of Node's listens once; its further addresses hand their connections to it.
+  // A Node.js server listens on one address, so listeners on further addresses hand their connections to it.
   const further = new Listener((socket) => raw.emit("connection", socket), { allowHalfOpen: true });
   return {
     listenAt: (url) =>
@@ -77,16 +77,16 @@ export function createHttpServer(node: Services, options: HttpOptions): HttpServ
 }
 
 function noSchema(): never {
-  throw new Error("routes have no schemas");
+  throw new Error("Fastify schemas are not supported; declare them in the route instead");
 }
 
-/** The routes alone, for `inject`. */
+/** The Fastify instance without listeners or connection limits, for `inject`. */
 export function createRoutes(node: Services, options: HttpOptions): FastifyInstance {
   const { certificates } = options;
   const door = certificates && doorOf({ certificates, log: node.log, protocols: ["http/1.1"], takesPeers: false });
   const server = fastify({
     logger: false,
-    // Not told to the compiler, since the server is of another type then, and all the same in use.
+    // Cast, because the option would change the type of the server although it is used in the same way.
     ...(door === undefined ? {} : ({ https: { ...door.options, requireHostHeader: false } } as object)),
     routerOptions: { maxParamLength: pathParameterMax },
     requestTimeout: requestMsMax,
@@ -94,33 +94,33 @@ export function createRoutes(node: Services, options: HttpOptions): FastifyInsta
     forceCloseConnections: "idle",
     return503OnClosing: false,
     clientErrorHandler: refuseGarbage,
-    // Refused below, where the answer can say why.
+    // Checked below, where the response can give the cause.
     http: { requireHostHeader: false },
     rewriteUrl: plainTarget,
-    // No route has a schema; the compilers that are there by default would be a tenth of what a start loads.
+    // Routes validate their own input. The default compilers would be a tenth of the code loaded at startup.
     schemaController: { compilersFactory: { buildValidator: noSchema, buildSerializer: noSchema } },
     frameworkErrors: (error, _, reply: FastifyReply) => void sendThrown(node, reply, httpErrorOf(error) ?? error),
   });
   door?.guard(server.server as unknown as Server);
-  // `printf … | nc` closes its side behind the request, and would hear nothing of it.
+  // `printf … | nc` half-closes after the request, and must still get the response.
   Object.assign(server.server, { httpAllowHalfOpen: true });
   refuseBeforeTheBody(server.server, node.valueBytesMax);
   const visitors = new Visitors(options);
   server.addHook("onRequest", async (request, reply) => {
     const { raw } = request;
     const before = connectionOf(raw.socket).enter(raw, reply.raw);
-    // Whoever keeps an answer would give it out after a later write; whoever compresses one makes its ETag a weak one.
+    // A cache would serve stale values, and a compressing proxy would weaken the ETag.
     reply.header("cache-control", "no-cache, no-transform");
     checkHead(raw);
     if (visitors.admit(request, reply)) return reply.code(204).send();
     rejectUnsupported(request);
-    // Values are bytes of any type, of none, or of a nonsensical one; JSON is read where it is expected.
+    // Content-Type is ignored: values are opaque bytes, and routes parse JSON where they expect it.
     if (raw.headers["content-type"] !== undefined) raw.headers["content-type"] = "application/octet-stream";
     if (before !== undefined) await answered(before);
     return undefined;
   });
   server.removeAllContentTypeParsers();
-  // A path that leads nowhere is told so, whatever was sent there.
+  // An unknown path gets 404 without its body being read.
   server.addContentTypeParser("*", async (request: FastifyRequest, payload: IncomingMessage) =>
     request.is404 ? undefined : readBody(node, request, payload),
   );
@@ -130,7 +130,7 @@ export function createRoutes(node: Services, options: HttpOptions): FastifyInsta
     done(null, payload);
   });
   server.setErrorHandler((error, _, reply) => {
-    // The framework would close the connection with a part of the body unread, and the answer would be lost with it.
+    // Fastify would close the connection with part of the body unread, which can lose the response.
     if (!reply.request.raw.complete) reply.removeHeader("connection");
     return sendThrown(node, reply, httpErrorOf(error) ?? error);
   });
@@ -141,7 +141,7 @@ export function createRoutes(node: Services, options: HttpOptions): FastifyInsta
   return server;
 }
 
-/** The framework's own refusals: a path that cannot be decoded, and the like. */
+/** Converts Fastify's own client errors, such as a path that cannot be decoded. */
 function httpErrorOf(error: unknown): HttpError | undefined {
   if (!(error instanceof Error) || error instanceof HttpError) return undefined;
   const { statusCode, code } = error as { statusCode?: unknown; code?: unknown };

@@ -2,11 +2,11 @@ import type { IncomingMessage } from "node:http";
 import type { FastifyRequest } from "fastify";
 import { malformedPath } from "./problem.ts";
 
-/** Everything behind `http://HOST:PORT` in the target of a request that was sent as if to a proxy. */
+/** A request target in absolute form, as sent to a proxy. */
 const absolute = /^https?:\/\/([^/?#]*)(.*)$/is;
 /**
- * The target of a request in the one spelling that the routes read: a path. The host that a whole URL names stands for
- * the Host header (RFC 9112, 3.2.2). A `#` has no meaning in a request, so it can only be part of a name.
+ * Normalizes the request target to a path. The host of an absolute URL replaces the Host header (RFC 9112, 3.2.2). A
+ * request has no fragment, so a `#` can only be part of a name.
  */
 export function plainTarget(request: Pick<IncomingMessage, "url" | "headers">): string {
   const { url = "/" } = request;
@@ -28,8 +28,8 @@ export function splitTarget(target: string): { readonly path: string; readonly q
 }
 
 /**
- * The percent-decoded rest of the path, whatever it contains: the router's own decoding keeps some escapes. The route's
- * own letters may be escaped, its slashes are not.
+ * Decodes the key in `/v1/kv/{key}` from the raw path, because the router leaves some escapes undecoded. The letters of
+ * the route may be escaped, but its slashes may not.
  */
 export function keyOf(request: FastifyRequest): string {
   const { path } = splitTarget(request.raw.url ?? "");

@@ -105,7 +105,7 @@ describe("the page of a node", () => {
     const { ask } = rest();
     const answer = await ask("GET", "/ui/");
     expect(answer).toMatchObject(exact(404, "NOT_FOUND"));
-    expect(answer.problem?.["detail"]).toContain("the page is not built: run");
+    expect(answer.problem?.["detail"]).toContain("not built");
     await expect(ask("GET", "/livez")).resolves.toMatchObject({ status: 200 });
   });
 

@@ -2,13 +2,13 @@ import { relative } from "node:path";
 import { fastifyStatic } from "@fastify/static";
 import type { FastifyInstance } from "fastify";
 
-/** Where the page is. */
+/** The path of the UI. */
 const prefix = "/ui/";
 
-/** What a browser may do with the page: load its own files, talk to this node, nothing else. */
+/** The UI may load its own files and call this node, and nothing else. */
 const policy = [
   "default-src 'self'",
-  // Editors and plots set styles while they run; small pictures and fonts lie within the style sheets.
+  // Editors and plots set styles at run time; small images and fonts are inlined in the style sheets.
   "style-src 'self' 'unsafe-inline'",
   "img-src 'self' data:",
   "font-src 'self' data:",
@@ -25,31 +25,31 @@ const headers: Readonly<Record<string, string>> = {
   "referrer-policy": "no-referrer",
 };
 
-/** `GET` and `HEAD /ui/…`: the static files of the built page. They need no replica, no quorum and no membership. */
+/** Serves the static files of the UI. They need no replica, quorum or membership. */
 export function pageRoutes(server: FastifyInstance, folder: string): void {
-  // Relative, so that a proxy may put a path before it.
+  // Relative, so that a proxy can add a path prefix.
   server.get("/ui", (_, reply) => reply.redirect("ui/", 308));
   server.register(fastifyStatic, {
     root: folder,
     prefix,
     dotfiles: "ignore",
-    // The build lays a compressed copy beside each file that is worth it.
+    // The build writes a compressed copy beside each compressible file.
     preCompressed: true,
     decorateReply: false,
-    // A page that is not built is told of where it is asked for.
+    // A missing build is reported in the response instead.
     suppressWarning: true,
     setHeaders: (reply, path) =>
       void reply.headers({ ...headers, "cache-control": lifetimeOf(relative(folder, path)) }),
   });
 }
 
-/** Why a path under `/ui/` has no file. */
+/** The 404 message for a path under `/ui/`. */
 export function noFile(path: string): string {
-  if (path !== prefix && path !== `${prefix}index.html`) return `the page has no file ${path}`;
-  return "the page is not built: run `npm start`, or `npm run build` in apps/visualizer, and load it again";
+  if (path !== prefix && path !== `${prefix}index.html`) return `the UI has no file ${path}`;
+  return "the UI is not built; run `npm start`, or `npm run build` in apps/visualizer, then reload";
 }
 
-/** The build names every file in `assets` by its content. */
+/** The names of the files in `assets` contain a content hash. */
 function lifetimeOf(path: string): string {
   return /^assets[\\/]/.test(path) ? "public, max-age=31536000, immutable" : "no-cache";
 }

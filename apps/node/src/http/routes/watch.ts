@@ -11,17 +11,17 @@ import { flag, text } from "../query.ts";
 import { type Route, route } from "../route.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
 
-/** Whoever has heard nothing for so long hears that the stream lives. */
+/** An idle stream sends a comment at this interval. */
 const heartbeatMs = 3_000;
-/** A refusal that comes within this has a status of its own; the stream begins then at the latest. */
+/** The response starts after this time at the latest. An earlier error gets its own HTTP status. */
 const refusalMs = 500;
-/** When a browser comes back after the stream has ended. */
+/** Tells a browser how soon to reconnect after the stream ends. */
 const begin = "retry: 500\n\n";
 const eventStream = "text/event-stream";
-/** Small events travel together up to this. */
+/** Small events are batched up to this length. */
 const chunkLength = 64 * 1024;
 
-/** What another node, or this one in a moment, does not say. */
+/** The errors that a retry, or another node, may not have. */
 const transient: ReadonlySet<ErrorReason> = new Set([
   "NOT_READY",
   "DRAINING",
@@ -96,15 +96,15 @@ function tell(
     leave();
     watched.close();
   };
-  // Whoever has left while there was nothing to tell does not leave again.
+  // A client that has already disconnected emits no further close event.
   if (reply.raw.destroyed) end();
   else reply.raw.once("close", end);
-  // A proxy would gather what is to arrive at once.
+  // Stops nginx from buffering the events.
   reply.header("x-accel-buffering", "no").type(eventStream);
   void reply.send(Readable.from(textOf(node, watched, first, names)));
 }
 
-/** It is read as its reader takes it, and so is the watch. */
+/** The watch is polled only as fast as the client reads. */
 async function* textOf(
   node: RequestContext,
   watched: Subscription,
@@ -127,8 +127,8 @@ async function* textOf(
       if (text !== "") yield text;
     }
   } catch (error) {
-    // It has begun, so that only its end can say that another node should go on; a browser sees to that by itself.
-    node.log.debug({ err: error }, "a watch over HTTP ended");
+    // The status is already sent, so the stream just ends. A browser reconnects by itself.
+    node.log.debug({ err: error }, "HTTP watch ended with an error");
   }
 }
 
@@ -136,7 +136,7 @@ function eventOf(told: WatchNotification, names: "key" | "id"): string {
   return `event: ${told.kind}\nid: ${told.position}\ndata: ${JSON.stringify(dataOf(told, names))}\n\n`;
 }
 
-/** As an entry of a list; without any data a browser would ignore the event. */
+/** The same fields as a list entry. A browser ignores an event without data, so others get `{}`. */
 function dataOf(told: WatchNotification, names: "key" | "id"): object {
   if (told.kind === "delete") return { [names]: told.name };
   if (told.kind !== "put") return {};
@@ -149,14 +149,14 @@ function stateIn(value: Uint8Array): unknown {
   return JSON.parse(Buffer.from(value).toString());
 }
 
-/** Browsers give up for good at every status but 200, so what passes is told them by a stream that ends at once. */
+/** EventSource never reconnects after a status other than 200, so a transient error is sent as an empty stream. */
 function refuse(node: RequestContext, reply: FastifyReply, error: unknown): FastifyReply {
   const isPassing = "reason" in Object(error) && transient.has((error as ServiceError).reason);
   if (!isPassing || reply.request.headers.accept !== eventStream) return sendThrown(node, reply, error);
   return reply.type(eventStream).send(`${begin}: ${(error as ServiceError).reason}\n\n`);
 }
 
-/** Whether the batch comes within this time. Rejects if it does so by then. */
+/** Resolves with whether the batch arrives within the limit. Rejects if the batch rejects first. */
 async function inTime({ clock }: RequestContext, batch: Promise<Batch>, limitMs: number): Promise<boolean> {
   let cancel = (): void => {};
   const late = new Promise<false>((resolve) => {
