@@ -24,8 +24,8 @@ export const tls: readonly Mutant[] = [
     rewrites: [
       {
         file: "apps/node/src/grpc/server.ts",
-        from: "separate ? [refuseNodesCalls(peerPaths)] : [];",
-        to: "[refuseNodesCalls([])];",
+        from: "separate ? [rejectPeerCalls(peerPaths)] : [];",
+        to: "[rejectPeerCalls([])];",
       },
     ],
     killer: nodesOnly,

@@ -5,7 +5,7 @@ import { tokenFor } from "./token.ts";
 import { type ProcessLogger, createLogger, logSettled } from "../base/log.ts";
 import { openTracing } from "../telemetry/tracing.ts";
 import { processClock } from "../base/clock.ts";
-import { isOfOneAnswer } from "../grpc/error-boundary.ts";
+import { affectsOneRequest } from "../grpc/error-boundary.ts";
 import { daemonHost, stopOnSignals } from "../start/daemon.ts";
 import { readFailpoint } from "../start/failpoints.ts";
 import { live } from "../start/live.ts";
@@ -42,7 +42,7 @@ export async function start(commandLine: CommandLine, environment: Environment):
   requireBootstrapModeIfEmpty(options);
   const log = createLogger(options.name, options.logLevel, options.logFormat);
   process.on("uncaughtException", (error) => {
-    if (!isOfOneAnswer(error)) exitOnError(error, log);
+    if (!affectsOneRequest(error)) exitOnError(error, log);
     log.error({ err: error }, "failed to send a response; the node keeps running");
   });
   if (options.insecure) {

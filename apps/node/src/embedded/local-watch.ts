@@ -1,4 +1,4 @@
-import type { LocalWatch, Target, Told as ToldLocally } from "@quorate/client/local";
+import type { LocalWatch, Target, Told as LocalEvent } from "@quorate/client/local";
 import { failureOf } from "@quorate/services/api/failure";
 import { type WatchNotification, type Subscription, beginWatch } from "@quorate/services/watch/watch";
 import type { RequestContext } from "@quorate/services/assembly/services";
@@ -8,15 +8,15 @@ const kinds = { put: "PUT", delete: "DELETE", reset: "RESET", synced: "SYNCED", 
 
 /** A watch for a client in the same process. It delivers the events of a watch stream without encoding them. */
 export function localWatch(node: RequestContext, target: Target, after: string): LocalWatch {
-  let watched: Subscription | undefined;
+  let subscription: Subscription | undefined;
   return {
-    close: () => watched?.close(),
-    progress: () => watched?.progress(),
+    close: () => subscription?.close(),
+    progress: () => subscription?.progress(),
     next: async () => {
       try {
-        watched ??= beginWatch(node, { ...wanted(target), keysOnly: false, after });
-        const events = await watched.next();
-        return events?.map(locally);
+        subscription ??= beginWatch(node, { ...wanted(target), keysOnly: false, after });
+        const events = await subscription.next();
+        return events?.map(localEventOf);
       } catch (error) {
         return failureOf(node, "watch", error);
       }
@@ -31,10 +31,10 @@ function wanted(target: Target): { machine: string | undefined; name: string | u
   return { machine, name, prefix };
 }
 
-function locally(told: WatchNotification): ToldLocally {
-  const { kind, position } = told;
-  if (told.kind === "delete") return { ...nothing, kind: "DELETE", key: told.name, position };
-  if (told.kind !== "put") return { ...nothing, kind: kinds[kind], position };
-  const { name: key, value = nothing.value, revision, version } = told;
+function localEventOf(event: WatchNotification): LocalEvent {
+  const { kind, position } = event;
+  if (event.kind === "delete") return { ...nothing, kind: "DELETE", key: event.name, position };
+  if (event.kind !== "put") return { ...nothing, kind: kinds[kind], position };
+  const { name: key, value = nothing.value, revision, version } = event;
   return { kind: "PUT", key, value, revision, version, position };
 }

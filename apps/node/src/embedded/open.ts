@@ -13,7 +13,7 @@ import { Ending } from "./ending.ts";
 import { localNode } from "./local-node.ts";
 import { embeddedLogger } from "./log.ts";
 import { type OpenOptions, type Opening, readOpenOptions } from "./options.ts";
-import { refusalOf } from "./refusal.ts";
+import { openErrorOf } from "./open-error.ts";
 import { embeddedTransport } from "./transport.ts";
 import { withCaller } from "@quorate/services/auth/context";
 import { system } from "@quorate/services/auth/caller";
@@ -45,7 +45,7 @@ export interface OpenNode extends Omit<Client, "status" | "health" | "close">, A
 }
 
 /** How often `open()` checks for a quorum while it waits. */
-const lookMs = 50;
+const pollMs = 50;
 
 /**
  * Starts a node in this process. Resolves when the node is a member of a cluster and reaches a quorum.
@@ -60,18 +60,18 @@ export async function open(options: OpenOptions = {}): Promise<OpenNode> {
   const ending = new Ending();
   const clock = guardedClock(processClock, (error) => parts.exits.fail(error));
   const parts: Parts = await assemble(wanted, { host: ending, log, clock, definitions }).catch((error: unknown) => {
-    throw refusalOf(error);
+    throw openErrorOf(error);
   });
   const giveUp = (): void => void parts.exits.halt();
   signal?.addEventListener("abort", giveUp);
   try {
     signal?.throwIfAborted();
     const node = await openNode(parts, wanted, () => Promise.resolve());
-    await becomeUseful(node, parts, log);
+    await waitUntilReady(node, parts, log);
     return clientOf(node, parts, ending, opening);
   } catch (error) {
     await parts.exits.halt();
-    throw signal?.aborted === true ? signal.reason : refusalOf(ending.failure?.error ?? error);
+    throw signal?.aborted === true ? signal.reason : openErrorOf(ending.failure?.error ?? error);
   } finally {
     signal?.removeEventListener("abort", giveUp);
   }
@@ -81,12 +81,12 @@ function checked(options: OpenOptions): Opening {
   try {
     return readOpenOptions(options);
   } catch (error) {
-    throw refusalOf(error);
+    throw openErrorOf(error);
   }
 }
 
 /** Resolves when the node is a member and reaches a quorum. Its membership tasks continue in the background. */
-async function becomeUseful(node: RunningNode, { exits, node: shared }: Parts, log: Logger): Promise<void> {
+async function waitUntilReady(node: RunningNode, { exits, node: shared }: Parts, log: Logger): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     let isMember = false;
     const joined = (): void => {
@@ -101,7 +101,7 @@ async function becomeUseful(node: RunningNode, { exits, node: shared }: Parts, l
       () => true,
       () => false,
     );
-  while (!(await isReady())) await sleep(lookMs, undefined, { signal: node.stopping });
+  while (!(await isReady())) await sleep(pollMs, undefined, { signal: node.stopping });
 }
 
 function clientOf(node: RunningNode, parts: Parts, ending: Ending, { timeoutMs }: Opening): OpenNode {

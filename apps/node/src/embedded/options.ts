@@ -89,15 +89,19 @@ const known: readonly string[] = [...Object.keys(flagOf), ...others];
 
 /** Validates the options of `open()`. Throws a {@link UsageError}. */
 export function readOpenOptions(options: OpenOptions): Opening {
-  if (!isObject(options)) throw new UsageError(`options must be an object such as { name: "a" }, got ${typeOf(options)}`);
+  if (!isObject(options))
+    throw new UsageError(`options must be an object such as { name: "a" }, got ${typeOf(options)}`);
   for (const [name, value] of Object.entries(options)) {
     if (value !== undefined && !known.includes(name)) {
       throw new UsageError(`unknown option ${name}; the options are ${known.join(", ")}`);
     }
   }
   const { name, peers, join, standby, listen, http, log, logLevel, timeoutMs, signal, token } = options;
-  const words = Object.entries({ peers, join, standby: standby || undefined }).filter(([, word]) => word !== undefined);
-  if (words.length > 1) throw new UsageError(`${words.map(([word]) => word).join(" and ")} are mutually exclusive`);
+  const bootstrap = Object.entries({ peers, join, standby: standby || undefined }).filter(
+    ([, mode]) => mode !== undefined,
+  );
+  if (bootstrap.length > 1)
+    throw new UsageError(`${bootstrap.map(([mode]) => mode).join(" and ")} are mutually exclusive`);
   const given = new Map<FlagName, Given>();
   for (const [option, flag] of Object.entries(flagOf) as [keyof typeof flagOf, FlagName][]) {
     const value = options[option];
@@ -109,9 +113,11 @@ export function readOpenOptions(options: OpenOptions): Opening {
     if (listen === undefined && own !== undefined) given.set("listen-url", { value: own, origin: "peers" });
   }
   for (const [flag, value, origin] of tlsGiven(options.tls)) given.set(flag, { value, origin });
-  if (words.length === 0) given.set("form", { value: true, origin: "peers" });
-  if (log !== undefined && typeof log !== "function") throw new UsageError(`log must be a function, got ${typeOf(log)}`);
-  if (signal !== undefined && !(signal instanceof AbortSignal)) throw new UsageError(`signal must be an AbortSignal, got ${typeOf(signal)}`);
+  if (bootstrap.length === 0) given.set("form", { value: true, origin: "peers" });
+  if (log !== undefined && typeof log !== "function")
+    throw new UsageError(`log must be a function, got ${typeOf(log)}`);
+  if (signal !== undefined && !(signal instanceof AbortSignal))
+    throw new UsageError(`signal must be an AbortSignal, got ${typeOf(signal)}`);
   const read = readOptions(given);
   // An empty token usually comes from an unset environment variable.
   const wanted = {
@@ -125,7 +131,9 @@ export function readOpenOptions(options: OpenOptions): Opening {
 
 function listOf(peers: unknown): readonly string[] {
   if (typeof peers !== "object" || peers === null || Array.isArray(peers)) {
-    throw new UsageError(`peers must be an object of URLs by node name, such as { a: "http://10.0.0.1:4270" }, got ${typeOf(peers)}`);
+    throw new UsageError(
+      `peers must be an object of URLs by node name, such as { a: "http://10.0.0.1:4270" }, got ${typeOf(peers)}`,
+    );
   }
   return Object.entries(peers).map(([name, url]) => `${name}=${String(url)}`);
 }

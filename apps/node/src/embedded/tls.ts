@@ -10,7 +10,7 @@ export interface OpenTls {
   readonly certFile?: string | undefined;
   /** The path of the private key for `certFile`. */
   readonly keyFile?: string | undefined;
-  /** The path of the CA certificate that verifies client certificates. */
+  /** The path of the CA certificate that verifies clients and, by default, peers. */
   readonly trustedCaFile?: string | undefined;
   /** Requires every client to present a certificate issued by `trustedCaFile`. */
   readonly clientCertAuth?: boolean | undefined;
@@ -35,7 +35,8 @@ export interface OpenTls {
 /** Maps the options to their flags. Throws a {@link UsageError} for an unknown option. */
 export function tlsGiven(tls: OpenTls = {}): readonly (readonly [flag: TlsFlagName, value: unknown, origin: string])[] {
   // A malformed value must not silently disable TLS.
-  if (!isObject(tls)) throw new UsageError(`tls must be an object such as { certFile: "a.pem", keyFile: "a.key" }, got ${typeOf(tls)}`);
+  if (!isObject(tls))
+    throw new UsageError(`tls must be an object such as { certFile: "a.pem", keyFile: "a.key" }, got ${typeOf(tls)}`);
   return Object.entries(tls).flatMap(([option, value]) => {
     const flag = tlsFlags.find(({ name }) => camelCase(name) === option);
     if (flag === undefined) {

@@ -15,7 +15,7 @@ const prefixBytes = 5;
  * counted until it is sent. Streaming calls have their own limits. This must get the library's own call: an interceptor before
  * it must not wrap the call.
  */
-export function paced(node: Services): ServerInterceptor {
+export function admissionControl(node: Services): ServerInterceptor {
   return ({ path, requestStream, responseStream }, call) => {
     if (requestStream || responseStream) return call as ServerInterceptingCall;
     // grpc-js exposes neither the length of an incoming message nor its send buffer.

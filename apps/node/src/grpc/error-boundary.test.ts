@@ -2,11 +2,11 @@ import { Client, Server, ServerCredentials, credentials } from "@grpc/grpc-js";
 import type { ServiceError } from "@grpc/grpc-js";
 import { services } from "@quorate/protos/contract";
 import { describe, expect, it } from "vitest";
-import { isOfOneAnswer, soundStatus } from "./error-boundary.ts";
+import { affectsOneRequest, sanitizeStatus } from "./error-boundary.ts";
 
 /** What a caller hears of an error with these details, sent by a handler that takes no care. */
 async function heard(details: string): Promise<ServiceError | null> {
-  const server = new Server({ interceptors: [soundStatus] });
+  const server = new Server({ interceptors: [sanitizeStatus] });
   server.addService(
     { Get: services.KV.Get },
     { Get: (_: unknown, reply: (error: object) => void) => reply({ code: 9, details }) },
@@ -49,22 +49,24 @@ describe("an error that nobody caught", () => {
   const library = "Call.sendStatus (/app/node_modules/@grpc/grpc-js/build/src/server-interceptors.js:745:100)";
 
   it("is of one answer where a response was written or a request read", () => {
-    expect(isOfOneAnswer(thrown("encodeURI (<anonymous>)", library))).toBe(true);
-    expect(isOfOneAnswer(thrown("node:internal/http2/core:1:1", "a (/app/apps/node/dist/grpc/adapter.js:1:1)"))).toBe(
-      true,
-    );
+    expect(affectsOneRequest(thrown("encodeURI (<anonymous>)", library))).toBe(true);
+    expect(
+      affectsOneRequest(thrown("node:internal/http2/core:1:1", "a (/app/apps/node/dist/grpc/adapter.js:1:1)")),
+    ).toBe(true);
     for (const root of ["/app/packages/services/src", "/app/node_modules/@quorate/services/dist"]) {
-      expect(isOfOneAnswer(thrown(`flush (${root}/api/rpc/session-responses.js:1:1)`))).toBe(true);
-      expect(isOfOneAnswer(thrown(`expire (${root}/leases/expiry.js:1:1)`))).toBe(false);
+      expect(affectsOneRequest(thrown(`flush (${root}/api/rpc/session-responses.js:1:1)`))).toBe(true);
+      expect(affectsOneRequest(thrown(`expire (${root}/leases/expiry.js:1:1)`))).toBe(false);
     }
-    expect(isOfOneAnswer(thrown("reply (/app/node_modules/fastify/lib/reply.js:1:1)"))).toBe(true);
+    expect(affectsOneRequest(thrown("reply (/app/node_modules/fastify/lib/reply.js:1:1)"))).toBe(true);
   });
 
   it("is more where the engine was at work, or where nothing tells", () => {
-    expect(isOfOneAnswer(thrown("store (/app/packages/store-level/dist/store.js:1:1)"))).toBe(false);
-    expect(isOfOneAnswer(thrown(library, "tick (/app/node_modules/@quorate/replica/dist/tick.js:1:1)"))).toBe(false);
-    expect(isOfOneAnswer(thrown("open (/app/apps/node/dist/start/open.js:1:1)"))).toBe(false);
-    expect(isOfOneAnswer(thrown("node:internal/fs:1:1"))).toBe(false);
-    expect(isOfOneAnswer("a text")).toBe(false);
+    expect(affectsOneRequest(thrown("store (/app/packages/store-level/dist/store.js:1:1)"))).toBe(false);
+    expect(affectsOneRequest(thrown(library, "tick (/app/node_modules/@quorate/replica/dist/tick.js:1:1)"))).toBe(
+      false,
+    );
+    expect(affectsOneRequest(thrown("open (/app/apps/node/dist/start/open.js:1:1)"))).toBe(false);
+    expect(affectsOneRequest(thrown("node:internal/fs:1:1"))).toBe(false);
+    expect(affectsOneRequest("a text")).toBe(false);
   });
 });

@@ -11,7 +11,7 @@ const engine = /[\\/](replica|store-level|synod|membership|transport-grpc|classi
  * Sanitizes the status text of every call. A text that cannot be encoded would throw inside grpc-js and end the process
  * (R28).
  */
-export const soundStatus: ServerInterceptor = (_, call) => {
+export const sanitizeStatus: ServerInterceptor = (_, call) => {
   const send = call.sendStatus.bind(call);
   call.sendStatus = (answer) => {
     const details = statusText(answer.details);
@@ -25,7 +25,7 @@ export const soundStatus: ServerInterceptor = (_, call) => {
  * Whether an uncaught error affects only one request: it was thrown by request-handling code, with no consensus or
  * storage code on the stack. The client of that request times out.
  */
-export function isOfOneAnswer(error: unknown): boolean {
+export function affectsOneRequest(error: unknown): boolean {
   if (!(error instanceof Error) || error.stack === undefined) return false;
   const frames = error.stack
     .split("\n")

@@ -1,7 +1,7 @@
 import { type ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
 
 /** Rejects peer RPCs. For the server that handles connections without a peer certificate. */
-export function refuseNodesCalls(paths: readonly string[]): ServerInterceptor {
+export function rejectPeerCalls(paths: readonly string[]): ServerInterceptor {
   return ({ path }, call) => {
     if (paths.includes(path)) {
       const details =

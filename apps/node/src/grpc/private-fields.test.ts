@@ -18,7 +18,7 @@ import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-
 import { Certificates } from "../net/tls/certificates.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
 import { createGrpcServer } from "./server.ts";
-import { paced } from "./admission.ts";
+import { admissionControl } from "./admission.ts";
 import { RpcServer } from "@quorate/services/api/rpc/server";
 import { addMethods } from "./adapter.ts";
 
@@ -90,7 +90,7 @@ describe("memory limits that depend on private fields", () => {
     const node = fakeNode(new FakeReplica());
     const warn = vi.spyOn(node.log, "warn");
     const method = { path: "/quorate.v1.KV/Put", requestStream: false, responseStream: false };
-    for (let calls = 0; calls < 2; calls++) paced(node)(method as never, {} as never);
+    for (let calls = 0; calls < 2; calls++) admissionControl(node)(method as never, {} as never);
     expect(warn.mock.calls).toEqual([[expect.stringContaining("memory limit")]]);
   });
 });

@@ -9,7 +9,7 @@ import type {
 type Reflect = MethodDefinition<object, object>;
 
 /** The RPC of one version of the reflection service, as the library implements it. */
-interface Made {
+interface Loaded {
   readonly method: Reflect;
   readonly handler: handleBidiStreamingCall<object, object>;
 }
@@ -19,7 +19,7 @@ type Guard = (call: ServerDuplexStream<object, object>, handle: () => void) => v
 
 const paths = ["v1", "v1alpha"].map((version) => `/grpc.reflection.${version}.ServerReflection/ServerReflectionInfo`);
 
-let made: Promise<ReadonlyMap<string, Made>> | undefined;
+let loaded: Promise<ReadonlyMap<string, Loaded>> | undefined;
 
 /**
  * Adds gRPC reflection to a server. It is loaded at the first call, because it would take an eighth of the startup
@@ -46,9 +46,9 @@ function lazily(path: string, guard: Guard): Parameters<Server["addService"]> {
   };
   const reflect: handleBidiStreamingCall<object, object> = (call) => {
     // No message is read until a handler listens.
-    (made ??= make()).then(
+    (loaded ??= load()).then(
       (all) => {
-        const found = all.get(path) as Made;
+        const found = all.get(path) as Loaded;
         ({ method } = found);
         found.handler(call);
       },
@@ -59,16 +59,16 @@ function lazily(path: string, guard: Guard): Parameters<Server["addService"]> {
   return [{ ServerReflectionInfo: definition }, { ServerReflectionInfo }];
 }
 
-async function make(): Promise<ReadonlyMap<string, Made>> {
+async function load(): Promise<ReadonlyMap<string, Loaded>> {
   const [{ ReflectionService }, { packageDefinition }] = await Promise.all([
     import("@grpc/reflection"),
     import("@quorate/protos"),
   ]);
-  const all = new Map<string, Made>();
+  const all = new Map<string, Loaded>();
   // The library exposes its handlers only by adding them to a server.
   const addService: Server["addService"] = (service: ServiceDefinition, handlers) => {
     for (const [name, method] of Object.entries(service)) {
-      all.set(method.path, { method, handler: handlers[name] as Made["handler"] });
+      all.set(method.path, { method, handler: handlers[name] as Loaded["handler"] });
     }
   };
   new ReflectionService(packageDefinition).addToServer({ addService });

@@ -5,7 +5,7 @@ import { errorResponse } from "./adapter.ts";
 import type { Services } from "@quorate/services/assembly/services";
 
 /** Rejects all calls except those in `paths` with OVERLOADED. For the connections beyond the client limit. */
-export function refuseAllBut(paths: readonly string[], node: Services, crowd: Crowd): ServerInterceptor {
+export function rejectAllExcept(paths: readonly string[], node: Services, crowd: Crowd): ServerInterceptor {
   return ({ path }, call) => {
     if (paths.includes(path)) crowd.keep(call.getPeer());
     else {

@@ -10,14 +10,14 @@ import { Listener } from "../net/listener.ts";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { entryOf } from "../net/tls/http2-listener.ts";
 import { plainly } from "../net/tls/first-byte.ts";
-import { refuseNodesCalls } from "./peer-only.ts";
+import { rejectPeerCalls } from "./peer-only.ts";
 import { type PeerVerification, peerVerification } from "../net/tls/settings.ts";
 import type { NodeUrl } from "@quorate/services/base/url";
-import { soundStatus } from "./error-boundary.ts";
+import { sanitizeStatus } from "./error-boundary.ts";
 import { Health, type ServingStatus } from "./health.ts";
-import { paced } from "./admission.ts";
+import { admissionControl } from "./admission.ts";
 import { addReflection } from "./reflection.ts";
-import { refuseAllBut } from "./reserved-connections.ts";
+import { rejectAllExcept } from "./reserved-connections.ts";
 import type { Services } from "@quorate/services/assembly/services";
 
 /** The gRPC server of a node: peer RPCs, client RPCs, health and reflection on one port. */
@@ -65,13 +65,15 @@ export function createGrpcServer(
   const peerPaths = Object.values(peer.definition).map(({ path }) => path);
   const verified = peerVerification(certificates?.settings);
   const separate = verified !== "nothing";
-  const foreign = separate ? [refuseNodesCalls(peerPaths)] : [];
-  const served = serverWith({ interceptors: [soundStatus, ...foreign, paced(node)] });
+  const foreign = separate ? [rejectPeerCalls(peerPaths)] : [];
+  const served = serverWith({ interceptors: [sanitizeStatus, ...foreign, admissionControl(node)] });
   const spare = serverWith({
-    interceptors: [soundStatus, refuseAllBut(separate ? [] : peerPaths, node, crowd)],
+    interceptors: [sanitizeStatus, rejectAllExcept(separate ? [] : peerPaths, node, crowd)],
     "grpc.max_connection_idle_ms": refusedMs,
   });
-  const forNodes = separate ? serverWith({ interceptors: [soundStatus, paced(node)] }, verified) : undefined;
+  const forNodes = separate
+    ? serverWith({ interceptors: [sanitizeStatus, admissionControl(node)] }, verified)
+    : undefined;
   const nodes = forNodes && injectorOf(forNodes);
   const placeIn = (server: Server): ((socket: Socket) => void) => {
     const injector = injectorOf(server);

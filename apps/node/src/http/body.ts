@@ -82,7 +82,8 @@ function collect(
       resolve(Buffer.concat(chunks, bytes));
     };
     // No client receives this error.
-    const onClose = (): void => refuse(new HttpError(400, "INVALID_ARGUMENT", "the connection closed before the request body was complete"));
+    const onClose = (): void =>
+      refuse(new HttpError(400, "INVALID_ARGUMENT", "the connection closed before the request body was complete"));
     const settle = (): void => {
       clearTimeout(pause);
       connection.onBroken = undefined;

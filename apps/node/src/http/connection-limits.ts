@@ -24,7 +24,10 @@ export function limitConnections(server: FastifyInstance, node: Services, crowd:
     if (spare.size === 0 || !spare.has(remoteOf(raw.socket))) return;
     reply.header("connection", "close");
     if (always.has(raw.url ?? "")) return;
-    throw new ServiceError("OVERLOADED", `${node.name} has too many connections; use another node or open fewer connections`);
+    throw new ServiceError(
+      "OVERLOADED",
+      `${node.name} has too many connections; use another node or open fewer connections`,
+    );
   });
 }
 

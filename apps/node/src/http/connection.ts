@@ -50,7 +50,7 @@ export class Connection {
   }
 
   /** The unfinished part of the last request: its response, or else its body. */
-  get underWay(): ServerResponse | IncomingMessage | undefined {
+  get inProgress(): ServerResponse | IncomingMessage | undefined {
     const { last } = this;
     if (last !== undefined) return last.response;
     const request = this.#open.at(-1)?.request;
@@ -82,7 +82,7 @@ export class Connection {
     if (this.#isLast(request) && this.#broken === undefined && this.#hasMore) await this.#next();
     if (!this.#isLast(request)) return;
     if (this.#broken !== undefined) throw this.#broken;
-    if (this.#hasMore) throw new HttpError(400, "INVALID_ARGUMENT", leftOver);
+    if (this.#hasMore) throw new HttpError(400, "INVALID_ARGUMENT", excessBytes);
   }
 
   #forget(): void {
@@ -138,12 +138,12 @@ export function connectionOf(socket: Socket): Connection {
 }
 
 /** The unfinished request or response on a connection, if any. It emits `close` when it finishes. */
-export function underWayOn(socket: Socket): ServerResponse | IncomingMessage | undefined {
-  return connections.get(socket)?.underWay;
+export function inProgressOn(socket: Socket): ServerResponse | IncomingMessage | undefined {
+  return connections.get(socket)?.inProgress;
 }
 
 /** The error for a request that is followed by bytes that are not a request. */
-export const leftOver: string =
+export const excessBytes: string =
   "the request body is longer than its Content-Length; Content-Length must count all bytes of the body, not characters";
 
 /** Uses a callback slot of the HTTP parser that Node.js leaves free. Does nothing if the socket has no such parser. */

@@ -1,13 +1,13 @@
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
-import { underWayOn } from "./connection.ts";
+import { inProgressOn } from "./connection.ts";
 import { remoteOf } from "./connection-limits.ts";
 
 /**
  * Returns a function that starts draining: each connection is closed as soon as it has no request in progress. Node.js
  * itself would keep connections that have not sent a request yet.
  */
-export function leaving(server: Server): () => void {
+export function drainerOf(server: Server): () => void {
   /** Keyed by remote address, so that a TLS socket replaces the TCP socket that it wraps. */
   const open = new Map<string, Socket>();
   let hasBegun = false;
@@ -27,7 +27,7 @@ export function leaving(server: Server): () => void {
 }
 
 function leave(socket: Socket): void {
-  const part = underWayOn(socket);
+  const part = inProgressOn(socket);
   if (part === undefined) socket.destroySoon();
   else part.once("close", () => leave(socket));
 }

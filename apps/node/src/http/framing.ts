@@ -1,23 +1,24 @@
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { ConnectionError } from "fastify";
-import { connectionOf, leftOver } from "./connection.ts";
+import { connectionOf, excessBytes } from "./connection.ts";
 import { HttpError, problemType, titleOf } from "./problem.ts";
 
 /** Throws an {@link HttpError} for headers that HTTP forbids but the parser accepts. */
 export function checkHead({ httpVersion, headers, rawHeaders }: IncomingMessage): void {
-  if (httpVersion === "1.1" && headers.host === undefined) throw refusal(400, "an HTTP/1.1 request must have a Host header");
+  if (httpVersion === "1.1" && headers.host === undefined)
+    throw rejection(400, "an HTTP/1.1 request must have a Host header");
   const hosts = rawHeaders.filter(
     (name, index) => index % 2 === 0 && name.length === 4 && name.toLowerCase() === "host",
   );
-  if (hosts.length > 1) throw refusal(400, `the request must have one Host header, got ${hosts.length}`);
+  if (hosts.length > 1) throw rejection(400, `the request must have one Host header, got ${hosts.length}`);
   const { expect } = headers;
   if (expect !== undefined && expect.toLowerCase() !== "100-continue")
-    throw refusal(417, `Expect must be 100-continue, got ${expect}`);
+    throw rejection(417, `Expect must be 100-continue, got ${expect}`);
 }
 
 /** Handles `Expect: 100-continue`, so that a client need not send a body that is too large. */
-export function refuseBeforeTheBody(server: Server, bodyBytesMax: number): void {
+export function handleExpectContinue(server: Server, bodyBytesMax: number): void {
   server.on("checkContinue", (request: IncomingMessage, response: ServerResponse) => {
     if (Number(request.headers["content-length"] ?? 0) <= bodyBytesMax) response.writeContinue();
     server.emit("request", request, response);
@@ -29,14 +30,14 @@ export function refuseBeforeTheBody(server: Server, bodyBytesMax: number): void 
  * Handles a parser error. If a request is still open, the invalid bytes may be the rest of its body: it is rejected if
  * it has not started, and otherwise gets its real response, which is the last on the connection.
  */
-export function refuseGarbage(error: ConnectionError, socket: Socket): void {
+export function handleParserError(error: ConnectionError, socket: Socket): void {
   if (error.code === "ECONNRESET" || !socket.writable) return void socket.destroy();
   const [status, detail] = meaningOf(error);
   const connection = connectionOf(socket);
   const { last } = connection;
-  if (last === undefined) return answerGarbage(socket, status, detail);
+  if (last === undefined) return writeProblem(socket, status, detail);
   last.response.once("close", () => socket.end());
-  connection.break(last.request.complete ? refusal(400, `${leftOver} (${detail})`) : refusal(status, detail));
+  connection.break(last.request.complete ? rejection(400, `${excessBytes} (${detail})`) : rejection(status, detail));
 }
 
 function meaningOf({ code, message }: ConnectionError): readonly [status: number, detail: string] {
@@ -46,7 +47,7 @@ function meaningOf({ code, message }: ConnectionError): readonly [status: number
 }
 
 /** Writes a problem document directly to the socket. */
-function answerGarbage(socket: Socket, status: number, detail: string): void {
+function writeProblem(socket: Socket, status: number, detail: string): void {
   const title = titleOf(status);
   const facts = { type: "about:blank", title, status, detail, reason: "INVALID_ARGUMENT", outcome: "not-applied" };
   const body = JSON.stringify(facts);
@@ -54,6 +55,6 @@ function answerGarbage(socket: Socket, status: number, detail: string): void {
   socket.end(`${head}\r\nconnection: close\r\n\r\n${body}`);
 }
 
-function refusal(status: number, detail: string): HttpError {
+function rejection(status: number, detail: string): HttpError {
   return new HttpError(status, "INVALID_ARGUMENT", detail);
 }

@@ -4,7 +4,7 @@ import { isSafe } from "./connection.ts";
 import { HttpError } from "./problem.ts";
 
 /** The hosts and origins that the HTTP server accepts. */
-export interface VisitorOptions {
+export interface OriginOptions {
   /** The node's host names, besides localhost and any IP address. */
   readonly hosts?: readonly string[];
   /** Origins of other web pages that may use the node, such as `https://app.example.com`, or `*`. */
@@ -22,12 +22,12 @@ const preflightSeconds = 86_400;
  * Protects a node from web pages in a browser that can reach it (R27): cross-origin requests, detected by `Origin` or
  * `Sec-Fetch-Site`, and DNS rebinding, detected by `Host`.
  */
-export class Visitors {
+export class OriginChecks {
   readonly #hosts: ReadonlySet<string>;
   readonly #origins: ReadonlySet<string>;
-  readonly #welcome = new Set<string>();
+  readonly #accepted = new Set<string>();
 
-  constructor({ hosts = [], origins = [] }: VisitorOptions) {
+  constructor({ hosts = [], origins = [] }: OriginOptions) {
     this.#hosts = new Set(hosts.map((host) => host.toLowerCase()));
     this.#origins = new Set(origins.map((origin) => origin.toLowerCase().replace(/\/$/, "")));
   }
@@ -36,7 +36,7 @@ export class Visitors {
   admit(request: FastifyRequest, reply: FastifyReply): boolean {
     const { headers, method, url } = request;
     const { host, origin } = headers;
-    if (host !== undefined && !this.#welcome.has(host) && !probes.has(url)) this.#checkHost(host);
+    if (host !== undefined && !this.#accepted.has(host) && !probes.has(url)) this.#checkHost(host);
     if (origin !== undefined && !isOwn(origin, headers)) {
       // Browsers send Origin for the UI's scripts, and a proxy may have replaced Host. These files are public.
       if (!this.#allows(origin) && isSafe({ method }) && request.routeOptions.url === "/ui/*") return false;
@@ -47,7 +47,7 @@ export class Visitors {
     // A link to the UI or to a value may be followed from any site.
     if (isSafe({ method }) && headers["sec-fetch-mode"] === "navigate") return false;
     if (origin !== undefined) return false;
-    throw foreign("another site");
+    throw crossOriginError("another site");
   }
 
   #checkHost(host: string): void {
@@ -63,7 +63,7 @@ export class Visitors {
       const advice = `start the node with --allowed-hosts ${name} if clients or a proxy use that name`;
       throw new HttpError(421, "HOST_NOT_ALLOWED", `the Host ${name} is not allowed; ${advice}`);
     }
-    if (this.#welcome.size < rememberedMax) this.#welcome.add(host);
+    if (this.#accepted.size < rememberedMax) this.#accepted.add(host);
   }
 
   #allows(origin: string): boolean {
@@ -71,7 +71,7 @@ export class Visitors {
   }
 
   #admitPage(origin: string, method: string, headers: FastifyRequest["headers"], reply: FastifyReply): boolean {
-    if (!this.#allows(origin)) throw foreign(origin);
+    if (!this.#allows(origin)) throw crossOriginError(origin);
     reply.headers({ "access-control-allow-origin": origin, vary: "Origin", "access-control-expose-headers": "ETag" });
     if (method !== "OPTIONS" || headers["access-control-request-method"] === undefined) return false;
     reply.headers({
@@ -92,7 +92,7 @@ function isOwn(origin: string, { host, "sec-fetch-site": site }: FastifyRequest[
   return host !== undefined && origin.slice(origin.indexOf("://") + 3).toLowerCase() === host.toLowerCase();
 }
 
-function foreign(page: string): HttpError {
+function crossOriginError(page: string): HttpError {
   const advice = "to allow them, start the node with --cors and the page's origin, such as https://app.example.com";
   return new HttpError(403, "ORIGIN_NOT_ALLOWED", `cross-origin requests from ${page} are not allowed; ${advice}`);
 }

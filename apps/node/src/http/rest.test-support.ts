@@ -7,7 +7,7 @@ import { Crowd } from "../net/connection-limiter.ts";
 import { createMetrics } from "../telemetry/metrics.ts";
 import { FakeReplica, type NodeChanges, fakeNode } from "@quorate/services/testing/fake-node.test-support";
 import { createHttpServer, createRoutes } from "./server.ts";
-import type { VisitorOptions } from "./origin-checks.ts";
+import type { OriginOptions } from "./origin-checks.ts";
 
 const launch = defineMachine({
   name: "icbm",
@@ -27,13 +27,13 @@ export function rest(
   changes: NodeChanges = {},
   draining = false,
   pageFolder = "/there/is/no/page",
-  visitors: VisitorOptions = {},
+  originChecks: OriginOptions = {},
 ) {
   const replica = new FakeReplica();
   const node = fakeNode(replica, { machines: new Map([[launch.name, launch]]), ...changes });
   const metrics = createMetrics({ version: "0.0.0", status: () => replica.status(), peers: () => [] });
   const crowd = new Crowd({ clients: 100, spare: 10 }, node.log);
-  const options = { metrics, draining: () => draining, pageFolder, crowd, ...visitors };
+  const options = { metrics, draining: () => draining, pageFolder, crowd, ...originChecks };
   const server = createRoutes(node, options);
   const ask = async (
     method: InjectOptions["method"],

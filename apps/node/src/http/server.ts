@@ -13,15 +13,15 @@ import { addRoutes, sendThrown } from "./adapter.ts";
 import { readBody } from "./body.ts";
 import { answered, connectionOf } from "./connection.ts";
 import { limitConnections } from "./connection-limits.ts";
-import { checkHead, refuseBeforeTheBody, refuseGarbage } from "./framing.ts";
+import { checkHead, handleExpectContinue, handleParserError } from "./framing.ts";
 import { type Route, methodsOf } from "./route.ts";
 import { allRoutes } from "./routes/all.ts";
 import type { OperatorOptions } from "./routes/operator.ts";
-import { leaving } from "./drain.ts";
+import { drainerOf } from "./drain.ts";
 import { HttpError, malformedPath } from "./problem.ts";
 import { plainTarget, splitTarget } from "./target.ts";
-import { noFile, pageRoutes } from "./routes/ui.ts";
-import { type VisitorOptions, Visitors } from "./origin-checks.ts";
+import { missingFileMessage, uiRoutes } from "./routes/ui.ts";
+import { type OriginOptions, OriginChecks } from "./origin-checks.ts";
 import { rejectUnsupported } from "./request-validation.ts";
 import type { Services } from "@quorate/services/assembly/services";
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
@@ -33,7 +33,7 @@ const pathParameterMax = 4 * 1024;
 const requestMsMax = 60 * 60_000;
 
 /** The dependencies of the HTTP server besides the services. */
-export interface HttpOptions extends OperatorOptions, VisitorOptions {
+export interface HttpOptions extends OperatorOptions, OriginOptions {
   /** The directory of the built UI. */
   readonly pageFolder: string;
   readonly crowd: Crowd;
@@ -55,7 +55,7 @@ export function createHttpServer(node: Services, options: HttpOptions): HttpServ
   limitConnections(server, node, options.crowd);
   const raw = server.server;
   if (options.certificates === undefined) tellOfTls(raw, node.log);
-  const leave = leaving(raw);
+  const leave = drainerOf(raw);
   // A Node.js server listens on one address, so listeners on further addresses hand their connections to it.
   const further = new Listener((socket) => raw.emit("connection", socket), { allowHalfOpen: true });
   return {
@@ -93,7 +93,7 @@ export function createRoutes(node: Services, options: HttpOptions): FastifyInsta
     // Requests in flight are answered; idle keep-alive connections would hold up a stop.
     forceCloseConnections: "idle",
     return503OnClosing: false,
-    clientErrorHandler: refuseGarbage,
+    clientErrorHandler: handleParserError,
     // Checked below, where the response can give the cause.
     http: { requireHostHeader: false },
     rewriteUrl: plainTarget,
@@ -104,15 +104,15 @@ export function createRoutes(node: Services, options: HttpOptions): FastifyInsta
   door?.guard(server.server as unknown as Server);
   // `printf … | nc` half-closes after the request, and must still get the response.
   Object.assign(server.server, { httpAllowHalfOpen: true });
-  refuseBeforeTheBody(server.server, node.valueBytesMax);
-  const visitors = new Visitors(options);
+  handleExpectContinue(server.server, node.valueBytesMax);
+  const originChecks = new OriginChecks(options);
   server.addHook("onRequest", async (request, reply) => {
     const { raw } = request;
     const before = connectionOf(raw.socket).enter(raw, reply.raw);
     // A cache would serve stale values, and a compressing proxy would weaken the ETag.
     reply.header("cache-control", "no-cache, no-transform");
     checkHead(raw);
-    if (visitors.admit(request, reply)) return reply.code(204).send();
+    if (originChecks.admit(request, reply)) return reply.code(204).send();
     rejectUnsupported(request);
     // Content-Type is ignored: values are opaque bytes, and routes parse JSON where they expect it.
     if (raw.headers["content-type"] !== undefined) raw.headers["content-type"] = "application/octet-stream";
@@ -137,7 +137,7 @@ export function createRoutes(node: Services, options: HttpOptions): FastifyInsta
   const routes = allRoutes(options);
   server.setNotFoundHandler((request, reply) => sendThrown(node, reply, noRoute(routes, request)));
   addRoutes(server, node, routes);
-  pageRoutes(server, options.pageFolder);
+  uiRoutes(server, options.pageFolder);
   return server;
 }
 
@@ -159,7 +159,7 @@ function noRoute(routes: readonly Route[], { method, url }: FastifyRequest): Htt
     return new HttpError(404, "NOT_FOUND", `no route matches ${path}; /v1/openapi.json lists the routes`);
   if (allowed.has(method)) {
     return isUi
-      ? new HttpError(404, "NOT_FOUND", noFile(path))
+      ? new HttpError(404, "NOT_FOUND", missingFileMessage(path))
       : new HttpError(400, "INVALID_ARGUMENT", "key must not be empty");
   }
   const allow = [...allowed].join(", ");

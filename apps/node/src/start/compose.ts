@@ -5,7 +5,7 @@ import type { ProposerId, StoreId } from "@quorate/synod";
 import { type GrpcTransport, type PeerIdentity, createGrpcTransport, peerServerOptions } from "@quorate/transport-grpc";
 import { pageFolder } from "@quorate/visualizer";
 import { type HttpServer, createHttpServer } from "../http/server.ts";
-import type { VisitorOptions } from "../http/origin-checks.ts";
+import type { OriginOptions } from "../http/origin-checks.ts";
 import { beginAccess } from "./security/start-auth.ts";
 import { PeerSecurity } from "./security/peer-security.ts";
 import { certificateFacts } from "../diagnostics/certificates.ts";
@@ -160,7 +160,7 @@ function hostDiagnostics(
 }
 
 /** Every name that leads to this node as far as it knows, and whose pages may use it. */
-function visitorsOf(options: StartOptions): Required<VisitorOptions> {
+function visitorsOf(options: StartOptions): Required<OriginOptions> {
   const { listen, listenHttp, advertiseUrl, allowedHosts, corsOrigins: origins } = options;
   const advertised = advertiseUrl === undefined ? [] : [parseListenUrl(advertiseUrl).host];
   const hosts = [hostname(), listen.host, ...(listenHttp ? [listenHttp.host] : []), ...advertised, ...allowedHosts];

@@ -26,7 +26,7 @@ const headers: Readonly<Record<string, string>> = {
 };
 
 /** Serves the static files of the UI. They need no replica, quorum or membership. */
-export function pageRoutes(server: FastifyInstance, folder: string): void {
+export function uiRoutes(server: FastifyInstance, folder: string): void {
   // Relative, so that a proxy can add a path prefix.
   server.get("/ui", (_, reply) => reply.redirect("ui/", 308));
   server.register(fastifyStatic, {
@@ -44,7 +44,7 @@ export function pageRoutes(server: FastifyInstance, folder: string): void {
 }
 
 /** The 404 message for a path under `/ui/`. */
-export function noFile(path: string): string {
+export function missingFileMessage(path: string): string {
   if (path !== prefix && path !== `${prefix}index.html`) return `the UI has no file ${path}`;
   return "the UI is not built; run `npm start`, or `npm run build` in apps/visualizer, then reload";
 }

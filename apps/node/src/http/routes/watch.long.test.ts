@@ -17,10 +17,10 @@ async function listening(served = rest()) {
   const url = `http://127.0.0.1:${port}`;
   /** A reader of events: what came so far, and whether the stream has ended. */
   const read = async (path: string, headers: Readonly<Record<string, string>> = {}) => {
-    const leaving = new AbortController();
-    cleanups.push(() => leaving.abort());
-    const response = await fetch(url + path, { headers, signal: leaving.signal });
-    const heard = { response, text: "", isOver: false, leave: () => leaving.abort() };
+    const drainerOf = new AbortController();
+    cleanups.push(() => drainerOf.abort());
+    const response = await fetch(url + path, { headers, signal: drainerOf.signal });
+    const heard = { response, text: "", isOver: false, leave: () => drainerOf.abort() };
     const decoder = new TextDecoder();
     void (async () => {
       for await (const part of response.body ?? []) heard.text += decoder.decode(part, { stream: true });

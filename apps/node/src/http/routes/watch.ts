@@ -14,9 +14,9 @@ import type { RequestContext } from "@quorate/services/assembly/services";
 /** An idle stream sends a comment at this interval. */
 const heartbeatMs = 3_000;
 /** The response starts after this time at the latest. An earlier error gets its own HTTP status. */
-const refusalMs = 500;
+const firstEventMs = 500;
 /** Tells a browser how soon to reconnect after the stream ends. */
-const begin = "retry: 500\n\n";
+const retryHint = "retry: 500\n\n";
 const eventStream = "text/event-stream";
 /** Small events are batched up to this length. */
 const chunkLength = 64 * 1024;
@@ -60,11 +60,11 @@ export const watchRoute: Route = route({
       const after = (headers["last-event-id"] as string | undefined) || (query.after ?? "");
       watch = watchFor(context, { ...request, keysOnly: query["keys-only"] ?? false, after });
       const first = watch.next();
-      await inTime(context, first, refusalMs);
-      tell(context, reply, watch, first, request.machine === undefined ? "key" : "id");
+      await arrivesWithin(context, first, firstEventMs);
+      sendEvents(context, reply, watch, first, request.machine === undefined ? "key" : "id");
     } catch (error) {
       watch?.close();
-      void refuse(context, reply, error);
+      void sendError(context, reply, error);
     }
     return reply;
   },
@@ -84,42 +84,42 @@ function targetOf(
   return { machine, name: machine === undefined ? key : id, prefix: query.prefix ?? "" };
 }
 
-function tell(
+function sendEvents(
   node: RequestContext,
   reply: FastifyReply,
-  watched: Subscription,
+  watch: Subscription,
   first: Promise<Batch>,
   names: "key" | "id",
 ): void {
-  const leave = node.watchers.join(() => watched.close());
+  const leave = node.watchers.join(() => watch.close());
   const end = (): void => {
     leave();
-    watched.close();
+    watch.close();
   };
   // A client that has already disconnected emits no further close event.
   if (reply.raw.destroyed) end();
   else reply.raw.once("close", end);
   // Stops nginx from buffering the events.
   reply.header("x-accel-buffering", "no").type(eventStream);
-  void reply.send(Readable.from(textOf(node, watched, first, names)));
+  void reply.send(Readable.from(textOf(node, watch, first, names)));
 }
 
 /** The watch is polled only as fast as the client reads. */
 async function* textOf(
   node: RequestContext,
-  watched: Subscription,
+  watch: Subscription,
   first: Promise<Batch>,
   names: "key" | "id",
 ): AsyncGenerator<string> {
-  yield begin;
+  yield retryHint;
   try {
-    for (let next = first; ; next = watched.next()) {
-      while (!(await inTime(node, next, heartbeatMs))) yield ":\n\n";
+    for (let next = first; ; next = watch.next()) {
+      while (!(await arrivesWithin(node, next, heartbeatMs))) yield ":\n\n";
       const batch = await next;
       if (batch === undefined) return;
       let text = "";
-      for (const told of batch) {
-        text += eventOf(told, names);
+      for (const event of batch) {
+        text += eventOf(event, names);
         if (text.length < chunkLength) continue;
         yield text;
         text = "";
@@ -132,15 +132,15 @@ async function* textOf(
   }
 }
 
-function eventOf(told: WatchNotification, names: "key" | "id"): string {
-  return `event: ${told.kind}\nid: ${told.position}\ndata: ${JSON.stringify(dataOf(told, names))}\n\n`;
+function eventOf(event: WatchNotification, names: "key" | "id"): string {
+  return `event: ${event.kind}\nid: ${event.position}\ndata: ${JSON.stringify(dataOf(event, names))}\n\n`;
 }
 
 /** The same fields as a list entry. A browser ignores an event without data, so others get `{}`. */
-function dataOf(told: WatchNotification, names: "key" | "id"): object {
-  if (told.kind === "delete") return { [names]: told.name };
-  if (told.kind !== "put") return {};
-  const { name, value, revision, version } = told;
+function dataOf(event: WatchNotification, names: "key" | "id"): object {
+  if (event.kind === "delete") return { [names]: event.name };
+  if (event.kind !== "put") return {};
+  const { name, value, revision, version } = event;
   const held = value === undefined ? {} : names === "key" ? valueInJson(value) : { state: stateIn(value) };
   return { [names]: name, ...held, revision, version };
 }
@@ -150,14 +150,14 @@ function stateIn(value: Uint8Array): unknown {
 }
 
 /** EventSource never reconnects after a status other than 200, so a transient error is sent as an empty stream. */
-function refuse(node: RequestContext, reply: FastifyReply, error: unknown): FastifyReply {
-  const isPassing = "reason" in Object(error) && transient.has((error as ServiceError).reason);
-  if (!isPassing || reply.request.headers.accept !== eventStream) return sendThrown(node, reply, error);
-  return reply.type(eventStream).send(`${begin}: ${(error as ServiceError).reason}\n\n`);
+function sendError(node: RequestContext, reply: FastifyReply, error: unknown): FastifyReply {
+  const isTransient = "reason" in Object(error) && transient.has((error as ServiceError).reason);
+  if (!isTransient || reply.request.headers.accept !== eventStream) return sendThrown(node, reply, error);
+  return reply.type(eventStream).send(`${retryHint}: ${(error as ServiceError).reason}\n\n`);
 }
 
 /** Resolves with whether the batch arrives within the limit. Rejects if the batch rejects first. */
-async function inTime({ clock }: RequestContext, batch: Promise<Batch>, limitMs: number): Promise<boolean> {
+async function arrivesWithin({ clock }: RequestContext, batch: Promise<Batch>, limitMs: number): Promise<boolean> {
   let cancel = (): void => {};
   const late = new Promise<false>((resolve) => {
     cancel = clock.after(limitMs, () => resolve(false));

@@ -9,7 +9,7 @@ import { inOptions } from "./options.ts";
  * Converts a startup error for the caller of `open()`: a TypeError for invalid options, and a QuorateError if the port,
  * the data directory or the cluster prevents the start.
  */
-export function refusalOf(error: unknown): unknown {
+export function openErrorOf(error: unknown): unknown {
   if (error instanceof UsageError) return new TypeError(inOptions(error.message), { cause: error });
   const reason = error instanceof StartRefusal ? error.reason : error instanceof StoreError ? error.code : undefined;
   if (reason === undefined || !(error instanceof Error)) return error;
