@@ -81,7 +81,7 @@ describe("a machine over HTTP", () => {
   it.each([
     ["is nested 100,000 deep", `${"[".repeat(100_000)}${"]".repeat(100_000)}`, "nested more than"],
     ["has a number too large for JSON", "[1e400]", "Infinity"],
-    ["names one thing twice", '{"to":"Ann","amount":1,"to":"Bob"}', 'the name "to" twice'],
+    ["names one thing twice", '{"to":"Ann","amount":1,"to":"Bob"}', '"to" twice'],
   ])("refuses an input that %s", async (_, input, detail) => {
     const { ask, replica } = rest({ machines: new Map([[echo.name, echo]]), valueBytesMax: 1_000_000 });
     const answer = await ask("POST", "/v1/machines/echo/a/execute", execute(`{"transition":"take","input":${input}}`));

@@ -87,7 +87,7 @@ export const machineRoutes: readonly Route[] = [
     method: "POST",
     path: "/v1/machines/:machine/:id/execute",
     headers: ["If-Match", "If-None-Match"],
-    body: jsonBody({ transition: string("The name of the transition."), input }, { transition: "sign", input: {} }),
+    body: jsonBody({ transition: string("The name of the transition."), input }, { transition: "sign" }),
     statuses: {
       200: "The output. The revision is null if nothing is stored, and with a precondition or an idempotency key.",
     },

@@ -1,0 +1,68 @@
+import { describe, expect, it, vi } from "vitest";
+import type { RequestContext } from "../assembly/services.ts";
+import { withCaller } from "../auth/context.ts";
+import { nothing } from "../auth/required-permissions.ts";
+import { ByteBudget } from "../base/byte-budget.ts";
+import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
+import type { Call, Operation } from "./operation.ts";
+import { Pipeline } from "./pipeline.ts";
+
+const large = 100_000;
+
+function setUp() {
+  const { clock } = fakeNode(new FakeReplica());
+  const arriving = new ByteBudget(clock, { bytesMax: large, waitingMax: 10 });
+  const node = fakeNode(new FakeReplica(), { arriving });
+  const run = vi.fn(async (_: RequestContext, input: object) => input);
+  const operation: Operation<object, object> = { permission: () => nothing, run };
+  const call = (more: Partial<Call> = {}): Call => ({
+    name: "test",
+    deadline: clock.now() + 60_000,
+    isClosed: () => false,
+    ...more,
+  });
+  const isMemoryFree = (): boolean => arriving.take(large, clock.now() + 60_000) === undefined;
+  return { node, arriving, pipeline: new Pipeline(node), run, operation, call, isMemoryFree };
+}
+
+describe("the pipeline", () => {
+  it("does not start a call that was cancelled while it waited for memory, and releases the memory", async () => {
+    const { node, arriving, pipeline, run, operation, call, isMemoryFree } = setUp();
+    void arriving.take(large, 0);
+    const result = pipeline.invoke(node, operation, {}, call({ isClosed: () => true }), large);
+    arriving.give(large);
+    await expect(result).rejects.toMatchObject({ reason: "OUTCOME_UNKNOWN" });
+    expect([run.mock.calls, node.inFlight.count, isMemoryFree()]).toEqual([[], 0, true]);
+  });
+
+  it("does not start a call that was abandoned while the node refreshed its users", async () => {
+    const { node, pipeline, run, operation, call } = setUp();
+    const refresh = Promise.withResolvers<void>();
+    vi.spyOn(node.access, "isOff", "get").mockReturnValueOnce(false);
+    vi.spyOn(node.access, "heard").mockReturnValueOnce(refresh.promise);
+    const guarded = { ...operation, permission: () => ({ kind: "user" }) as const };
+    const result = pipeline.invoke(withCaller(node, node.access.anonymous), guarded, {}, call());
+    pipeline.abandon(() => true);
+    await expect(result).rejects.toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
+    refresh.resolve();
+    await new Promise<void>((resolve) => node.clock.defer(resolve));
+    expect(run).not.toHaveBeenCalled();
+  });
+
+  it("turns a handler that throws synchronously into INTERNAL, and releases its memory", async () => {
+    const { node, pipeline, run, operation, call, isMemoryFree } = setUp();
+    run.mockImplementation(() => {
+      throw new TypeError("bug");
+    });
+    await expect(pipeline.invoke(node, operation, {}, call(), large)).rejects.toMatchObject({ reason: "INTERNAL" });
+    expect([node.inFlight.count, isMemoryFree()]).toEqual([0, true]);
+  });
+
+  it("passes an idempotency key only to an operation that accepts one", async () => {
+    const { node, pipeline, operation, call } = setUp();
+    const keyed = call({ idempotencyKey: "k" });
+    await expect(pipeline.invoke(node, operation, {}, keyed)).rejects.toMatchObject({ reason: "INVALID_ARGUMENT" });
+    const accepting = { ...operation, acceptsIdempotencyKey: true } as const;
+    await expect(pipeline.invoke(node, accepting, {}, keyed)).resolves.toEqual({ idempotencyKey: "k" });
+  });
+});
