@@ -1,3 +1,4 @@
+import type { NamedAlarm } from "../../transitions/tag.ts";
 import { machinePermission, rangePermission } from "../../auth/required-permissions.ts";
 import * as machines from "../../machines/execute.ts";
 import { listStates as listInstances } from "../../machines/list-states.ts";
@@ -6,6 +7,7 @@ import type { Operation, Service } from "../operation.ts";
 import { type AnswerOf, type DeleteOptions, type InputOf, withCondition } from "./fields.ts";
 
 type Instance = InputOf<"readState">;
+type Alarm = { name: string; atMs: number; transition: string; inputJson: string };
 
 export const execute: Operation<InputOf<"execute"> & writes.WriteOptions, AnswerOf<"execute">> = {
   permission: ({ machine, id }) => machinePermission("execute", machine, id),
@@ -43,16 +45,11 @@ export const listStates: Operation<InputOf<"listStates">, AnswerOf<"listStates">
   },
 };
 
-export const listAlarms: Operation<
-  Instance,
-  { alarms: readonly { name: string; atMs: number; transition: string; inputJson: string }[] }
-> = {
+export const listAlarms: Operation<Instance, { alarms: readonly Alarm[] }> = {
   permission: ({ machine, id }) => machinePermission("read", machine, id),
   async run(context, { machine, id }, { deadline }) {
     const alarms = await machines.pendingAlarms(context, machine, id, deadline);
-    return {
-      alarms: alarms.map(({ name, at, transition, input = "" }) => ({ name, atMs: at, transition, inputJson: input })),
-    };
+    return { alarms: alarms.map(wireAlarm) };
   },
 };
 
@@ -63,3 +60,7 @@ export const Machine: Service<"Machine"> = {
   List: listStates,
   Alarms: listAlarms,
 };
+
+function wireAlarm({ name, at, transition, input = "" }: NamedAlarm): Alarm {
+  return { name, atMs: at, transition, inputJson: input };
+}
