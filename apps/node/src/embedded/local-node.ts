@@ -4,24 +4,28 @@ import { bytesOf, operationFor } from "@quorate/services/api/operations/session"
 import { Pipeline } from "@quorate/services/api/pipeline";
 import { operationsMax } from "@quorate/services/api/rpc/session";
 import type { RequestContext } from "@quorate/services/assembly/services";
+import { ByteBudget } from "@quorate/services/base/byte-budget";
 import { deadlineOf } from "@quorate/services/base/deadline";
 import { ServiceError } from "@quorate/services/base/error";
 import { localWatch } from "./local-watch.ts";
-import { Semaphore } from "./semaphore.ts";
 
 const isClosed = (): boolean => false;
 
 /** Runs the operations and watches of a session for a client in the same process, without encoding them. */
 export function localNode(context: RequestContext, url: string): LocalNode & WatchableNode {
-  const { clock, deadlines, requestTimeoutMs } = context;
+  const { clock, requestTimeoutMs } = context;
   const pipeline = new Pipeline(context);
-  const slots = new Semaphore(deadlines, operationsMax);
+  // Used as a semaphore, with one unit per operation. The client bounds the number of waiters.
+  const slots = new ByteBudget(clock, { bytesMax: operationsMax, waitingMax: Number.POSITIVE_INFINITY });
   return {
     url,
     watch: (target, after) => localWatch(context, target, after),
     async operate(request, limitMs) {
       const endBy = clock.now() + limitMs;
-      const slot = slots.acquire(endBy);
+      const slot = slots.take(1, endBy)?.then(
+        () => true,
+        () => false,
+      );
       if (slot !== undefined && !(await slot)) {
         const detail = `the request timed out in the queue behind ${operationsMax} running operations; start fewer at a time`;
         return failureOf(context, request.kind, new ServiceError("OVERLOADED", detail));
@@ -36,7 +40,7 @@ export function localNode(context: RequestContext, url: string): LocalNode & Wat
       } catch (error) {
         return failureOf(context, request.kind, error);
       } finally {
-        slots.release();
+        slots.give(1);
       }
     },
   };
