@@ -168,10 +168,12 @@ describe("a node in a program", () => {
     const peers = { a: "http://127.0.0.1:1", b: "http://127.0.0.1:2" };
     const log = (entry: LogEntry): void => {
       entries.push(entry);
-      if (entry.message === "waiting for b") deadlines.abort(reason);
+      if (entry.message.startsWith("waiting for b")) deadlines.abort(reason);
     };
     await expect(openIn("a", { peers, log, signal: deadlines.signal })).rejects.toBe(reason);
-    expect(entries).toContainEqual(expect.objectContaining({ level: "info", node: "a", message: "waiting for b" }));
+    expect(entries).toContainEqual(
+      expect.objectContaining({ level: "info", node: "a", message: expect.stringContaining("waiting for b") }),
+    );
     // Neither its directory nor anything else of it is in use.
     await openIn("a");
   });

@@ -100,8 +100,7 @@ export function readOpenOptions(options: OpenOptions): Opening {
   const bootstrap = Object.entries({ peers, join, standby: standby || undefined }).filter(
     ([, mode]) => mode !== undefined,
   );
-  if (bootstrap.length > 1)
-    throw new UsageError(`${bootstrap.map(([mode]) => mode).join(" and ")} cannot be combined`);
+  if (bootstrap.length > 1) throw new UsageError(`${bootstrap.map(([mode]) => mode).join(" and ")} cannot be combined`);
   const given = new Map<FlagName, Given>();
   for (const [option, flag] of Object.entries(flagOf) as [keyof typeof flagOf, FlagName][]) {
     const value = options[option];
