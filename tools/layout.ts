@@ -126,7 +126,7 @@ const applications: readonly Folder[] = [
   {
     path: "apps/node",
     name: "@quorate/node",
-    inTests: ["@quorate/simulator"],
+    inTests: ["@quorate/simulator", "@seriousme/openapi-schema-validator"],
     layers: [
       "base",
       "net",

@@ -68,7 +68,8 @@ export function errorResponse(services: Services, method: string, thrown: unknow
   metadata.set("quorate-reason", reason);
   metadata.set("quorate-outcome", outcome);
   metadata.set(errorDetailsKey, encodeErrorDetails({ code, message, reason, metadata: facts }));
-  return { name: reason, message, code: Number(code), details: message, metadata };
+  // oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- the services hold gRPC status codes as plain numbers
+  return { name: reason, message, code, details: message, metadata };
 }
 
 function openStream({ log }: Services, call: LibraryCall, peer: RpcCall["peer"]): GrpcCall {

@@ -20,7 +20,8 @@ async function setUp() {
     onTestFinished(() => client.close());
     return client;
   };
-  const records = () => [...edges.replica.registers.keys()].filter((key) => key.includes("~done")).toSorted();
+  const records = () =>
+    [...edges.replica.registers.keys()].filter((key) => key.includes("~done")).toSorted((a, b) => a.localeCompare(b));
   return { ...edges, ada: clientOf("ada"), bob: clientOf("bob"), records };
 }
 

@@ -61,8 +61,8 @@ describe("the OpenAPI document", () => {
 
   it("documents every option of a put", async () => {
     const { document } = await setUp();
-    const { parameters = [], responses = {} } = document.paths["/v1/kv/{key}"]?.["put"] ?? {};
-    expect(parameters.map(({ name }) => name)).toEqual([
+    const { parameters, responses } = document.paths["/v1/kv/{key}"]?.["put"] ?? {};
+    expect(parameters?.map(({ name }) => name)).toEqual([
       "key",
       "ttl",
       "lease",
@@ -70,8 +70,8 @@ describe("the OpenAPI document", () => {
       "If-None-Match",
       "Idempotency-Key",
     ]);
-    expect(responses["412"]?.description).toContain("KEY_EXISTS");
-    expect(responses["201"]?.headers).toHaveProperty("ETag");
+    expect(responses?.["412"]?.description).toContain("KEY_EXISTS");
+    expect(responses?.["201"]?.headers).toHaveProperty("ETag");
   });
 
   it("describes the real response of every route, to its example and to a request that fails", async () => {

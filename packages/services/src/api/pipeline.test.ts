@@ -1,5 +1,4 @@
 import { describe, expect, it, vi } from "vitest";
-import type { RequestContext } from "../assembly/services.ts";
 import { withCaller } from "../auth/context.ts";
 import { nothing } from "../auth/required-permissions.ts";
 import { ByteBudget } from "../base/byte-budget.ts";
@@ -13,7 +12,7 @@ function setUp() {
   const { clock } = fakeNode(new FakeReplica());
   const arriving = new ByteBudget(clock, { bytesMax: large, waitingMax: 10 });
   const node = fakeNode(new FakeReplica(), { arriving });
-  const run = vi.fn(async (_: RequestContext, input: object) => input);
+  const run = vi.fn<Operation<object, object>["run"]>(async (_, input) => input);
   const operation: Operation<object, object> = { permission: () => nothing, run };
   const call = (more: Partial<Call> = {}): Call => ({
     name: "test",
