@@ -1,9 +1,9 @@
 import { parseArgs, type ParseArgsOptionsConfig } from "node:util";
 
-/** A command line that cannot be meant. The command prints how it is called and exits with 64. */
+/** An invalid command line. The command prints its usage and exits with 64. */
 export class UsageError extends Error {}
 
-/** A file that cannot be read or written, or does not hold what it should. The command says so and exits with 2. */
+/** A file that is unreadable, unwritable or malformed. The command prints the message and exits with 2. */
 export class FileError extends Error {}
 
 /** What {@link parsed} returns. */
@@ -11,7 +11,7 @@ export type Parsed<Options extends ParseArgsOptionsConfig> = ReturnType<
   typeof parseArgs<{ options: Options; allowPositionals: false }>
 >["values"];
 
-/** The values of the flags on a command line. Throws a {@link UsageError} for a flag or a word that is not among them. */
+/** Parses the flags of a command line. Throws a {@link UsageError} for an unknown flag or a positional argument. */
 export function parsed<const Options extends ParseArgsOptionsConfig>(
   args: readonly string[],
   options: Options,
@@ -23,7 +23,7 @@ export function parsed<const Options extends ParseArgsOptionsConfig>(
   }
 }
 
-/** A negative number after a flag with a value is that value, not a flag: what is wrong with it is said by its reader. */
+/** Treats a negative number after a string flag as its value, so that the flag's own validation reports it. */
 function withNegatives(args: readonly string[], options: ParseArgsOptionsConfig): string[] {
   const joined: string[] = [];
   for (const arg of args) {
@@ -35,17 +35,17 @@ function withNegatives(args: readonly string[], options: ParseArgsOptionsConfig)
   return joined;
 }
 
-/** The integer from `min` to `max` that a flag is given. Throws a {@link UsageError} for anything else. */
+/** Parses a flag value as an integer from `min` to `max`. Throws a {@link UsageError} otherwise. */
 export function integer(flag: string, text: string, min: number, max: number = Number.MAX_SAFE_INTEGER): number {
   const value = Number(text);
   if (/^\d+$/.test(text) && value >= min && value <= max) return value;
   const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`;
-  throw new UsageError(`${flag} is ${JSON.stringify(text)}; give an integer ${range}`);
+  throw new UsageError(`${flag} must be an integer ${range}, got ${JSON.stringify(text)}`);
 }
 
-/** The text that a flag is given, which is not empty. */
+/** Returns a flag value. Throws a {@link UsageError} if it is empty. */
 export function text(flag: string, value: string, what: string): string {
-  if (value === "") throw new UsageError(`${flag} is empty; give ${what}`);
+  if (value === "") throw new UsageError(`${flag} must not be empty; specify ${what}`);
   return value;
 }
 
@@ -55,8 +55,8 @@ export function jobsOf(value: string | undefined): number {
 }
 
 /**
- * Runs a command and sets the exit code: what `main` resolves to, 0 after `--help`, 64 for a {@link UsageError}, 2 for a
- * {@link FileError}, and 70 for a fault of the command itself, so that 1 only ever is its verdict.
+ * Runs a command and sets the exit code: the result of `main`, 0 after `--help`, 64 for a {@link UsageError}, 2 for a
+ * {@link FileError}, and 70 for an internal error. Exit code 1 therefore always means that a check failed.
  */
 export async function runCommand(name: string, usage: string, main: (args: readonly string[]) => Promise<number>) {
   const args = process.argv.slice(2);

@@ -29,11 +29,11 @@ describe("the arguments of an exploration", () => {
   });
 
   it.each([
-    [["--scope", "S11"], '--scope is "S11"; no scope starts so, --list lists them'],
-    [["--states", "many"], '--states is "many"; give an integer of at least 1'],
-    [["--scope", ""], "--scope is empty; give the name of a scope"],
-    [["--jobs", "0"], '--jobs is "0"; give an integer from 1 to 256'],
-    [["--jobs", "99999999999"], '--jobs is "99999999999"; give an integer from 1 to 256'],
+    [["--scope", "S11"], '--scope must be a scope name or prefix, got "S11"'],
+    [["--states", "many"], '--states must be an integer of at least 1, got "many"'],
+    [["--scope", ""], "--scope must not be empty"],
+    [["--jobs", "0"], '--jobs must be an integer from 1 to 256, got "0"'],
+    [["--jobs", "99999999999"], '--jobs must be an integer from 1 to 256, got "99999999999"'],
     [["--scopes", "S1"], "--scopes"],
     [["S1"], "S1"],
   ])("%j are refused with what is wrong", (args, message) => {
@@ -50,13 +50,11 @@ describe("an exploration of what ships", () => {
   it("is a failure if it no longer comes to the fixpoint it is known to reach", () => {
     if (s1 === undefined) throw new Error("there is no S1");
     expect(problemOf(s1, ended("fixpoint"), s1.statesMax)).toBeUndefined();
-    expect(problemOf(s1, ended("states"), s1.statesMax)).toMatch(
-      /comes to its fixpoint within [\d,]+ states no longer/,
-    );
+    expect(problemOf(s1, ended("states"), s1.statesMax)).toMatch(/no fixpoint within [\d,]+ states/);
     expect(problemOf(s1, ended("states"), s1.statesMax - 1)).toBeUndefined();
     expect(problemOf({ ...s1, ends: "bound" }, ended("states"), s1.statesMax)).toBeUndefined();
-    expect(problemOf(s1, ended("violation"), 1)).toBe("it is violated");
-    expect(problemOf({ ...s1, isWrong: true }, ended("fixpoint"), 1)).toBe("the known fault was not found");
+    expect(problemOf(s1, ended("violation"), 1)).toBe("an invariant is violated");
+    expect(problemOf({ ...s1, isWrong: true }, ended("fixpoint"), 1)).toBe("the known bug was not found");
   });
 });
 
@@ -66,23 +64,25 @@ describe("the verdict on explorations", () => {
   if (s1 === undefined || wrong === undefined || repaired === undefined) throw new Error("a scope has another name");
 
   it("says what was explored, and what of it was cut short", () => {
-    expect(verdictOf([[s1, false]])).toBe("no violation of what ships");
-    expect(verdictOf([[wrong, false]])).toBe("the known fault of 2016 was found");
-    expect(verdictOf([[repaired, false]])).toBe("no violation of the repaired engine of 2016");
+    expect(verdictOf([[s1, false]])).toBe("no violation in the production code");
+    expect(verdictOf([[wrong, false]])).toBe("the known bug in the 2016 engine was found");
+    expect(verdictOf([[repaired, false]])).toBe("no violation in the repaired 2016 engine");
     expect(verdictOf([[wrong, true]])).toBe("cut short by --states: 2016");
     expect(
       verdictOf([
         [s1, true],
         [wrong, false],
       ]),
-    ).toBe("no violation of what ships; the known fault of 2016 was found; cut short by --states: S1");
+    ).toBe(
+      "no violation in the production code; the known bug in the 2016 engine was found; cut short by --states: S1",
+    );
   });
 
   it("takes a run for cut short only where its own bound would have let it go on", () => {
     const exploration = { states: 9, transitions: 9, depth: 9, ended: "states", violation: undefined } as const;
     expect(isCutShort(wrong, exploration, wrong.statesMax - 1)).toBe(true);
     expect(problemOf(wrong, exploration, wrong.statesMax - 1)).toBeUndefined();
-    expect(problemOf(wrong, exploration, wrong.statesMax)).toBe("the known fault was not found");
+    expect(problemOf(wrong, exploration, wrong.statesMax)).toBe("the known bug was not found");
     expect(isCutShort(wrong, exploration, wrong.statesMax)).toBe(false);
     expect(isCutShort(wrong, { ...exploration, ended: "fixpoint" }, 1)).toBe(false);
   });
@@ -93,7 +93,7 @@ describe("npm run explore", () => {
     const { code, output } = await explore("--scope", "S2 two", "--scope", "S4 abandoned");
     expect(output).toMatch(/S2 two rounds +3,142 +[\d,]+ +\d+ +fixpoint/);
     expect(output).toMatch(/S4 abandoned +[\d,]+ +[\d,]+ +\d+ +fixpoint/);
-    expect(output).toMatch(/states in 2 scopes, .*: no violation of what ships/);
+    expect(output).toMatch(/states in 2 scopes, .*: no violation in the production code/);
     expect(code).toBe(0);
   });
 
@@ -101,7 +101,7 @@ describe("npm run explore", () => {
     const { code, output } = await explore("--scope", "S7", "--scope", "2016", "--states", "500");
     expect(output).toMatch(/^S7 +50\d +[\d,]+ +\d+ +cut short/m);
     expect(output).toMatch(/^2016 +50\d +[\d,]+ +\d+ +cut short/m);
-    expect(output).toMatch(/: no violation of what ships; .*cut short by --states: .*2016/);
+    expect(output).toMatch(/: no violation in the production code; .*cut short by --states: .*2016/);
     expect(code).toBe(0);
   });
 
@@ -115,7 +115,7 @@ describe("npm run explore", () => {
 
   it("says what is wrong with its arguments and exits with 64", slow, async () => {
     const { code, output } = await explore("--scope", "S11");
-    expect(output).toContain('explore: --scope is "S11"');
+    expect(output).toContain('explore: --scope must be a scope name or prefix, got "S11"');
     expect(output).toContain("Usage: npm run explore");
     expect(code).toBe(64);
   });

@@ -13,9 +13,9 @@ import {
   verdictOf,
 } from "./explore/runs.ts";
 
-// `npm run explore`: explores every scope of the protocol over the code that ships, each on a thread of its own.
+// `npm run explore`: model-checks the production protocol code, running each scope in its own thread.
 
-/** The states at the edge of an exploration are held in memory; most of a scope is a few bytes for each state. */
+/** The search frontier is held in memory in full. Visited states take only a few bytes each. */
 const resourceLimits = { maxOldGenerationSizeMb: 6_000, maxYoungGenerationSizeMb: 64 };
 
 await runCommand("explore", usage, async (args) => {
@@ -50,7 +50,7 @@ async function exploreAll(chosen: readonly ExploreRun[], jobs: number, bound: nu
   };
   await Promise.all(Array.from({ length: jobs }, worker));
   const seconds = ((performance.now() - startedAtMs) / 1000).toFixed(1);
-  const verdict = problems.length === 0 ? verdictOf(good) : `${problems.length} not as expected`;
+  const verdict = problems.length === 0 ? verdictOf(good) : `${problems.length} failed`;
   const count = chosen.length === 1 ? "1 scope" : `${chosen.length} scopes`;
   console.log(`${states.toLocaleString("en")} states in ${count}, ${seconds} s: ${verdict}`);
   for (const problem of problems) console.log(problem);
@@ -63,6 +63,8 @@ function explored({ name }: ExploreRun, statesMax: number): Promise<ExploreRepor
     const thread = new Worker(new URL("explore/worker.ts", import.meta.url), { workerData, resourceLimits });
     thread.once("error", (error) => reject(new Error(`${name}: ${String(error)}`)));
     thread.once("message", resolve);
-    thread.once("exit", (code) => reject(new Error(`${name}: its thread ended with ${code} and no result`)));
+    thread.once("exit", (code) =>
+      reject(new Error(`${name}: the worker thread exited with code ${code} without a result`)),
+    );
   });
 }

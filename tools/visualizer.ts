@@ -5,9 +5,9 @@ import { FileError, UsageError, integer, parsed, runCommand } from "./arguments.
 import { root } from "./workspace.ts";
 
 const usage = `Usage: npm run visualizer [-- options]
-  --port N   listen at this port of 127.0.0.1 (4173); 0 takes a free one
-  --help     print this
-Builds the page, serves it until Ctrl-C, and prints its address.`;
+  --port N   port to listen on at 127.0.0.1 (default: 4173); 0 picks a free port
+  --help     show this help
+Builds the visualizer, prints its URL and serves it until Ctrl-C.`;
 
 const host = "127.0.0.1";
 
@@ -15,7 +15,7 @@ await runCommand("visualizer", usage, async (args) => {
   const { port = "4173" } = parsed(args, { port: { type: "string" } });
   const folder = join(root, "apps/visualizer");
   if (!existsSync(join(folder, "dist/web/index.html")))
-    throw new FileError("the page is not built: npm run visualizer");
+    throw new FileError("the visualizer is not built; run npm run visualizer");
   const server = await preview({
     root: folder,
     configFile: false,
@@ -23,11 +23,11 @@ await runCommand("visualizer", usage, async (args) => {
     build: { outDir: "dist/web" },
     preview: { host, port: integer("--port", port, 0, 65_535), strictPort: true },
   }).catch((error: unknown) => {
-    throw new UsageError(`--port is ${port}; ${error instanceof Error ? error.message : String(error)}`);
+    throw new UsageError(`cannot listen on --port ${port}: ${error instanceof Error ? error.message : String(error)}`);
   });
   const address = server.httpServer.address();
   if (address === null || typeof address === "string") throw new Error("the server has no address");
-  console.log(`visualizer: http://${host}:${address.port}/ (Ctrl-C ends it)`);
+  console.log(`visualizer: http://${host}:${address.port}/ (press Ctrl-C to stop)`);
   await new Promise((resolve) => {
     for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, resolve);
   });

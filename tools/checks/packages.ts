@@ -21,7 +21,7 @@ async function problems(tarball: string): Promise<string> {
     linted.code === 0 ? "" : linted.output,
     typed.code === 0 ? "" : typed.output,
     ...missing.map((file) => `${file} is missing\n`),
-    ...stray.map((file) => `${file} does not belong into the package\n`),
+    ...stray.map((file) => `${file} must not be in the package\n`),
   ].join("");
 }
 

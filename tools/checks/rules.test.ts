@@ -27,7 +27,7 @@ describe("the rules", () => {
       ["docs/internals/rules.md", "R2"],
     ]);
     expect(ruleProblems(texts, rules, mutants)).toEqual([
-      "a.ts: cites R17, which docs/internals/rules.md does not have",
+      "a.ts: cites R17, which is not defined in docs/internals/rules.md",
       "docs/internals/rules.md: nothing cites R2",
     ]);
   });

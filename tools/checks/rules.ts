@@ -28,7 +28,7 @@ export function ruleProblems(texts: ReadonlyMap<string, string>, rules: string, 
   return [
     ...[...cited]
       .filter(([rule]) => !written.has(rule))
-      .map(([rule, file]) => `${file}: cites ${rule}, which ${rulesFile} does not have`),
+      .map(([rule, file]) => `${file}: cites ${rule}, which is not defined in ${rulesFile}`),
     ...[...written].filter((rule) => !cited.has(rule ?? "")).map((rule) => `${rulesFile}: nothing cites ${rule}`),
     ...named
       .filter((name) => !mutants.includes(`"${name}"`))

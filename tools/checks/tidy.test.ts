@@ -7,7 +7,7 @@ describe("the tidy check", () => {
   it("finds marks that must not stay, with file and line", () => {
     const mark = ["TO", "DO"].join("");
     expect(findMarks("a.ts", `fine\n// ${mark}: later`)).toEqual([
-      `a.ts:2: // ${mark}: later: do it, or write an issue`,
+      `a.ts:2: // ${mark}: later: resolve it or file an issue`,
     ]);
     expect(findMarks("a.ts", ["it", "only(1)"].join("."))).toHaveLength(1);
     expect(findMarks("a.ts", ["a", "localeCompare(b)"].join("."))).toHaveLength(1);
@@ -17,7 +17,7 @@ describe("the tidy check", () => {
   it("wants the sources that the docs name", () => {
     const text = "decided in `packages/a/src/b.ts`, as `tools/c.ts` says; `npm test`";
     expect(pathProblems("docs/d.md", text, (path) => path === "tools/c.ts")).toEqual([
-      "docs/d.md: there is no packages/a/src/b.ts",
+      "docs/d.md: packages/a/src/b.ts does not exist",
     ]);
   });
 

@@ -9,10 +9,10 @@ import { readManifest, root, type WorkspacePackage, workspacePackages } from "..
 // What no other tool looks at: the shape of the workspace, the READMEs, and marks that must not stay in a text.
 
 const marks: readonly { readonly pattern: RegExp; readonly advice: string }[] = [
-  { pattern: /\b(TO[D]O|FI[X]ME|X[X]X|HA[C]K)\b/, advice: "do it, or write an issue" },
+  { pattern: /\b(TO[D]O|FI[X]ME|X[X]X|HA[C]K)\b/, advice: "resolve it or file an issue" },
   { pattern: /\b(describe|it|test)\.only\(/, advice: "remove .only" },
-  { pattern: /\.localeCompare\(/, advice: "compare with < on code units, which is the same everywhere" },
-  { pattern: /(^|[\s"'`(])\/(home|root|Users)\//, advice: "a path of one machine" },
+  { pattern: /\.localeCompare\(/, advice: "use < instead, which does not depend on the locale" },
+  { pattern: /(^|[\s"'`(])\/(home|root|Users)\//, advice: "remove the machine-specific path" },
 ];
 
 /** The marks in one text, as "file:line: text: advice". */
@@ -29,7 +29,7 @@ export function findMarks(file: string, text: string): readonly string[] {
 /** Sources that a page of the docs names, and that are not there. */
 export function pathProblems(file: string, text: string, exists: (path: string) => boolean): readonly string[] {
   const named = text.matchAll(/`((?:apps|deploy|packages|protos|test|tools)\/[^`*]+)`/g);
-  return [...named].flatMap(([, path = ""]) => (exists(path) ? [] : [`${file}: there is no ${path}`]));
+  return [...named].flatMap(([, path = ""]) => (exists(path) ? [] : [`${file}: ${path} does not exist`]));
 }
 
 /** What is wrong with the manifest of a package, given the version all of them share. */
@@ -39,7 +39,9 @@ export function manifestProblems({ path, manifest }: WorkspacePackage, version: 
     ([name, range]) => range !== (name.startsWith("@quorate/") ? "workspace:*" : "catalog:"),
   );
   return [
-    ...(manifest.version === version ? [] : [`${path}: version ${manifest.version}, the others have ${version}`]),
+    ...(manifest.version === version
+      ? []
+      : [`${path}: version must be ${version} like the other packages, got ${manifest.version}`]),
     ...(manifest.license === "Apache-2.0" ? [] : [`${path}: the license is not Apache-2.0`]),
     ...loose.map(([name, range]) => `${path}: ${name} is "${range}"; use workspace:* or catalog:`),
   ];
@@ -108,7 +110,7 @@ function problems(): readonly string[] {
     ...all.flatMap((found) => referenceProblems(found, all)),
     ...all
       .filter(({ path }) => path !== "test" && !folders.some((folder) => folder.path === path))
-      .map(({ path }) => `${path}: tools/layout.ts does not say what it may import`),
+      .map(({ path }) => `${path}: add the package and its allowed imports to tools/layout.ts`),
   ];
 }
 

@@ -1,26 +1,26 @@
 import { integer, jobsOf, parsed, text, UsageError } from "../arguments.ts";
 
-/** What `npm run explore` was asked for. */
+/** The options of `npm run explore`. */
 export interface ExploreArguments {
   /** The names of the scopes to explore. */
   readonly scopes: readonly string[];
-  /** A bound on the states of each scope, instead of its own. */
+  /** Overrides the state limit of each scope. */
   readonly states: number | undefined;
   readonly jobs: number;
   readonly list: boolean;
 }
 
-/** How it is called, for whoever asks or called it wrong. */
+/** The text printed for `--help` and after a usage error. */
 export const usage = `Usage: npm run explore [-- options]
-  --scope NAME    only the scope NAME, or if there is none, those whose name starts so; may be repeated
-  --states N      end each scope at N states instead of at its own bound
-  --jobs N        on that many threads (2)
-  --list          only list the scopes
-  --help          print this
-Exits with 0 if everything came out as it should, 1 if something is violated or a scope no longer comes to its fixpoint,
-and 64 if it was called wrong.`;
+  --scope NAME    explore the scope NAME or, without an exact match, all scopes with that prefix; repeatable
+  --states N      stop each scope after N states instead of at its own limit
+  --jobs N        number of worker threads (default: 2)
+  --list          list the scopes without exploring them
+  --help          show this help
+Exit codes: 0 if all scopes passed, 1 if an invariant is violated or a scope no longer reaches its fixpoint,
+64 for a usage error.`;
 
-/** Reads the command line. Throws a {@link UsageError} that says what is wrong and with which value. */
+/** Parses the command line. Throws a {@link UsageError} naming the invalid flag and value. */
 export function readArguments(args: readonly string[], names: readonly string[]): ExploreArguments {
   const values = parsed(args, {
     scope: { type: "string", multiple: true },
@@ -38,9 +38,11 @@ export function readArguments(args: readonly string[], names: readonly string[])
 }
 
 function namesOf(wanted: string, names: readonly string[]): readonly string[] {
-  const start = text("--scope", wanted, "the name of a scope, --list lists them");
+  const start = text("--scope", wanted, "a scope name from --list");
   if (names.includes(start)) return [start];
   const found = names.filter((name) => name.startsWith(start));
   if (found.length > 0) return found;
-  throw new UsageError(`--scope is ${JSON.stringify(start)}; no scope starts so, --list lists them`);
+  throw new UsageError(
+    `--scope must be a scope name or prefix, got ${JSON.stringify(start)}; use --list to see the scopes`,
+  );
 }

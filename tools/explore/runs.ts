@@ -19,11 +19,11 @@ export interface ExploreRun {
   readonly name: string;
   readonly about: string;
   readonly statesMax: number;
-  /** Where it ends within that bound. */
+  /** How the run is expected to end within `statesMax`. */
   readonly ends: Scope["ends"];
-  /** An example that is known to be wrong: to find nothing there would be the failure. */
+  /** Whether the model has a known bug, so that finding no violation is a failure. */
   readonly isWrong: boolean;
-  /** What it says if it ends as it should. */
+  /** The summary text for a run that ends as expected. */
   readonly good: string;
   readonly run: (statesMax: number) => Exploration;
 }
@@ -36,7 +36,7 @@ export interface ExploreReport {
 
 const depthMax = 10_000;
 
-/** Every scope over what ships, and the teaching engine of 2016 as it was and repaired. */
+/** All scopes of the production code, and the 2016 teaching engine with and without its bug. */
 export const runs: readonly ExploreRun[] = [
   ...scopes.map(
     ({ name, about, statesMax, ends, system }): ExploreRun => ({
@@ -45,7 +45,7 @@ export const runs: readonly ExploreRun[] = [
       statesMax,
       ends,
       isWrong: false,
-      good: "no violation of what ships",
+      good: "no violation in the production code",
       run: (bound) => explore(system(shippedCore), { statesMax: bound, depthMax }),
     }),
   ),
@@ -54,7 +54,7 @@ export const runs: readonly ExploreRun[] = [
       ...scope,
       ends: "fixpoint",
       isWrong: false,
-      good: "no violation of what ships",
+      good: "no violation in the production code",
       run: (bound) => explore(transactionSystem(scope), { statesMax: bound, depthMax }),
     }),
   ),
@@ -63,26 +63,27 @@ export const runs: readonly ExploreRun[] = [
       ...scope,
       ends: "fixpoint",
       isWrong: false,
-      good: "no violation of what ships",
+      good: "no violation in the production code",
       run: (bound) => explore(cutSystem(scope), { statesMax: bound, depthMax }),
     }),
   ),
   {
     name: "2016",
-    about: "the teaching engine of 2016, whose acceptor promises without comparing: an acknowledged update gets lost",
+    about:
+      "the 2016 teaching engine, whose acceptor promises without comparing ballots and loses an acknowledged update",
     statesMax: 1_000_000,
     ends: "bound",
     isWrong: true,
-    good: "the known fault of 2016 was found",
+    good: "the known bug in the 2016 engine was found",
     run: (statesMax) => explore(engineSystem(teachingScope(teachingEngine)), { statesMax, depthMax }),
   },
   {
     name: "2016 repaired",
-    about: "the same engine with the one comparison",
+    about: "the 2016 teaching engine with the ballot comparison added",
     statesMax: 1_000_000,
     ends: "fixpoint",
     isWrong: false,
-    good: "no violation of the repaired engine of 2016",
+    good: "no violation in the repaired 2016 engine",
     run: (statesMax) => explore(engineSystem(teachingScope(repairedTeachingEngine)), { statesMax, depthMax }),
   },
 ];
@@ -94,15 +95,15 @@ export function isCutShort({ statesMax }: ExploreRun, { ended }: Exploration, bo
   return ended === "states" && bound < statesMax;
 }
 
-/** The last line of the table about runs that ended as they should, of which some were cut short. */
+/** The summary of the runs that passed, naming those that `--states` cut short. */
 export function verdictOf(ended: readonly (readonly [run: ExploreRun, isShort: boolean])[]): string {
   const cutShort = ended.flatMap(([{ name }, isShort]) => (isShort ? [name] : []));
-  // A known fault that was not found yet is not said to have been.
+  // Do not report a known bug as found if its run was cut short.
   const good = new Set(ended.flatMap(([run, isShort]) => (isShort && run.isWrong ? [] : [run.good])));
   return [...good, ...(cutShort.length === 0 ? [] : [`cut short by --states: ${cutShort.join(", ")}`])].join("; ");
 }
 
-/** One line of the table, about a run that was bounded so. */
+/** Formats the table row of a run with the given state limit. */
 export function rowOf(run: ExploreRun, { exploration, seconds }: ExploreReport, bound: number): string {
   const { name } = run;
   const { states, transitions, depth, ended } = exploration;
@@ -122,13 +123,13 @@ export function scriptOf({ name }: ExploreRun, { violation }: Exploration): stri
   return [`${name}: ${violation.reason}`, ...steps].join("\n");
 }
 
-/** What is not as expected of a run that was bounded so, in words. */
+/** Describes why a run failed, or returns undefined if it ended as expected. */
 export function problemOf(run: ExploreRun, exploration: Exploration, bound: number): string | undefined {
   const { isWrong, ends, statesMax } = run;
   const { ended } = exploration;
   if (isCutShort(run, exploration, bound)) return undefined;
-  if (isWrong) return ended === "violation" ? undefined : "the known fault was not found";
-  if (ended === "violation") return "it is violated";
+  if (isWrong) return ended === "violation" ? undefined : "the known bug was not found";
+  if (ended === "violation") return "an invariant is violated";
   if (ends === "bound" || ended === "fixpoint") return undefined;
-  return `it comes to its fixpoint within ${statesMax.toLocaleString("en")} states no longer: make it smaller, or raise its bound`;
+  return `no fixpoint within ${statesMax.toLocaleString("en")} states; make the scope smaller or raise its limit`;
 }

@@ -12,7 +12,10 @@ const home = "opt/quorate";
  * dependencies as the lockfile pins them, Node, and the libraries that Node loads. Only Linux has these.
  */
 export async function layOutImage(tarball: string, context: string): Promise<void> {
-  if (process.platform !== "linux") throw new Error("an image for Linux takes its Node from a clone on Linux");
+  if (process.platform !== "linux")
+    throw new Error(
+      `the container image must be built on Linux because it copies the local Node.js binary, got ${process.platform}`,
+    );
   const image = join(context, "root");
   await layOutProgram(tarball, join(image, home));
   await copyNode(join(image, "usr/local/bin/node"), image);

@@ -49,6 +49,6 @@ function versionIn(manifest: string): string {
 function inWorkspace(name: string): string {
   const places = workspacePackages().map(({ path }) => join(root, path, "node_modules", name));
   const found = places.find((place) => existsSync(place));
-  if (found === undefined) throw new Error(`no package of the workspace has ${name}`);
+  if (found === undefined) throw new Error(`${name} is not installed in any workspace package; run npm run setup`);
   return realpathSync(found);
 }

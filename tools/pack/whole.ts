@@ -82,7 +82,7 @@ async function commitProgram(branch: string): Promise<string> {
   const env = { ...who, GIT_INDEX_FILE: join(work, "index") };
   const git = async (...args: readonly string[]): Promise<string> => {
     const { code, stdout, output } = await run("git", ["-C", root, ...args], { env, deadlineMs: 60_000 });
-    if (code !== 0) throw new Error(`git ${args.join(" ")} ended with ${code}:\n${output}`);
+    if (code !== 0) throw new Error(`git ${args.join(" ")} exited with code ${code}:\n${output}`);
     return stdout.trim();
   };
   const ref = `refs/heads/${branch}`;

@@ -25,14 +25,14 @@ interface Wish {
   readonly replace: readonly SimNode[];
 }
 
-/** Most members, and most nodes, that a run makes. */
+/** The maximum number of members and of nodes in a run. */
 const membersMax = 5;
 const nodesMax = 14;
 
-/** Asks for changes of membership, whatever comes of them. */
+/** Requests membership changes, regardless of their outcomes. */
 export class Administrator {
   readonly #options: AdministratorOptions;
-  /** Sets that were asked for, of which it is not known what became. */
+  /** The requested member sets, whose outcomes may be unknown. */
   asked: (readonly SimNode[])[] = [];
 
   constructor(options: AdministratorOptions) {
@@ -42,7 +42,7 @@ export class Administrator {
   /** Asks for the plan's changes, and resolves when the last one ended. */
   async run(isOver: () => boolean): Promise<void> {
     const { plan, stream, time } = this.#options;
-    // Of its own, so that those who raise nothing do what they did before there were levels.
+    // A separate random stream keeps runs without upgrades unchanged.
     const upgrades = stream.fork("upgrades");
     for (let left = plan.changes; left > 0 && !isOver(); left--) {
       await time.sleep(stream.between(plan.changeMs / 2, 2 * plan.changeMs));
@@ -61,7 +61,7 @@ export class Administrator {
     const { cluster, trace, watch, name } = this.#options;
     const target = membersOf(configuration);
     const request = { target, replace: [], expectedEpoch: undefined, dryRun: false, upgrade: true };
-    trace.note("ask-change", name, target.length, () => `${by.name}: to the newest formats`);
+    trace.note("ask-change", name, target.length, () => `${by.name}: to the newest format level`);
     const end = await cluster
       .call(by, (replica) => replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY))
       .then(
@@ -161,7 +161,7 @@ export class Administrator {
   async #newcomers(count: number): Promise<readonly SimNode[]> {
     const { cluster, stream, watch, time } = this.#options;
     const stageOf = (node: SimNode) => node.replica?.status().stage.kind;
-    // Nobody takes a node in whose disk is known to be bad.
+    // An operator would not add a node whose disk is known to be faulty.
     const sound = cluster.nodes.filter((node) => node.isUp && node.disk.loss === undefined);
     const retired = stream.shuffled(sound.filter((node) => stageOf(node) === "retired"));
     const blank = sound.filter((node) => stageOf(node) === "blank");

@@ -32,7 +32,7 @@ const cutMs = 2_000;
 /** Later than any stamp. */
 const last = { call: 2 ** 52, return: 2 ** 52 + 1 };
 
-/** Takes backups, and holds each to what a cut promises (R25). */
+/** Takes backups and checks the consistency guarantees of each (R25). */
 export class Archivist {
   readonly #options: ArchivistOptions;
   readonly #taken: Taken[] = [];
@@ -64,7 +64,7 @@ export class Archivist {
     }
   }
 
-  /** What is wrong with a cut, once it is known what became of every operation. */
+  /** Describes the first inconsistent cut, if any. Call it after all operations have ended. */
   check(): string | undefined {
     const { workload, bank } = this.#options;
     for (const { held, begun, taken } of this.#taken) {

@@ -19,14 +19,14 @@ export interface ClusterOptions {
   readonly stream: Stream;
   readonly trace: Trace;
   readonly watch: Watch;
-  /** Takes frames on their way; undefined for the network's own delay. */
+  /** Delivers frames. If undefined, the network applies its own delay. */
   readonly carry: Carry | undefined;
   readonly guestOf?: GuestOf;
   /** Returns the address that a node advertises; `sim://NAME` by default. */
   readonly addressOf?: ((node: string) => string) | undefined;
 }
 
-/** What is given to whoever does something to a cluster; the stream is theirs alone. */
+/** Options for an actor that operates on the cluster. Each actor has its own random stream. */
 export interface ActorOptions extends Omit<ClusterOptions, "carry" | "guestOf" | "addressOf"> {
   readonly cluster: Cluster;
 }
@@ -57,8 +57,8 @@ export class Cluster {
       },
       onArrival: (frame, to) => {
         const node = this.node(to.node);
-        // A disk that was put back in time is found out by a peer that saw more of it. Whoever did not cannot tell, so
-        // that going back is forbidden; here the knowing ones are always the first to speak.
+        // Only a peer that saw a later state can detect a rolled-back disk, which is why rollback is unsupported. The
+        // simulation therefore lets such a peer reach the node first.
         if (node.disk.loss === "older" && !node.isBetrayedBy(frame)) return false;
         watch.arrived(frame, to, node.disk);
         return true;
@@ -67,7 +67,7 @@ export class Cluster {
     });
   }
 
-  /** Lets faults happen, or ends them. */
+  /** Enables or disables fault injection. */
   storm(isOn: boolean): void {
     this.#faults = isOn ? this.#options.plan.faults : noFaults;
   }
@@ -88,7 +88,7 @@ export class Cluster {
     return node;
   }
 
-  /** Starts a process on a node's disk. It serves when the replica is open; a disk it cannot trust it refuses. */
+  /** Starts a process on a node's disk. It serves once the replica is open, and refuses a damaged disk. */
   start(node: SimNode): void {
     if (node.owner.alive) return;
     const { trace, time, watch } = this.#options;
@@ -112,7 +112,7 @@ export class Cluster {
     );
   }
 
-  /** Ends a node's process: nothing of it runs any more, and nobody is told. */
+  /** Kills a node's process without notifying its peers. */
   crash(node: SimNode, why: string): void {
     if (!node.owner.alive) return;
     const { trace, watch, stream } = this.#options;
@@ -136,12 +136,12 @@ export class Cluster {
     time.after(forMs, () => {
       if (!owner.alive) return;
       watch.reach("a paused node went on");
-      trace.note("resume", node.name, owner.backlog.length, () => `with ${owner.backlog.length} events`);
+      trace.note("resume", node.name, owner.backlog.length, () => `with ${owner.backlog.length} queued events`);
       time.resume(owner);
     });
   }
 
-  /** Takes a node's disk away from it for good; the process dies with it. */
+  /** Permanently loses a node's disk and kills its process. */
   lose(node: SimNode, loss: Loss, badKey?: string): void {
     const { watch } = this.#options;
     watch.fault(loss, node.name);
@@ -157,7 +157,7 @@ export class Cluster {
 
   /** Gives a node whose disk was lost an empty one, as its operator would. */
   repair(node: SimNode): void {
-    this.crash(node, "its disk is exchanged");
+    this.crash(node, "its disk was replaced");
     node.disk.wipe();
     node.disk.loss = undefined;
     this.start(node);
@@ -236,12 +236,12 @@ export class Cluster {
     if (!owner.alive) return;
     narrated(event, node, trace, watch);
     if (event.kind === "unfit-link") {
-      watch.accuse("chosen configurations follow one another", "R3", `${node.name} says: ${event.detail}`);
+      watch.accuse("chosen configurations follow one another", "R3", `${node.name} reported: ${event.detail}`);
     }
     if (event.kind === "fatal") time.after(0, () => owner.alive && this.#stopBy(node, event.error.message));
   }
 
-  /** A process ended by itself: right where its disk gave it reason to, wrong anywhere else. */
+  /** Handles a process that stopped itself. That is a violation unless a disk fault caused it. */
   #stopBy(node: SimNode, why: string): void {
     const { watch } = this.#options;
     const { disk } = node;
@@ -264,7 +264,7 @@ export class Cluster {
     if (kind === "death-after-sync") watch.reach("a node died after its batch was durable, before any answer");
   }
 
-  /** Ends a process if it is still the node's; what it is just doing runs to its end, and nobody sees anything of it. */
+  /** Kills a process if it is still the node's current one. Its running task finishes with no visible effect. */
   #die(node: SimNode, owner: Owner, why: string): void {
     if (node.owner !== owner) return;
     if (why === "within a broadcast") this.#options.watch.reach("a node died within a broadcast");

@@ -23,28 +23,28 @@ export interface FinishOptions extends ClusterUnderTest {
   readonly bank: Bank;
 }
 
-/** How long the traces of deleted keys may stay once all is calm. */
+/** Time limit for deleted keys to be garbage collected after the faults stop. */
 const traceMsMax = 15_000;
-/** How long a member that is there may lack what others hold once all is calm. */
+/** Time limit for a running member to catch up after the faults stop. */
 const lackMsMax = 15_000;
-/** How long a watcher may lack the last state of a key once all members have it. */
+/** Time limit for a watcher to receive the latest state of a key once all members have it. */
 const untoldMsMax = 15_000;
-/** How long between two looks at something that is waited for. */
+/** The polling interval. */
 const lookMs = 50;
 
 /** Waits until one stable configuration is in force on all members that have a disk, then reads every key through each. */
 export async function finish(options: FinishOptions): Promise<void> {
   const { cluster, time, watch } = options;
-  // Before anything is read: a read brings back to all what only some held, and ends the transactions that it meets.
+  // These checks come before any read, because a read repairs lagging members and resolves the transactions it meets.
   await repaired(options);
   await unmarked(options);
   await audited(options);
   await told(options);
   await readThroughAll(options);
-  // What nodes do by themselves ends too: copies of a change, collection.
+  // Background work must finish too: catch-up and garbage collection.
   while (pendingIn(await rested(options)) > 0) await time.sleep(lookMs);
   await untraced(options);
-  // Copies of long ago, of which nobody knows any more, change nothing.
+  // Very late duplicates must have no effect.
   if (cluster.network.deliverKept()) {
     await time.sleep(keptMsMax);
     await readThroughAll(options);
@@ -63,7 +63,7 @@ export async function checkCleanup(options: ClusterUnderTest): Promise<void> {
 /** The members with a disk, once one stable configuration is in force on all of them. */
 export async function rested({ cluster, time }: ClusterUnderTest): Promise<readonly SimNode[]> {
   for (;;) {
-    // The way from one wait to the next is a long chain of reactions.
+    // Keeps the promise chain between two waits from being mistaken for an idle queue.
     time.stir();
     const members = settled(cluster);
     if (members !== undefined) return members;
@@ -71,7 +71,10 @@ export async function rested({ cluster, time }: ClusterUnderTest): Promise<reado
   }
 }
 
-/** One member after the other: what is in doubt may still come to light in between, and the checker judges the order. */
+/**
+ * Reads sequentially: an operation with an unknown outcome may take effect in between, and the checker verifies the
+ * order.
+ */
 async function readThroughAll(options: FinishOptions): Promise<void> {
   for (const node of await rested(options)) await readAll(options, node);
 }
@@ -80,7 +83,7 @@ function pendingIn(members: readonly SimNode[]): number {
   return members.reduce((sum, { replica }) => sum + (replica?.status().pendingOperations ?? 0), 0);
 }
 
-/** Reads every key through a node, once more where its process dies of a fault that was under way. */
+/** Reads every key through a node. Retries if the process crashes from a fault that was already in progress. */
 async function readAll({ workload, time, watch }: FinishOptions, node: SimNode): Promise<void> {
   let unread = workload.keys;
   while (unread.length > 0) {
@@ -90,12 +93,12 @@ async function readAll({ workload, time, watch }: FinishOptions, node: SimNode):
     const contents = await Promise.all(unread.map((key) => workload.read(reader, node, key)));
     unread = unread.filter((_, index) => contents[index] === undefined);
     if (unread.length === 0 || !node.isUp || node.starts !== starts) continue;
-    const detail = `${unread.join(", ")} through ${node.name}`;
+    const detail = `cannot read ${unread.join(", ")} through ${node.name}`;
     return watch.accuse("every key is readable through every member", "liveness", detail);
   }
 }
 
-/** Every member comes to hold every register, and nothing older than the others do, though nobody asks for it (R29). */
+/** Checks that anti-entropy alone brings every member up to date on every register (R29). */
 async function repaired(options: ClusterUnderTest): Promise<void> {
   const { time, watch } = options;
   const untilMs = time.nowMs + lackMsMax;
@@ -107,9 +110,12 @@ async function repaired(options: ClusterUnderTest): Promise<void> {
   }
 }
 
-/** What a disk lacks of what is on another. Of a deleted key it may hold nothing, but no value. */
+/**
+ * Describes a register that one disk is missing and another has. A deleted key may be absent, but must not have a
+ * value.
+ */
 function lackOf(members: readonly SimNode[]): string | undefined {
-  // One that compares stores is enough: it helps those of an earlier release.
+  // One member with anti-entropy is enough: it repairs the members that run an earlier release.
   if (members.every(({ isEarlier }) => isEarlier)) return undefined;
   const latest = new Map<string, Register>();
   for (const { disk } of members) {
@@ -124,13 +130,13 @@ function lackOf(members: readonly SimNode[]): string | undefined {
       const held = disk.image.registers.get(key);
       if (held !== undefined && sameBallot(held.accepted, accepted)) continue;
       if (isTombstone(value) && (held?.value === undefined || isTombstone(held.value))) continue;
-      return `${name} lacks ${formatBallot(accepted)} of ${key}`;
+      return `${name} is missing ballot ${formatBallot(accepted)} of ${key}`;
     }
   }
   return undefined;
 }
 
-/** Everybody who watches comes to know the last state of every key, though nobody touches it (R22). */
+/** Checks that every watcher receives the latest state of every key without further access to it (R22). */
 async function told(options: FinishOptions): Promise<void> {
   const { spectators, time, watch } = options;
   const untilMs = time.nowMs + untoldMsMax;
@@ -146,7 +152,7 @@ async function told(options: FinishOptions): Promise<void> {
   }
 }
 
-/** Transactions leave nothing behind, though nobody asks for their keys (R23). */
+/** Checks that transaction locks and commit records are removed without further access to their keys (R23). */
 async function unmarked(options: ClusterUnderTest): Promise<void> {
   const { time, watch } = options;
   const untilMs = time.nowMs + lackMsMax;
@@ -154,7 +160,9 @@ async function unmarked(options: ClusterUnderTest): Promise<void> {
     const members = await rested(options);
     const marked = members.flatMap(({ name, disk }) =>
       [...disk.image.registers].flatMap(([key, { value }]) =>
-        !isReserved(key) && value !== undefined && hasMarks(value) ? [`${name} has a hold or a note on ${key}`] : [],
+        !isReserved(key) && value !== undefined && hasMarks(value)
+          ? [`${name} still has a transaction lock or commit record on ${key}`]
+          : [],
       ),
     );
     if (marked.length === 0) return;
@@ -163,7 +171,10 @@ async function unmarked(options: ClusterUnderTest): Promise<void> {
   }
 }
 
-/** All accounts through every member, if there is a bank, once more where its process dies of a fault that was under way. */
+/**
+ * Reads all bank accounts through every member. Retries if the process crashes from a fault that was already in
+ * progress.
+ */
 async function audited(options: FinishOptions): Promise<void> {
   const { bank, time, watch } = options;
   if (bank.history.length === 0) return;
@@ -176,12 +187,12 @@ async function audited(options: FinishOptions): Promise<void> {
       starts = node.starts;
       if ((await bank.sum(node)) !== undefined) break;
       if (!node.isUp || node.starts !== starts) continue;
-      return watch.accuse("every transaction ends", "R23, liveness", `no account can be read through ${node.name}`);
+      return watch.accuse("every transaction ends", "R23, liveness", `cannot read the accounts through ${node.name}`);
     }
   }
 }
 
-/** Deleted keys, and keys that were only asked for, leave nothing behind where all members have a disk (R14). */
+/** Checks that tombstones and promise-only records are garbage collected when all members have a disk (R14). */
 async function untraced(options: ClusterUnderTest): Promise<void> {
   const { time, watch } = options;
   const untilMs = time.nowMs + traceMsMax;
@@ -200,7 +211,9 @@ function isComplete(members: readonly SimNode[]): boolean {
   return configuration !== undefined && membersOf(configuration).length === members.length;
 }
 
-/** What a disk should hold nothing of. A member that slept through a key's creation may keep a tombstone of it. */
+/**
+ * Describes a record that should have been collected. A member that missed a key's re-creation may keep its tombstone.
+ */
 function traceOn(members: readonly SimNode[]): string | undefined {
   for (const { name, disk } of members) {
     for (const [key, { value }] of disk.image.registers) {
@@ -218,13 +231,13 @@ function isDeleted(key: string, members: readonly SimNode[]): boolean {
   return latest.value === undefined || isTombstone(latest.value);
 }
 
-/** At rest a store knows how many registers it holds. */
+/** Checks that an idle store reports its register count correctly. */
 function checkAtRest(nodes: readonly SimNode[], watch: Watch): void {
   for (const { name, replica, disk } of nodes) {
     const registers = replica?.status().registers;
-    // A batch under way is counted already.
+    // The count already includes a pending batch.
     if (replica === undefined || disk.pending.length > 0 || registers === disk.image.registers.size) continue;
-    const detail = `${name} counts ${registers}, its disk holds ${disk.image.registers.size}`;
+    const detail = `${name} reports ${registers} registers, but its disk holds ${disk.image.registers.size}`;
     watch.accuse("a store counts its registers", "R18", detail);
   }
 }

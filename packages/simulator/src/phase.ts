@@ -6,7 +6,7 @@ export interface PhaseOptions {
   readonly watch: Watch;
 }
 
-/** Runs the clock until a script ends, or something is wrong; true if it ended and nothing is. */
+/** Advances virtual time until the script ends or an invariant is violated. Returns true if there was no violation. */
 export async function runPhase(
   { time, watch }: PhaseOptions,
   name: string,
@@ -25,7 +25,7 @@ export async function runPhase(
   const isDone = () => isOver || watch.violation !== undefined;
   const ended = await time.run(isDone, time.nowMs + limitMs);
   if (failure !== undefined) watch.accuse("the run ends", "simulator", describeError(failure));
-  if (!ended) watch.accuse("everything pending ends", "liveness", `the ${name} does not end`);
+  if (!ended) watch.accuse("everything pending ends", "liveness", `the ${name} phase did not finish`);
   return watch.violation === undefined;
 }
 

@@ -1,7 +1,7 @@
 import { newestLevel } from "@quorate/membership";
 import type { Plan, WholePlan } from "./plan.ts";
 
-/** Of what kind a number of a plan is; what is not named here is an amount: finite, and not below 0. */
+/** The range of a numeric plan field. Unlisted fields are amounts: finite and non-negative. */
 type Kind = "count" | "at least one" | "probability" | "patience" | "level" | "amount";
 
 const kinds: Readonly<Record<string, Kind>> = {
@@ -32,26 +32,26 @@ const kinds: Readonly<Record<string, Kind>> = {
   administrators: "count",
 };
 
-/** The words that a part of a plan may be. */
+/** The allowed values of string fields. */
 const choices: Readonly<Record<string, readonly string[]>> = {
   birth: ["form", "form-with"] satisfies readonly Plan["birth"][],
   catchUp: ["copy", "identity"] satisfies readonly Plan["catchUp"][],
 };
 
 /**
- * The plan with some of its parts, and parts of its parts, replaced. Throws a TypeError that names the part and its
- * value for whatever no plan can be: a name it does not have, another seed, a value out of its range.
+ * Returns a copy of a plan with some fields, including nested ones, replaced. Throws a TypeError naming the field if it
+ * is unknown, is `seed`, or has an invalid value.
  */
 export function planWith(drawn: Plan, difference: Readonly<Record<string, unknown>>): WholePlan {
   if ("seed" in difference) {
     throw new TypeError(
-      `seed of a plan cannot be ${textOf(difference["seed"])}: a plan belongs to the seed that drew it`,
+      `plan.seed cannot be overridden because the plan is generated from it, got ${textOf(difference["seed"])}`,
     );
   }
-  return changed(drawn, difference, "a plan") as WholePlan;
+  return changed(drawn, difference, "plan") as WholePlan;
 }
 
-/** The parts that plans of release 0.1.0 do not have. */
+/** Fields that plans of release 0.1.0 do not have. */
 const later: ReadonlySet<string> = new Set([
   "repairMs",
   "earlier",
@@ -65,26 +65,26 @@ const later: ReadonlySet<string> = new Set([
 ] satisfies (keyof Plan)[]);
 
 /**
- * A plan that has every part of the drawn one, each in its range, and its seed. Throws a TypeError that names what is
- * missing or wrong for anything else.
+ * Validates a caller's plan against the generated one. Throws a TypeError naming the field that is missing or out of
+ * range, or if the seeds differ.
  */
 export function checkedPlan(drawn: WholePlan, plan: Plan): WholePlan {
   const needed = Object.entries(drawn).filter(([name]) => !later.has(name));
-  checkWhole(Object.fromEntries(needed), plan, "a plan");
+  checkWhole(Object.fromEntries(needed), plan, "plan");
   const { seed, ...parts } = plan;
   if (seed !== drawn.seed) {
-    throw new TypeError(`seed of a plan is ${drawn.seed}, the seed that is run, not ${textOf(seed)}`);
+    throw new TypeError(`plan.seed must match the seed being run, ${drawn.seed}, got ${textOf(seed)}`);
   }
   return planWith(drawn, parts);
 }
 
 function checkWhole(drawn: object, plan: unknown, what: string): void {
-  if (typeof plan !== "object" || plan === null) throw new TypeError(`${what} is an object, not ${textOf(plan)}`);
+  if (typeof plan !== "object" || plan === null) throw new TypeError(`${what} must be an object, got ${textOf(plan)}`);
   for (const [name, part] of Object.entries(drawn) as [string, unknown][]) {
     if (!Object.hasOwn(plan, name)) {
-      throw new TypeError(`${name} of ${what} is missing; begin with planWith(planOfSeed(seed), { … })`);
+      throw new TypeError(`${what}.${name} is missing; build the plan with planWith(planOfSeed(seed), { … })`);
     }
-    if (typeof part === "object" && part !== null) checkWhole(part, Reflect.get(plan, name), `${name} of ${what}`);
+    if (typeof part === "object" && part !== null) checkWhole(part, Reflect.get(plan, name), `${what}.${name}`);
   }
 }
 
@@ -92,27 +92,27 @@ function changed(drawn: object, difference: object, what: string): object {
   const parts = drawn as Readonly<Record<string, unknown>>;
   const result: Record<string, unknown> = { ...parts };
   for (const [name, value] of Object.entries(difference) as [string, unknown][]) {
-    if (!Object.hasOwn(parts, name)) throw new TypeError(`${what} has no ${textOf(name)}`);
+    if (!Object.hasOwn(parts, name)) throw new TypeError(`${what} has no field ${textOf(name)}`);
     const present = parts[name];
     if (typeof present !== typeof value || value === null || Array.isArray(value)) {
       throw new TypeError(
-        `${name} of ${what} is ${typeof present === "object" ? "an" : "a"} ${typeof present}, not ${textOf(value)}`,
+        `${what}.${name} must be ${typeof present === "object" ? "an" : "a"} ${typeof present}, got ${textOf(value)}`,
       );
     }
     if (typeof present === "object" && present !== null) {
-      result[name] = changed(present, value as object, `${name} of ${what}`);
+      result[name] = changed(present, value as object, `${what}.${name}`);
       continue;
     }
     const range = typeof value === "number" ? rangeOf(name, value, what) : choiceOf(name, value);
-    if (range !== undefined) throw new TypeError(`${name} of ${what} is ${range}, not ${textOf(value)}`);
+    if (range !== undefined) throw new TypeError(`${what}.${name} must be ${range}, got ${textOf(value)}`);
     result[name] = value;
   }
   return result;
 }
 
-/** What a number has to be, if it is not. */
+/** Returns the requirement that a number violates, or undefined if it is valid. */
 function rangeOf(name: string, value: number, what: string): string | undefined {
-  const kind = what.startsWith("faults") ? "probability" : (kinds[name] ?? "amount");
+  const kind = what === "plan.faults" ? "probability" : (kinds[name] ?? "amount");
   switch (kind) {
     case "count":
       return Number.isSafeInteger(value) && value >= 0 ? undefined : "an integer of at least 0";
@@ -121,7 +121,7 @@ function rangeOf(name: string, value: number, what: string): string | undefined 
     case "probability":
       return value >= 0 && value <= 1 ? undefined : "a probability from 0 to 1";
     case "patience":
-      // What is tried again without any wait between is tried for ever at one moment of virtual time.
+      // Retrying with no delay would loop forever without advancing virtual time.
       return Number.isFinite(value) && value >= 1 ? undefined : "a finite number of at least 1";
     case "level":
       return Number.isInteger(value) && value >= 1 && value <= newestLevel
@@ -132,7 +132,7 @@ function rangeOf(name: string, value: number, what: string): string | undefined 
   }
 }
 
-/** What a word has to be, if it is not. */
+/** Returns the allowed values if a string is not one of them, otherwise undefined. */
 function choiceOf(name: string, value: unknown): string | undefined {
   const words = choices[name];
   if (words === undefined || words.some((word) => word === value)) return undefined;

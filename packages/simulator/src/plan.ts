@@ -1,7 +1,7 @@
 import { defaultRetainedLinks } from "@quorate/membership";
 import type { Stream } from "./random.ts";
 
-/** What a client may ask for, and how often in relation to the others. */
+/** Relative frequencies of the operations that simulated clients send. */
 export interface Mix {
   readonly read: number;
   readonly write: number;
@@ -11,30 +11,32 @@ export interface Mix {
   readonly delete: number;
 }
 
-/** Probabilities of a fault wherever it may happen; 0 is never. */
+/** The probability of each fault at every point where it can occur. 0 disables the fault. */
 export interface Faults {
-  /** A frame is lost, silently. */
+  /** A frame is silently dropped. */
   readonly loss: number;
-  /** A frame arrives twice: soon, or late, which is up to three seconds later or when all is over. */
+  /**
+   * A frame is delivered twice. With `late`, the duplicate arrives up to three seconds later, or at the end of the run.
+   */
   readonly duplicate: number;
   readonly late: number;
-  /** A frame overtakes others. */
+  /** A frame is delivered out of order. */
   readonly reorder: number;
-  /** A sender dies within a broadcast: only the first of its frames leave. */
+  /** The sender crashes during a broadcast, so only some of the frames are sent. */
   readonly broadcastDeath: number;
-  /** A broadcast reaches no more than a quorum. */
+  /** A broadcast reaches at most a quorum. */
   readonly thrifty: number;
-  /** A process dies when it writes: before the batch is durable, or after it and before anything is answered. */
+  /** A process crashes during a write: before the batch is durable, or after that but before it responds. */
   readonly writeDeath: number;
-  /** A coordinator dies at a step of its change. */
+  /** A coordinator crashes at a step of a membership change, transaction or backup. */
   readonly stepDeath: number;
-  /** A write, or a sync, takes long. */
+  /** A disk write or sync is slow. */
   readonly slowSync: number;
   readonly eio: number;
   readonly fullDisk: number;
 }
 
-/** What may go wrong while all is calm. */
+/** The fault probabilities outside the fault period. */
 export const noFaults: Faults = {
   loss: 0,
   duplicate: 0,
@@ -49,7 +51,7 @@ export const noFaults: Faults = {
   fullDisk: 0,
 };
 
-/** How often faults of a kind happen by themselves, in relation to the others; 0 is never. */
+/** Relative frequencies of the node, network and disk faults that are injected on a timer. 0 disables the fault. */
 export interface Storm {
   readonly crash: number;
   readonly pause: number;
@@ -64,26 +66,29 @@ export interface Storm {
   readonly misdirection: number;
 }
 
-/** Everything a seed draws before its run begins. Plain data: a failing one is made smaller part by part. */
+/** The parameters of a run, generated from its seed. Plain data, so that `shrink` can reduce it field by field. */
 export interface Plan {
   readonly seed: number;
-  /** Another course of the same plan: a smaller plan may need another one to fail. */
+  /** Selects a different random schedule for the same plan. A reduced plan may fail only under another schedule. */
   readonly variant: number;
-  /** How many nodes the first cluster has, and whether they are born as an initial list or one by one. */
+  /**
+   * The size of the initial cluster. `birth` selects whether it starts from a static member list or grows from one
+   * node.
+   */
   readonly nodes: number;
   readonly birth: "form" | "form-with";
-  /** Whether the former dies before its list is committed, and comes back. */
+  /** Whether the bootstrapping node crashes and restarts before the initial member list is committed. */
   readonly formerDies: boolean;
-  /** Few are contended; of many each is touched rarely, so that stores differ in what they hold. */
+  /** The number of keys. Few keys cause contention; many keys are accessed rarely, so the stores diverge. */
   readonly keys: number;
-  /** How many of the keys hold a counter machine. */
+  /** The number of keys that hold a counter state machine. */
   readonly counters: number;
   readonly clients: number;
   readonly operations: number;
   readonly thinkMs: number;
-  /** How likely an operation goes to the node that its key's operations prefer, so that rounds take one round trip. */
+  /** The probability that an operation is sent to its key's preferred node, where it can take one round trip. */
   readonly affinity: number;
-  /** Whether nodes forward operations to whoever holds the promise of their key. */
+  /** Whether nodes forward operations to the node that holds the key's promise. */
   readonly forwarding: boolean;
   readonly deadlineMs: number;
   readonly mix: Mix;
@@ -91,27 +96,32 @@ export interface Plan {
   readonly syncMs: number;
   readonly roundMs: number;
   readonly watchMs: number;
-  /** How long a deleted key, or a promise without a value, is left alone. */
+  /** The delay before a tombstone, or a promise without a value, is garbage collected. */
   readonly settleMs: number;
-  /** From one range of registers that stores compare to the next, as long as nothing is known to be missing (R29); as the seed has it unless given. */
+  /**
+   * The interval between anti-entropy comparisons of register ranges while no data is known to be missing (R29).
+   * Generated from the seed by default.
+   */
   readonly repairMs?: number;
   /**
-   * How likely a process is one of release 0.1.0, which compares no stores: a release rolls in node by node, and back. As
-   * the seed has it unless given.
+   * The probability that a process behaves like release 0.1.0, which has no anti-entropy. Simulates rolling upgrades
+   * and downgrades. Generated from the seed by default.
    */
   readonly earlier?: number;
-  /** How likely a client lists keys before an operation (R21); as the seed has it unless given. */
+  /** The probability that a client lists keys before an operation (R21). Generated from the seed by default. */
   readonly lists?: number;
-  /** How many clients watch all keys (R22); as the seed has it unless given. */
+  /** The number of clients that watch all keys (R22). Generated from the seed by default. */
   readonly watches?: number;
   /**
-   * How likely an administrator raises the level of formats before a change (R26), in a cluster that begins at `firstLevel`
-   * then; as the seed has it unless given.
+   * The probability that an administrator raises the format level before a membership change (R26). If above 0, the
+   * cluster starts at `firstLevel`. Generated from the seed by default.
    */
   readonly upgrades?: number;
-  /** How many operations clients of a bank call, most of them transactions (R23); as the seed has it unless given. */
+  /**
+   * The number of operations in the bank workload, most of them transactions (R23). Generated from the seed by default.
+   */
   readonly transfers?: number;
-  /** How many backups are taken (R25); as the seed has it unless given. */
+  /** The number of backups to take (R25). Generated from the seed by default. */
   readonly cuts?: number;
   /** The format level at which a cluster with `upgrades` begins; drawn from the seed unless given. */
   readonly firstLevel?: number;
@@ -122,30 +132,30 @@ export interface Plan {
   readonly cachedPromises: number;
   readonly faults: Faults;
   readonly storm: Storm;
-  /** A fault of the storm every so many milliseconds, about. */
+  /** The average interval between the faults of `storm`, in milliseconds. */
   readonly stormMs: number;
-  /** When the faults stop at the latest. */
+  /** The latest time at which fault injection stops, in milliseconds. */
   readonly calmAtMs: number;
-  /** Changes of membership asked for, with how long between them. */
+  /** The number of membership changes that each administrator requests, about `changeMs` apart. */
   readonly changes: number;
   readonly changeMs: number;
   readonly aborts: number;
   readonly administrators: number;
-  /** How the new members of a change are brought up to date: the reference path, or the fast one. */
+  /** How new members catch up: `identity` runs a round per key (the reference path), `copy` transfers pages of keys. */
   readonly catchUp: "copy" | "identity";
 }
 
-/** A plan with all that later releases added. */
+/** A plan in which all optional fields are set. */
 export type WholePlan = Required<Plan>;
 
-/** Draws the plan of a seed: its own subset and strength of faults. */
+/** Generates the plan for a seed. Each seed gets its own subset and intensity of faults. */
 export function planOf(seed: number, stream: Stream): WholePlan {
   const shape = stream.fork("shape");
   const nodes = shape.pick([1, 3, 3, 3, 3, 4, 5]);
   const keys = shape.pick([1, 1, 2, 3, 5, 8, 16, 48]);
   const strength = shape.pick([0, 0.3, 1, 1]);
   const faults = faultsOf(stream.fork("faults"), strength);
-  // Stores of which each misses some keys, in one seed of eight: what a listing must not rely on.
+  // In one seed of eight, every store misses some keys, so a listing cannot rely on a single store.
   const isSparse = keys > 16;
   return {
     seed,
@@ -158,7 +168,7 @@ export function planOf(seed: number, stream: Stream): WholePlan {
     clients: shape.between(2, 7),
     operations: shape.between(100, 115),
     affinity: shape.pick([0, 0.6, 0.95]),
-    // Of a stream of its own: it changes nothing else of the plan.
+    // A separate random stream leaves the rest of the plan unchanged.
     forwarding: stream.fork("forwarding").chance(0.75),
     thinkMs: shape.pick([5, 20, 60]),
     deadlineMs: shape.pick([150, 400, 800]),
@@ -225,7 +235,7 @@ function stormOf(stream: Stream): Storm {
     slowLink: some(),
     heal: 2,
     wipe: rarely(),
-    // Twice: a state is kept before it is gone back to.
+    // Takes two draws: one saves the disk state, and a later one restores it.
     olderDisk: 4 * rarely(),
     tornBatch: rarely(),
     corruption: rarely(),

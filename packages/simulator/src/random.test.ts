@@ -30,6 +30,6 @@ describe("a stream of random numbers", () => {
     expect(Array.from({ length: 50 }, () => stream.chance(0)).some((hit) => hit)).toBe(false);
     expect(Array.from({ length: 50 }, () => stream.chance(1)).every((hit) => hit)).toBe(true);
     expect([...stream.shuffled([1, 2, 3, 4, 5])].toSorted(byValue)).toEqual([1, 2, 3, 4, 5]);
-    expect(() => stream.pick([])).toThrow("nothing to pick from");
+    expect(() => stream.pick([])).toThrow("empty list");
   });
 });

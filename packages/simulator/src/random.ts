@@ -63,7 +63,7 @@ class Sfc implements Stream {
   }
 
   pick<Item>(items: readonly Item[]): Item {
-    if (items.length === 0) throw new Error("there is nothing to pick from");
+    if (items.length === 0) throw new Error("cannot pick from an empty list");
     return items[this.below(items.length)] as Item;
   }
 

@@ -13,7 +13,7 @@ describe("a seed that is run twice", () => {
   it("is wrong if it does not do the same again, whoever runs it", async () => {
     const alone = await runTwice(200, {}, moody);
     expect(alone.violation).toMatchObject({ invariant: sameTrace, rule: "simulator" });
-    expect(alone.violation?.detail).toContain(`the first run has trace ${alone.hash}, the second one`);
+    expect(alone.violation?.detail).toContain(`${alone.hash} in the first run`);
     const { seeds, findings } = await runMany(199, 202, moody);
     expect(seeds).toBe(3);
     // The one of them that is run twice.

@@ -1,13 +1,13 @@
 import { type RunOptions, type SeedResult, runSeed } from "./run-seed.ts";
 import { type Summary, emptySummary, merged, summaryOf } from "./summary.ts";
 
-/** Every so many seeds one is run twice, to see that nothing but the seed decides. */
+/** One seed in this many is run twice, to check that runs are deterministic. */
 const repeatEvery = 100;
 
-/** The invariant that only a second run can break. */
+/** The name of the determinism invariant, which {@link runTwice} checks. */
 export const sameTrace = "the same seed gives the same trace";
 
-/** Runs the seeds [from, to) one after the other. */
+/** Runs the seeds in [from, to) sequentially and returns their combined summary. */
 export async function runMany(from: number, to: number, run: typeof runSeed = runSeed): Promise<Summary> {
   let summary = emptySummary;
   for (let seed = from; seed < to; seed++) {
@@ -17,7 +17,7 @@ export async function runMany(from: number, to: number, run: typeof runSeed = ru
   return summary;
 }
 
-/** Runs a seed, and once more if nothing is wrong: another trace is a violation too. */
+/** Runs a seed and, if it passes, runs it again. Differing trace hashes are reported as a violation. */
 export async function runTwice(
   seed: number,
   options: RunOptions = {},
@@ -27,6 +27,6 @@ export async function runTwice(
   if (result.violation !== undefined) return result;
   const again = await run(seed, { ...options, traceEvents: 0 });
   if (again.hash === result.hash) return result;
-  const detail = `the first run has trace ${result.hash}, the second one ${again.hash}`;
+  const detail = `the trace hash was ${result.hash} in the first run and ${again.hash} in the second`;
   return { ...result, violation: { invariant: sameTrace, rule: "simulator", detail, atMs: result.virtualMs } };
 }

@@ -96,14 +96,14 @@ describe("a run that cannot be", () => {
   const { keys: _, ...keyless } = whole;
   const { loss: __, ...lossless } = whole.faults;
   it.each([
-    [{ nodes: 3 }, "seed of a plan is missing; begin with planWith(planOfSeed(seed), { … })"],
-    [keyless, "keys of a plan is missing"],
-    [{ ...whole, faults: lossless }, "loss of faults of a plan is missing"],
-    [{ ...whole, faults: 1 }, "faults of a plan is an object, not 1"],
-    [{ ...whole, loss: 1 }, 'a plan has no "loss"'],
-    [{ ...whole, settleMs: 0 }, "settleMs of a plan is a finite number of at least 1, not 0"],
-    [planOfSeed(2), "seed of a plan is 1, the seed that is run, not 2"],
-    [null, "a plan is an object, not null"],
+    [{ nodes: 3 }, "plan.seed is missing; build the plan with planWith(planOfSeed(seed), { … })"],
+    [keyless, "plan.keys is missing"],
+    [{ ...whole, faults: lossless }, "plan.faults.loss is missing"],
+    [{ ...whole, faults: 1 }, "plan.faults must be an object, got 1"],
+    [{ ...whole, loss: 1 }, 'plan has no field "loss"'],
+    [{ ...whole, settleMs: 0 }, "plan.settleMs must be a finite number of at least 1, got 0"],
+    [planOfSeed(2), "plan.seed must match the seed being run, 1, got 2"],
+    [null, "plan must be an object, got null"],
   ])("is refused for its plan: %#", async (plan, message) => {
     const refused = await runSeed(1, { plan: plan as never }).catch((error: unknown) => error);
     expect(refused).toBeInstanceOf(TypeError);
@@ -112,7 +112,7 @@ describe("a run that cannot be", () => {
 
   it.each([-1, 1.5, Number.NaN, 2 ** 53, "1", undefined])("is refused for its seed: %s", async (seed) => {
     expect(() => planOfSeed(seed as never)).toThrow(
-      new TypeError(`seed is ${seed}; give an integer from 0 to 9007199254740991`),
+      new TypeError(`seed must be an integer from 0 to 9007199254740991, got ${seed}`),
     );
     await expect(runSeed(seed as never)).rejects.toThrow(TypeError);
   });

@@ -19,13 +19,13 @@ import { type Settle, VirtualTime, settlePromises } from "./world/virtual-time.t
 import { type Violation, Watch } from "./watching/watch.ts";
 import { Workload } from "./workload.ts";
 
-/** What a run of one seed came to. Plain data. */
+/** The result of simulating one seed. Plain, serializable data. */
 export interface SeedResult {
   readonly seed: number;
   readonly plan: Plan;
-  /** Undefined if nothing is wrong. */
+  /** The first invariant violation, or undefined if the run passed. */
   readonly violation: Violation | undefined;
-  /** The same seed and plan give the same hash. */
+  /** Hash of the trace. The same seed and plan always produce the same hash. */
   readonly hash: string;
   readonly virtualMs: number;
   readonly events: number;
@@ -33,35 +33,36 @@ export interface SeedResult {
   readonly faults: Readonly<Record<string, number>>;
   readonly reconfigurations: { readonly completed: number; readonly aborted: number };
   readonly situations: readonly Situation[];
-  /** The last events; none unless they were asked for. */
+  /** The most recent trace events. Empty unless `RunOptions.traceEvents` is set. */
   readonly trace: readonly TraceEvent[];
-  /** A page with a picture of a history that is not linearizable, where events were asked for. */
+  /** An HTML timeline of a non-linearizable history. Present only if `RunOptions.traceEvents` is set. */
   readonly timeline: string | undefined;
 }
 
 export interface RunOptions {
-  /** Instead of the one that the seed draws. */
+  /** A plan to run instead of the one generated from the seed. */
   readonly plan?: Plan;
-  /** How many of the last events the result holds. */
+  /** The minimum number of recent trace events to keep in the result. Default: 0. */
   readonly traceEvents?: number;
   readonly settle?: Settle;
 }
 
-/** How long everything may take to end after the faults, and how long a birth takes. */
+/** Time limits for pending work to finish after fault injection stops, and for the cluster to bootstrap. */
 const calmMsMax = 30_000;
 export const birthMsMax = 30_000;
 
-/** The plan that a seed, an integer in [0, 2^53), draws. Throws a TypeError for anything else. */
+/** Generates the plan for a seed. Throws a TypeError unless the seed is an integer in [0, 2^53). */
 export function planOfSeed(seed: number): WholePlan {
   if (!Number.isSafeInteger(seed) || seed < 0) {
-    throw new TypeError(`seed is ${String(seed)}; give an integer from 0 to ${Number.MAX_SAFE_INTEGER}`);
+    throw new TypeError(`seed must be an integer from 0 to ${Number.MAX_SAFE_INTEGER}, got ${String(seed)}`);
   }
   return planOf(seed, streamOf(seed).fork("plan"));
 }
 
 /**
- * Runs a seed from the birth of a cluster to the end of everything pending, and judges it. Never throws for what it
- * finds; rejects with a TypeError for what is no seed, and for a plan that is not whole, out of range or another seed's.
+ * Simulates one seed, from cluster bootstrap until all pending work has finished, and checks the invariants. Violations
+ * are returned in the result, not thrown. Rejects with a TypeError if the seed is invalid, or if the plan is
+ * incomplete, out of range or belongs to another seed.
  */
 export async function runSeed(seed: number, options: RunOptions = {}): Promise<SeedResult> {
   const drawn = planOfSeed(seed);
@@ -125,7 +126,9 @@ class Run {
     return this.#result();
   }
 
-  /** Everything at once, then calm: whatever is pending has to end within a bound. */
+  /**
+   * Runs all actors under fault injection, then stops the faults. Pending work must then finish within a time limit.
+   */
   async #safety(): Promise<void> {
     const { watch, time } = { watch: this.#watch, time: this.#time };
     this.#storm.start();
@@ -144,9 +147,9 @@ class Run {
     await Promise.race([done, stormEnd]);
     isOver = true;
     this.#storm.stop();
-    this.#trace.note("calm", "storm", 0, () => "the faults stop");
+    this.#trace.note("calm", "storm", 0, () => "fault injection stopped");
     const late = time.after(calmMsMax, () => {
-      const waiting = `${this.#workload.waiting + this.#bank.waiting} operations wait, ${this.#workload.left} are not called`;
+      const waiting = `${this.#workload.waiting + this.#bank.waiting} operations are pending, ${this.#workload.left} have not started`;
       watch.accuse("everything pending ends", "liveness", `${calmMsMax} ms after the last fault: ${waiting}`);
     });
     await done;

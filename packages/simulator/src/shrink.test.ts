@@ -32,7 +32,7 @@ describe("shrinking", () => {
   });
 
   it("refuses a run in which nothing broke", async () => {
-    await expect(shrink(await base, 10)).rejects.toThrow("broke nothing");
+    await expect(shrink(await base, 10)).rejects.toThrow("has no violation");
   });
 });
 

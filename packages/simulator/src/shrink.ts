@@ -1,7 +1,7 @@
 import type { Faults, Plan, Storm } from "./plan.ts";
 import { type SeedResult, runSeed } from "./run-seed.ts";
 
-/** A smaller plan under which the same invariant breaks. */
+/** The result of {@link shrink}: a reduced plan that violates the same invariant, and the number of runs it took. */
 export interface Shrunken {
   readonly plan: Plan;
   readonly result: SeedResult;
@@ -9,8 +9,8 @@ export interface Shrunken {
 }
 
 /**
- * Makes the plan of a failing run smaller while the same invariant breaks: fewer faults of fewer kinds, fewer changes,
- * clients, keys and operations, and an earlier calm. Stops after `runsMax` runs, or when nothing can go any more.
+ * Reduces the plan of a failing run while it still violates the same invariant: fewer faults, membership changes,
+ * clients, keys and operations, and a shorter fault period. Stops after `runsMax` runs, or when no reduction fails.
  */
 export async function shrink(
   failed: SeedResult,
@@ -18,7 +18,8 @@ export async function shrink(
   run: (plan: Plan) => Promise<SeedResult> = (plan) => runSeed(plan.seed, { plan }),
 ): Promise<Shrunken> {
   const { violation } = failed;
-  if (violation === undefined) throw new TypeError(`seed ${failed.seed} broke nothing: there is nothing to shrink`);
+  if (violation === undefined)
+    throw new TypeError(`shrink requires a failed run, but seed ${failed.seed} has no violation`);
   let result = failed;
   let runs = 0;
   for (let isSmaller = true; isSmaller; ) {
@@ -40,7 +41,7 @@ export async function shrink(
   return { plan: result.plan, result, runs };
 }
 
-/** What the smaller plan differs in from the one that its seed draws: what a replay needs to be told. */
+/** Returns the fields of `plan` that differ from `drawn`. Pass them to `planWith` to reproduce the plan. */
 export function differenceOf(drawn: Plan, plan: Plan): Partial<Record<keyof Plan, unknown>> {
   const difference: Partial<Record<keyof Plan, unknown>> = {};
   for (const key of Object.keys(plan) as (keyof Plan)[]) {

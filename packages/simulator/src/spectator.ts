@@ -16,17 +16,17 @@ export interface SpectatorOptions extends ActorOptions {
   readonly workload: Pick<Workload, "look">;
 }
 
-/** How long a spectator waits where no node can be watched at. */
+/** The delay between attempts to open a watch. */
 const pauseMs = 50;
 
-/** A client that watches all keys, at one node after the other, and holds each to what a watcher can count on (R22). */
+/** A client that watches all keys, moving from node to node, and checks the watch guarantees (R22). */
 export class Spectator {
   readonly name: string;
   readonly #options: SpectatorOptions;
   readonly #state = new Map<string, Known>();
-  /** The newest revision that it was told of each key, deleted ones too. */
+  /** The newest revision received for each key, including deleted keys. */
   readonly #newest = new Map<string, string>();
-  /** Ends the look that a mark was asked for with. */
+  /** Completes the pending read of all keys when the requested progress event arrives. */
   #seen: ((state: ReadonlyMap<string, Known>) => void) | undefined;
   #position: string | undefined;
 
@@ -35,7 +35,7 @@ export class Spectator {
     this.#options = options;
   }
 
-  /** Watches until the run ends, which does not wait for it. */
+  /** Watches indefinitely. The run does not wait for this promise. */
   async run(): Promise<void> {
     const { stream, time } = this.#options;
     for (let turn = 0; ; turn++) {
@@ -45,7 +45,7 @@ export class Spectator {
     }
   }
 
-  /** What it was told differs from the registers on a disk: in words, undefined if it does not. */
+  /** Describes how the watched state differs from the registers on a disk, or returns undefined if they match. */
   differenceTo({ disk }: SimNode): string | undefined {
     const keys = new Set([...this.#state.keys(), ...disk.image.registers.keys()]);
     for (const key of keys) {
@@ -53,7 +53,8 @@ export class Spectator {
       const value = disk.image.registers.get(key)?.value;
       const payload = value && decodeEnvelope(value).payload;
       const [is, told] = [payload && textOf(payload), this.#state.get(key)?.content];
-      if (is !== told) return `${this.name} was told ${told ?? "nothing"} of ${key}, which is ${is ?? "absent"}`;
+      if (is !== told)
+        return `${this.name} last received ${told ?? "nothing"} for ${key}, but the key is ${is ?? "absent"}`;
     }
     return undefined;
   }
@@ -98,15 +99,23 @@ export class Spectator {
         const { key, current } = event;
         const { revision } = current;
         const newest = this.#newest.get(key);
-        // What is told again after a reset is no news.
+        // After a reset, the same revision may be delivered again.
         const isOld = newest !== undefined && compareRevisions(revision, newest) < (this.#state.has(key) ? 1 : 0);
         const [epoch, counter] = revision.split(".").map(Number) as [number, number];
         const chosen = watch.witness.possiblyChosen(key);
         const isChosen = chosen !== undefined && (chosen.epoch - epoch || chosen.counter - counter) >= 0;
         if (!isChosen)
-          watch.accuse("watchers hear only of what is chosen", "R22", `${this.name}: ${revision} of ${key}`);
+          watch.accuse(
+            "watchers hear only of what is chosen",
+            "R22",
+            `${this.name} received revision ${revision} of ${key}, which is not chosen`,
+          );
         if (isOld)
-          watch.accuse("revisions grow for watchers", "R22", `${this.name}: ${revision} of ${key} after ${newest}`);
+          watch.accuse(
+            "revisions grow for watchers",
+            "R22",
+            `${this.name} received revision ${revision} of ${key} after ${newest}`,
+          );
         this.#newest.set(key, revision);
         this.#state.set(key, { revision, content: textOf(current.payload) });
         return;

@@ -5,14 +5,14 @@ import { type Loss, copyOf } from "./world/disk.ts";
 import type { Storm as Weights } from "./plan.ts";
 
 export interface StormOptions extends ActorOptions {
-  /** Sets that administrators asked for, of which it is not known what became. */
+  /** The member sets that administrators requested, whose outcomes may be unknown. */
   readonly asked: () => readonly (readonly SimNode[])[];
 }
 
-/** How often a supervisor looks for nodes that stopped, in the calm. */
+/** How often stopped nodes are restarted after fault injection ends. */
 const bringBackMs = 100;
 
-/** What happens to nodes, disks and wires by itself, while it lasts. */
+/** Injects node, disk and network faults at random times until it is stopped. */
 export class Storm {
   readonly #options: StormOptions;
   #isOver = false;
@@ -35,7 +35,7 @@ export class Storm {
     this.#bringBack();
   }
 
-  /** Also those that die of a fault that was under way when the storm ended. */
+  /** Keeps restarting nodes, because a fault that was already in progress can still crash one. */
   #bringBack(): void {
     const { cluster, time } = this.#options;
     for (const node of cluster.nodes) if (node.disk.loss === undefined) cluster.start(node);
@@ -47,7 +47,7 @@ export class Storm {
     time.after(stream.between(1, 2 * plan.stormMs), () => {
       if (this.#isOver) return;
       this.#strike();
-      // Whoever stopped by itself comes back too; its supervisor sees to that.
+      // A supervisor also restarts nodes that stopped themselves.
       for (const node of this.#options.cluster.nodes) {
         if (!node.owner.alive && node.disk.loss === undefined && stream.chance(0.3)) this.#options.cluster.start(node);
       }
@@ -90,7 +90,7 @@ export class Storm {
     }
   }
 
-  /** Does something to the way from a node to some other one. */
+  /** Applies a fault to the link from a node to a random other node. */
   #between(node: SimNode, kind: string, act: (other: SimNode) => void): void {
     const { cluster, stream, watch } = this.#options;
     const others = cluster.nodes.filter((each) => each !== node);
@@ -114,7 +114,7 @@ export class Storm {
     if (!node.owner.alive) return;
     watch.fault("crash", node.name);
     const isJoint = node.replica?.status().configuration?.kind === "joint";
-    cluster.crash(node, "by the storm");
+    cluster.crash(node, "injected crash");
     time.after(stream.between(10, 800), () => {
       if (node.disk.loss !== undefined) return;
       if (isJoint) watch.reach("a node died and came back within a joint phase");
@@ -136,13 +136,13 @@ export class Storm {
     }
   }
 
-  /** First keeps a state of the disk, another time goes back to it. */
+  /** Saves the disk's state on the first call, and rolls back to it on a later one. */
   #goBack(node: SimNode): void {
     const { watch } = this.#options;
     const { disk } = node;
     const configuration = watch.witness.storeOn(disk)?.configuration;
     if (disk.snapshot === undefined) {
-      // A state in which a store was alone would speak for the cluster by itself; nobody could contradict it.
+      // A store rolled back to a state in which it was the only member would form a quorum that no peer could correct.
       const isAlone = configuration?.kind !== "stable" || configuration.members.length < 3;
       if (!isAlone && disk.loss === undefined) disk.snapshot = copyOf(disk.image);
     } else if (disk.snapshot.sequence < disk.image.sequence) {
@@ -150,7 +150,7 @@ export class Storm {
     }
   }
 
-  /** Takes a disk away, if enough others are left of every set that may be in force; it is exchanged after a while. */
+  /** Loses a disk if every possibly active member set keeps a quorum. The disk is replaced after a delay. */
   #lose(node: SimNode, loss: Loss, isRecord: boolean = false): void {
     const { cluster, stream, time } = this.#options;
     if (node.disk.loss !== undefined || !this.#mayBeLost(node)) return;

@@ -1,7 +1,7 @@
 import type { SeedResult } from "./run-seed.ts";
 import type { Violation } from "./watching/watch.ts";
 
-/** A violation, as far as a summary keeps it: which seed broke what. */
+/** An invariant violation and the seed that produced it. */
 export interface Finding {
   readonly seed: number;
   readonly invariant: string;
@@ -9,24 +9,24 @@ export interface Finding {
   readonly detail: string;
 }
 
-/** What many seeds came to together. Plain data that adds up. */
+/** Aggregated results of many seeds. Plain data; combine summaries with {@link merged}. */
 export interface Summary {
   readonly seeds: number;
   readonly events: number;
   readonly virtualMs: number;
-  /** By outcome. */
+  /** Operation counts by outcome. */
   readonly operations: Readonly<Record<string, number>>;
   readonly operationsMin: number;
-  /** By kind. */
+  /** Injected fault counts by kind. */
   readonly faults: Readonly<Record<string, number>>;
   readonly completed: number;
   readonly aborted: number;
-  /** In how many seeds each situation was reached. */
+  /** For each situation, the number of seeds that reached it. */
   readonly situations: Readonly<Record<string, number>>;
   readonly findings: readonly Finding[];
 }
 
-/** The summary of no seed. */
+/** The summary of zero seeds: the initial value for {@link merged}. */
 export const emptySummary: Summary = {
   seeds: 0,
   events: 0,
@@ -60,7 +60,7 @@ function findingOf(seed: number, { invariant, rule, detail }: Violation): Findin
   return { seed, invariant, rule, detail };
 }
 
-/** Both together. */
+/** Combines two summaries. */
 export function merged(a: Summary, b: Summary): Summary {
   return {
     seeds: a.seeds + b.seeds,
@@ -76,7 +76,7 @@ export function merged(a: Summary, b: Summary): Summary {
   };
 }
 
-/** The sum of all counts. */
+/** Returns the sum of the values of a record. */
 export function sumOf(counts: Readonly<Record<string, number>>): number {
   return Object.values(counts).reduce((sum, count) => sum + count, 0);
 }

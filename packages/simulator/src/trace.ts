@@ -1,17 +1,23 @@
-/** One line of a trace: what happened where and when. */
+/** One event in the trace of a run. */
 export interface TraceEvent {
   readonly atMs: number;
   readonly kind: string;
-  /** Who or what it happened to: a node, a client, an administrator, `network`, `storm`; of a violation, what broke. */
+  /**
+   * The subject of the event: a node, client, administrator, `network` or `storm`. For a violation, the invariant's
+   * name.
+   */
   readonly where: string;
   readonly detail: string;
-  /** The same as data, where a picture needs it: the frame of a "send" or "arrive", the registers of a "durable". */
+  /**
+   * Structured details for visualization: the frame of a "send" or "arrive" event, or the registers of a "durable"
+   * event.
+   */
   readonly data?: unknown;
 }
 
 /**
- * What happened in a run, as a hash always and as text only where somebody wants to read it: details are made when
- * they are kept, and the hash takes numbers.
+ * Records the events of a run. The hash is always computed, from numbers only; detail text is built only for events
+ * that are kept.
  */
 export class Trace {
   readonly #now: () => number;
@@ -35,11 +41,11 @@ export class Trace {
     this.#mix(number);
     if (this.#eventsMax === 0) return;
     this.events.push({ atMs, kind, where, detail: detail(), ...(data && { data: data() }) });
-    // Half at a time, so that dropping costs nothing to speak of.
+    // Dropping half at a time amortizes the cost.
     if (this.events.length >= 2 * this.#eventsMax) this.events.splice(0, this.#eventsMax);
   }
 
-  /** 16 hexadecimal digits: the same for the same events. */
+  /** The hash of all events so far, as 16 hexadecimal digits. */
   get hash(): string {
     return [this.#high, this.#low].map((half) => (half >>> 0).toString(16).padStart(8, "0")).join("");
   }
@@ -49,7 +55,7 @@ export class Trace {
     this.#high = Math.imul(this.#high ^ this.#low ^ (value >>> 16), 0x85ebca6b) + 0x9e3779b9;
   }
 
-  /** Texts are counted as they first appear, which is the same in the same run. */
+  /** Hashes a string and caches the result. */
   #codeOf(text: string): number {
     const known = this.#codes.get(text);
     if (known !== undefined) return known;
@@ -60,7 +66,7 @@ export class Trace {
   }
 }
 
-/** A trace as text, one event a line. */
+/** Formats a trace as text, one event per line. */
 export function renderTrace(events: readonly TraceEvent[]): string {
   return events
     .map(({ atMs, kind, where, detail }) => `${String(atMs).padStart(7)} ms  ${where.padEnd(10)} ${kind} ${detail}`)

@@ -17,11 +17,12 @@ describe("a link to a run", () => {
     await expect(unpacked(text.slice(0, -9))).rejects.toThrow(/link is damaged/);
     await expect(unpacked("!!!")).rejects.toThrow(/link is damaged/);
     const wrong = await packed({ run: { ...run, options: { ...run.options, nodes: 99 } }, at: 0 });
-    await expect(unpacked(wrong)).rejects.toThrow(/options\.nodes cannot be 99/);
+    await expect(unpacked(wrong)).rejects.toThrow(/options\.nodes is invalid, got 99/);
     await expect(unpacked(await packed({ run, at: -1 }))).rejects.toThrow(/"at" .* -1/);
     const huge = { ...run, more: "x".repeat(2_000_000) };
     await expect(unpacked(await packed({ run: huge, at: 0 }))).rejects.toThrow(/exceeds the size limit/);
     // Deflated: null, and a list.
-    for (const text of ["yyvNyQEA", "i44FAA"]) await expect(unpacked(text)).rejects.toThrow(/options is undefined/);
+    for (const text of ["yyvNyQEA", "i44FAA"])
+      await expect(unpacked(text)).rejects.toThrow(/options must be an object/);
   });
 });

@@ -12,7 +12,7 @@ import {
 import { type StoreId, majority } from "@quorate/synod";
 import type { Emit, System } from "./system.ts";
 
-/** What a store holds of two registers: the epoch in which x was accepted last, 0 for never, and whether y was. */
+/** A store's state: the last epoch in which it accepted x (0 for never), and whether it accepted y. */
 interface Held {
   readonly x: number;
   readonly y: boolean;
@@ -20,33 +20,36 @@ interface Held {
 
 interface Store extends Held {
   readonly epoch: number;
-  /** What it kept when it adopted the cut. */
+  /** The state that the store saved when it adopted the cut. */
   readonly kept: Held | undefined;
 }
 
 /**
- * Somebody writes x; somebody else writes y once x was acknowledged or read. Meanwhile the members go from epoch 1 to a cut,
- * and perhaps on to epoch 3.
+ * A state of the backup model. One client writes x, and another writes y after x was acknowledged or read. Meanwhile
+ * the members move from epoch 1 to a cut (the backup snapshot), and possibly to epoch 3.
  */
 export interface CutState {
   readonly stores: readonly Store[];
-  /** Whether the round of x in each epoch writes x, or nothing; undefined while there was none. By epoch. */
+  /** For each epoch, whether its round on x writes x. Undefined if the epoch has had no round. */
   readonly rounds: readonly (boolean | undefined)[];
   /** The stores that ever accepted the round of x in each epoch, and those that accepted y. */
   readonly acceptedX: readonly (readonly number[])[];
   readonly acceptedY: readonly number[];
-  /** Whether x was acknowledged before anybody saw it otherwise, whether anybody knows of it, and whether y was acknowledged. */
+  /**
+   * Whether x was acknowledged before it was otherwise observed, whether any client observed x, and whether y was
+   * acknowledged.
+   */
   readonly isAcknowledged: boolean;
   readonly isKnown: boolean;
   readonly isFollowed: boolean;
-  /** The stores that were still in the epoch of the cut after all were there. */
+  /** The stores that were still in the cut's epoch after all had adopted it. */
   readonly remained: readonly number[];
 }
 
 export interface CutScope {
-  /** The places of the stores that the cut names. */
+  /** The indexes of the stores that the cut is read from. */
   readonly named: readonly number[];
-  /** Whether anybody may go on to epoch 3, where rounds begin at once. */
+  /** Whether members may advance to epoch 3, where rounds start immediately. */
   readonly goesOn: boolean;
 }
 
@@ -55,7 +58,7 @@ const members = names.map((name): Member => ({ node: name as NodeId, store: name
 const first: Stable = { kind: "stable", epoch: 1, id: "1" as ConfigurationId, parent: undefined, level: 3, members };
 const needed = majority(names.length);
 
-/** Three stores, two registers and one cut (R25). */
+/** Builds the model of a backup snapshot: three stores, two registers and one cut (R25). */
 export function cutSystem({ named, goesOn }: CutScope): System<CutState> {
   const cut = withCut(
     first,
@@ -132,7 +135,7 @@ function accept(state: CutState, place: number, emit: Emit<CutState>): void {
   }
 }
 
-/** Somebody reads x in a new epoch, and writes again what a majority shows; or writes x anew. */
+/** A client reads x in a new epoch and writes back the majority's value, or writes x again. */
 function begin(state: CutState, epoch: number, cut: Configuration, emit: Emit<CutState>): void {
   const adopted = new Set(
     names.filter((_, place) => (state.stores[place] as Store).epoch >= 2) as unknown as StoreId[],
@@ -158,7 +161,7 @@ function tell(state: CutState, emit: Emit<CutState>): void {
   if (!isFollowed && acceptedY.length >= needed) emit({ ...state, isFollowed: true }, "y is acknowledged");
 }
 
-/** In order, so that it does not matter who came first. */
+/** Keeps the list sorted, so that arrival order does not create distinct states. */
 function withPlace(places: readonly number[], place: number): readonly number[] {
   return [...places, place].toSorted((a, b) => a - b);
 }
@@ -167,14 +170,14 @@ function withStore(state: CutState, place: number, store: Store): CutState {
   return { ...state, stores: state.stores.map((each, index) => (index === place ? store : each)) };
 }
 
-/** What is wrong with the cut, if it counts. */
+/** Describes the violation in a valid cut, if any. */
 function problemOf(state: CutState, cut: Configuration): string | undefined {
   const remained = new Set(state.remained.map((place) => names[place] as StoreId));
   if (!isThere(state, cut) || !countsAsCut(cut, remained)) return undefined;
   const kept = state.stores.flatMap((store) => store.kept ?? []);
   const hasX = state.rounds[Math.max(...kept.map(({ x }) => x))] === true;
   const hasY = kept.some(({ y }) => y);
-  if (hasY && !hasX) return "the cut has y, which follows x, and not x";
-  if (state.isAcknowledged && !hasX) return "x was acknowledged before the cut, and is not in it";
-  return state.isFollowed && !hasY ? "y was acknowledged before the cut, and is not in it" : undefined;
+  if (hasY && !hasX) return "the cut includes y but not x, although y was written after x";
+  if (state.isAcknowledged && !hasX) return "x was acknowledged before the cut but is missing from it";
+  return state.isFollowed && !hasY ? "y was acknowledged before the cut but is missing from it" : undefined;
 }

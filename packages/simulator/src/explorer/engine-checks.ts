@@ -1,9 +1,9 @@
 import type { EnginePromise, EngineScope } from "./engine-scope.ts";
 
-/** Throws a TypeError that names the first value of a scope that makes no sense. */
+/** Throws a TypeError naming the first invalid value in a scope. */
 export function checkScope<Slot>({ engine, acceptors, clients }: EngineScope<Slot>): void {
   if (!Number.isSafeInteger(acceptors) || acceptors < 1) {
-    throw new TypeError(`acceptors is ${acceptors}; give an integer of at least 1`);
+    throw new TypeError(`acceptors must be an integer of at least 1, got ${acceptors}`);
   }
   plain(engine.blank, "the blank slot");
   const owners = new Map<number, string>();
@@ -11,26 +11,31 @@ export function checkScope<Slot>({ engine, acceptors, clients }: EngineScope<Slo
     let last = 0;
     for (const ballot of ballots) {
       if (!Number.isSafeInteger(ballot) || ballot <= last) {
-        throw new TypeError(`client ${name} has ballot ${ballot} after ${last}; give rising integers from 1`);
+        throw new TypeError(
+          `the ballots of client ${name} must be increasing positive integers, got ${ballot} after ${last}`,
+        );
       }
       const owner = owners.get(ballot);
-      if (owner !== undefined) throw new TypeError(`clients ${owner} and ${name} share ballot ${ballot}`);
+      if (owner !== undefined)
+        throw new TypeError(`ballots must be unique, but clients ${owner} and ${name} share ballot ${ballot}`);
       owners.set(ballot, name);
       last = ballot;
     }
   }
 }
 
-/** The slot, if it is plain data, which is what JSON tells apart. Throws a TypeError that names what is not. */
+/** Returns the slot if it is plain data that JSON can represent. Otherwise throws a TypeError naming the value. */
 function plain<Slot>(slot: Slot, what: string): Slot {
   const odd = oddIn(slot);
   if (odd === undefined) return slot;
-  throw new TypeError(`${what} holds ${odd.text}; use texts, finite numbers, booleans, null, arrays and plain objects`);
+  throw new TypeError(
+    `${what} must contain only strings, finite numbers, booleans, null, arrays and plain objects, got ${odd.text}`,
+  );
 }
 
 /**
- * What a step of an engine returned, which was given `slot`: `text` is that slot as it was. Throws a TypeError for an
- * answer of another shape, and for a slot that was changed in place.
+ * Validates the result of an engine step. `text` is the JSON of `slot` before the step. Throws a TypeError if the
+ * result has the wrong shape or the step mutated `slot`.
  */
 export function stepOf<Step extends { readonly slot: unknown }>(
   returned: Step,
@@ -40,16 +45,16 @@ export function stepOf<Step extends { readonly slot: unknown }>(
 ): Step {
   const part = name === "prepare" ? "promise" : "isAccepted";
   if (Object(returned) !== returned || !("slot" in returned && part in returned)) {
-    throw new TypeError(`${name} returned ${shown(returned)}; return { slot, ${part} }`);
+    throw new TypeError(`${name} must return { slot, ${part} }, got ${shown(returned)}`);
   }
   if (JSON.stringify(slot) !== text) {
-    throw new TypeError(`${name} changed the slot it was given, ${text}; leave it as it is and return a new one`);
+    throw new TypeError(`${name} must not mutate its slot, but it changed ${text}; return a new slot instead`);
   }
   plain(returned.slot, `the slot after ${name === "prepare" ? "a prepare" : "an accept"}`);
   return returned;
 }
 
-/** The promise in what a prepare returned. Throws a TypeError if it is none. */
+/** Returns the promise from the result of a prepare. Throws a TypeError if it is malformed. */
 export function promiseIn(step: { readonly promise?: unknown }): EnginePromise | undefined {
   const { promise } = step;
   if (promise === undefined) return undefined;
@@ -57,20 +62,20 @@ export function promiseIn(step: { readonly promise?: unknown }): EnginePromise |
   if (typeof value === "string" && ballot !== undefined && Number.isSafeInteger(ballot) && ballot >= 0) {
     return { ballot, value };
   }
-  const right = 'undefined to refuse, or { ballot, value }, { ballot: 0, value: "" } if nothing was accepted';
-  throw new TypeError(`prepare returned the promise ${shown(promise)}; return ${right}`);
+  const right = 'undefined (to refuse) or { ballot, value }, with { ballot: 0, value: "" } if nothing was accepted';
+  throw new TypeError(`the promise returned by prepare must be ${right}, got ${shown(promise)}`);
 }
 
-/** Whether an accept says that it accepted. Throws a TypeError if it says neither. */
+/** Returns `isAccepted` from the result of an accept. Throws a TypeError if it is not a boolean. */
 export function isAcceptedIn(step: { readonly isAccepted?: unknown }): boolean {
   if (typeof step.isAccepted === "boolean") return step.isAccepted;
-  throw new TypeError(`accept returned isAccepted ${shown(step.isAccepted)}; return true or false`);
+  throw new TypeError(`isAccepted returned by accept must be a boolean, got ${shown(step.isAccepted)}`);
 }
 
-/** A text that a function of the scope returned. Throws a TypeError that names the function for anything else. */
+/** Returns the result of a scope callback. Throws a TypeError naming the callback if it is not a string. */
 export function textFrom(returned: unknown, what: string): string {
   if (typeof returned === "string") return returned;
-  throw new TypeError(`${what} returned ${shown(returned)}; return a text`);
+  throw new TypeError(`${what} must return a string, got ${shown(returned)}`);
 }
 
 function shown(value: unknown): string {
@@ -78,7 +83,7 @@ function shown(value: unknown): string {
   return typeof value === "bigint" ? `${value}n` : (JSON.stringify(value) ?? typeof value);
 }
 
-/** The first value in a value that is not plain data. */
+/** Finds the first nested value that is not plain data. */
 function oddIn(value: unknown): { readonly text: string } | undefined {
   if (value === null || typeof value === "string" || typeof value === "boolean" || Number.isFinite(value))
     return undefined;
@@ -88,7 +93,7 @@ function oddIn(value: unknown): { readonly text: string } | undefined {
   const isPlain = Array.isArray(value) || prototype === Object.prototype || prototype === null;
   if (!isPlain) return { text: `a ${value.constructor.name}` };
   for (const part of Object.values(value) as unknown[]) {
-    // A property that is undefined is as good as none.
+    // An undefined property is equivalent to a missing one.
     const odd = part === undefined && !Array.isArray(value) ? undefined : oddIn(part);
     if (odd !== undefined) return odd;
   }

@@ -1,16 +1,16 @@
-/** What an acceptor answers to a prepare that it grants: what it accepted last, ballot 0 if nothing. */
+/** An acceptor's response to a granted prepare: its last accepted ballot and value, or ballot 0 if there is none. */
 export interface EnginePromise {
   readonly ballot: number;
   readonly value: string;
 }
 
 /**
- * Any acceptor with the two steps of Paxos, as pure functions. Slots are plain data: they are compared as JSON. A step
- * returns a new slot, or the one it was given, which it must not change.
+ * A Paxos acceptor as two pure functions. A slot is the acceptor's state; it must be plain data, because slots are
+ * compared as JSON. A step returns a new slot or its unmodified input.
  */
 export interface Engine<Slot> {
   readonly blank: Slot;
-  /** `promise` is undefined where the acceptor refuses. */
+  /** Handles a prepare. `promise` is undefined if the acceptor refuses. */
   readonly prepare: (
     slot: Readonly<Slot>,
     ballot: number,
@@ -22,19 +22,22 @@ export interface Engine<Slot> {
   ) => { readonly slot: Readonly<Slot>; readonly isAccepted: boolean };
 }
 
-/** A proposer of the usual kind: one attempt for each ballot, which changes the highest value it finds. */
+/**
+ * A standard proposer. It makes one attempt per ballot, applying `change` to the value with the highest accepted
+ * ballot.
+ */
 export interface EngineClient {
   readonly name: string;
-  /** Integers from 1, rising, and no other client's. */
+  /** The client's ballots: increasing positive integers that no other client uses. */
   readonly ballots: readonly number[];
-  /** The value after this client's change; `found` is empty for a register never written. */
+  /** Returns the new value. `found` is empty if the register was never written. */
   readonly change: (found: string, ballot: number) => string;
 }
 
-/** What an invariant of an engine may look at. */
+/** The state that an engine's invariant can inspect. */
 export interface EngineView<Slot> {
   readonly slots: readonly Slot[];
-  /** The values whose round a majority accepted, in the order in which their clients were told. */
+  /** The values accepted by a majority, in the order they were acknowledged to clients. */
   readonly acknowledged: readonly string[];
 }
 
@@ -42,6 +45,6 @@ export interface EngineScope<Slot> {
   readonly engine: Engine<Slot>;
   readonly acceptors: number;
   readonly clients: readonly EngineClient[];
-  /** What is wrong with a state, in words; undefined if nothing is. */
+  /** Returns a description of the violation, or undefined if the state is valid. */
   readonly invariant: (view: EngineView<Slot>) => string | undefined;
 }

@@ -54,15 +54,18 @@ describe("an engine with one acceptor and one client of one ballot", () => {
   });
 
   it.each([
-    [{ acceptors: 0 }, "acceptors is 0; give an integer of at least 1"],
-    [{ acceptors: Number.NaN }, "acceptors is NaN"],
-    [{ acceptors: 1.5 }, "acceptors is 1.5"],
+    [{ acceptors: 0 }, "acceptors must be an integer of at least 1, got 0"],
+    [{ acceptors: Number.NaN }, "acceptors must be an integer of at least 1, got NaN"],
+    [{ acceptors: 1.5 }, "acceptors must be an integer of at least 1, got 1.5"],
     [{ clients: [client("P", [1, 3]), client("Q", [2, 3])] }, "clients P and Q share ballot 3"],
-    [{ clients: [client("P", [2, 1])] }, "client P has ballot 1 after 2; give rising integers from 1"],
-    [{ clients: [client("P", [0])] }, "client P has ballot 0 after 0"],
-    [{ clients: [client("P", [Number.NaN])] }, "client P has ballot NaN"],
-    [{ engine: { ...repairedTeachingEngine, blank: new Map() } }, "the blank slot holds a Map; use texts, finite"],
-    [{ engine: { ...repairedTeachingEngine, blank: { promised: Number.NaN } } }, "the blank slot holds NaN"],
+    [{ clients: [client("P", [2, 1])] }, "client P must be increasing positive integers, got 1 after 2"],
+    [{ clients: [client("P", [0])] }, "client P must be increasing positive integers, got 0 after 0"],
+    [{ clients: [client("P", [Number.NaN])] }, "client P must be increasing positive integers, got NaN"],
+    [{ engine: { ...repairedTeachingEngine, blank: new Map() } }, /the blank slot must contain only .*, got a Map$/],
+    [
+      { engine: { ...repairedTeachingEngine, blank: { promised: Number.NaN } } },
+      /the blank slot must contain only .*, got NaN$/,
+    ],
   ])("is refused with what makes no sense: %j", (wrong, message) => {
     const build = () => engineSystem({ ...scope, ...wrong } as never);
     expect(build).toThrow(TypeError);
@@ -74,8 +77,8 @@ describe("an engine with one acceptor and one client of one ballot", () => {
     const accept = () => ({ slot: () => 1, isAccepted: true });
     const run = (steps: object) => () =>
       explore(engineSystem({ ...scope, engine: { ...repairedTeachingEngine, ...steps } } as never), bounds);
-    expect(run({ prepare })).toThrow("the slot after a prepare holds a Set");
-    expect(run({ accept })).toThrow("the slot after an accept holds a value of type function");
+    expect(run({ prepare })).toThrow(/the slot after a prepare must contain only .*, got a Set$/);
+    expect(run({ accept })).toThrow(/the slot after an accept must contain only .*, got a value of type function$/);
   });
   const running = (steps: object, more: object = {}) => {
     const engine = { ...repairedTeachingEngine, ...steps };
@@ -93,26 +96,33 @@ describe("an engine with one acceptor and one client of one ballot", () => {
       return { slot: { ...slot, promised: ballot }, isAccepted: true };
     };
     const prepare = (slot: object) => ({ slot, promise: { ballot: 0, value: "" } });
-    const text = '{"promised":0,"seen":[0]}; leave it as it is and return a new one';
-    expect(running({ blank, prepare: hasty })).toThrow(new TypeError(`prepare changed the slot it was given, ${text}`));
-    expect(running({ blank, prepare, accept: adding })).toThrow(`accept changed the slot it was given, ${text}`);
+    const text = '{"promised":0,"seen":[0]}; return a new slot instead';
+    expect(running({ blank, prepare: hasty })).toThrow(
+      new TypeError(`prepare must not mutate its slot, but it changed ${text}`),
+    );
+    expect(running({ blank, prepare, accept: adding })).toThrow(
+      `accept must not mutate its slot, but it changed ${text}`,
+    );
     expect(blank).toEqual({ promised: 0, seen: [0] });
   });
 
   it.each([
-    [{ prepare: () => undefined }, "prepare returned undefined; return { slot, promise }"],
-    [{ prepare: async () => undefined }, "prepare returned a Promise; return { slot, promise }"],
-    [{ prepare: () => ({ promise: undefined }) }, "prepare returned {}; return { slot, promise }"],
-    [{ prepare: () => ({ slot: 1 }) }, 'prepare returned {"slot":1}; return { slot, promise }'],
-    [{ prepare: () => ({ slot: 1, promise: true }) }, "prepare returned the promise true; return undefined to refuse"],
-    [{ prepare: () => ({ slot: 1, promise: null }) }, "prepare returned the promise null; return undefined to refuse"],
-    [{ prepare: () => ({ slot: 1, promise: { ballot: 0 } }) }, 'prepare returned the promise {"ballot":0}; return'],
-    [{ prepare: () => ({ slot: 1, promise: { ballot: -1, value: "" } }) }, 'the promise {"ballot":-1,"value":""}'],
-    [{ accept: () => "yes" }, 'accept returned "yes"; return { slot, isAccepted }'],
-    [{ accept: () => ({ slot: 1, isAccepted: 1 }) }, "accept returned isAccepted 1; return true or false"],
+    [{ prepare: () => undefined }, "prepare must return { slot, promise }, got undefined"],
+    [{ prepare: async () => undefined }, "prepare must return { slot, promise }, got a Promise"],
+    [{ prepare: () => ({ promise: undefined }) }, "prepare must return { slot, promise }, got {}"],
+    [{ prepare: () => ({ slot: 1 }) }, 'prepare must return { slot, promise }, got {"slot":1}'],
+    [{ prepare: () => ({ slot: 1, promise: true }) }, /promise returned by prepare must be .*, got true$/],
+    [{ prepare: () => ({ slot: 1, promise: null }) }, /promise returned by prepare must be .*, got null$/],
+    [{ prepare: () => ({ slot: 1, promise: { ballot: 0 } }) }, 'if nothing was accepted, got {"ballot":0}'],
+    [
+      { prepare: () => ({ slot: 1, promise: { ballot: -1, value: "" } }) },
+      'if nothing was accepted, got {"ballot":-1,"value":""}',
+    ],
+    [{ accept: () => "yes" }, 'accept must return { slot, isAccepted }, got "yes"'],
+    [{ accept: () => ({ slot: 1, isAccepted: 1 }) }, "isAccepted returned by accept must be a boolean, got 1"],
     [
       { accept: () => ({ slot: undefined, isAccepted: true }) },
-      "the slot after an accept holds a value of type undefined",
+      /the slot after an accept must contain only .*, got a value of type undefined$/,
     ],
   ])("is refused where a step returns what is no answer: %j", (steps, message) => {
     expect(running(steps)).toThrow(TypeError);
@@ -121,9 +131,9 @@ describe("an engine with one acceptor and one client of one ballot", () => {
 
   it("is refused where a change or the invariant returns no text", () => {
     const clients = [{ name: "P", ballots: [1], change: () => undefined }];
-    expect(running({}, { clients })).toThrow(new TypeError("change of client P returned undefined; return a text"));
+    expect(running({}, { clients })).toThrow(new TypeError("change of client P must return a string, got undefined"));
     expect(running({}, { invariant: () => false })).toThrow(
-      new TypeError("the invariant returned false; return a text"),
+      new TypeError("the invariant must return a string, got false"),
     );
   });
 

@@ -11,24 +11,26 @@ interface Sent {
 
 interface Cell<Slot> {
   readonly slot: Slot;
-  /** What it answered to the present question of each client. */
+  /** The acceptor's response to each client's current request. */
   readonly answers: readonly (EnginePromise | "accepted" | undefined)[];
 }
 
 /** A state of an engine under exploration. */
 export interface EngineState<Slot> {
   readonly cells: readonly Cell<Slot>[];
-  /** For each client the ballots it has used up, and what it asks now. */
+  /** For each client, the number of ballots used and its current request. */
   readonly clients: readonly { readonly used: number; readonly asks: Sent | undefined }[];
-  /** Every question ever sent. It is never taken away: it may arrive at any acceptor, late, repeatedly or never. */
+  /**
+   * Every request ever sent. Requests are never removed, so each may arrive at any acceptor late, repeatedly or never.
+   */
   readonly sent: readonly Sent[];
   readonly acknowledged: readonly string[];
 }
 
 /**
- * Every run of an engine in which questions and answers are lost, delayed, repeated and reordered at will and clients
- * give up at will. Acceptors are interchangeable. Throws a TypeError for a scope that makes no sense; an exploration
- * throws one for a step that changes the slot it was given, or returns what is no answer or no plain data.
+ * Builds a system with every execution of an engine in which messages are lost, delayed, duplicated or reordered and
+ * clients give up at any time. Acceptors are interchangeable. Throws a TypeError if the scope is invalid. Exploring the
+ * system throws a TypeError if a step mutates its slot or returns a malformed result.
  */
 export function engineSystem<Slot>(scope: EngineScope<Slot>): System<EngineState<Slot>> {
   const { engine, acceptors, clients, invariant } = scope;
@@ -57,7 +59,7 @@ export function engineSystem<Slot>(scope: EngineScope<Slot>): System<EngineState
   };
 }
 
-/** Any question ever sent may arrive at any acceptor. */
+/** Any request ever sent may arrive at any acceptor. */
 function deliver<Slot>(
   { engine, clients }: EngineScope<Slot>,
   state: EngineState<Slot>,
@@ -70,7 +72,7 @@ function deliver<Slot>(
       const { slot, answer } = answered(engine, text, question);
       const asks = state.clients[question.client]?.asks;
       const isAwaited = asks !== undefined && asks.ballot === question.ballot && asks.value === question.value;
-      // The first answer counts; a refusal is as good as none.
+      // Only the first response counts. A refusal is equivalent to no response.
       const isNews = isAwaited && answer !== undefined && cell.answers[question.client] === undefined;
       const answers = isNews ? cell.answers.with(question.client, answer) : cell.answers;
       if (!isNews && slot === text) continue;
@@ -86,7 +88,7 @@ function deliver<Slot>(
   }
 }
 
-/** What an acceptor does with a question, with its slot before and after as texts. */
+/** Applies a request to an acceptor, and serializes its slot before and after. */
 function answered<Slot>(
   engine: Engine<Slot>,
   text: string,
@@ -139,7 +141,7 @@ function act<Slot>(state: EngineState<Slot>, index: number, client: EngineClient
   }
 }
 
-/** The client's present question; answers to the one before no longer count. */
+/** Sets the client's current request and discards responses to the previous one. */
 function asking<Slot>(
   state: EngineState<Slot>,
   index: number,

@@ -88,7 +88,7 @@ describe("an exploration", () => {
     const { violation, ended } = explore(system, bounds);
     expect(ended).toBe("violation");
     expect(violation).toEqual({
-      reason: "no goal can be reached any more from here",
+      reason: "no goal state is reachable from this state",
       steps: ["up", "up", "fall"],
     });
     const { isGoal: _, ...rest } = system;
@@ -96,11 +96,11 @@ describe("an exploration", () => {
   });
 
   it.each([
-    [undefined, "statesMax is undefined; bound an exploration as in { statesMax: 1_000_000, depthMax: 1_000 }"],
-    [{ statesMax: 10 }, "depthMax is undefined"],
-    [{ statesMax: Number.NaN, depthMax: 10 }, "statesMax is NaN"],
-    [{ statesMax: 0, depthMax: 10 }, "statesMax is 0"],
-    [{ statesMax: 10, depthMax: 1.5 }, "depthMax is 1.5"],
+    [undefined, "statesMax must be a positive integer, got undefined"],
+    [{ statesMax: 10 }, "depthMax must be a positive integer, got undefined"],
+    [{ statesMax: Number.NaN, depthMax: 10 }, "statesMax must be a positive integer, got NaN"],
+    [{ statesMax: 0, depthMax: 10 }, "statesMax must be a positive integer, got 0"],
+    [{ statesMax: 10, depthMax: 1.5 }, "depthMax must be a positive integer, got 1.5"],
   ])("is refused without bounds: %j", (wrong, message) => {
     expect(() => explore(jugs, wrong as never)).toThrow(TypeError);
     expect(() => explore(jugs, wrong as never)).toThrow(message);
@@ -114,7 +114,9 @@ describe("an exploration", () => {
 
   it("starts after a prefix, and says what could be done instead of a step that cannot", () => {
     expect(explore(directed(jugs, ["fill 5", "pour 5 into 3"]), bounds).violation?.steps).toHaveLength(4);
-    expect(() => directed(jugs, ["fill 5", "drink"])).toThrow('no step "drink"; there are: fill 3; fill 5; empty 3');
+    expect(() => directed(jugs, ["fill 5", "drink"])).toThrow(
+      'step "drink" is not available; available steps: fill 3; fill 5; empty 3',
+    );
   });
 });
 

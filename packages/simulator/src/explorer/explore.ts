@@ -3,15 +3,15 @@ import { StateTable } from "./state-table.ts";
 import type { Label, System } from "./system.ts";
 
 export interface Bounds {
-  /** The exploration ends once this many distinct states were found. */
+  /** The maximum number of distinct states to explore. */
   readonly statesMax: number;
-  /** No state further than this many steps from an initial one is expanded. */
+  /** The maximum number of steps from an initial state. */
   readonly depthMax: number;
-  /** Called after each depth, with how many states and transitions there are so far. */
+  /** Called after each depth with the number of states and transitions so far. */
   readonly onDepth?: (depth: number, states: number, transitions: number) => void;
 }
 
-/** A shortest run from an initial state to what is wrong, one label for each step. */
+/** A shortest path from an initial state to a violation, with one label per step. */
 export interface CounterExample {
   readonly reason: string;
   readonly steps: readonly string[];
@@ -21,16 +21,16 @@ export interface Exploration {
   /** Distinct states, up to the system's symmetry. */
   readonly states: number;
   readonly transitions: number;
-  /** Steps from an initial state to the furthest one expanded. */
+  /** The number of steps from an initial state to the deepest expanded state. */
   readonly depth: number;
-  /** `fixpoint`: every reachable state was seen. */
+  /** Why the exploration ended. `fixpoint` means that every reachable state was visited. */
   readonly ended: "fixpoint" | "states" | "depth" | "violation";
   readonly violation: CounterExample | undefined;
 }
 
 /**
- * Explores a system breadth first, so that the first violation found is one of the shortest, until every
- * reachable state was seen, a bound is met or something is wrong. Throws a TypeError for bounds that are none.
+ * Explores a system breadth-first until all reachable states are visited, a bound is reached or an invariant is
+ * violated. The counterexample is therefore a shortest one. Throws a TypeError if a bound is not a positive integer.
  */
 export function explore<State>(system: System<State>, bounds: Bounds): Exploration {
   checkBounds(bounds);
@@ -41,7 +41,9 @@ function checkBounds(bounds: Partial<Bounds> | undefined): void {
   for (const name of ["statesMax", "depthMax"] as const) {
     const value = bounds?.[name];
     if (Number.isSafeInteger(value) && Number(value) >= 1) continue;
-    throw new TypeError(`${name} is ${value}; bound an exploration as in { statesMax: 1_000_000, depthMax: 1_000 }`);
+    throw new TypeError(
+      `${name} must be a positive integer, got ${value}; for example, pass { statesMax: 1_000_000, depthMax: 1_000 }`,
+    );
   }
 }
 
@@ -49,10 +51,10 @@ class Search<State> {
   readonly #system: System<State>;
   readonly #bounds: Bounds;
   readonly #table = new StateTable();
-  /** From which state each was reached first, and by which of its transitions. */
+  /** For each state, the parent and the transition through which it was first reached. */
   readonly #parents = new Numbers();
   readonly #positions = new Numbers();
-  /** Transitions as pairs of numbers, kept only to look for states without a way to a goal. */
+  /** Transitions as pairs of state numbers, kept only to find states that cannot reach a goal. */
   readonly #edges: Numbers | undefined;
   readonly #goals: boolean[] = [];
   #next: State[] = [];
@@ -83,7 +85,7 @@ class Search<State> {
     return this.#result(this.#violation === undefined ? "fixpoint" : "violation");
   }
 
-  /** False if the bound on states was met on the way. */
+  /** Returns false if the state limit was reached. */
   #expandAll(states: readonly State[], first: number): boolean {
     const { expand } = this.#system;
     for (const [index, state] of states.entries()) {
@@ -104,7 +106,7 @@ class Search<State> {
     const found = this.#table.seen(this.#system.key(state));
     const number = found < 0 ? this.#table.size - 1 : found;
     if (parent >= 0) this.#edges?.push(parent, number);
-    // A broken transition counts even where it leads to a state that was reached before without it.
+    // An invalid transition is a violation even if its target state was already reached another way.
     const reason = broken ?? (found < 0 ? this.#system.invariant(state) : undefined);
     if (reason !== undefined) this.#violation = { reason, steps: this.#script(parent, position) };
     if (found >= 0) return;
@@ -125,7 +127,7 @@ class Search<State> {
     let state = this.#system.initial[at];
     const steps: string[] = [];
     for (const wanted of path.toReversed()) {
-      assert(state !== undefined, "a counter-example starts at an initial state");
+      assert(state !== undefined, "a counterexample must start at an initial state");
       const taken = stepAt(this.#system, state, wanted);
       steps.push(taken.label);
       state = taken.next;
@@ -133,14 +135,14 @@ class Search<State> {
     return steps;
   }
 
-  /** A state from which no goal can be reached any more is a violation too: the first of them met. */
+  /** Reports the first state that cannot reach a goal as a violation. */
   #seekDeadEnd(): void {
     const edges = this.#edges;
     if (edges === undefined) return;
     const hopeful = reaching(edges, this.#goals);
     const stuck = hopeful.indexOf(0);
     if (stuck < 0) return;
-    const reason = "no goal can be reached any more from here";
+    const reason = "no goal state is reachable from this state";
     this.#violation = { reason, steps: this.#script(this.#parents.at(stuck), this.#positions.at(stuck)) };
   }
 
@@ -161,11 +163,11 @@ function stepAt<State>(
     if (position++ === wanted) found.push({ next, label });
   });
   const [taken] = found;
-  assert(taken !== undefined, "a system emits the same successors each time");
+  assert(taken !== undefined, "a system must emit the same successors each time a state is expanded");
   return { next: taken.next, label: typeof taken.label === "string" ? taken.label : taken.label() };
 }
 
-/** Marks every state from which a goal can be reached, going back over the edges until nothing is new. */
+/** Marks every state that can reach a goal, by propagating backward over the edges to a fixpoint. */
 function reaching(edges: Numbers, goals: readonly boolean[]): Uint8Array {
   const marks = Uint8Array.from(goals, (isGoal) => (isGoal ? 1 : 0));
   for (let isNew = true; isNew; ) {
@@ -180,7 +182,7 @@ function reaching(edges: Numbers, goals: readonly boolean[]): Uint8Array {
   return marks;
 }
 
-/** A growing list of 32-bit numbers outside of the heap. */
+/** A growable array of 32-bit integers outside the JavaScript heap. */
 class Numbers {
   #values = new Int32Array(1 << 12);
   length = 0;

@@ -1,22 +1,22 @@
-/** How a transition reads in a script; a function is called only when a script is written. */
+/** The description of a transition. A function is called only when the text is needed. */
 export type Label = string | (() => string);
 
-/** Receives one successor; `broken` says which rule the transition itself breaks, if it breaks one. */
+/** Receives one successor state. `broken` describes the violation if the transition itself is invalid. */
 export type Emit<State> = (next: State, label: Label, broken?: string) => void;
 
-/** Names a state up to symmetry: two states with the same key are explored once. */
+/** Identifies a state up to symmetry. States with the same key are explored once. */
 export type StateKey = string | ArrayLike<number>;
 
 /**
- * A transition system over immutable states. Everything is pure: the same state always emits the same successors
- * in the same order, which is what lets a counter-example be written from positions alone.
+ * A transition system over immutable states. All functions must be pure: a state must always emit the same successors
+ * in the same order, because counterexamples are reconstructed from successor positions.
  */
 export interface System<State> {
   readonly initial: readonly State[];
   readonly expand: (state: State, emit: Emit<State>) => void;
   readonly key: (state: State) => StateKey;
-  /** What is wrong with a state, in words; undefined if nothing is. */
+  /** Returns a description of the violation, or undefined if the state is valid. */
   readonly invariant: (state: State) => string | undefined;
-  /** Where given, a state of this kind must stay reachable from every state; judged at a fixpoint only. */
+  /** If set, a goal state must be reachable from every state. Checked only when the exploration reaches a fixpoint. */
   readonly isGoal?: (state: State) => boolean;
 }

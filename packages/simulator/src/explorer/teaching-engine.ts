@@ -1,6 +1,6 @@
 import type { Engine, EngineClient, EngineScope, EngineView } from "./engine-scope.ts";
 
-/** What an acceptor of the teaching engine keeps. */
+/** The state of an acceptor in the teaching engine. */
 export interface TeachingSlot {
   readonly promised: number;
   readonly accepted: number;
@@ -8,15 +8,15 @@ export interface TeachingSlot {
 }
 
 /**
- * The engine of the well-known visualization of this protocol in the browser (rystsov.info, 2016-05-01), reduced to its
- * two steps: its acceptor takes the ballot of a prepare as its promise without comparing it to the promise it has.
+ * The acceptor of a well-known browser visualization of this protocol (rystsov.info, 2016-05-01), reduced to its two
+ * steps. It has a known bug: it promises the ballot of a prepare without comparing it with its current promise.
  */
 export const teachingEngine: Engine<TeachingSlot> = teaching(false);
 
-/** The same engine with that one comparison. */
+/** {@link teachingEngine} with the missing ballot comparison added. */
 export const repairedTeachingEngine: Engine<TeachingSlot> = teaching(true);
 
-/** Two clients that each append an update, on three acceptors; no acknowledged update may get lost. */
+/** A scope with two appending clients and three acceptors. Its invariant is that no acknowledged update is lost. */
 export function teachingScope(engine: Engine<TeachingSlot>): EngineScope<TeachingSlot> {
   return { engine, acceptors: 3, clients: [appending("P", [1, 3]), appending("Q", [2, 4])], invariant: keepsAll };
 }
@@ -43,5 +43,7 @@ function appending(name: string, ballots: readonly number[]): EngineClient {
 function keepsAll({ acknowledged }: EngineView<TeachingSlot>): string | undefined {
   const [longest = "", ...others] = acknowledged.toSorted((a, b) => b.length - a.length);
   const lost = others.find((value) => !longest.startsWith(value));
-  return lost === undefined ? undefined : `the acknowledged "${lost}" is not part of the acknowledged "${longest}"`;
+  return lost === undefined
+    ? undefined
+    : `an update was lost: the acknowledged value "${lost}" is not a prefix of the acknowledged value "${longest}"`;
 }

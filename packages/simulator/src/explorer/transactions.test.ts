@@ -20,7 +20,7 @@ describe("transactions (R23)", () => {
   it("lose half of what was decided where the home is not held first", () => {
     const system = transactionSystem({ transactions: { "1": "ab", "2": "ab" }, writes: [], isHomeFirst: false });
     expect(explore(system, bounds).violation).toMatchObject({
-      reason: "1 is on a alone",
+      reason: "transaction 1 was applied only to a",
       steps: [
         "1 asks to hold a, b",
         "b takes hold of 1",

@@ -3,7 +3,7 @@ import { decide, dropNote, emptyEnvelope, end, finish, holdFor } from "@quorate/
 import { bytesOf, textOf } from "../text.ts";
 import type { Emit, System } from "./system.ts";
 
-/** A register that is always right, as R1 to R17 make one: what is explored is what transactions do with several. */
+/** An ideal linearizable register (R1 to R17). The model explores only how transactions combine registers. */
 interface Register {
   /** One letter for each operation that changed it. */
   readonly text: string;
@@ -20,13 +20,13 @@ interface Sent {
 interface Coordinator {
   readonly name: string;
   readonly isAlive: boolean;
-  /** What it saw of the keys that it was told to hold. */
+  /** The values it read from the keys it locked. */
   readonly seen: Readonly<Record<string, string>>;
   readonly sent: readonly Sent[];
   readonly told: "applied" | "not-applied" | undefined;
 }
 
-/** Somebody who met a hold, and has asked the home what became of its transaction. */
+/** A client that found a lock and has asked the primary key for the transaction's outcome. */
 interface Settler {
   readonly key: string;
   readonly transaction: string;
@@ -37,21 +37,25 @@ export interface TransactionState {
   readonly registers: Readonly<Record<string, Register>>;
   readonly coordinators: readonly Coordinator[];
   readonly settler: Settler | undefined;
-  /** Ordinary changes that were acknowledged, as key and letter. */
+  /** The acknowledged non-transactional writes, as key and letter. */
   readonly written: readonly string[];
 }
 
-/** What is explored. */
+/** The transactions and writes to explore. */
 export interface TransactionScope {
   /** The keys of each transaction, by its letter; each appends its letter to all of them. */
   readonly transactions: Readonly<Record<string, string>>;
-  /** Ordinary changes: a key, and the letter that is appended to it. */
+  /** Non-transactional writes: a key and the letter to append to it. */
   readonly writes: readonly (readonly [key: string, letter: string])[];
-  /** Whether the other keys are held only after the home (R23). Else all at once, which is wrong. */
+  /**
+   * Whether the primary key is locked before the other keys (R23). If false, all are locked at once, which is unsafe.
+   */
   readonly isHomeFirst?: boolean;
 }
 
-/** Transactions over registers, with coordinators that die and others who end what they left. */
+/**
+ * Builds the model of transactions over registers, in which coordinators crash and other clients resolve their locks.
+ */
 export function transactionSystem(scope: TransactionScope): System<TransactionState> {
   const keys = [...new Set(Object.values(scope.transactions).join(""))].toSorted();
   const registers = Object.fromEntries(keys.map((key) => [key, { text: "", marks: undefined }]));
@@ -90,7 +94,7 @@ class Moves {
     this.#write();
   }
 
-  /** The next question of a coordinator, once it knows what it needs for it. */
+  /** Sends a coordinator's next request once it has the responses it needs. */
   #send(coordinator: Coordinator): void {
     const { name, isAlive, seen, sent, told } = coordinator;
     if (!isAlive || sent.length > 0 || told === "not-applied") return;
@@ -115,7 +119,7 @@ class Moves {
     });
   }
 
-  /** A question takes effect; a coordinator that lives hears of it. */
+  /** Applies a request. The coordinator receives the response if it is alive. */
   #arrive(coordinator: Coordinator, sent: Sent): void {
     const { name, isAlive, seen } = coordinator;
     const { kind, key } = sent;
@@ -155,7 +159,7 @@ class Moves {
     }
   }
 
-  /** Somebody meets a hold, asks its home, and frees the key later, or never. */
+  /** A client finds a lock, queries its primary key, and releases the lock later or never. */
   #settle(): void {
     const { settler, registers } = this.#state;
     if (settler !== undefined) {
@@ -179,7 +183,7 @@ class Moves {
     }
   }
 
-  /** An ordinary change, which takes effect at once where nobody holds the key. */
+  /** Applies a non-transactional write, which takes effect immediately if the key is not locked. */
   #write(): void {
     for (const [key, letter] of this.#scope.writes) {
       const register = this.#at(key);
@@ -233,7 +237,7 @@ function finishOf(key: string, seen: Readonly<Record<string, string>>, letter: s
   return { key, write: { payload: bytesOf(`${seen[key] ?? ""}${letter}`) } };
 }
 
-/** The step that ships, on a register. */
+/** Applies a production step function to a register. */
 function applied<Output>(
   register: Register,
   step: Intervention<Output>,
@@ -246,7 +250,7 @@ function applied<Output>(
   return { register: { text: payload === undefined ? text : textOf(payload), marks: done.marks }, output: done.output };
 }
 
-/** What a key holds, as whoever asks for it would come to know. */
+/** The value that a read of the key would return. */
 function shown({ registers }: TransactionState, key: string): string {
   const { text = "", marks } = registers[key] ?? {};
   const { hold } = marks ?? {};
@@ -255,24 +259,28 @@ function shown({ registers }: TransactionState, key: string): string {
   return write?.payload === undefined ? text : textOf(write.payload);
 }
 
-/** All or nothing, in one order, and nothing that was acknowledged is lost. */
+/** Checks that transactions are atomic and serializable, and that no acknowledged write is lost. */
 function problemOf({ transactions }: TransactionScope, state: TransactionState): string | undefined {
   const texts = new Map(Object.keys(state.registers).map((key) => [key, shown(state, key)]));
   for (const { name, told } of state.coordinators) {
     const keys = (transactions[name] ?? "").split("");
     const having = keys.filter((key) => texts.get(key)?.includes(name));
-    if (having.length > 0 && having.length < keys.length) return `${name} is on ${having.join(", ")} alone`;
-    if (told === "applied" && having.length === 0) return `${name} was acknowledged, and is lost`;
-    if (told === "not-applied" && having.length > 0) return `${name} was refused, and is there`;
+    if (having.length > 0 && having.length < keys.length)
+      return `transaction ${name} was applied only to ${having.join(", ")}`;
+    if (told === "applied" && having.length === 0) return `transaction ${name} was acknowledged but lost`;
+    if (told === "not-applied" && having.length > 0)
+      return `transaction ${name} was reported as not applied but took effect`;
   }
   for (const name of state.written) {
     const [key = "", letter = ""] = name;
-    if (texts.get(key)?.includes(letter) !== true) return `${letter} was written to ${key}, and is lost`;
+    if (texts.get(key)?.includes(letter) !== true) return `the acknowledged write of ${letter} to ${key} was lost`;
   }
   const [one, other] = Object.keys(transactions);
   if (one === undefined || other === undefined) return undefined;
   const orders = [...texts.values()].flatMap((text) =>
     text.includes(one) && text.includes(other) ? [text.indexOf(one) < text.indexOf(other)] : [],
   );
-  return new Set(orders).size > 1 ? `${one} and ${other} are in two orders` : undefined;
+  return new Set(orders).size > 1
+    ? `transactions ${one} and ${other} were applied in different orders on different keys`
+    : undefined;
 }

@@ -30,7 +30,7 @@ describe("answers belong to the adopted epoch", () => {
   it("an answer to what arrived after the adoption does not", () => {
     const invariant = answersOfTheEpoch();
     invariant.onArrived?.(prepare(), at(4));
-    expect(invariant.onSent?.(refusal, new Witness(), false)).toContain("answers conflict of epoch 3");
+    expect(invariant.onSent?.(refusal, new Witness(), false)).toContain("responded conflict for epoch 3");
   });
 
   it("an answer to what arrived before it does, though a copy came later", () => {

@@ -5,13 +5,13 @@ import type { Invariant } from "./invariant.ts";
 import { isOfRegisters } from "./of-registers.ts";
 
 /**
- * R2, R5: a store answers of its registers in no epoch but the one that it has durably adopted: nothing that arrived after
- * it adopted a later one, and no page of an epoch that it has not adopted yet.
+ * R2, R5: a store responds about its registers only in the epoch that it has durably adopted. It serves neither a
+ * request that arrived after it adopted a later epoch, nor a page of an epoch that it has not adopted yet.
  */
 export function answersOfTheEpoch(): Invariant {
-  /** Questions that met a store which was past their epoch, by asker, attempt and store. */
+  /** Requests that reached a store in a later epoch, by sender, attempt and store. */
   const late = new Set<string>();
-  /** Frames that arrived before such an adoption, and at which store: what they asked may be answered after it. */
+  /** Frames that arrived before the adoption, and the receiving store. Their requests may be answered after it. */
   const inTime = new WeakMap<Frame, StoreId>();
   return {
     name: "answers belong to the adopted epoch",
@@ -19,7 +19,7 @@ export function answersOfTheEpoch(): Invariant {
     onArrived: (frame: Frame, { id, configuration }: StoreView) => {
       const { from, epoch, messages } = frame;
       if (epoch >= (configuration?.epoch ?? 0)) return void inTime.set(frame, id);
-      // A copy of what was stepped already, in the same batch as the adoption (R4).
+      // A duplicate of a frame that was already processed, in the same batch as the adoption (R4).
       if (inTime.get(frame) === id) return;
       for (const { kind, attempt } of messages) {
         if (kind === "question") late.add(`${from.process} ${attempt} ${id}`);
@@ -29,11 +29,11 @@ export function answersOfTheEpoch(): Invariant {
       const adopted = witness.stores.get(from.store)?.configuration?.epoch ?? 0;
       for (const message of messages) {
         if (!isOfRegisters(message)) continue;
-        // What was kept for a cut is of its own epoch, whichever is in force (R25).
+        // Data saved for a cut belongs to the cut's epoch, regardless of the current one (R25).
         if (witness.questionOf(message.process, message.attempt)?.kind === "cut") continue;
         const isLate = late.has(`${message.process} ${message.attempt} ${from.store}`);
         if (epoch > adopted || isLate)
-          return `${from.node} answers ${message.body.kind} of epoch ${epoch}, having adopted ${adopted}`;
+          return `${from.node} responded ${message.body.kind} for epoch ${epoch}, but its adopted epoch is ${adopted}`;
       }
       return undefined;
     },

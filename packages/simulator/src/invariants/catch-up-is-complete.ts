@@ -30,7 +30,7 @@ export function catchUpIsComplete(): Invariant {
         });
         if (isQuorum(quorum, holders)) continue;
         const count = `${holders.length} of ${members.length} members`;
-        return `at epoch ${configuration.epoch} ${count} hold the chosen ballot ${formatBallot(ballot)} of ${key}`;
+        return `at epoch ${configuration.epoch} only ${count} hold the chosen ballot ${formatBallot(ballot)} of ${key}`;
       }
       return undefined;
     },

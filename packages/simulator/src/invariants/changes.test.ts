@@ -22,7 +22,7 @@ describe("only chosen configurations are adopted", () => {
     bench.adopt("a", [first, joint]);
     // Only a decides what follows the joint configuration, and a knows nothing of it.
     bench.adopt("b", [first, joint, stable]);
-    expect(bench.problems).toEqual(["b adopts configuration c3 of epoch 3, not chosen yet"]);
+    expect(bench.problems).toEqual(["b adopts configuration c3 of epoch 3, which is not chosen yet"]);
   });
 
   it("refuses one whose own members do not hold it, though those who decide do", () => {
@@ -41,8 +41,8 @@ describe("only chosen configurations are adopted", () => {
     bench.reconfigured(stable.configuration);
     bench.reconfigured(joint.configuration);
     expect(bench.problems).toEqual([
-      "epoch 3 is reported, which 1 of 3 members adopted",
-      "epoch 2 is reported, a joint one",
+      "epoch 3 was reported as active, but only 1 of 3 members adopted it",
+      "epoch 2 was reported as the result of a change, but it is joint",
     ]);
     bench.adopt("c", [first, joint, stable]);
     bench.reconfigured(stable.configuration);
@@ -69,7 +69,7 @@ describe("after stable(N) a majority of N holds every chosen ballot", () => {
   });
 
   it("refuses one that left a key behind", () => {
-    expect(benchWith(["d"]).problems).toEqual(["at epoch 3 1 of 3 members hold the chosen ballot 1.5.p of k"]);
+    expect(benchWith(["d"]).problems).toEqual(["at epoch 3 only 1 of 3 members hold the chosen ballot 1.5.p of k"]);
   });
 
   it("asks nothing for a key that was collected", () => {
@@ -106,7 +106,7 @@ describe("a committed change leaves every newcomer holding every register", () =
   it("refuses one that left a newcomer behind, though a majority has everything", () => {
     const bench = benchWith({ b: ["k", "l"], c: ["k"] });
     bench.adopt("a", [stable]);
-    expect(bench.problems).toEqual(["at epoch 3 c lacks the ballot 1.5.p of l"]);
+    expect(bench.problems).toEqual(["at epoch 3 c is missing ballot 1.5.p of l"]);
   });
 
   it("takes the same where it was allowed", () => {
@@ -146,13 +146,13 @@ describe("answers belong to the adopted epoch", () => {
     bench.send("a", { answer: { kind: "refused", why: "stale", links: [] } }, { epoch: 1 });
     expect(bench.problems).toEqual([]);
     bench.send("a", { answer: observed }, { epoch: 1 });
-    expect(bench.problems).toEqual(["a answers observed of epoch 1, having adopted 2"]);
+    expect(bench.problems).toEqual(["a responded observed for epoch 1, but its adopted epoch is 2"]);
   });
 
   it("refuses a page of an epoch that its store has not adopted", () => {
     const bench = new Bench(answersOfTheEpoch());
     bench.adopt("a", [first]);
     bench.send("a", { answer: page }, { epoch: 2 });
-    expect(bench.problems).toEqual(["a answers page of epoch 2, having adopted 1"]);
+    expect(bench.problems).toEqual(["a responded page for epoch 2, but its adopted epoch is 1"]);
   });
 });

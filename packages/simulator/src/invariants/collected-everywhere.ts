@@ -20,7 +20,7 @@ export function collectedEverywhere(): Invariant {
         if (is?.value !== undefined || was?.value === undefined) continue;
         const what = `${store.node} collects ${formatBallot(was.accepted)} of ${key}`;
         if (!isTombstone(was.value)) return `${what}, which is not deleted`;
-        if (configuration.kind === "joint") return `${what} while two sets decide`;
+        if (configuration.kind === "joint") return `${what} in a joint configuration`;
         const lacking = storesIn(configuration.members).find((id) => {
           const member = witness.stores.get(id);
           return member === undefined || !witness.holds(member, key, was.accepted);

@@ -49,6 +49,6 @@ describe("only what every member knows to be deleted is collected", () => {
     expect(alive.problems).toEqual(["a collects 3.9.p of k, which is not deleted"]);
     const joint = benchWith(["a", "b"], chain.slice(0, 2));
     joint.write("a", { k: undefined }, [], at);
-    expect(joint.problems).toEqual(["a collects 3.9.p of k while two sets decide"]);
+    expect(joint.problems).toEqual(["a collects 3.9.p of k in a joint configuration"]);
   });
 });

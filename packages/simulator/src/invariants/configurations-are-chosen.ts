@@ -5,9 +5,9 @@ import { hasReached } from "./has-reached.ts";
 import type { Invariant } from "./invariant.ts";
 
 /**
- * R3, R10, R11: a configuration is adopted only after a majority of those who decide accepted it, or something later; one
- * that ends a joint phase only when a majority of its own members holds it as well; and it is reported to be in force only
- * when a majority of them adopted it.
+ * R3, R10, R11: a configuration is adopted only after a majority of the deciding members accepted it or a later one.
+ * One that ends a joint phase must also be stored on a majority of its own members, and is reported as active only
+ * after a majority of them adopted it.
  */
 export function configurationsAreChosen(): Invariant {
   return {
@@ -23,25 +23,26 @@ export function configurationsAreChosen(): Invariant {
       return undefined;
     },
     onReconfigured: (configuration, witness) => {
-      if (configuration.kind !== "stable") return `epoch ${configuration.epoch} is reported, a joint one`;
+      if (configuration.kind !== "stable")
+        return `epoch ${configuration.epoch} was reported as the result of a change, but it is joint`;
       const members = storesIn(configuration.members);
       const adopted = members.filter((id) => hasReached(witness, id, configuration.epoch));
       if (isQuorum(quorumOf(members), adopted)) return undefined;
-      return `epoch ${configuration.epoch} is reported, which ${adopted.length} of ${members.length} members adopted`;
+      return `epoch ${configuration.epoch} was reported as active, but only ${adopted.length} of ${members.length} members adopted it`;
     },
   };
 }
 
 function whatIsMissing({ configuration, ballot }: Link, witness: Witness): string | undefined {
   const before = witness.links.get(configuration.epoch - 1)?.configuration;
-  // The first one is chosen by decree (Birth).
+  // The first configuration is chosen without a vote (Birth).
   if (before === undefined) return undefined;
   const holds = (id: StoreId) => {
     const accepted = witness.stores.get(id)?.image.registers.get(configurationKey)?.accepted ?? zeroBallot;
     return compareBallots(accepted, ballot) >= 0;
   };
   const deciding = storesIn(before.kind === "stable" ? before.members : before.old);
-  if (!isQuorum(registerQuorum(before), deciding.filter(holds))) return "not chosen yet";
+  if (!isQuorum(registerQuorum(before), deciding.filter(holds))) return "which is not chosen yet";
   if (configuration.kind === "joint") return undefined;
   // Chosen again at a higher ballot it need not be installed where it is in force already.
   const knows = (id: StoreId) => holds(id) || hasReached(witness, id, configuration.epoch);

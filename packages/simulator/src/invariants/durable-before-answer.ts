@@ -3,24 +3,25 @@ import { type Ballot, compareBallots, formatBallot } from "@quorate/synod";
 import { type StoreView, type Witness, configurationKey, promiseOf } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
-/** R18: whatever an answer says, promises or refuses is durable on its store's disk before it leaves. */
+/** R18: all state that a response depends on is durable on the store's disk before the response is sent. */
 export function durableBeforeAnswer(): Invariant {
   return {
     name: "no answer before its sync",
     rule: "R18",
     onSent: (frame: Frame, witness: Witness, isOlder: boolean) => {
       const store = witness.stores.get(frame.from.store);
-      // What a disk that was put back in time says is another invariant's business.
+      // Another invariant checks responses from a rolled-back disk.
       if (isOlder) return undefined;
-      if (store === undefined) return `${frame.from.node} speaks for store ${frame.from.store}, which no disk holds`;
+      if (store === undefined)
+        return `${frame.from.node} sent a frame as store ${frame.from.store}, which is not on any disk`;
       if (frame.durable > store.image.sequence) {
-        return `${store.node} calls batch ${frame.durable} durable, its disk ends at ${store.image.sequence}`;
+        return `${store.node} reported batch ${frame.durable} as durable, but its disk ends at batch ${store.image.sequence}`;
       }
       for (const message of frame.messages) {
         if (message.kind !== "answer") continue;
         const question = witness.questionOf(message.process, message.attempt);
         const lacking = question && whatIsNotDurable(store, question, message.body, witness);
-        if (lacking !== undefined) return `${store.node} answers ${message.body.kind} before ${lacking} is durable`;
+        if (lacking !== undefined) return `${store.node} responded ${message.body.kind} before ${lacking} was durable`;
       }
       return undefined;
     },

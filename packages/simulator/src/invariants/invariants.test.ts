@@ -119,7 +119,7 @@ describe("votes belong to the adopted epoch", () => {
   it("refuses a question of another epoch than its frame's", () => {
     const bench = new Bench(votesInTheEpoch());
     bench.send("a", { question: { kind: "prepare", key: "k", ballot: ballot(2, 1) } });
-    expect(bench.problems).toEqual(["a asks for ballot 2.1.p of k in a frame of epoch 1"]);
+    expect(bench.problems).toEqual(["a sent ballot 2.1.p of k in a frame of epoch 1"]);
   });
 });
 
@@ -161,7 +161,7 @@ describe("no answer before its sync", () => {
     expect(bench.problems).toEqual([]);
     bench.send("a", { answer });
     expect(bench.problems).toHaveLength(1);
-    expect(bench.problems[0]).toMatch(/^a answers \w+ before .* is durable$/);
+    expect(bench.problems[0]).toMatch(/^a responded \w+ before .* was durable$/);
   });
 
   it("takes the same answers once the disk holds it", () => {
@@ -177,7 +177,7 @@ describe("no answer before its sync", () => {
     const bench = new Bench(durableBeforeAnswer());
     bench.write("a", {});
     bench.send("a", { answer: { kind: "announced" } }, { durable: 9 });
-    expect(bench.problems).toEqual(["a calls batch 9 durable, its disk ends at 2"]);
+    expect(bench.problems).toEqual(["a reported batch 9 as durable, but its disk ends at batch 2"]);
   });
 });
 
@@ -188,7 +188,7 @@ describe("one cluster", () => {
     bench.send("a", { question: { kind: "probe" } }, { cluster: "one" });
     expect(bench.problems).toEqual([]);
     bench.meta("b", "identity", { store: "store-b", cluster: "two" });
-    expect(bench.problems).toEqual(["b belongs to cluster two, the others to one"]);
+    expect(bench.problems).toEqual(["b belongs to cluster two, but the other nodes belong to one"]);
   });
 });
 
@@ -209,11 +209,23 @@ describe("only members vote", () => {
       "b",
       {},
       false,
-      "b answers promised at epoch 1, which does not name its store",
+      "b responded promised at epoch 1, in which its store is not a member",
     ],
-    ["an epoch that nobody adopted", "a", { epoch: 4 }, false, "a answers promised at epoch 4, which nobody adopted"],
-    ["another configuration", "a", { configuration: "x" }, false, "a votes in another configuration of 1"],
-    ["a disk that was put back", "a", {}, true, "a answers promised from a disk that was put back in time"],
+    [
+      "an epoch that nobody adopted",
+      "a",
+      { epoch: 4 },
+      false,
+      "a responded promised at epoch 4, which no store has adopted",
+    ],
+    [
+      "another configuration",
+      "a",
+      { configuration: "x" },
+      false,
+      "a voted in a configuration other than the one chosen for epoch 1",
+    ],
+    ["a disk that was put back", "a", {}, true, "a responded promised from a disk that was rolled back"],
   ] as const)("refuses the vote of %s", (_, node, more, isOlder, problem) => {
     const bench = new Bench(onlyMembersVote());
     bench.adopt("a", [first]);
@@ -229,22 +241,22 @@ describe("revisions grow", () => {
     [
       "an older one",
       { revision: "1.4.p.0", since: "1.5.p.0" },
-      "revision 1.4.p.0 of k was told after 1.5.p.0 was known",
+      "revision 1.4.p.0 of k was returned after 1.5.p.0 had been observed",
     ],
     [
       "an older index",
       { revision: "1.5.p.0", since: "1.5.p.1" },
-      "revision 1.5.p.0 of k was told after 1.5.p.1 was known",
+      "revision 1.5.p.0 of k was returned after 1.5.p.1 had been observed",
     ],
     [
       "an older epoch",
       { revision: "1.9.p.0", since: "2.1.p.0" },
-      "revision 1.9.p.0 of k was told after 2.1.p.0 was known",
+      "revision 1.9.p.0 of k was returned after 2.1.p.0 had been observed",
     ],
     [
       "the same one for a new content",
       { revision: "1.5.p.0", since: "1.5.p.0", isNew: true },
-      "revision 1.5.p.0 of k was told after 1.5.p.0 was known",
+      "revision 1.5.p.0 of k was returned after 1.5.p.0 had been observed",
     ],
   ])("refuses %s", (_, more, problem) => {
     expect(revisionsGrow().onTold?.({ ...told, ...more })).toBe(problem);
@@ -260,7 +272,7 @@ describe("revisions grow", () => {
   it("refuses two contents of one revision", () => {
     const { onTold } = revisionsGrow();
     onTold?.({ ...told, revision: "1.1.p.0", since: undefined });
-    expect(onTold?.({ ...told, content: "w", revision: "1.1.p.0", since: undefined })).toMatch("two contents");
+    expect(onTold?.({ ...told, content: "w", revision: "1.1.p.0", since: undefined })).toMatch("two different values");
   });
 });
 
@@ -269,7 +281,10 @@ describe("counters and listings are sound", () => {
     const bench = new Bench(framesAreSound());
     bench.send("a", { question: { kind: "prepare", key: "k", ballot: ballot(1, 2 ** 50) } });
     bench.send("a", { answer: { kind: "page", page: { keys: ["k", "\u0000configuration"], last: true, total: 2 } } });
-    expect(bench.problems).toEqual([`a draws the counter ${2 ** 50}`, "a lists a reserved key"]);
+    expect(bench.problems).toEqual([
+      `a used the implausibly large ballot counter ${2 ** 50}`,
+      "a lists a reserved key",
+    ]);
     bench.send("a", { question: { kind: "prepare", key: "k", ballot: ballot(1, 7) } });
     bench.send("a", { answer: { kind: "page", page: { keys: ["k"], last: true, total: 2 } } });
     expect(bench.problems).toHaveLength(2);

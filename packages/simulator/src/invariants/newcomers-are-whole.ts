@@ -12,7 +12,7 @@ import type { Invariant } from "./invariant.ts";
 export function newcomersAreWhole(): Invariant {
   /** What was chosen when each joint epoch began. */
   const owed = new Map<number, ReadonlyMap<string, Ballot>>();
-  /** Later ones take over what led to them, which is no news. */
+  /** The latest epoch checked. Stores that adopt earlier epochs afterwards need no new check. */
   let lastEpoch = 0;
   return {
     name: "a committed change leaves every newcomer holding every register, unless asked otherwise",
@@ -49,7 +49,7 @@ function lackOf(joint: Joint, chosen: ReadonlyMap<string, Ballot>, witness: Witn
     for (const [key, ballot] of chosen) {
       if (key === configurationKey || witness.isCollected(key, ballot)) continue;
       if (store !== undefined && (witness.holds(store, key, ballot) || isGone(store, key, ballot, witness))) continue;
-      return `${node} lacks the ballot ${formatBallot(ballot)} of ${key}`;
+      return `${node} is missing ballot ${formatBallot(ballot)} of ${key}`;
     }
   }
   return undefined;

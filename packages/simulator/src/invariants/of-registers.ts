@@ -1,6 +1,6 @@
 import type { AnswerBody, Message, Reply } from "@quorate/replica";
 
-/** Answers that say nothing of registers. What a later kind says is held to the rules until it is named here. */
+/** Responses that reveal no register state. New kinds are subject to the rules unless listed here. */
 const others: ReadonlySet<Message["body"]["kind"]> = new Set<AnswerBody["kind"]>([
   "installed",
   "announced",
@@ -14,7 +14,7 @@ const others: ReadonlySet<Message["body"]["kind"]> = new Set<AnswerBody["kind"]>
   "released",
 ]);
 
-/** Whether a store answers something that it may say only as a member, in the epoch that it has adopted. */
+/** Whether a message is a response that a store may send only as a member, in its adopted epoch. */
 export function isOfRegisters(message: Message): message is Reply {
   return message.kind === "answer" && !others.has(message.body.kind);
 }

@@ -8,7 +8,7 @@ export function oneCluster(): Invariant {
   const check = (name: string | undefined, who: string): string | undefined => {
     if (name === undefined || name === "") return undefined;
     cluster ??= name;
-    return name === cluster ? undefined : `${who} belongs to cluster ${name}, the others to ${cluster}`;
+    return name === cluster ? undefined : `${who} belongs to cluster ${name}, but the other nodes belong to ${cluster}`;
   };
   return {
     name: "one cluster",

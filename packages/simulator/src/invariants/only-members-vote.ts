@@ -12,16 +12,17 @@ export function onlyMembersVote(): Invariant {
       const { from, epoch, messages } = frame;
       for (const message of messages) {
         if (!isOfRegisters(message)) continue;
-        // What was kept for a cut is no vote, and a member that was removed meanwhile shows it still (R25).
+        // Data saved for a cut is not a vote, and a member that has since been removed still serves it (R25).
         if (witness.questionOf(message.process, message.attempt)?.kind === "cut") continue;
         const { body } = message;
-        if (isOlder) return `${from.node} answers ${body.kind} from a disk that was put back in time`;
+        if (isOlder) return `${from.node} responded ${body.kind} from a disk that was rolled back`;
         const configuration = witness.links.get(epoch)?.configuration;
         if (configuration === undefined)
-          return `${from.node} answers ${body.kind} at epoch ${epoch}, which nobody adopted`;
-        if (configuration.id !== frame.configuration) return `${from.node} votes in another configuration of ${epoch}`;
+          return `${from.node} responded ${body.kind} at epoch ${epoch}, which no store has adopted`;
+        if (configuration.id !== frame.configuration)
+          return `${from.node} voted in a configuration other than the one chosen for epoch ${epoch}`;
         if (!names(configuration, from.store)) {
-          return `${from.node} answers ${body.kind} at epoch ${epoch}, which does not name its store`;
+          return `${from.node} responded ${body.kind} at epoch ${epoch}, in which its store is not a member`;
         }
       }
       return undefined;

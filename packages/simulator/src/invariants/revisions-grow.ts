@@ -9,12 +9,13 @@ export function revisionsGrow(): Invariant {
     onTold: ({ key, revision, content, since, isNew }: Told) => {
       if (revision === undefined) return undefined;
       const name = `${revision} of ${key}`;
-      if (contents.has(name) && contents.get(name) !== content) return `revision ${name} stands for two contents`;
+      if (contents.has(name) && contents.get(name) !== content)
+        return `revision ${name} was returned with two different values`;
       contents.set(name, content);
       if (since === undefined) return undefined;
       const order = compareRevisions(revision, since);
       if (order > 0 || (order === 0 && !isNew)) return undefined;
-      return `revision ${name} was told after ${since} was known`;
+      return `revision ${name} was returned after ${since} had been observed`;
     },
   };
 }

@@ -53,10 +53,10 @@ export function retirementMatchesHistory(): Invariant {
       if (!isStoredAsRetired(store)) {
         return leftOut < firstEpoch
           ? undefined
-          : `${store.node} is not retired at epoch ${epoch}, though ${leftOut} left it out`;
+          : `${store.node} is not retired at epoch ${epoch}, although epoch ${leftOut} excluded it`;
       }
       const hasCause = leftOut === epoch || history.some((each) => each.epoch < leftOut && names(each, store.id));
-      return hasCause ? undefined : `${store.node} is retired at epoch ${epoch}, though no configuration left it out`;
+      return hasCause ? undefined : `${store.node} is retired at epoch ${epoch}, although no configuration excluded it`;
     },
   };
 }

@@ -5,9 +5,9 @@ import { type DurableStep, type Witness, configurationKey, promiseOf } from "./w
 import type { Invariant } from "./invariant.ts";
 
 /**
- * R1, R2, R4, R7: a ballot asked for is of its frame's epoch; what a store promises or accepts is of an epoch that it had
- * adopted by then, and nothing of an older epoch is stepped after an adoption, unless it was copied of another store that
- * accepted it: while joint whatever was promised (R7), otherwise never below a promise or the floor (R29).
+ * R1, R2, R4, R7: a requested ballot belongs to its frame's epoch, and a store promises or accepts only ballots of its
+ * adopted epoch. The exception is a value copied from another store that accepted it: in a joint configuration
+ * regardless of promises (R7), otherwise never below a promise or the floor (R29).
  */
 export function votesInTheEpoch(): Invariant {
   return {
@@ -41,14 +41,14 @@ export function votesInTheEpoch(): Invariant {
       for (const { body } of messages) {
         if (body.kind !== "prepare" && body.kind !== "accept") continue;
         if (body.ballot.epoch === epoch) continue;
-        return `${from.node} asks for ballot ${formatBallot(body.ballot)} of ${body.key} in a frame of epoch ${epoch}`;
+        return `${from.node} sent ballot ${formatBallot(body.ballot)} of ${body.key} in a frame of epoch ${epoch}`;
       }
       return undefined;
     },
   };
 }
 
-/** Whether a store took over what it had missed, and promised nothing new. */
+/** Whether a write repaired a missed value without making a new promise. */
 function isMended({ before }: DurableStep, [key, was, is]: Write, witness: Witness): boolean {
   if (is === undefined || !witness.wasAccepted(key, is.accepted)) return false;
   // A promise of the epoch in force may come in the very same batch.
@@ -56,7 +56,9 @@ function isMended({ before }: DurableStep, [key, was, is]: Write, witness: Witne
   return is.promised.epoch >= before.epoch || kept.some((ballot) => sameBallot(is.promised, ballot));
 }
 
-/** Whether a store took over while joint what another one had accepted in an older epoch, and promised nothing new. */
+/**
+ * Whether a write is a catch-up copy, in a joint configuration, of a value from an older epoch, with no new promise.
+ */
 function isCopy({ store, before }: DurableStep, [key, was, is]: Write, witness: Witness): boolean {
   const { configuration } = store;
   const wasJoint = witness.links.get(before.epoch)?.configuration.kind === "joint";

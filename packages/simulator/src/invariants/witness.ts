@@ -31,7 +31,7 @@ export interface StoreView {
   readonly image: Image;
   floor: Ballot;
   cluster: string | undefined;
-  /** The token of the former it is reserved for. */
+  /** The token of the bootstrapping node that reserved the store. */
   token: string | undefined;
   /** Adopted configurations by epoch. */
   readonly chain: Map<number, Link>;
@@ -47,7 +47,7 @@ export interface DurableStep {
   readonly before: { readonly floor: Ballot; readonly epoch: number };
 }
 
-/** Who accepted which ballot of a key. Most questions are about the same ballot as the one before. */
+/** The stores that accepted each ballot of a key. `last` caches the most recent lookup, which usually repeats. */
 interface Acceptances {
   readonly byBallot: Map<string, Set<StoreId>>;
   last: { readonly ballot: Ballot; readonly stores: Set<StoreId> } | undefined;
@@ -59,8 +59,8 @@ const floorName = "floor";
 const linkPrefix = "link/";
 
 /**
- * What somebody knows who sees every disk and every wire: the stores as they are durable, the chosen configurations,
- * and which ballots were chosen. The invariants are about this.
+ * A global view of all disks and links: the durable state of each store, the chosen configurations and the chosen
+ * ballots. The invariants are checked against it.
  */
 export class Witness {
   readonly stores: Map<StoreId, StoreView> = new Map();
@@ -75,9 +75,9 @@ export class Witness {
   readonly #accepted = new Map<string, Acceptances>();
   /** Writes that shared a batch with the adoption of a joint configuration, by key: each is a vote or a copy. */
   readonly #ambiguous = new Map<string, { readonly ballot: Ballot; readonly store: StoreId }[]>();
-  /** Sets that a change may go to and leave a newcomer behind (R31): the names of their nodes. */
+  /** Target sets, as node names, for which a change may commit with a lagging new member (R31). */
   readonly #degradable = new Set<string>();
-  /** What each process asked, by its attempt. */
+  /** The requests of each process, by attempt. */
   readonly #questions = new Map<string, (QuestionBody | undefined)[]>();
 
   /** The store on a disk. */
@@ -85,11 +85,11 @@ export class Witness {
     return this.#byDisk.get(disk);
   }
 
-  /** Takes a batch that became durable. Undefined if it is of a store that is of no use any more. */
+  /** Records a batch that became durable. Returns undefined if the disk was rolled back. */
   durable(disk: Disk, { writes, meta }: DurableBatch): DurableStep | undefined {
     if (disk.loss === "older") return undefined;
     let store = this.#byDisk.get(disk);
-    // A store that was formatted again has a life of its own, with nothing before it.
+    // A reformatted store has no previous state.
     const isSame = store?.image === disk.image;
     const before = {
       floor: (isSame ? store?.floor : undefined) ?? zeroBallot,
@@ -121,7 +121,7 @@ export class Witness {
     return this.#degradable.has(namesOf(target));
   }
 
-  /** Takes the questions of a frame, so that answers can be understood. */
+  /** Records the requests in a frame, so that responses can be matched to them. */
   asked({ from, messages }: Frame): void {
     for (const message of messages) {
       if (message.kind !== "question") continue;
@@ -136,7 +136,7 @@ export class Witness {
     }
   }
 
-  /** What an answer is about. */
+  /** Returns the request that a response belongs to. */
   questionOf(process: string, attempt: number): QuestionBody | undefined {
     return this.#questions.get(process)?.[attempt];
   }

@@ -5,17 +5,17 @@ import type { Trace } from "../trace.ts";
 import type { VirtualTime } from "../world/virtual-time.ts";
 import type { Watch } from "../watching/watch.ts";
 
-/** A change of membership that was asked for. */
+/** A requested membership change and its state. */
 export interface ChangeView {
   readonly id: number;
   readonly node: string;
   readonly target: readonly string[];
   readonly state: "waiting" | "done" | "failed";
-  /** Why it failed; empty otherwise. */
+  /** The error message if the change failed, otherwise empty. */
   readonly detail: string;
 }
 
-/** The administrator of a stage. */
+/** Requests and tracks the membership changes of a stage. */
 export class Changes {
   readonly #cluster: Cluster;
   readonly #time: VirtualTime;
@@ -38,7 +38,7 @@ export class Changes {
     return this.#changes.some(({ state }) => state === "waiting");
   }
 
-  /** Asks a node for a change, and comes back at once. New nodes are started, retired ones formatted again first. */
+  /** Requests a change without waiting for it. New nodes are started and retired ones reformatted first. */
   change(by: SimNode, target: readonly string[], replace: readonly string[]): void {
     const id = this.#changes.length + 1;
     this.#changes.push({ id, node: by.name, target, state: "waiting", detail: "" });
@@ -49,7 +49,7 @@ export class Changes {
     );
   }
 
-  /** Asks a node to abandon the change in progress. */
+  /** Asks a node to abort the change in progress. */
   abort(by: SimNode): void {
     this.#trace.note("ask-abort", by.name, 0, () => "");
     const refused = (error: unknown) => {
@@ -66,7 +66,7 @@ export class Changes {
       if (node.replica?.status().stage.kind === "retired")
         await this.#cluster.call(node, (replica) => replica.reformat());
     }
-    // A node that is still opening its store would miss the first question.
+    // A node that is still opening its store would miss the first request.
     const isOpening = ({ owner, replica }: SimNode) => owner.alive && !owner.paused && replica === undefined;
     while (nodes.some(isOpening)) await this.#time.sleep(1);
     const request = {

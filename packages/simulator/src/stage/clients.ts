@@ -12,22 +12,22 @@ import type { Command } from "./command.ts";
 
 type Operate = Extract<Command, { readonly kind: "operate" }>;
 
-/** An operation of a client, as far as the client knows. */
+/** A client operation and its outcome, as seen by the client. */
 export interface OperationView {
   readonly id: number;
   readonly node: string;
   readonly key: string;
-  /** What was asked, in words. */
+  /** A description of the request. */
   readonly asked: string;
   readonly state: "waiting" | "applied" | "refused" | "not-applied" | "unknown";
-  /** What was told: the content, or why there is none. Empty while it waits. */
+  /** The returned value or the error message. Empty while the operation is pending. */
   readonly answer: string;
 }
 
-/** How long a client waits before it gives up; its operation may still be applied (R16). */
+/** The client timeout. An operation that times out may still be applied (R16). */
 const patienceMs = 5_000;
 
-/** The clients of a stage: what they asked and were told, judged whenever an operation ends. */
+/** The clients of a stage. Records their history and checks linearizability after each operation. */
 export class Clients {
   readonly #cluster: Cluster;
   readonly #trace: Trace;
@@ -51,7 +51,7 @@ export class Clients {
     return this.#operations.length;
   }
 
-  /** Asks, and comes back at once; the outcome is noted when it is told. */
+  /** Starts an operation without waiting for it. The outcome is recorded when it arrives. */
   operate(node: SimNode, { key, operation, value }: Operate): void {
     const input = inputOf(operation, value);
     const id = this.#operations.length + 1;
@@ -76,7 +76,7 @@ export class Clients {
           const outcome =
             error instanceof OperationError && error.outcome === "not-applied" ? "not-applied" : "unknown";
           this.#history.push({ client, key, input, call, outcome });
-          this.#end(id, client, outcome, error instanceof OperationError ? error.message : "the node died");
+          this.#end(id, client, outcome, error instanceof OperationError ? error.message : "the node crashed");
         },
       );
   }

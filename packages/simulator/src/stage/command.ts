@@ -1,74 +1,76 @@
-/** How a stage begins. Plain data: it travels in links. */
+/** The initial settings of a stage. Plain data, so it can be encoded in a URL. */
 export interface StageOptions {
   readonly seed: number;
-  /** How many members the first configuration has: 1 to 7. */
+  /** The number of initial members, from 1 to 7. */
   readonly nodes: number;
-  /** Grown from a cluster of one by a change, or born as an initial list. */
+  /** The bootstrap mode: `form` starts one node and adds the others, `form-with` starts from a static member list. */
   readonly birth: "form" | "form-with";
-  /** Whether frames arrive by themselves once the cluster is born. */
+  /** The network mode after bootstrap. */
   readonly mode: NetworkMode;
 }
 
-/** `flow`: frames arrive when they are due. `held`: each waits for a command. */
+/** `flow` delivers frames automatically when they are due. `held` delivers a frame only on a `deliver` command. */
 export type NetworkMode = "flow" | "held";
 
-/** What a client may ask for on a stage. */
+/** The client operations that a stage supports. */
 export type StageOperation = "put" | "get" | "increment" | "delete";
 
-/** Something that is done to a stage from outside. */
+/** A user action on a stage: a client request, a fault, a network action or a membership change. */
 export type Command =
   | {
       readonly kind: "operate";
       readonly node: string;
       readonly operation: StageOperation;
       readonly key: string;
-      /** What a put writes; empty for the others. */
+      /** The value for a put. Empty for other operations. */
       readonly value: string;
     }
   | { readonly kind: "kill"; readonly node: string }
   | { readonly kind: "start"; readonly node: string; readonly disk: "kept" | "wiped" }
   | { readonly kind: "pause"; readonly node: string }
   | { readonly kind: "resume"; readonly node: string }
-  /** Nothing passes from the one group to the other, nor back unless it is one-way. */
+  /**
+   * Creates a partition that blocks frames from `from` to `to`, and in the other direction unless `isOneWay` is set.
+   */
   | {
       readonly kind: "wall";
       readonly from: readonly string[];
       readonly to: readonly string[];
       readonly isOneWay: boolean;
     }
-  /** Takes a wall away; all of them with 0. */
+  /** Removes the partition with this ID, or all partitions if `wall` is 0. */
   | { readonly kind: "heal"; readonly wall: number }
   | { readonly kind: "network"; readonly mode: NetworkMode }
   | { readonly kind: "deliver"; readonly frame: number }
   | { readonly kind: "lose"; readonly frame: number }
   | { readonly kind: "duplicate"; readonly frame: number }
-  /** Asks `node` for a change to exactly these members; names that no node has are new nodes. */
+  /** Asks `node` to change the membership to exactly `target`. Unknown names create new nodes. */
   | {
       readonly kind: "change";
       readonly node: string;
       readonly target: readonly string[];
-      /** Members of the target whose store must be a new one. */
+      /** Members of `target` that must rejoin with a new store. */
       readonly replace: readonly string[];
     }
   | { readonly kind: "abort"; readonly node: string };
 
-/** A command, and how many steps came before it; a step is one event or one command. */
+/** A command and the number of steps that precede it. A step is one event or one command. */
 export interface PlacedCommand {
   readonly at: number;
   readonly command: Command;
 }
 
-/** Everything that determines what a stage shows. */
+/** The options and commands that fully determine a stage's behavior. */
 export interface Run {
   readonly options: StageOptions;
-  /** In the order of their places; each has its own. */
+  /** The commands, in strictly increasing order of `at`. */
   readonly commands: readonly PlacedCommand[];
 }
 
-/** Bounds of a stage. */
+/** The size limits of a stage. */
 export const stageLimits = {
   members: 7,
-  /** Nodes in all, retired ones included. */
+  /** The total number of nodes, including retired ones. */
   nodes: 9,
   steps: 20_000,
   commands: 1000,
@@ -120,19 +122,21 @@ const optionShape: Shape = {
   mode: isOneOf("flow", "held"),
 };
 
-/** Takes a run from outside, a link or a file. Throws a TypeError that says what is wrong with it. */
+/** Validates a run from an untrusted source, such as a URL or file. Throws a TypeError naming the invalid field. */
 export function readRun(value: unknown): Run {
-  const { options, commands } = fieldsOf(value, "a run");
+  const { options, commands } = fieldsOf(value, "run");
   check(options, optionShape, "options");
   if (!Array.isArray(commands) || commands.length > stageLimits.commands) {
-    throw new TypeError(`commands must be a list of at most ${stageLimits.commands}`);
+    throw new TypeError(`commands must be an array of at most ${stageLimits.commands} entries`);
   }
   let last = -1;
   for (const [index, placed] of commands.entries()) {
     const where = `commands[${index}]`;
     const { at, command } = fieldsOf(placed, where);
     if (!isId(at) || (at as number) <= last || (at as number) >= stageLimits.steps) {
-      throw new TypeError(`${where}.at is ${text(at)}; give a step above ${last} and below ${stageLimits.steps}`);
+      throw new TypeError(
+        `${where}.at must be an integer above ${last} and below ${stageLimits.steps}, got ${text(at)}`,
+      );
     }
     last = at as number;
     checkCommand(command, `${where}.command`);
@@ -140,19 +144,19 @@ export function readRun(value: unknown): Run {
   return { options: options as StageOptions, commands: commands as readonly PlacedCommand[] };
 }
 
-/** Throws a TypeError if a value is no command. */
+/** Throws a TypeError if `value` is not a valid command. `where` names the value in the message. */
 export function checkCommand(value: unknown, where: string): asserts value is Command {
   const { kind } = fieldsOf(value, where);
   const shape = typeof kind === "string" && Object.hasOwn(shapes, kind) ? shapes[kind as Command["kind"]] : undefined;
   if (shape === undefined)
-    throw new TypeError(`${where}.kind is ${text(kind)}; give one of ${Object.keys(shapes).join(", ")}`);
+    throw new TypeError(`${where}.kind must be one of ${Object.keys(shapes).join(", ")}, got ${text(kind)}`);
   check(value, { kind: () => true, ...shape }, where);
 }
 
 function check(value: unknown, shape: Shape, where: string): void {
   const fields = fieldsOf(value, where);
   for (const [name, isRight] of Object.entries(shape)) {
-    if (!isRight(fields[name])) throw new TypeError(`${where}.${name} cannot be ${text(fields[name])}`);
+    if (!isRight(fields[name])) throw new TypeError(`${where}.${name} is invalid, got ${text(fields[name])}`);
   }
   const unknown = Object.keys(fields).find((name) => !Object.hasOwn(shape, name));
   if (unknown !== undefined) throw new TypeError(`${where} has no field ${unknown}`);
@@ -160,7 +164,7 @@ function check(value: unknown, shape: Shape, where: string): void {
 
 function fieldsOf(value: unknown, where: string): Readonly<Record<string, unknown>> {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
-    throw new TypeError(`${where} is ${text(value)}, not an object`);
+    throw new TypeError(`${where} must be an object, got ${text(value)}`);
   }
   return value as Readonly<Record<string, unknown>>;
 }

@@ -11,13 +11,13 @@ export interface FrameInFlight {
   readonly to: string;
   readonly sentAtMs: number;
   readonly dueAtMs: number;
-  /** It is a copy that somebody made. */
+  /** Whether the frame was created by a `duplicate` command. */
   readonly isCopy: boolean;
-  /** It reached a process that is paused. */
+  /** Whether a `deliver` command released the frame. It stays in flight while the receiver is paused. */
   readonly isArriving: boolean;
 }
 
-/** What became of a frame, and in which steps. */
+/** The outcome of a frame, and the steps in which it was sent and ended. */
 export interface FrameFate {
   readonly id: number;
   readonly frame: Frame;
@@ -29,7 +29,7 @@ export interface FrameFate {
   readonly isCopy: boolean;
 }
 
-/** Nothing passes it; `isOneWay` lets frames back. */
+/** A network partition. It blocks frames from `from` to `to`, and in the other direction unless `isOneWay` is set. */
 export interface Wall {
   readonly id: number;
   readonly from: readonly string[];
@@ -46,7 +46,7 @@ interface Entry {
   cancel: (() => void) | undefined;
 }
 
-/** The frames in flight of a stage, the walls in their way, and whether they arrive by themselves. */
+/** The network of a stage: frames in flight, partitions and the delivery mode. */
 export class Flights {
   readonly #time: VirtualTime;
   readonly #step: () => number;
@@ -58,7 +58,7 @@ export class Flights {
   #wallIds = 0;
   #arrivals = 0;
 
-  /** `step` tells the present step, for fates. */
+  /** `step` returns the current step, which is recorded in each {@link FrameFate}. */
   constructor(time: VirtualTime, step: () => number) {
     this.#time = time;
     this.#step = step;
@@ -86,23 +86,23 @@ export class Flights {
     return Array.from(this.#entries.values(), ({ view }) => ({ ...view }));
   }
 
-  /** What became of all frames since {@link forget}, in the order they were sent. */
+  /** The outcomes of all frames since {@link forget}, in the order they were sent. */
   get fates(): readonly FrameFate[] {
     return this.#fates.map((fate) => ({ ...fate }));
   }
 
-  /** Forgets what became of frames that are gone. */
+  /** Discards the outcomes of frames that are no longer in flight. */
   forget(): void {
     this.#fates.splice(0);
     for (const { fate } of this.#entries.values()) this.#fates.push(fate);
   }
 
-  /** Takes a frame on its way. */
+  /** Puts a frame in flight. */
   carry(flight: Flight): void {
     this.#add(flight, false);
   }
 
-  /** Changes whether frames arrive by themselves; those that wait have the rest of their way before them. */
+  /** Sets the delivery mode. Held frames keep their due time. */
   set(mode: NetworkMode): void {
     this.#mode = mode;
     for (const entry of this.#entries.values()) {
@@ -113,11 +113,11 @@ export class Flights {
     }
   }
 
-  /** Lets a frame arrive now, before all others. */
+  /** Delivers a frame now, before all others. */
   deliver(id: number): string | undefined {
     const entry = this.#entries.get(id);
     if (entry === undefined) return missing(id);
-    if (entry.view.isArriving) return `frame ${id} is arriving already`;
+    if (entry.view.isArriving) return `frame ${id} is already being delivered`;
     entry.cancel?.();
     entry.view.dueAtMs = this.#time.nowMs;
     this.#schedule(entry);
@@ -132,7 +132,7 @@ export class Flights {
     return undefined;
   }
 
-  /** Sends a copy of a frame after it. */
+  /** Sends a duplicate of a frame. */
   duplicate(id: number): string | undefined {
     const entry = this.#entries.get(id);
     if (entry === undefined) return missing(id);
@@ -144,15 +144,16 @@ export class Flights {
     this.#walls = [...this.#walls, { id: ++this.#wallIds, from: [...from], to: [...to], isOneWay }];
   }
 
-  /** Takes a wall away, or all of them with 0. */
+  /** Removes a partition, or all partitions if `id` is 0. */
   heal(id: number): string | undefined {
     const left = id === 0 ? [] : this.#walls.filter((wall) => wall.id !== id);
-    if (left.length === this.#walls.length) return id === 0 ? "there is no wall" : `there is no wall ${id}`;
+    if (left.length === this.#walls.length)
+      return id === 0 ? "there are no partitions" : `partition ${id} does not exist`;
     this.#walls = left;
     return undefined;
   }
 
-  /** Ends the flights to processes that died. */
+  /** Drops frames addressed to crashed processes. */
   sweep(): void {
     for (const entry of this.#entries.values()) {
       if (!entry.flight.to.owner.alive) this.#end(entry, "its process died");
@@ -193,7 +194,7 @@ export class Flights {
 
   #land(entry: Entry): void {
     const { from, to } = entry.view;
-    // A wall that was built while it was under way is in its way too.
+    // A partition created while the frame was in flight also blocks it.
     if (this.#isStopped(from, to)) return this.#end(entry, "stopped by a wall");
     this.#end(entry, "arrived");
     this.#arrivals++;

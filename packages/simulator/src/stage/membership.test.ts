@@ -89,11 +89,11 @@ describe("a change of membership on a stage", () => {
     const playback = await opened();
     const change = (target: readonly string[], replace: readonly string[] = []) =>
       playback.do({ kind: "change", node: "n1", target, replace });
-    expect(await change([])).toMatch(/needs a member/);
-    expect(await change(["n1", "n1"])).toMatch(/twice/);
-    expect(await change(["n1", "n7"])).toMatch(/named n4, not n7/);
-    expect(await change(["n1"], ["n2"])).toMatch(/not in the target/);
-    expect(await playback.do({ kind: "kill", node: "n9" })).toMatch(/no node n9/);
+    expect(await change([])).toMatch(/at least one member/);
+    expect(await change(["n1", "n1"])).toMatch(/only once/);
+    expect(await change(["n1", "n7"])).toMatch(/named n4, got n7/);
+    expect(await change(["n1"], ["n2"])).toMatch(/n2 must be in the target/);
+    expect(await playback.do({ kind: "kill", node: "n9" })).toMatch(/n9 does not exist/);
     await act(playback, { kind: "kill", node: "n2" });
     expect(await playback.do(put("n2", "colour", "blue"))).toMatch(/n2 is down/);
     expect(playback.run.commands.length).toBe(1);

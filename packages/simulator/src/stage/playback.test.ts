@@ -127,7 +127,7 @@ describe("a playback", () => {
       options: (await opened()).run.options,
       commands: [{ at: 2, command: { kind: "lose", frame: 77 } }],
     };
-    await expect(Playback.open(run)).rejects.toThrow(/the lose at step 2 cannot be done: frame 77 is not in flight/);
+    await expect(Playback.open(run)).rejects.toThrow(/lose command at step 2: frame 77 is not in flight/);
   });
 });
 
@@ -142,19 +142,25 @@ describe("a run from outside", () => {
   it("is refused in words", () => {
     const command = (value: unknown) => ({ options, commands: [{ at: 0, command: value }] });
     const wrong: readonly (readonly [unknown, RegExp])[] = [
-      [undefined, /a run is undefined, not an object/],
-      [{ options, commands: "no" }, /commands must be a list/],
-      [{ ...good, options: { ...options, nodes: 9 } }, /options\.nodes cannot be 9/],
-      [{ ...good, options: { ...options, seed: -1 } }, /options\.seed cannot be -1/],
+      [undefined, /run must be an object, got undefined/],
+      [{ options, commands: "no" }, /commands must be an array/],
+      [{ ...good, options: { ...options, nodes: 9 } }, /options\.nodes is invalid, got 9/],
+      [{ ...good, options: { ...options, seed: -1 } }, /options\.seed is invalid, got -1/],
       [{ ...good, options: { ...options, more: 1 } }, /options has no field more/],
-      [{ options, commands: [...good.commands, ...good.commands] }, /commands\[1\]\.at is 0; give a step above 0/],
-      [command({ kind: "explode" }), /kind is "explode"; give one of operate, kill/],
-      [command({ kind: "toString" }), /kind is "toString"/],
-      [command({ kind: "kill", node: "<b>" }), /node cannot be "<b>"/],
-      [command({ kind: "operate", node: "n1", operation: "put", key: "", value: "a" }), /key cannot be ""/],
-      [command({ kind: "operate", node: "n1", operation: "put", key: "ä", value: "a" }), /key cannot be "ä"/],
-      [command({ kind: "operate", node: "n1", operation: "put", key: "k", value: "x".repeat(41) }), /value cannot be/],
-      [command({ kind: "wall", from: ["n1"], to: "n2", isOneWay: false }), /to cannot be "n2"/],
+      [
+        { options, commands: [...good.commands, ...good.commands] },
+        /commands\[1\]\.at must be an integer above 0 .*, got 0/,
+      ],
+      [command({ kind: "explode" }), /kind must be one of operate, kill.*, got "explode"/],
+      [command({ kind: "toString" }), /kind must be one of .*, got "toString"/],
+      [command({ kind: "kill", node: "<b>" }), /node is invalid, got "<b>"/],
+      [command({ kind: "operate", node: "n1", operation: "put", key: "", value: "a" }), /key is invalid, got ""/],
+      [command({ kind: "operate", node: "n1", operation: "put", key: "ä", value: "a" }), /key is invalid, got "ä"/],
+      [
+        command({ kind: "operate", node: "n1", operation: "put", key: "k", value: "x".repeat(41) }),
+        /value is invalid, got/,
+      ],
+      [command({ kind: "wall", from: ["n1"], to: "n2", isOneWay: false }), /to is invalid, got "n2"/],
     ];
     for (const [value, reason] of wrong) expect(() => readRun(value)).toThrow(reason);
   });

@@ -2,40 +2,43 @@ import { type Command, type Run, checkCommand, stageLimits } from "./command.ts"
 import { type Chronicle, Stage } from "./stage.ts";
 import type { StageView } from "./view.ts";
 
-/** How far to go on: one event, to the next arrival of a frame, until nobody waits for anything, or for some time. */
+/**
+ * How far {@link Playback.advance} runs: one event, until a frame arrives, until the cluster is idle, or for a
+ * duration.
+ */
 export type Advance =
   | { readonly kind: "event" }
   | { readonly kind: "arrival" }
-  /** All that follows at once; where frames are held, also what the disks make of it. */
+  /** Runs all events that are due immediately. In `held` mode, this includes the resulting disk syncs. */
   | { readonly kind: "consequences" }
   | { readonly kind: "quiet" }
   | { readonly kind: "time"; readonly ms: number };
 
-/** A run that was left where something else was done. */
+/** An earlier version of a run, saved when a new command was issued after stepping back. */
 export interface Branch {
   readonly run: Run;
-  /** The furthest step that it was followed to. */
+  /** The furthest step that the branch reached. */
   readonly last: number;
-  /** The step where the next one left it. */
+  /** The step at which the next run diverged from this branch. */
   readonly leftAt: number;
 }
 
-/** The most branches and views that are kept; both are only there for comfort. */
+/** Limits on saved branches and cached views. Correctness depends on neither. */
 const branchesMax = 20;
 const viewsMax = 3000;
-/** How far "until nobody waits" may go. */
+/** Limits on advancing until the cluster is idle. */
 const quietStepsMax = 3000;
 const quietMsMax = 8000;
-/** What is due within this time of the last event is a consequence: disks take no longer. */
+/** An event due within this time of the previous one counts as its consequence. Disk syncs take no longer. */
 const consequenceMs = 2;
 const consequencesMax = 300;
 
-/** A run with a cursor that goes forward and back. Its methods may be called at any time; they wait for each other. */
+/** A run with a cursor that moves forward and backward. Concurrent method calls are serialized. */
 export class Playback {
   #run: Run;
   #stage: Stage;
   #view: StageView;
-  /** Of the furthest step that it was made at. */
+  /** The chronicle at the furthest step for which it was computed. */
   #chronicle: { readonly step: number; readonly value: Chronicle };
   #last: number;
   #branches: readonly Branch[] = [];
@@ -50,7 +53,7 @@ export class Playback {
     this.#last = 0;
   }
 
-  /** Opens a run at a step. Throws a TypeError if one of its commands cannot be done where it stands. */
+  /** Opens a run with the cursor at step `at`. Rejects with a TypeError if a command cannot be applied at its step. */
   static async open(run: Run, at: number = 0): Promise<Playback> {
     const playback = new Playback(run, await Stage.open(run.options));
     const last = Math.min(stageLimits.steps, Math.max(at, (run.commands.at(-1)?.at ?? -1) + 1));
@@ -63,12 +66,12 @@ export class Playback {
     return this.#run;
   }
 
-  /** What is drawn at the cursor. */
+  /** The state of the stage at the cursor. */
   get view(): StageView {
     return this.#view;
   }
 
-  /** The cursor: how many steps came before. */
+  /** The cursor position, as the number of preceding steps. */
   get at(): number {
     return this.#view.step;
   }
@@ -78,12 +81,12 @@ export class Playback {
     return this.#last;
   }
 
-  /** Runs that were left, oldest first. */
+  /** The saved branches, oldest first. */
   get branches(): readonly Branch[] {
     return this.#branches;
   }
 
-  /** All that happened in this run, also after the cursor. */
+  /** The events of the whole run, including those after the cursor. */
   get chronicle(): Chronicle {
     const { step } = this.#stage;
     if (step === this.#last && this.#chronicle.step !== step) {
@@ -92,12 +95,12 @@ export class Playback {
     return this.#chronicle.value;
   }
 
-  /** Puts the cursor on a step of this run, at most {@link last}. */
+  /** Moves the cursor to a step of this run, at most {@link last}. */
   goTo(step: number): Promise<void> {
     return this.#alone(() => this.#seek(Math.max(0, Math.min(step, this.#last))));
   }
 
-  /** Goes on from the cursor; what comes later in this run stays as it is. False if nothing happens any more. */
+  /** Advances from the cursor, keeping the later commands of the run. Resolves to false if no step was possible. */
   advance(how: Advance): Promise<boolean> {
     return this.#alone(async () => {
       await this.#materialize();
@@ -110,8 +113,8 @@ export class Playback {
   }
 
   /**
-   * Does something at the cursor. Where commands came later in this run, it becomes a branch. Says in words why it
-   * cannot be done, if so. Throws a TypeError for what is no command.
+   * Applies a command at the cursor. If the run has later commands, it is saved as a branch first. Resolves to the
+   * reason if the command cannot be applied. Throws a TypeError if the command is malformed.
    */
   do(command: Command): Promise<string | undefined> {
     checkCommand(command, "command");
@@ -120,7 +123,7 @@ export class Playback {
       const at = this.#stage.step;
       const isLater = this.#run.commands.some((placed) => placed.at >= at);
       if (this.#run.commands.length >= stageLimits.commands)
-        return `a run has at most ${stageLimits.commands} commands`;
+        return `a run can have at most ${stageLimits.commands} commands`;
       const refusal = await this.#stage.apply(command);
       if (refusal !== undefined) return refusal;
       if (isLater) this.#leave(at);
@@ -134,7 +137,7 @@ export class Playback {
     });
   }
 
-  /** Goes to a branch, where it was left; the present run becomes one. */
+  /** Switches to a branch, at the step where it diverged. The current run is saved as a branch. */
   take(branch: Branch): Promise<void> {
     return this.#alone(async () => {
       this.#leave(this.at);
@@ -148,7 +151,7 @@ export class Playback {
     });
   }
 
-  /** One after the other. */
+  /** Serializes calls. */
   #alone<Result>(act: () => Promise<Result>): Promise<Result> {
     const result = this.#tail.then(act);
     this.#tail = result.catch(() => undefined);
@@ -171,7 +174,7 @@ export class Playback {
     this.#show();
   }
 
-  /** Brings the stage to the cursor: it was elsewhere if the cursor only looked at views. */
+  /** Moves the stage to the cursor. The two differ if the cursor moved through cached views. */
   async #materialize(): Promise<void> {
     const { at } = this;
     if (this.#stage.step === at) return;
@@ -179,9 +182,9 @@ export class Playback {
     while (this.#stage.step < at && (await this.#step()));
   }
 
-  /** Begins the run again: what runs cannot be copied, and running it again is quick. */
+  /** Restarts the run. A running stage cannot be copied, and replaying it is fast. */
   async #rewind(): Promise<void> {
-    // What comes later stays known.
+    // Caches the chronicle so that later events stay available.
     void this.chronicle;
     this.#stage = await Stage.open(this.#run.options);
   }
@@ -191,7 +194,7 @@ export class Playback {
     this.#show();
   }
 
-  /** The next step of this run: its command that stands there, or one event. */
+  /** Runs the next step: the command at this position, or else one event. */
   async #step(): Promise<boolean> {
     const { step } = this.#stage;
     const placed = this.#run.commands.find(({ at }) => at === step);
@@ -200,7 +203,7 @@ export class Playback {
     } else {
       const refusal = await this.#stage.apply(placed.command);
       if (refusal !== undefined)
-        throw new TypeError(`the ${placed.command.kind} at step ${step} cannot be done: ${refusal}`);
+        throw new TypeError(`cannot apply the ${placed.command.kind} command at step ${step}: ${refusal}`);
     }
     this.#last = Math.max(this.#last, this.#stage.step);
     return true;
@@ -216,7 +219,7 @@ export class Playback {
       case "arrival":
         return () => stage.arrivals > arrivals || stage.step - step >= quietStepsMax;
       case "consequences":
-        // Where frames flow, waiting for the disks would let some of them arrive.
+        // In `flow` mode, waiting for disk syncs would let frames arrive.
         return () =>
           !isNear(stage.mode === "held" ? stage.nowMs + consequenceMs : nowMs) || stage.step - step >= consequencesMax;
       case "quiet":
@@ -226,7 +229,7 @@ export class Playback {
     }
   }
 
-  /** Shows the stage where it is. */
+  /** Updates and caches the view of the current step. */
   #show(): void {
     const { step } = this.#stage;
     this.#view = this.#stage.view();

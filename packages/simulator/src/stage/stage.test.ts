@@ -171,7 +171,7 @@ describe("a stage", () => {
     await act(playback, { kind: "deliver", frame });
     await playback.advance({ kind: "consequences" });
     expect(playback.view.frames.find(({ id }) => id === frame)?.isArriving).toBe(true);
-    expect(await playback.do({ kind: "deliver", frame })).toBe(`frame ${frame} is arriving already`);
+    expect(await playback.do({ kind: "deliver", frame })).toBe(`frame ${frame} is already being delivered`);
     await act(playback, { kind: "resume", node: "n2" });
     await playback.advance({ kind: "consequences" });
     expect(playback.view.frames.some(({ id }) => id === frame)).toBe(false);

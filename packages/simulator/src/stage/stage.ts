@@ -23,26 +23,26 @@ import {
   nodeView,
 } from "./view.ts";
 
-/** A frame of a run, from the step it was sent in to the one it ended in. */
+/** A frame's messages and outcome, and the steps in which it was sent and ended. */
 export interface FramePath extends Omit<FrameFate, "frame"> {
   readonly messages: readonly MessageView[];
 }
 
-/** What a whole run looks like: what happened in each step, and the way of each frame. */
+/** The history of a run: the events of each step and the path of each frame. */
 export interface Chronicle {
   readonly entries: readonly FeedEntry[];
   readonly paths: readonly FramePath[];
 }
 
-/** How much of what happened a view shows. */
+/** The number of recent events in a view. */
 const feedMax = 40;
-/** Kinds of trace events that views and chronicles leave out: frames have paths. */
+/** Trace event kinds that views and chronicles omit, because frame paths show them. */
 const hidden = new Set(["send", "arrive"]);
 const birthMsMax = 30_000;
 
 /**
- * A cluster to play with: the replica that ships, on a simulated network and disks without faults, but for those that
- * commands make. The same options and the same commands at the same steps show the same, always.
+ * An interactive cluster: the production replica on a simulated network and disks. Faults occur only through commands.
+ * The same options and the same commands at the same steps always produce the same run.
  */
 export class Stage {
   readonly #time: VirtualTime = new VirtualTime();
@@ -75,7 +75,7 @@ export class Stage {
     this.#onlooker = { witness: watch.witness, nodeOf: (process) => this.#processes.get(process) ?? "" };
   }
 
-  /** A stage whose cluster was just born, at step 0. */
+  /** Creates a stage with a newly bootstrapped cluster, at step 0. */
   static async open(options: StageOptions): Promise<Stage> {
     const { seed, nodes, birth, mode } = options;
     const stream = streamOf(seed).fork("stage");
@@ -86,7 +86,7 @@ export class Stage {
     return stage;
   }
 
-  /** How many steps were made: events and commands together. */
+  /** The number of steps so far, counting both events and commands. */
   get step(): number {
     return this.#step;
   }
@@ -95,7 +95,7 @@ export class Stage {
     return this.#time.nowMs;
   }
 
-  /** When the next event is due; undefined if there is none, or no more steps are kept. */
+  /** The due time of the next event, or undefined if there is none or the step limit is reached. */
   get nextAtMs(): number | undefined {
     return this.#step >= stageLimits.steps ? undefined : this.#time.nextAtMs;
   }
@@ -109,7 +109,7 @@ export class Stage {
     return this.#flights.arrivals;
   }
 
-  /** Whether nothing is under way that somebody waits for. */
+  /** Whether the cluster is idle: no frame, operation, membership change, node startup or disk sync is pending. */
   get isQuiet(): boolean {
     if (this.#flights.count > 0 || this.#changes.isWaiting) return false;
     if (this.#clients.operations.some(({ state }) => state === "waiting")) return false;
@@ -118,7 +118,7 @@ export class Stage {
     );
   }
 
-  /** Makes the step of one event: a frame arrives, a batch is durable, patience ends. False if there is none. */
+  /** Runs one event, such as a frame arrival, disk sync or timeout. Resolves to false if there is none. */
   async next(): Promise<boolean> {
     if (this.#step >= stageLimits.steps) return false;
     this.#step++;
@@ -128,9 +128,9 @@ export class Stage {
     return happened;
   }
 
-  /** Makes the step of a command, or says in words why it cannot be done, and does nothing. */
+  /** Applies a command as one step. If it cannot be applied, changes nothing and resolves to the reason. */
   async apply(command: Command): Promise<string | undefined> {
-    if (this.#step >= stageLimits.steps) return `a run has at most ${stageLimits.steps} steps`;
+    if (this.#step >= stageLimits.steps) return `a run can have at most ${stageLimits.steps} steps`;
     this.#step++;
     const refusal = this.#perform(command);
     if (refusal !== undefined) this.#step--;
@@ -139,7 +139,7 @@ export class Stage {
     return refusal;
   }
 
-  /** What is drawn of it now. */
+  /** Returns the current state for display. */
   view(): StageView {
     const { links } = this.#watch.witness;
     return {
@@ -161,7 +161,7 @@ export class Stage {
     };
   }
 
-  /** What happened in all steps so far. */
+  /** Returns the history of all steps so far. */
   chronicle(): Chronicle {
     const paths = this.#flights.fates.map(({ frame, ...fate }) => ({ ...fate, messages: this.#messagesOf(frame) }));
     return { entries: [...this.#entries], paths };
@@ -172,7 +172,7 @@ export class Stage {
     let isBorn = false;
     const birth = born({ ...shared, cluster: this.#cluster, stream }).then(() => (isBorn = true));
     const ended = await this.#time.run(() => isBorn && this.isQuiet, birthMsMax);
-    if (!ended) throw new Error(`the cluster of seed ${plan.seed} was not born within ${birthMsMax} ms`);
+    if (!ended) throw new Error(`the cluster of seed ${plan.seed} did not bootstrap within ${birthMsMax} ms`);
     await birth;
     this.#trace.events.splice(0);
     this.#flights.forget();
@@ -203,10 +203,10 @@ export class Stage {
 
   #performAt(command: Extract<Command, { readonly node: string }>): string | undefined {
     const node = this.#cluster.nodes.find(({ name }) => name === command.node);
-    if (node === undefined) return `there is no node ${command.node}`;
+    if (node === undefined) return `node ${command.node} does not exist`;
     const { owner, name } = node;
     if (command.kind === "start") {
-      if (owner.alive) return `${name} is up`;
+      if (owner.alive) return `${name} is already running`;
       if (command.disk === "wiped") this.#cluster.lose(node, "wiped");
       this.#cluster.start(node);
       return undefined;
@@ -218,19 +218,19 @@ export class Stage {
         this.#flights.sweep();
         return undefined;
       case "pause":
-        if (owner.paused) return `${name} is paused`;
+        if (owner.paused) return `${name} is already paused`;
         owner.paused = true;
         this.#trace.note("pause", name, 0, () => "");
         return undefined;
       case "resume":
         if (!owner.paused) return `${name} is not paused`;
-        this.#trace.note("resume", name, 0, () => `with ${owner.backlog.length} events`);
+        this.#trace.note("resume", name, 0, () => `with ${owner.backlog.length} queued events`);
         this.#time.resume(owner);
         return undefined;
       case "operate":
         if (node.replica === undefined) return `${name} is starting`;
         if (this.#clients.count >= stageLimits.operations)
-          return `a run has at most ${stageLimits.operations} operations`;
+          return `a run can have at most ${stageLimits.operations} operations`;
         this.#clients.operate(node, command);
         return undefined;
       case "change": {
@@ -246,7 +246,7 @@ export class Stage {
     }
   }
 
-  /** The messages of a frame; asked for again and again while a run grows. */
+  /** Returns the message views of a frame. Cached, because every chronicle needs them again. */
   #messagesOf(frame: Frame): readonly MessageView[] {
     let messages = this.#messages.get(frame);
     if (messages === undefined) {
@@ -261,7 +261,7 @@ export class Stage {
     return reports.reduce<Progress | undefined>((a, b) => (a === undefined || b.epoch > a.epoch ? b : a), undefined);
   }
 
-  /** Takes what the last step did into the chronicle. */
+  /** Adds the events of the last step to the chronicle. */
   #collect(): void {
     this.#flights.sweep();
     for (const { atMs, kind, where, detail } of this.#trace.events.splice(0)) {
@@ -270,7 +270,7 @@ export class Stage {
   }
 }
 
-/** What differs from a seed's plan: no faults, an unhurried network, and nothing done by itself that could wait. */
+/** Overrides of the seed's plan: no faults, a slow network and minimal background work. */
 const calmly = {
   formerDies: false,
   // Every message on a stage belongs to a round.
@@ -280,12 +280,12 @@ const calmly = {
   roundMs: 400,
   watchMs: 2_000,
   settleMs: 1_000,
-  // In a week: a member that was away shows what it missed until somebody asks for it.
+  // Effectively never, so that a lagging member stays visibly stale until the key is accessed.
   repairMs: 1e9,
   retainedLinks: 256,
   pageEntries: 4,
   cachedRegisters: 1000,
   cachedPromises: 1000,
-  // Every key in a round of its own shows more than a page of copies.
+  // One round per key is more instructive than a page of copies.
   catchUp: "identity",
 } as const;

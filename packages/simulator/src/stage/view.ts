@@ -11,66 +11,66 @@ import type { OperationView } from "./clients.ts";
 import type { NetworkMode } from "./command.ts";
 import type { FrameInFlight, Wall } from "./flights.ts";
 
-/** A ballot, with the node whose process drew it in place of the process's id; empty where nobody knows it. */
+/** A ballot for display. `by` is the name of the proposing node, or empty if it is unknown. */
 export interface BallotView {
   readonly epoch: number;
   readonly counter: number;
   readonly by: string;
 }
 
-/** A register as it is durable on one node. Undefined ballots are zero: nothing promised, nothing accepted. */
+/** The durable state of a register on one node. An undefined ballot means nothing was promised or accepted. */
 export interface RegisterView {
   readonly key: string;
   readonly promised: BallotView | undefined;
   readonly accepted: BallotView | undefined;
-  /** Undefined for a tombstone, and where nothing was accepted. */
+  /** The accepted value. Undefined for a tombstone, or if nothing was accepted. */
   readonly value: string | undefined;
   readonly isTombstone: boolean;
-  /** Changes since the key was created. */
+  /** The number of changes since the key was created. */
   readonly version: number;
   /** Whether this is the highest ballot of the key that a quorum accepted. */
   readonly isChosen: boolean;
 }
 
-/** A chosen configuration: one set while it is stable, two while it is joint. */
+/** A chosen configuration: one member set if stable, two if joint. */
 export interface ConfigurationView {
   readonly epoch: number;
   readonly id: string;
   readonly kind: "stable" | "joint";
-  /** The members that decide; the new set while joint. Of a store that a node of this name no longer has, too. */
+  /** The voting members, or the new set if joint. Includes members whose node has lost its store. */
   readonly members: readonly string[];
   /** The old set while joint; empty while stable. */
   readonly old: readonly string[];
 }
 
-/** How far a node is in its life (R12), and `opening` while its process reads the store. */
+/** The lifecycle stage of a node (R12). `opening` means that its process is reading the store. */
 export type NodeStage = "opening" | "blank" | "forming" | "joining" | "member" | "retired" | "down";
 
 export interface NodeView {
   readonly name: string;
   readonly stage: NodeStage;
   readonly isPaused: boolean;
-  /** The first letters of its store's id; empty before it has one. */
+  /** The first characters of the store ID, or empty if the node has no store yet. */
   readonly store: string;
   /** The configuration its store adopted durably. */
   readonly adopted: ConfigurationView | undefined;
-  /** The latest chosen configuration names the node, but under a store it no longer has: it is to be replaced. */
+  /** Whether the node is a member of the latest configuration but has lost its store, and so must be replaced. */
   readonly isStranger: boolean;
   /** Registers by key, the reserved ones first. */
   readonly registers: readonly RegisterView[];
-  /** Batches that are written and not durable yet. */
+  /** The number of batches that are written but not yet synced. */
   readonly pendingBatches: number;
   readonly pendingOperations: number;
 }
 
-/** A part of a frame: a question or its answer. */
+/** One request or response in a frame. */
 export interface MessageView {
   readonly isAnswer: boolean;
   readonly what: string;
-  /** The key it is about; of an answer, the one of its question. */
+  /** The key of the request. For a response, the key of the request it answers. */
   readonly key: string | undefined;
   readonly ballot: BallotView | undefined;
-  /** Why it was refused. */
+  /** The reason, if the message is a refusal. */
   readonly why: string | undefined;
 }
 
@@ -86,7 +86,7 @@ export interface FrameView {
   readonly messages: readonly MessageView[];
 }
 
-/** Something that happened, of the kinds of a trace; `step` is the step that it happened in. */
+/** A trace event and the step in which it occurred. */
 export interface FeedEntry {
   readonly step: number;
   readonly atMs: number;
@@ -95,35 +95,35 @@ export interface FeedEntry {
   readonly detail: string;
 }
 
-/** Everything that is drawn of a stage. Plain data. */
+/** The complete state of a stage for display. Plain data. */
 export interface StageView {
-  /** How many steps came before: events and commands together. */
+  /** The number of steps so far, counting both events and commands. */
   readonly step: number;
   readonly nowMs: number;
   readonly mode: NetworkMode;
-  /** Nothing is under way that somebody waits for. */
+  /** Whether the cluster is idle: no frame, operation, membership change, node startup or disk sync is pending. */
   readonly isQuiet: boolean;
   readonly nodes: readonly NodeView[];
   /** The chosen configurations that any store adopted, oldest first. */
   readonly chain: readonly ConfigurationView[];
-  /** The change of membership that some node works at. */
+  /** The progress of the running membership change, if any. */
   readonly progress: Progress | undefined;
   readonly frames: readonly FrameView[];
   readonly walls: readonly Wall[];
   readonly operations: readonly OperationView[];
   readonly changes: readonly ChangeView[];
-  /** The last things that happened, oldest first; frames are left out. */
+  /** The most recent events, oldest first, excluding frame sends and arrivals. */
   readonly feed: readonly FeedEntry[];
   readonly violation: Violation | undefined;
 }
 
-/** Knows which node a process belongs to, and what everybody may know who sees every disk and wire. */
+/** Global knowledge for building views: the state of all disks and links, and the node of each process. */
 export interface Onlooker {
   readonly witness: Witness;
   readonly nodeOf: (process: string) => string;
 }
 
-/** A configuration as it is drawn. */
+/** Converts a configuration for display. */
 export function configurationView(configuration: Configuration): ConfigurationView {
   const { epoch, id, kind } = configuration;
   const [members, old] =
@@ -131,7 +131,7 @@ export function configurationView(configuration: Configuration): ConfigurationVi
   return { epoch, id, kind, members: members.map(({ node }) => node), old: old.map(({ node }) => node) };
 }
 
-/** A node as it is drawn: its process, and what is durable on its disk. */
+/** Converts a node's process state and durable state for display. */
 export function nodeView(node: SimNode, onlooker: Onlooker): NodeView {
   const { witness } = onlooker;
   const { disk, owner, replica } = node;
@@ -155,13 +155,13 @@ export function nodeView(node: SimNode, onlooker: Onlooker): NodeView {
   };
 }
 
-/** A frame as it is drawn. */
+/** Converts a frame for display. */
 export function frameView(flight: FrameInFlight, onlooker: Onlooker): FrameView {
   const { frame, ...view } = flight;
   return { ...view, epoch: frame.epoch, messages: frame.messages.map((message) => messageView(message, onlooker)) };
 }
 
-/** A message of a frame in short. */
+/** Summarizes a message for display. */
 export function messageView(message: Message, { witness, nodeOf }: Onlooker): MessageView {
   const { body } = message;
   const question = message.kind === "answer" ? witness.questionOf(message.process, message.attempt) : message.body;

@@ -6,7 +6,7 @@ import { compareRevisions } from "../invariants/revisions-grow.ts";
 import { textOf } from "../text.ts";
 import type { Content } from "./model.ts";
 
-/** What a client was told of a key, with the stamps of its call and its return. */
+/** A revision that a client observed, with the logical timestamps of its call and return. */
 export interface Fact {
   readonly key: string;
   readonly revision: string;
@@ -16,13 +16,13 @@ export interface Fact {
   readonly isNew: boolean;
 }
 
-/** What a cut has of a key, once transactions are settled as a restored cluster would. */
+/** The state of a key in a cut, after transactions are resolved as a restored cluster would resolve them. */
 export interface Held {
   readonly revision: string;
   readonly content: Content;
 }
 
-/** What the registers of a cut come to: the write of a decided transaction is in, that of an undecided one is not (R23). */
+/** Resolves the registers of a cut: writes of committed transactions are included, undecided ones are not (R23). */
 export function settled(
   entries: readonly CutEntry[],
   wasCollected: (key: string) => boolean,
@@ -48,8 +48,8 @@ function finishOf(key: string, { marks }: Envelope, all: ReadonlyMap<string, Env
 }
 
 /**
- * What of an operation's history a cut has to explain that was taken between two stamps, with a last look at what it holds:
- * who was answered before it began is in, who called after it ended is not, and everything in between may be.
+ * Returns the history that a cut taken between two timestamps must be consistent with. Operations that returned before
+ * it began are included, those called after it ended are not, and those in between may be.
  */
 export function historyBefore<Input, Output>(
   history: readonly Operation<Input, Output>[],
@@ -63,7 +63,10 @@ export function historyBefore<Input, Output>(
   });
 }
 
-/** An effect without its cause (R25): a write that began after another one was answered is in, and that one is not. */
+/**
+ * Finds a causality violation (R25): the cut includes a write, but not one that was acknowledged before that write
+ * began.
+ */
 export function causeMissing(held: ReadonlyMap<string, Held>, facts: readonly Fact[]): string | undefined {
   const isIn = ({ key, revision }: Fact): boolean => {
     const found = held.get(key);
@@ -72,7 +75,7 @@ export function causeMissing(held: ReadonlyMap<string, Held>, facts: readonly Fa
   const effect = facts.filter((fact) => fact.isNew && isIn(fact)).reduce((a, b) => (b.call > a.call ? b : a), first);
   const cause = facts.find((fact) => fact.return < effect.call && held.has(fact.key) && !isIn(fact));
   if (cause === undefined) return undefined;
-  return `${effect.revision} of ${effect.key} is in, and ${cause.revision} of ${cause.key}, which was answered before, is not`;
+  return `the cut includes revision ${effect.revision} of ${effect.key} but not revision ${cause.revision} of ${cause.key}, which was acknowledged before it`;
 }
 
 const first: Fact = { key: "", revision: "", call: -1, return: -1, isNew: false };

@@ -11,7 +11,7 @@ it("accuses a snapshot that shows a write without what was known before it", () 
         ["b", b],
       ]),
     );
-  expect(snapshot("1.3.p.0")).toMatch("1.4.p.0 of b was known, and 1.3.p.0");
+  expect(snapshot("1.3.p.0")).toMatch("1.4.p.0 of b, but only revision 1.3.p.0");
   expect(snapshot("1.4.p.0")).toBeUndefined();
   expect(snapshot("1.9.p.0")).toBeUndefined();
   expect(frontiers.faultOf(new Map([["a", "1.5.p.0"]]))).toBeUndefined();

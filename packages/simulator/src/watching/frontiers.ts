@@ -1,27 +1,27 @@
 import { compareRevisions } from "../invariants/revisions-grow.ts";
 
-/** The newest revision that anybody knew, by key. */
+/** The newest revision of each key that any client has observed. */
 export type Frontier = ReadonlyMap<string, string>;
 
 /**
- * What was known when each write began. A snapshot is of one instant (R21): if it shows a write, it shows whatever was
- * acknowledged before that began.
+ * Records the revisions that were known when each write began. A snapshot is atomic (R21): if it includes a write, it
+ * includes everything that was acknowledged before that write began.
  */
 export class Frontiers {
   readonly #known = new Map<string, Frontier>();
 
-  /** An operation that began at this frontier made a revision. */
+  /** Records a revision and the frontier at which its operation began. */
   made(key: string, revision: string, frontier: Frontier): void {
     this.#known.set(`${revision} of ${key}`, frontier);
   }
 
-  /** What is wrong with a snapshot; undefined if nothing is. A key that is not in it may have been deleted. */
+  /** Describes an inconsistency in a snapshot, or returns undefined. A missing key may have been deleted. */
   faultOf(shown: ReadonlyMap<string, string>): string | undefined {
     for (const [key, revision] of shown) {
       for (const [other, known] of this.#known.get(`${revision} of ${key}`) ?? []) {
         const seen = shown.get(other);
         if (other === key || seen === undefined || compareRevisions(seen, known) >= 0) continue;
-        return `a snapshot has ${revision} of ${key}, which was written when ${known} of ${other} was known, and ${seen} of that`;
+        return `a snapshot has revision ${revision} of ${key}, written after revision ${known} of ${other}, but only revision ${seen} of ${other}`;
       }
     }
     return undefined;

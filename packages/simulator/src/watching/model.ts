@@ -64,7 +64,7 @@ export function keyModel(history: readonly Operation<Input, Output>[]): Model<Co
   const contents = [...seen];
   const isSeen = (content: Content) => contents.some((each) => each.startsWith(content ?? ""));
   return {
-    name: "linearizable key",
+    name: "key",
     initial: undefined,
     step: (content, input, output) => {
       const expected = applied(content, input);

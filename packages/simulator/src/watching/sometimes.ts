@@ -92,12 +92,12 @@ const situations = [
   "a copy arrived when all was over",
 ] as const;
 
-/** A situation that a long run must reach, now and then. */
+/** A coverage point: a rare situation that a long simulation must reach at least once. */
 export type Situation = (typeof situations)[number] | `a coordinator died in step ${StepName | OtherStep}`;
 
 type OtherStep = (typeof transactionFailpoints | typeof cutFailpoints)[number];
 
-/** Every situation, in a fixed order. */
+/** All coverage points, in a fixed order. */
 export const allSituations: readonly Situation[] = [
   ...situations,
   ...[...stepNames, ...transactionFailpoints, ...cutFailpoints].map(

@@ -8,16 +8,16 @@ import type { Situation } from "./sometimes.ts";
 import type { Trace } from "../trace.ts";
 import { Witness } from "../invariants/witness.ts";
 
-/** What went wrong in a run. */
+/** An invariant violation: the invariant, the protocol rules behind it, what was observed, and the virtual time. */
 export interface Violation {
-  /** The invariant that broke: its name. */
+  /** The name of the violated invariant. */
   readonly invariant: string;
   readonly rule: string;
   readonly detail: string;
   readonly atMs: number;
 }
 
-/** Looks at everything that happens: shows it to the invariants, counts faults, and notes situations. */
+/** Observes every event of a run: checks the invariants, counts faults and records situations. */
 export class Watch {
   readonly witness: Witness = new Witness();
   readonly faults: Map<string, number> = new Map();
@@ -112,7 +112,7 @@ export class Watch {
     this.#trace.note("fault", where, 0, () => kind);
   }
 
-  /** Says that something is wrong that no invariant looks at. The first thing counts. */
+  /** Reports a violation found outside the registered invariants. Only the first violation is kept. */
   accuse(invariant: string, rule: string, detail: string): void {
     if (this.#violation !== undefined) return;
     this.#violation = { invariant, rule, detail, atMs: this.#now() };
@@ -132,7 +132,7 @@ function describeBatch({ writes, meta }: DurableBatch): string {
   return [...keys, ...meta.map(([name]) => name)].join(" ");
 }
 
-/** A frame in words: its epoch and its messages. */
+/** Formats a frame's epoch and messages. */
 function describeFrame({ epoch, messages }: Frame): string {
   const texts = messages.map((message) => {
     const { body, attempt } = message;

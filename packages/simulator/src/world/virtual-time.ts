@@ -1,13 +1,15 @@
 import type { Clock } from "@quorate/replica";
 
-/** Whose events these are: a process of a node. Nothing of a dead one runs; what falls due in a pause waits for its end. */
+/**
+ * The process that owns an event. Events of a dead process never run; those of a paused process wait until it resumes.
+ */
 export class Owner {
   readonly name: string;
   alive = true;
   paused = false;
-  /** What fell due while it was paused, in order. */
+  /** The tasks that became due during the pause, in order. */
   backlog: Task[] = [];
-  /** The turn in which it last ran something: one thing a turn. */
+  /** The last turn in which the process ran a task. It runs at most one per turn. */
   turn = 0;
 
   constructor(name: string) {
@@ -27,23 +29,26 @@ interface Timer extends Task {
   readonly order: number;
 }
 
-/** Lets every promise reaction run. The one of tests uses the event loop, to show that the pure one is complete. */
+/**
+ * Waits until all pending promise reactions have run. `stirs` returns a counter of simulated I/O and timer calls. Tests
+ * pass an implementation based on the event loop to verify the default one.
+ */
 export type Settle = (stirs: () => number) => Promise<void>;
 
 const nothing: Promise<void> = Promise.resolve();
 
-/** Turns of the microtask queue without a sign of life after which it is taken to be empty. */
+/** The number of idle microtask turns after which the queue is considered empty. */
 const quietTurns = 36;
 
 /**
- * Waits until promise reactions ran dry: some turns of the queue in which no port was used. A chain of reactions that
- * neither sets a timer, defers, sends nor writes is shorter than that.
+ * The default {@link Settle}. It waits for a fixed number of microtask turns without simulated I/O or timer calls.
+ * Promise chains that make no such call must be shorter than that.
  */
 export const settlePromises: Settle = (stirs) =>
   new Promise((resolve) => {
     let seen = stirs();
     let quiet = 0;
-    // Most of a run's turns of the queue are these: a bare reaction makes half the garbage of an await.
+    // This is the hottest path of a run, and a plain reaction allocates half as much as an await.
     const turn = () => {
       const now = stirs();
       quiet = now === seen ? quiet + 1 : 1;
@@ -88,7 +93,7 @@ export class VirtualTime {
     return this.#events;
   }
 
-  /** A port was used: whoever did may go on. */
+  /** Records the use of a port, which means that more promise reactions may follow. */
   stir(): void {
     this.#stirs++;
   }
@@ -117,7 +122,7 @@ export class VirtualTime {
     this.#deferred.push({ owner, task });
   }
 
-  /** The clock of one process; it began `offsetMs` away from the others'. */
+  /** Returns the clock of one process, offset by `offsetMs`. */
   clockFor(owner: Owner, offsetMs: number): Clock {
     return {
       now: () => {

@@ -82,14 +82,17 @@ export function judgeRead(chosen: Chosen, { since, accepted }: ReadResult, sent:
     const isGone =
       since === undefined ||
       chosen.proposals.some(({ ballot, round }) => round.deletes && compareBallots(ballot, since) >= 0);
-    return { chosen, broken: isGone ? undefined : `a read returned absence after ${nameOfBallot(since)} was chosen` };
+    return {
+      chosen,
+      broken: isGone ? undefined : `a read found the key absent after ${nameOfBallot(since)} was chosen`,
+    };
   }
   if (since !== undefined && compareBallots(accepted, since) < 0) {
     return { chosen, broken: `a read returned ${nameOfBallot(accepted)} after ${nameOfBallot(since)} was chosen` };
   }
   const proposal = sent.find(({ ballot }) => sameBallot(ballot, accepted));
   return proposal === undefined
-    ? { chosen, broken: `a read returned ${nameOfBallot(accepted)}, which nobody proposed` }
+    ? { chosen, broken: `a read returned ${nameOfBallot(accepted)}, which was never proposed` }
     : choose(chosen, proposal, sent);
 }
 

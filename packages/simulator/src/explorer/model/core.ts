@@ -4,8 +4,8 @@ import { acceptVerdict, prepareVerdict, readVerdict, unanimityOf } from "@quorat
 import { stepStore } from "./store.ts";
 
 /**
- * The functions under exploration. A test replaces one by a wrong one, to see that the scope would find it; what ships
- * has no such switch.
+ * The protocol functions that the explorer checks. Tests substitute faulty versions to verify that a scope detects
+ * them. Production code has no such injection point.
  */
 export interface Core {
   /** The epoch that a ballot drawn in `epoch` carries (R1). */
@@ -16,13 +16,13 @@ export interface Core {
   readonly readVerdict: typeof readVerdict;
   readonly dataQuorum: typeof dataQuorum;
   readonly registerQuorum: typeof registerQuorum;
-  /** Whom a collection needs (R14). */
+  /** The quorum that garbage collection requires (R14). */
   readonly collectQuorum: typeof unanimityOf;
   readonly applyChain: typeof applyChain;
   readonly stepChange: typeof stepChange;
 }
 
-/** What ships. */
+/** The production implementations of the protocol functions. */
 export const shippedCore: Core = {
   ballotEpoch: (epoch) => epoch,
   stepStore,

@@ -42,10 +42,13 @@ export interface RegisterModel {
   readonly isGoal?: (agents: readonly Agent[], chosen: Chosen) => boolean;
 }
 
-/** The numbers of the columns, of the agents, and of what is chosen. */
+/** A state of the register model: the interned IDs of the stores' states, the agents' states and the chosen values. */
 export type RegisterState = readonly number[];
 
-/** A model as a system: any question ever sent may arrive at any store it was sent to, and any agent may go on. */
+/**
+ * Converts a model to a system in which any request may arrive at any store it was sent to, and any agent may take a
+ * step.
+ */
 export function registerSystem(model: RegisterModel): System<RegisterState> {
   const world = new World(model);
   const { isGoal } = model;
@@ -85,7 +88,7 @@ class World {
     ];
   }
 
-  /** Interchangeable stores in order of their numbers: states that differ only in who is who have one key. */
+  /** Sorts interchangeable stores, so that states that differ only by a permutation of them have the same key. */
   key(state: RegisterState): readonly number[] {
     const key = this.#key;
     for (let index = 0; index < state.length; index++) key[index] = state[index] ?? 0;
@@ -164,7 +167,7 @@ class World {
     }
   }
 
-  /** Stores take a question in the step that sends it. */
+  /** Applies a request to the stores in the step that sends it. */
   #take(next: number[], { question, places }: NonNullable<AgentMove["taken"]>): string | undefined {
     let found: string | undefined;
     for (const place of places) {
@@ -193,7 +196,7 @@ class World {
     emit(next, label, found);
   }
 
-  /** Counts a vote that was just given; what is wrong if its value is chosen by it. */
+  /** Counts a new vote, and returns a violation if choosing its value causes one. */
   #count(next: number[], vote: number): string | undefined {
     const { stores, core } = this.#model;
     const voters = stores.filter((_, place) => this.#columns.column(next[place] ?? 0).votes.includes(vote));

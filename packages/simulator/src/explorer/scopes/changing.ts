@@ -7,7 +7,7 @@ import { type Scope, administrator, entered, four, model, replaceOne, three, o, 
 export const changing: readonly Scope[] = [
   {
     name: "S3",
-    about: "abc becomes bcd, each store adopts by itself; writers at the first and at the last epoch",
+    about: "membership abc to bcd, adopted by each store separately; writers in the first and last epochs",
     statesMax: 1_500_000,
     ends: "fixpoint",
     system: (core) =>
@@ -19,7 +19,7 @@ export const changing: readonly Scope[] = [
   },
   {
     name: "S3 retry",
-    about: "the same with one write that is tried again at the last epoch",
+    about: "membership abc to bcd, with one write that is retried in the last epoch",
     statesMax: 1_000_000,
     ends: "fixpoint",
     system: (core) =>
@@ -27,7 +27,7 @@ export const changing: readonly Scope[] = [
   },
   {
     name: "S3 joint",
-    about: "a writer at the first epoch, and one while joint",
+    about: "one writer in the first epoch and one in the joint epoch",
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
@@ -35,7 +35,7 @@ export const changing: readonly Scope[] = [
   },
   {
     name: "S3 resumed",
-    about: "the coordinator may die at any step, and takes its joint phase over again",
+    about: "the coordinator may crash at any step and then resume the joint phase",
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
@@ -43,7 +43,7 @@ export const changing: readonly Scope[] = [
   },
   {
     name: "S3 created",
-    about: "the key is created while the set changes, and promises are swept",
+    about: "the key is created during a membership change while promises are garbage collected",
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
@@ -56,7 +56,7 @@ export const changing: readonly Scope[] = [
   },
   {
     name: "S3 copies",
-    about: "the catch-up copies to the new set",
+    about: "catch-up copies the register to the new members",
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
@@ -89,7 +89,7 @@ export const changing: readonly Scope[] = [
   },
   {
     name: "S4",
-    about: "one coordinator commits, another takes over to finish or abort",
+    about: "one coordinator commits while another takes over to finish or abort",
     statesMax: 1_500_000,
     ends: "bound",
     system: (core) =>
@@ -101,7 +101,7 @@ export const changing: readonly Scope[] = [
   },
   {
     name: "S4 race",
-    about: "two changes are begun at once, message by message on the configuration register",
+    about: "two concurrent membership changes, with every message on the configuration register interleaved",
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
@@ -118,7 +118,7 @@ export const changing: readonly Scope[] = [
   },
   {
     name: "S4 abandoned",
-    about: "most of the new members are dead: from everywhere the old set can go back",
+    about: "most new members are down; rollback to the old set must be possible from every state",
     statesMax: 1_000_000,
     ends: "fixpoint",
     system: (core) =>

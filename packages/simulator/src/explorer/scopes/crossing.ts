@@ -20,7 +20,7 @@ import {
 export const crossing: readonly Scope[] = [
   {
     name: "S7",
-    about: "abc becomes bcd while a deleted key is collected and created again",
+    about: "membership abc to bcd while a deleted key is garbage collected and re-created",
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
@@ -33,7 +33,7 @@ export const crossing: readonly Scope[] = [
   },
   {
     name: "S7 retried, after the append was deleted and is being collected",
-    about: "abc becomes bcd, the key is created again, and the append that is in doubt is tried again",
+    about: "membership abc to bcd, the key is re-created, and an append with an unknown outcome is retried",
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
@@ -62,7 +62,7 @@ export const crossing: readonly Scope[] = [
   },
   {
     name: "S8, after two writes that one store each accepted, of which one was copied",
-    about: "abc becomes cde by copying, and a reader and a writer follow",
+    about: "membership abc to cde with catch-up by copying, followed by a reader and a writer",
     statesMax: 1_500_000,
     ends: "fixpoint",
     system: (core) =>
@@ -93,7 +93,7 @@ export const crossing: readonly Scope[] = [
   },
   {
     name: "S8, after a write of the joint epoch that one store accepted and another writer never saw",
-    about: "abc becomes bde by copying, and a reader follows while joint",
+    about: "membership abc to bde with catch-up by copying, and a reader in the joint epoch",
     statesMax: 1_000_000,
     ends: "fixpoint",
     system: (core) =>

@@ -1,6 +1,9 @@
 import type { CutScope } from "../cuts.ts";
 
-/** A cut for a backup, taken of three stores while somebody writes (R25), each to its fixpoint. Which two it names is the same. */
+/**
+ * Scopes for a backup snapshot of three stores during concurrent writes (R25), each explored to a fixpoint. By
+ * symmetry, the choice of the two stores to read does not matter.
+ */
 export const cutScopes: readonly (CutScope & {
   readonly name: string;
   readonly about: string;
@@ -8,14 +11,14 @@ export const cutScopes: readonly (CutScope & {
 })[] = [
   {
     name: "S10",
-    about: "a cut of two stores, and two writes of which one follows from the other",
+    about: "a backup snapshot of two stores, and two causally ordered writes",
     statesMax: 100_000,
     named: [0, 1],
     goesOn: false,
   },
   {
     name: "S10 given up",
-    about: "the same while members may go on to an epoch that is no cut",
+    about: "a backup snapshot that members may abandon by advancing to the next epoch",
     statesMax: 1_000_000,
     named: [0, 1],
     goesOn: true,

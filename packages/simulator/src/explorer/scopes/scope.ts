@@ -11,14 +11,14 @@ import { reader } from "../model/reader.ts";
 import { type RegisterModel, type RegisterState, registerSystem } from "../model/register-system.ts";
 import type { System } from "../system.ts";
 
-/** A part of the protocol small enough to be explored. */
+/** A configuration of the protocol that is small enough to model-check. */
 export interface Scope {
-  /** Starts with the family, S1 to S8. */
+  /** The scope's name, which starts with its family, S1 to S8. */
   readonly name: string;
   readonly about: string;
-  /** The bound of a full run, in states. */
+  /** The state limit of a full run. */
   readonly statesMax: number;
-  /** Where a full run ends: once a fixpoint was reached within the bound, to miss it is a failure. */
+  /** How a full run is expected to end. For `fixpoint`, reaching the state limit first is a failure. */
   readonly ends: "fixpoint" | "bound";
   readonly system: (core: Core) => System<RegisterState>;
 }
@@ -27,10 +27,10 @@ export interface Scope {
 export const three: Chain = founded("abc");
 /** A cluster of four. */
 export const four: Chain = founded("abcd");
-/** What is there at first. */
+/** The operation that writes the initial value. */
 export const o: OperationPlan = appending("o");
 
-/** A scope's model where only what is said is not as usual. */
+/** Builds a scope's model from the defaults and the overrides in `more`. */
 export function model(
   core: Core,
   { chain, kinds, first }: { readonly chain: Chain; readonly kinds: readonly string[]; readonly first?: OperationPlan },
@@ -41,7 +41,7 @@ export function model(
   return registerSystem({ ...usual, ...foundation(chain, kinds, first), agents, ...more });
 }
 
-/** A node that writes; its prepares are taken at once unless said otherwise. */
+/** A writing node. By default, stores process its prepares in the step that sends them. */
 export function writer(
   name: string,
   counters: Counters,
@@ -53,7 +53,7 @@ export function writer(
   return proposer({ ...usual, name, counters, operations, ...more }, chain);
 }
 
-/** A coordinator of the change to `bcd`; its questions are taken at once unless said otherwise. */
+/** The coordinator of the change to `bcd`. By default, stores process its requests in the step that sends them. */
 export function administrator(more: Partial<CoordinatorPlan> = {}, chain: Chain = three): Agent {
   const plan: CoordinatorPlan = {
     kind: "coordinator",
@@ -82,7 +82,7 @@ export function reading(reads: number, readsAtOnce: boolean): Agent {
 
 /** One of three members is replaced. */
 export const replaceOne: Parameters<typeof model>[1] = { chain: three, kinds: ["a", "bc", "d"], first: o };
-/** Every store takes every message by itself. */
+/** Delivers each message to each store as a separate step. */
 export const oneByOne: Partial<ProposerPlan> = { preparesAtOnce: false };
 /** One writer's only operation. */
 export const x: readonly OperationPlan[] = [appending("x")];
@@ -100,7 +100,7 @@ export function entered(joint: string, adopters: string): readonly string[] {
   ];
 }
 
-/** An append of P that nobody answered, its deletion by Q, and G's collection up to the question to remove it. */
+/** An unacknowledged append by P, its deletion by Q, and G's garbage collection up to the collect request. */
 export const deletedInDoubt: readonly string[] = [
   "P sends prepare 1.2.P, and a, b take it",
   "P finds 1.1.0 and sends accept 1.2.P with x",

@@ -6,7 +6,7 @@ import { type Scope, collecting, deletedInDoubt, model, oneByOne, reading, three
 export const steady: readonly Scope[] = [
   {
     name: "S1",
-    about: "two writers of three appends on three stores, with the one-round-trip cache, message by message",
+    about: "two writers, three appends and three stores with the one-round-trip cache, all messages interleaved",
     statesMax: 1_000_000,
     ends: "fixpoint",
     system: (core) =>
@@ -17,7 +17,7 @@ export const steady: readonly Scope[] = [
   },
   {
     name: "S1 reads",
-    about: "two writers and two quorum reads, message by message",
+    about: "two writers and two quorum reads, all messages interleaved",
     statesMax: 1_000_000,
     ends: "fixpoint",
     system: (core) =>
@@ -29,7 +29,7 @@ export const steady: readonly Scope[] = [
   },
   {
     name: "S1 swept",
-    about: "two writers on stores that sweep promises into their floors, message by message",
+    about: "two writers on stores that garbage collect promises into their floors, all messages interleaved",
     statesMax: 1_000_000,
     ends: "fixpoint",
     system: (core) =>
@@ -42,7 +42,7 @@ export const steady: readonly Scope[] = [
   },
   {
     name: "S2",
-    about: "S1 with stores that sync in steps of their own and die before it, and a writer that restarts",
+    about: "S1 with stores that may crash before a sync, and a writer that restarts",
     statesMax: 2_000_000,
     ends: "bound",
     system: (core) =>
@@ -58,7 +58,7 @@ export const steady: readonly Scope[] = [
   },
   {
     name: "S2 two rounds",
-    about: "two appends on stores that die before they sync",
+    about: "two appends on stores that may crash before a sync",
     statesMax: 1_000_000,
     ends: "fixpoint",
     system: (core) =>
@@ -68,7 +68,7 @@ export const steady: readonly Scope[] = [
   },
   {
     name: "S6",
-    about: "a delete, two creations and a collection, message by message",
+    about: "a delete, two creates and garbage collection, all messages interleaved",
     statesMax: 2_000_000,
     ends: "fixpoint",
     system: (core) =>
@@ -80,7 +80,7 @@ export const steady: readonly Scope[] = [
   },
   {
     name: "S6 two creations",
-    about: "two creations after a delete, and a collection of it",
+    about: "two creates after a delete, and garbage collection of the tombstone",
     statesMax: 1_000_000,
     ends: "fixpoint",
     system: (core) =>
@@ -92,7 +92,7 @@ export const steady: readonly Scope[] = [
   },
   {
     name: "S6 swept",
-    about: "two creations after a delete, a collection, and promises that are swept",
+    about: "two creates after a delete, with garbage collection of the tombstone and of promises",
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
@@ -109,7 +109,7 @@ export const steady: readonly Scope[] = [
   },
   {
     name: "S6 retried",
-    about: "an append in doubt is tried again around a delete, a collection and a re-creation",
+    about: "an append with an unknown outcome is retried during a delete, garbage collection and re-creation",
     statesMax: 1_000_000,
     ends: "bound",
     system: (core) =>
@@ -121,7 +121,7 @@ export const steady: readonly Scope[] = [
   },
   {
     name: "S6 retried, after the append was deleted and is being collected",
-    about: "the key is created again, and the append that is in doubt is tried again",
+    about: "the key is re-created, and an append with an unknown outcome is retried",
     statesMax: 1_000_000,
     ends: "fixpoint",
     system: (core) =>

@@ -1,6 +1,6 @@
 import type { TransactionScope } from "../transactions.ts";
 
-/** Transactions that are explored over the steps that ship (R23), each to its fixpoint. */
+/** Scopes that check transactions using the production step functions (R23), each explored to a fixpoint. */
 export const transactionScopes: readonly (TransactionScope & {
   readonly name: string;
   readonly about: string;
@@ -8,14 +8,14 @@ export const transactionScopes: readonly (TransactionScope & {
 })[] = [
   {
     name: "S9",
-    about: "two transactions over the same three keys, of which one is changed beside them",
+    about: "two transactions on the same three keys, and a concurrent write to one key",
     statesMax: 1_000_000,
     transactions: { "1": "abc", "2": "abc" },
     writes: [["b", "w"]],
   },
   {
     name: "S9 crossed",
-    about: "two transactions that share a key, which is the home of one of them, and changes of all keys",
+    about: "two transactions that share the primary key of one of them, and writes to all keys",
     statesMax: 1_000_000,
     transactions: { "1": "ab", "2": "bc" },
     writes: [
