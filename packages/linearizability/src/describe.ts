@@ -26,7 +26,7 @@ export function describeViolation<State, Input, Output>(
   ].join("\n");
 }
 
-/** One operation with its times, as one line. */
+/** Formats an operation and its times as one line. */
 export function describeOperation<State, Input, Output>(
   model: Model<State, Input, Output>,
   { input, output, call, return: returned, outcome }: Operation<Input, Output>,

@@ -9,8 +9,8 @@ export interface ObjectHistory<Input, Output> {
 }
 
 /**
- * Splits a history by object and leaves out what was not applied, after checking every operation. Throws a TypeError
- * that names the first one that makes no sense, by itself or to the model, by its place in the history.
+ * Validates a history and splits it by object, omitting operations that were not applied. Throws a TypeError with the
+ * index of the first operation that is malformed or that the model rejects.
  */
 export function splitHistory<Input, Output>(
   { problem: problemOfModel }: Pick<Model<unknown, Input, Output>, "problem">,

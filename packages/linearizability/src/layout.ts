@@ -1,15 +1,15 @@
 import type { Operation } from "./operation.ts";
 
-/** Where an operation is drawn. Columns are the distinct times of the picture, rows its clients and their lanes. */
+/** The position of an operation in a timeline. Columns are distinct times, and rows are clients and their lanes. */
 export interface Bar<Input, Output> {
   readonly operation: Operation<Input, Output>;
   readonly row: number;
   readonly from: number;
-  /** Undefined: it may take effect until the end of the picture and beyond. */
+  /** Undefined if the operation may take effect at any later time. */
   readonly to: number | undefined;
 }
 
-/** A picture of a history without sizes: every event has a column, so that a long silence takes no room. */
+/** A timeline layout that is not to scale: each event has one column, so idle periods take no space. */
 export interface Layout<Input, Output> {
   readonly bars: readonly Bar<Input, Output>[];
   readonly columns: readonly number[];
@@ -36,7 +36,7 @@ export function layOut<Input, Output>(operations: readonly Operation<Input, Outp
       const to = end === undefined ? undefined : (columnOf.get(end) ?? from);
       const free = ends.findIndex((other) => other <= from);
       const lane = free < 0 ? ends.length : free;
-      // An operation without duration still takes the room of one column.
+      // An operation of zero duration still occupies one column.
       ends[lane] = to === undefined ? Number.POSITIVE_INFINITY : Math.max(to, from + 1);
       bars.push({ operation, row: first + lane, from, to });
     }

@@ -33,7 +33,7 @@ export interface Model<State, Input, Output> {
   readonly describeState?: (state: State) => string;
 }
 
-/** An operation as a text of one line. */
+/** Formats an operation as one line. */
 export function operationText<Input, Output>(
   model: Pick<Model<unknown, Input, Output>, "describeOperation">,
   input: Input,
@@ -43,7 +43,7 @@ export function operationText<Input, Output>(
   return `${textOf(input)} → ${output === undefined ? "?" : textOf(output)}`;
 }
 
-/** A state as a text of one line. */
+/** Formats a state as one line. */
 export function stateText<State>(model: Pick<Model<State, unknown, unknown>, "describeState">, state: State): string {
   return model.describeState === undefined ? textOf(state) : model.describeState(state);
 }

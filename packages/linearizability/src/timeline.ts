@@ -45,7 +45,7 @@ export function renderTimeline<State, Input, Output>(
   ]);
 }
 
-/** What a bar looks like and says. */
+/** The style and label of a bar. */
 interface Mark {
   readonly classes: string;
   readonly title: string;
@@ -74,7 +74,7 @@ function violationPage<State, Input, Output>(
       label: placed === undefined ? text : `${placed.place}: ${text}`,
     };
   };
-  // The contradiction first, then what is nearest to its end.
+  // Prefer the counterexample, then the operations nearest to its end.
   const others = history.filter((operation) => !part.has(operation));
   const room = Math.max(0, barsMax - part.size);
   const shown = [...[...part].slice(-barsMax), ...others.slice(Math.max(0, others.length - room))];

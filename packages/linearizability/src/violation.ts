@@ -5,16 +5,16 @@ import { byCall, type Entry, type Schedule } from "./search/schedule.ts";
 import { type ShrinkBounds, shrink } from "./search/shrink.ts";
 import type { Placed, Violation } from "./verdict.ts";
 
-/** What a search that came to a dead end took, and its bound. */
+/** The steps that a failed search took, and its limit. */
 export interface Effort {
   readonly steps: number;
   readonly statesMax: number;
 }
 
-/** Of a longer history the part may stay larger than it has to be. */
+/** The counterexample of a longer history may not be minimal. */
 const countMax = 1_000;
 
-/** Makes the violation of one object out of the end of a search for an order. */
+/** Builds the violation for one object from the result of a failed search. */
 export function explain<State, Input, Output>(
   model: Model<State, Input, Output>,
   key: string | undefined,
@@ -40,14 +40,14 @@ export function explain<State, Input, Output>(
   };
 }
 
-/** That a few writes contradict each other whatever many free ones did takes the square of those to find out for each. */
+/** Proving that a few writes conflict regardless of many free ones is quadratic in the number of free writes. */
 function boundsFor(count: number, { steps, statesMax }: Effort): ShrinkBounds {
   const square = 4 * Math.min(count, countMax) ** 2;
   const stepsPerAttempt = 1_000 + 2 * steps + square;
   return { stepsPerAttempt, stepsMax: Math.max(2 * stepsPerAttempt, Math.min(20 * stepsPerAttempt, statesMax)) };
 }
 
-/** All that was called by then. What returned later need not have a place yet, but if it has, then with its answer. */
+/** Returns the operations called by the given time. Those that returned later are optional, but keep their outputs. */
 function beginningUntil<Input, Output>(
   { required, optional }: Schedule<Input, Output>,
   decision: number,

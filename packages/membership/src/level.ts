@@ -4,7 +4,9 @@
  */
 export const newestLevel = 4;
 
-/** The first level at which an epoch may have the members of the one before it. Release 0.1.0 refuses it for ever. */
+/**
+ * The first format level at which consecutive epochs may have the same members. Release 0.1.0 rejects such an epoch.
+ */
 export const sameMembersLevel = 2;
 
 /** The first format level that supports transaction locks and commit records in registers. */

@@ -43,7 +43,7 @@ export function planChange(current: Configuration, request: ChangeRequest): Plan
   return { kind: unchanged ? "unchanged" : "change", entries };
 }
 
-/** Judges what a probed node says of itself (R10, R12): the member it would be, or why it may not. */
+/** Validates a probe response (R10, R12). Returns the resulting member, or the reason why the node cannot join. */
 export function judgeProbe(
   { target, present, replaced }: PlanEntry & { readonly kind: "probe" },
   answer: ProbeAnswer,
@@ -95,12 +95,12 @@ export function judgeProbe(
   return { kind: "member", member };
 }
 
-/** What is to be said of a node whose build does not know a level of formats (R26). */
+/** Returns the message for a node whose release does not support a format level (R26). */
 export function outdated(known: number, level: number): string {
   return `runs a release that supports format levels up to ${known}, but level ${level} is required`;
 }
 
-/** The names of the nodes that a change leads to. */
+/** Returns the names of the requested members. */
 export function namesOf(entries: readonly PlanEntry[]): readonly NodeId[] {
   return entries.map((entry) => (entry.kind === "keep" ? entry.member.node : entry.target.node));
 }

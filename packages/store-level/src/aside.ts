@@ -7,7 +7,7 @@ import { StoreError } from "./error.ts";
 /** The name prefix of the subdirectories that hold damaged stores. */
 export const asidePrefix = "damaged-";
 
-/** The files of a database, and what LevelDB's repair would leave. */
+/** Matches LevelDB's files, including those that its repair leaves behind. */
 const ours = /^(CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d{6,}|\d{6,}\.(log|ldb|sst|dbtmp)|UNWRITTEN-\d+|lost)$/;
 
 /**

@@ -16,7 +16,7 @@ import { orNothing, salvageHead } from "./records/salvage.ts";
 const mebibyte = 1024 * 1024;
 const plan = { writeBufferBytes: 4 * mebibyte, tableBytesMax: 16 * mebibyte, workBytesMax: 0 };
 const nowhere: Register["accepted"] = { epoch: 0, counter: 0, proposer: "" as Register["accepted"]["proposer"] };
-/** What is listed for a register that cannot be read. */
+/** The placeholder listed for an unreadable register. */
 const unread: Register = { promised: nowhere, accepted: nowhere, value: undefined };
 
 /** A read-only view of the store of a stopped node. */
@@ -35,7 +35,7 @@ export interface StoreCopy {
 
 interface Source {
   readonly directory: string;
-  /** Where that leads. */
+  /** The real path of the directory. */
   readonly path: string;
   readonly scratch: string;
 }
@@ -99,7 +99,7 @@ async function openWhole({ directory, path, scratch }: Source): Promise<Opened> 
   const engine = await Engine.open({ directory, path: scratch, plan, writeBufferBytesMax: undefined });
   const { database, codec, head } = engine;
   try {
-    // Sound files may have records that were damaged before they were written.
+    // Intact files can contain records that were corrupted before they were written.
     for await (const [key, record] of database.iterator(rangeOf(kinds.register))) {
       decodeRegister(directory, codec, textOf(key), record);
     }
@@ -118,7 +118,7 @@ function decodeRegister(directory: string, codec: RecordCodec, key: string, reco
   );
 }
 
-/** Has LevelDB gather what it can read, and leaves it to the checksum of each record whether that is right. */
+/** Lets LevelDB recover what it can read. Each record's checksum then decides whether it is valid. */
 async function openDamaged({ directory, path, scratch }: Source, damage: StoreError): Promise<Opened> {
   const names = await readdir(path);
   await fill(
@@ -152,7 +152,7 @@ function copyIn(directory: string, { head, database, codec, damage }: Opened, cl
   };
 }
 
-/** Tables are never changed, and logs are small. */
+/** Links the tables, which are immutable, and copies the logs, which are small. */
 async function fill(path: string, scratch: string, tables: readonly string[]): Promise<void> {
   await mkdir(scratch);
   for (const name of await readdir(path)) {
@@ -160,12 +160,14 @@ async function fill(path: string, scratch: string, tables: readonly string[]): P
   }
   for (const name of tables) {
     const [from, to] = [join(path, name), join(scratch, name)];
-    // Windows leaves links to administrators.
+    // On Windows, creating links requires administrator rights.
     await symlink(from, to).catch(() => copyFile(from, to));
   }
 }
 
-/** Whether a process holds LevelDB's lock. Linux tells it without a try, which would write to LevelDB's own log. */
+/**
+ * Whether a process holds LevelDB's lock. On Linux this needs no open attempt, which would write to LevelDB's LOG file.
+ */
 async function isOpen(path: string): Promise<boolean> {
   const lock = await stat(join(path, "LOCK")).catch(() => undefined);
   if (lock === undefined) return false;

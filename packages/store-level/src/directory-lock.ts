@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { StoreError } from "./error.ts";
 import { lookEveryMs } from "./directory-monitor.ts";
 
-/** A directory that this store alone works on. */
+/** An exclusive lock on a store's directory. */
 export interface DirectoryLock {
   /** The real path. */
   readonly path: string;
@@ -17,17 +17,16 @@ const registry: unique symbol = Symbol.for("@quorate/store-level: open directori
 const shared = globalThis as { [registry]?: Set<string> };
 
 /**
- * Directories open in this process, by device and inode: one directory may have several paths. Asking LevelDB instead
- * is not harmless: on POSIX systems its failed attempt closes the LOCK file, which gives up the lock of the store that
- * is open. Kept where every copy of this module finds them: bundlers and hot reload load it more than once.
+ * The directories open in this process, by device and inode, because a directory can have several paths. Relying on
+ * LevelDB is unsafe: on POSIX, its failed open closes the LOCK file and so releases the open store's lock. The set is
+ * global because bundlers and hot reloading can load this module more than once.
  */
 const openDirectories = (shared[registry] ??= new Set());
 
 /**
- * Claims a directory, against other stores of this process and against other processes. LevelDB's own lock is on a file,
- * and whoever deletes that file has undone it. So the directory itself is locked, which every process meets that opens
- * it, by whatever path, from whatever container. Where the system has no `flock`, a process that finds the file gone
- * gives a store that is open the time to notice the same and to stop.
+ * Locks a directory against other stores in this process and against other processes. Deleting the LOCK file defeats
+ * LevelDB's own lock, so the directory itself is locked, which works across paths and containers. Without `flock`, a
+ * process that finds the file missing waits long enough for an open store to notice that too and stop.
  */
 export async function lockDirectory(directory: string, path: string): Promise<DirectoryLock> {
   const { dev, ino } = statSync(path, { bigint: true });
@@ -44,7 +43,7 @@ export async function lockDirectory(directory: string, path: string): Promise<Di
     descriptor = undefined;
   };
   try {
-    // Windows keeps a file that is open from being deleted.
+    // Windows prevents the deletion of an open file.
     if (process.platform === "win32") return { path, release };
     descriptor = openSync(path, "r");
     const lock = await lockDescriptor(descriptor);
@@ -60,8 +59,8 @@ export async function lockDirectory(directory: string, path: string): Promise<Di
 }
 
 /**
- * Takes a lock on an open file or directory, without waiting. Node.js has no call for it, but the lock belongs to what
- * was opened, not to a process: it stays when the command that took it has ended, and goes with this process.
+ * Locks an open file or directory without blocking. Node.js has no `flock`, so a child process takes the lock. The lock
+ * belongs to the open file description, so it outlives the child and is released when this process exits.
  */
 async function lockDescriptor(descriptor: number): Promise<"taken" | "locked" | "unavailable"> {
   return await new Promise((resolve) => {
@@ -72,14 +71,14 @@ async function lockDescriptor(descriptor: number): Promise<"taken" | "locked" | 
     });
     command.on("error", () => resolve("unavailable"));
     command.on("close", (code) => {
-      // It says nothing of a lock that is taken; of a file system without locks it does.
+      // The command is silent if the lock is held, and prints an error if the file system does not support locks.
       if (code === 0) resolve("locked");
       else resolve(code === 1 && complaint === "" ? "taken" : "unavailable");
     });
   });
 }
 
-/** Puts a missing LOCK file back where there is a store, and waits until whoever had locked the old one has noticed. */
+/** Recreates a store's missing LOCK file and waits until the holder of the old one must have noticed. */
 async function outwait(path: string): Promise<void> {
   const names = await readdir(path);
   if (!names.includes("CURRENT") || names.includes("LOCK")) return;

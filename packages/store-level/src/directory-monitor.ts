@@ -3,15 +3,15 @@ import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { StoreError } from "./error.ts";
 
-/** How often an open store looks whether its files are still where they were. */
+/** How often an open store checks that its files are still in place. */
 export const lookEveryMs = 1_000;
 
 /** Files that LevelDB has open, or relies on, and does not touch while it runs. */
 const fixedFiles = ["LOCK", "CURRENT"] as const;
 
 /**
- * Compares what a store has open with what is there. A process may go on writing to files that were deleted, moved or
- * covered by a mount, and syncing them succeeds: what it acknowledges then, nobody finds again.
+ * Detects that a store's files were deleted, moved or hidden by a mount. Writes and syncs to such files still succeed,
+ * so acknowledged writes would be lost.
  */
 export class DirectoryMonitor {
   readonly #directory: string;
@@ -30,7 +30,7 @@ export class DirectoryMonitor {
     this.#current = current;
   }
 
-  /** Notes what is there now; to be called while LevelDB has the directory open and locked. */
+  /** Records the current files. Call it while LevelDB has the directory open and locked. */
   static async of(directory: string, path: string): Promise<DirectoryMonitor> {
     const found = new Map<string, string>();
     for (const place of placesIn(directory, path)) found.set(place, (await identityOf(place)) ?? "");
@@ -38,22 +38,22 @@ export class DirectoryMonitor {
   }
 
   /**
-   * Throws a {@link StoreError} if the lock is gone, or another one. Cheap enough for every batch: between its sync and
-   * its answer, it proves that the batch lies in the files that the next process will read. Whoever opens the directory
-   * after the lock was taken away makes a new one first, and reads the logs after that.
+   * Throws a {@link StoreError} if the LOCK file was deleted or replaced. Cheap enough to call for every batch, between
+   * its sync and its acknowledgement, where it proves that the next process will read the batch: a process that opens
+   * the directory creates a new LOCK file before it reads the logs.
    */
   checkLock(): void {
     const inode = statSync(this.#lock, { throwIfNoEntry: false })?.ino;
     if (inode !== this.#lockInode) throw this.#displaced("LOCK", inode === undefined);
   }
 
-  /** Looks at all of it. Rejects with a {@link StoreError} if anything was taken away or exchanged. */
+  /** Checks all monitored files. Rejects with a {@link StoreError} if any was removed or replaced. */
   async check(): Promise<void> {
     for (const [place, identity] of this.#found) {
       const now = await identityOf(place);
       if (now !== identity) throw this.#displaced(place === this.#directory ? undefined : place, now === undefined);
     }
-    // A copy may be written into the very file.
+    // Copying over the file changes its content but keeps its inode.
     const current = await readFile(join(this.#path, "CURRENT"), "latin1");
     if (current !== this.#current) throw this.#displaced("CURRENT", false);
   }
@@ -67,12 +67,12 @@ export class DirectoryMonitor {
   }
 }
 
-/** The path as it was given may lead elsewhere by now, though the real one is untouched. */
+/** Includes the configured path, which may now resolve elsewhere even if the real path is unchanged. */
 function placesIn(directory: string, path: string): readonly string[] {
   return [directory, path, ...fixedFiles.map((file) => join(path, file))];
 }
 
-/** Device and inode; undefined where there is nothing. */
+/** Returns the device and inode, or undefined if the path does not exist. */
 async function identityOf(place: string): Promise<string | undefined> {
   try {
     const { dev, ino } = await stat(place, { bigint: true });

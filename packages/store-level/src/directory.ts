@@ -18,9 +18,8 @@ export async function syncDirectory(path: string): Promise<void> {
 }
 
 /**
- * Checks a claimed directory before LevelDB touches it: either nothing was ever stored in it, or it holds
- * a database whose files are sound. Resolves with the names of its tables, and throws a {@link StoreError} otherwise.
- * Tables that are known to be `whole` are not read again.
+ * Checks a locked directory before LevelDB opens it: it must be unused or hold a database with intact files. Resolves
+ * with the table names, or rejects with a {@link StoreError}. Tables in `whole` are not read again.
  */
 export async function inspectDirectory(path: string, whole?: ReadonlySet<string>): Promise<readonly string[]> {
   const names = await readdir(path);
@@ -33,13 +32,13 @@ export async function inspectDirectory(path: string, whole?: ReadonlySet<string>
     await removeUnfinished(path, tables);
     return tables;
   } catch (error) {
-    // Files that another process is changing only look damaged.
+    // Files that another process is writing can appear corrupt.
     if (await isLocked(path)) throw lockedError(path, error);
     throw unsoundError(path, error);
   }
 }
 
-/** What a check of the files found, as the store's own error; any other error as it is. */
+/** Converts a file check failure to a {@link StoreError}. Returns other errors unchanged. */
 export function unsoundError(path: string, error: unknown): unknown {
   if (error instanceof FileDamage) return damagedError(path, error);
   if (!(error instanceof ForeignDatabase)) return error;
@@ -48,8 +47,8 @@ export function unsoundError(path: string, error: unknown): unknown {
 }
 
 /**
- * Removes what LevelDB wrote of tables and never named in its manifest. It does that itself, but only after it has written
- * more: what a merge left that found no room may be all the room there is.
+ * Removes tables that are not in the manifest. LevelDB does this too, but only after further writes, and the leftovers
+ * of a compaction that ran out of space may occupy all the remaining space.
  */
 async function removeUnfinished(path: string, tables: readonly string[]): Promise<void> {
   for (const name of await readdir(path)) {
@@ -58,8 +57,8 @@ async function removeUnfinished(path: string, tables: readonly string[]): Promis
 }
 
 /**
- * Whether the first start was cut off. LevelDB names its first manifest without having synced it, so that a loss of power
- * can leave it empty, and names a second one before anything is stored. The way is free for another start then.
+ * Whether the first start was interrupted, so that the store can be created again. LevelDB points to its first manifest
+ * without syncing it, so a power loss can leave it empty. It switches to a second manifest before storing data.
  */
 async function isUnfinished(path: string, names: readonly string[]): Promise<boolean> {
   if ((await readFile(join(path, "CURRENT"), "latin1")) !== "MANIFEST-000001\n") return false;
@@ -72,7 +71,7 @@ async function isUnfinished(path: string, names: readonly string[]): Promise<boo
   return true;
 }
 
-/** The error for a file that is not what it was. */
+/** Creates the error for a corrupt file. */
 export function damagedError(path: string, cause: FileDamage): StoreError {
   const { file, detail } = cause;
   const what = `A file of the store is damaged: ${detail}`;
@@ -110,7 +109,7 @@ export async function createDirectory(directory: string): Promise<string> {
   return path;
 }
 
-/** Node says ENOENT of every cause that keeps it from making a directory below another one. */
+/** Node.js reports every failure of a recursive mkdir as ENOENT, which hides the cause. */
 async function makeDirectory(directory: string): Promise<string | undefined> {
   try {
     return await mkdir(directory, { recursive: true });
@@ -124,7 +123,7 @@ async function makeDirectory(directory: string): Promise<string | undefined> {
   }
 }
 
-/** What may lie in a directory beside a store: stores put aside, notes of whoever runs the store. */
+/** Matches the other entries allowed in a store's directory, such as damaged stores and the node's own files. */
 const beside = /^(RESERVE|UNWRITTEN-\d+|damaged-.*|quorate-(pass|[a-z]+\.json)(\.new)?|lost\+found)$/;
 
 /**
@@ -146,8 +145,8 @@ export function refuseLeftovers(path: string, names: readonly string[]): void {
 }
 
 /**
- * Whether another process holds the lock. LevelDB takes the lock before it looks at anything else, and
- * then refuses to open a database that exists: it changes nothing.
+ * Whether another process holds the lock. The probe changes nothing: LevelDB takes the lock first, and then refuses to
+ * open an existing database.
  */
 export async function isLocked(path: string): Promise<boolean> {
   const probe = new Level(path, { createIfMissing: false, errorIfExists: true });

@@ -9,32 +9,31 @@ import type { RecordCodec } from "./records/record.ts";
 import type { DiskPlan } from "./disk-space/reserve.ts";
 import { forgetUnwritten, noteUnwritten } from "./disk-space/unwritten.ts";
 
-/** What is put under a key; undefined where it is deleted. */
+/** A key and its new record, or undefined to delete the key. */
 export type Change = readonly [key: Buffer, record: Buffer | undefined];
 
 export interface EngineOptions {
-  /** As it was given. */
+  /** The directory as configured. */
   readonly directory: string;
-  /** Where that leads. */
+  /** The real path of the directory. */
   readonly path: string;
   readonly plan: DiskPlan;
   readonly writeBufferBytesMax: number | undefined;
 }
 
-/** Tables that LevelDB keeps open, and mapped: pages of the kernel's cache, which count as the process's memory. */
+/**
+ * The number of tables that LevelDB keeps open and memory-mapped. Their cached pages count toward the process's memory.
+ */
 const openFilesMax = 256;
 
-/** LevelDB on the files of a store, from when it opens them until it closes them. */
+/** An open LevelDB instance on a store's files. */
 export class Engine {
   readonly database: Database;
   readonly monitor: DirectoryMonitor;
   readonly head: StoreHead;
   readonly codec: RecordCodec;
   readonly #path: string;
-  /**
-   * On macOS LevelDB's sync ends at the drive's own memory. That of Node.js has the drive write down everything it was
-   * given, whichever file of it is synced.
-   */
+  /** On macOS, LevelDB's sync only reaches the drive's cache. A Node.js sync of any file flushes the whole cache. */
   readonly #drive: FileHandle | undefined;
 
   private constructor(
@@ -50,10 +49,10 @@ export class Engine {
     this.#drive = drive;
   }
 
-  /** Opens files that were checked. */
+  /** Opens the database. Its files must have been checked. */
   static async open({ directory, path, plan, writeBufferBytesMax }: EngineOptions): Promise<Engine> {
     const { writeBufferBytes, tableBytesMax } = plan;
-    // Without compression the checks of the files need no decompressor, and records of this size gain little.
+    // Records of this size compress poorly, and the file checks then need no decompressor.
     const database: Database = new Level(path, {
       keyEncoding: "buffer",
       valueEncoding: "buffer",
@@ -77,9 +76,9 @@ export class Engine {
     }
   }
 
-  /** Writes all of it at once, durably. */
+  /** Writes the changes atomically and durably. */
   async write(changes: readonly Change[]): Promise<void> {
-    // A batch of LevelDB's own, filled record by record: an array of operations costs ten times as much to hand over.
+    // A chained batch is ten times cheaper to pass to LevelDB than an array of operations.
     const chained = this.database.batch();
     for (const [key, record] of changes) {
       if (record === undefined) chained.del(key);
@@ -90,7 +89,7 @@ export class Engine {
     this.monitor.checkLock();
   }
 
-  /** Runs what writes at most so many operations at a time, and notes it if that fails. */
+  /** Runs `write`, which writes at most `operations` operations per batch, and leaves a marker if it fails. */
   async noted<Result>(operations: number, write: () => Promise<Result>): Promise<Result> {
     try {
       return await write();
@@ -98,7 +97,7 @@ export class Engine {
       try {
         noteUnwritten(this.#path, operations);
       } catch {
-        // Without the note the next start may find the store damaged; the error itself says more.
+        // Without the marker the next start may report corruption, but the original error is the more useful one.
       }
       throw error;
     }

@@ -1,13 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { StoreError } from "./error.ts";
 
-/** How long a read waits for a descriptor, and how often it tries again. */
+/** How long a read waits for a file descriptor, and the retry interval. */
 const descriptorMs = 5_000;
 const descriptorEveryMs = 50;
 
 /**
- * Runs a read, again and again while the process has no descriptor left for a table: whoever takes them gives them back,
- * and nothing is wrong with the disk.
+ * Retries a read while the process is out of file descriptors. That condition is temporary and is not a disk failure.
  */
 export async function withDescriptors<Result>(read: () => Promise<Result>): Promise<Result> {
   for (let waitedMs = 0; ; waitedMs += descriptorEveryMs) {
@@ -20,7 +19,7 @@ export async function withDescriptors<Result>(read: () => Promise<Result>): Prom
   }
 }
 
-/** What LevelDB or the file system reported, as the store's own error. */
+/** Wraps a LevelDB or file system error in a {@link StoreError}. */
 export function failedError(directory: string, cause: unknown): StoreError {
   const codes = causesOf(cause);
   if (codes.includes("LEVEL_CORRUPTION")) {
@@ -47,12 +46,12 @@ export function failedError(directory: string, cause: unknown): StoreError {
   return new StoreError(directory, { code: "FAILED", what, cause });
 }
 
-/** Whether something could not be written for want of room. */
+/** Whether an error means that the disk is full. */
 export function saysFull(error: unknown): boolean {
   return /No space left on device|[Qq]uota exceeded/.test(reasonOf(error));
 }
 
-/** The disk takes nothing more; what is on it is sound. */
+/** Creates the error for a full disk. The stored data is intact. */
 export function fullError(directory: string, cause: unknown): StoreError {
   return new StoreError(directory, { code: "NOSPACE", what: "The disk is full", cause });
 }

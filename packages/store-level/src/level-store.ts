@@ -47,20 +47,20 @@ interface Opened {
   readonly directoryLock: DirectoryLock;
   readonly reserve: Reserve;
   readonly reclaim: Reclaim;
-  /** Another one when LevelDB had to be opened anew. */
+  /** Replaced when LevelDB is reopened. */
   engine: Engine;
   scrubber: Scrubber;
   codec: RecordCodec;
-  /** The number of the last batch that was asked for, and of the last one that was written. */
+  /** The sequence numbers of the last submitted batch and the last written batch. */
   sequence: number;
   written: number;
 }
 
-/** How long a write waits for room, and LevelDB to be opened anew. */
+/** The timeouts for a write to get disk space, and for reopening LevelDB. */
 const roomMs = 1_000;
 const recoveryMs = 3_000;
 
-/** How often one batch may find no room. */
+/** How many times one batch may fail for lack of space. */
 const failuresMax = 4;
 
 class LevelStore implements AcceptorStore {
@@ -71,11 +71,10 @@ class LevelStore implements AcceptorStore {
   #opened: Opened | undefined;
   #closing: Promise<void> | undefined;
   #failure: StoreError | undefined;
-  /** Settles when everything that changes the database and was asked for so far is done. */
+  /** Settles when all modifications submitted so far have finished. */
   #changes: Promise<unknown> = Promise.resolve();
   /**
-   * Settles when nothing is under way that reads wait for: an erase, which changes how records are checked, and opening
-   * LevelDB anew.
+   * Settles when reads may proceed. They wait for an erase, which changes how records are verified, and for a reopen.
    */
   #readable: Promise<unknown> = Promise.resolve();
 
@@ -126,12 +125,12 @@ class LevelStore implements AcceptorStore {
 
   async write(batch: StoreBatch): Promise<number> {
     const opened = this.#usable();
-    // Encoded here and now: the caller may reuse its arrays, and later calls must get later numbers.
+    // Encode synchronously: the caller may reuse its arrays, and later calls must get later sequence numbers.
     const { changes, bytes } = encodeBatch(opened, opened.sequence + 1, batch);
     const sequence = ++opened.sequence;
     await this.#change(async () => {
       const isMergeDue = opened.reserve.spend(bytes);
-      // LevelDB would not survive it.
+      // A write that runs out of space would leave LevelDB unusable.
       await opened.reserve.wait(roomMs);
       if (isMergeDue) await this.#merge(opened);
       await this.#put(opened, changes);
@@ -141,28 +140,28 @@ class LevelStore implements AcceptorStore {
   }
 
   /**
-   * Left alone LevelDB merges when it has written four tables, and takes up to eight more meanwhile: promises write large
-   * values over and over, and the merge would find no room.
+   * Forces a compaction. By default LevelDB starts one at four tables and accepts up to eight more meanwhile. Promises
+   * rewrite large values repeatedly, so that compaction could run out of space.
    */
   async #merge(opened: Opened): Promise<void> {
-    // A table from end to end overlaps all others that wait to be merged, and takes them along.
+    // A table that spans the whole key range overlaps all other pending tables, so they are compacted with it.
     await this.#put(opened, [
       [beforeAll, undefined],
       [behindAll, undefined],
     ]);
-    // Whatever went wrong, the next batch hears of it.
+    // The next batch reports any error.
     await mergeWritten(opened.engine.database, opened.directoryLock.path).catch(() => undefined);
   }
 
   async #put(opened: Opened, changes: readonly Change[]): Promise<void> {
     for (let failures = 0; ; ) {
       try {
-        // Whether an earlier try is in or not: this puts the same under the same keys.
+        // Retrying is idempotent: it writes the same records under the same keys.
         await opened.engine.write(changes);
         return opened.reserve.unshut();
       } catch (error) {
         if (!saysFull(error) || ++failures > failuresMax) throw error;
-        // What LevelDB begins again after the first failure may be more than there is room for.
+        // The work that LevelDB resumes after the first failure may itself run out of space.
         await this.#openAnew(opened, failures > 1);
       }
     }
@@ -171,7 +170,7 @@ class LevelStore implements AcceptorStore {
   async erase(): Promise<void> {
     const opened = this.#usable();
     const binding = drawBinding();
-    // From this call on: what is asked for after it comes after it.
+    // Takes effect immediately, so that later calls are ordered after this one.
     opened.codec = new RecordCodec(binding);
     opened.sequence = 0;
     opened.written = 0;
@@ -193,7 +192,7 @@ class LevelStore implements AcceptorStore {
       directoryLock = await lockDirectory(this.#directory, await createDirectory(this.#directory));
       const tables = await inspectDirectory(directoryLock.path);
       const reserve = new Reserve(directoryLock.path);
-      // Opening writes. What needs no room can be served only by a store that is open, so its ballast is for this, too.
+      // Opening needs disk space. Only an open store can serve reads, so the ballast may be released for this too.
       if (!(await reserve.recover(0, false))) throw fullError(this.#directory, undefined);
       const engine = await this.#openEngine(directoryLock, reserve);
       reserve.unshut();
@@ -224,9 +223,8 @@ class LevelStore implements AcceptorStore {
   }
 
   /**
-   * LevelDB writes nothing more once it found no room, be it for a batch or for a table. Opened anew, with the room of the
-   * ballast, it goes on. What it reads from its logs then it writes and syncs again, so that nothing depends on a sync that
-   * failed (R18). Reads wait meanwhile.
+   * Reopens LevelDB using the ballast's space, because it rejects all writes after running out of space once. Recovery
+   * rewrites and syncs the data in the logs, so nothing depends on a failed sync (R18). Reads wait meanwhile.
    */
   async #openAnew(opened: Opened, isAgain: boolean): Promise<void> {
     const { directoryLock, reserve, engine, scrubber, written } = opened;
@@ -248,8 +246,8 @@ class LevelStore implements AcceptorStore {
   }
 
   /**
-   * Looks now and then whether the files are still there and what they were, which a store that nobody uses would not
-   * notice, and how much room others have left.
+   * Periodically checks free space and that the files are still in place and intact, which an idle store would not
+   * otherwise notice.
    */
   #lookLater(opened: Opened): void {
     const everyMs = opened.reserve.room === "none" ? roomEveryMs : lookEveryMs;
@@ -274,19 +272,19 @@ class LevelStore implements AcceptorStore {
         async (error: unknown) => {
           await this.#readable;
           if (this.#closing !== undefined || this.#failure !== undefined) return;
-          // That it could not look, for want of a descriptor, says nothing of the files; nor do those of before.
+          // Running out of file descriptors does not indicate damage. Errors from a replaced engine are ignored too.
           if (error instanceof StoreError && engine === opened.engine) this.#options.onFailure?.(this.#fail(error));
           else this.#lookLater(opened);
         },
       );
     }, everyMs);
-    // No reason for a process to live on.
+    // This timer must not keep the process alive.
     timer.unref();
   }
 
   /**
-   * Writes something that nobody waits for, before anybody is told that there is room again: while a batch waits for LevelDB
-   * to be opened anew its acceptor answers nothing, reads neither.
+   * Makes a probe write before reporting that space is available again. If a real batch had to wait for a reopen, its
+   * acceptor would serve no requests meanwhile, not even reads.
    */
   async #tryRoom(opened: Opened): Promise<void> {
     await this.#change(() => this.#put(opened, [[behindAll, undefined]])).catch((error: unknown) => {
@@ -305,7 +303,7 @@ class LevelStore implements AcceptorStore {
     if (reserve.room !== "low") return;
     const isWanted = (): boolean =>
       this.#closing === undefined && this.#failure === undefined && reserve.room === "low";
-    // Whatever went wrong, the next batch hears of it.
+    // The next batch reports any error.
     reclaim
       .run(engine.database, isWanted)
       .then(() => reclaim.sweep(engine.database, directoryLock.path))
@@ -344,7 +342,7 @@ class LevelStore implements AcceptorStore {
         try {
           return await withDescriptors(() => task(opened));
         } catch (error) {
-          // What LevelDB was closed under is read again, once it is open anew.
+          // A read that was interrupted by a reopen is retried afterwards.
           await this.#readable;
           if (engine === opened.engine) throw error;
         }
@@ -352,7 +350,7 @@ class LevelStore implements AcceptorStore {
     });
   }
 
-  /** Runs a change after all that were asked for before it: LevelDB's threads would not keep the order of the calls. */
+  /** Runs modifications in submission order, which LevelDB's worker threads would not preserve. */
   #change<Result>(task: () => Promise<Result>): Promise<Result> {
     const change = this.#changes.then(() => this.#guard(task));
     this.#changes = change.catch(() => undefined);
@@ -371,7 +369,7 @@ class LevelStore implements AcceptorStore {
     return result;
   }
 
-  /** Where all files were taken away, that one is missing says too little. */
+  /** If the whole directory was removed, report that instead of a single missing file. */
   #displacement(): unknown {
     try {
       this.#opened?.engine.monitor.checkLock();
@@ -392,7 +390,7 @@ class LevelStore implements AcceptorStore {
     return this.#opened;
   }
 
-  /** Keeps the first error for ever: after a failed sync a later one may succeed without the data (R18). */
+  /** Keeps the first error permanently: after a failed sync, a later one may succeed without the data (R18). */
   #fail(error: unknown): StoreError {
     this.#failure ??= error instanceof StoreError ? error : failedError(this.#directory, error);
     return this.#failure;

@@ -16,7 +16,7 @@ export interface BatchContext {
   readonly reclaim: Pick<Reclaim, "note">;
 }
 
-/** What a batch changes. What cannot be encoded throws before anything is noted. */
+/** Encodes a batch as database changes. Throws before any state changes if something cannot be encoded. */
 export function encodeBatch(
   { codec, reserve, reclaim }: BatchContext,
   sequence: number,

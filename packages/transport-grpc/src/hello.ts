@@ -24,12 +24,14 @@ export interface Hello extends PeerIdentity {
 
 const helloKey = "quorate-hello-bin";
 
-/** How a node of this build greets: release 0.1.0 refuses every other version, so what else is spoken is named beside it. */
+/**
+ * Builds this node's handshake. Release 0.1.0 rejects any other base version, so the highest one is sent separately.
+ */
 export function greetingOf(identity: PeerIdentity): Metadata {
   return helloMetadata({ ...identity, protocol: leastPeerProtocol, speaks: peerProtocol });
 }
 
-/** The metadata that opens a stream, in both directions. */
+/** Encodes the handshake metadata, which both ends send. */
 export function helloMetadata({ cluster, speaks, ...hello }: Hello): Metadata {
   const metadata = new Metadata();
   const bytes = helloType.serialize({
@@ -43,20 +45,20 @@ export function helloMetadata({ cluster, speaks, ...hello }: Hello): Metadata {
 
 export type Greeting =
   | { readonly kind: "greeted"; readonly hello: Hello }
-  /** Why the stream must not be used, in words for the operator. */
+  /** The handshake was rejected. `reason` is written for the operator. */
   | { readonly kind: "refused"; readonly reason: string };
 
-/** The highest version of the peer protocol that whoever said this understands. */
+/** The highest peer protocol version that the sender of the handshake supports. */
 export function spokenBy({ protocol, speaks }: Hello): number {
   return Math.max(protocol, speaks ?? protocol);
 }
 
-/** Whose node said this; one that is just being opened does not know yet. */
+/** The sender's store ID, or null if its store is still opening. */
 export function storeIn({ store }: Hello): StoreId | null {
   return store === "" ? null : store;
 }
 
-/** Judges the metadata that the other end opened the stream with. */
+/** Parses and validates the peer's handshake metadata. */
 export function readHello(metadata: Metadata): Greeting {
   const hello = helloIn(metadata);
   if (hello === undefined) {

@@ -6,7 +6,7 @@ import type { GrpcTransportOptions } from "./options.ts";
 import { SendQueue } from "./send-queue.ts";
 import { encodeWithin, reasonOf } from "./codec/split.ts";
 
-/** A stream that a peer opened: what arrives on it is answered on it. */
+/** A stream opened by a peer. Responses use the stream on which the request arrived. */
 export class IncomingLink implements Link {
   readonly address: string;
   readonly protocol: number;
@@ -17,7 +17,7 @@ export class IncomingLink implements Link {
   readonly #onEnded: (link: IncomingLink) => void;
   #isUp = true;
 
-  /** The peer was greeted already, and said `hello`. `onEnded` is called once. */
+  /** The handshake must be complete, with `hello` from the peer. `onEnded` is called once. */
   constructor(
     call: ServerDuplexStream<Buffer, Buffer>,
     hello: Hello,
@@ -35,7 +35,7 @@ export class IncomingLink implements Link {
     const { clock, limits } = options;
     this.#queue = new SendQueue({ bytesMax: limits.queueBytesMax, clock, onDropped, repeats: false });
     this.#queue.attach(call);
-    // Without a listener an error of the stream ends the process.
+    // Without a listener, a stream error would crash the process.
     call.on("error", (error) => this.#end(reasonOf(error)));
     call.on("cancelled", () => this.#end("the peer cancelled the stream, or its connection broke"));
     call.on("end", () => this.#end("the peer ended the stream"));
@@ -50,7 +50,7 @@ export class IncomingLink implements Link {
     for (const bytes of encoded) this.#queue.push(bytes);
   }
 
-  /** Ends the stream from this end, after what was handed to gRPC. */
+  /** Ends the stream after gRPC has sent the frames it has buffered. */
   close(): void {
     this.#end("this node is closing its peer streams");
   }
@@ -74,14 +74,14 @@ export class IncomingLink implements Link {
   }
 }
 
-/** Introduces this node to whoever opened the stream. Returns what the peer said, or undefined if the stream was ended. */
+/** Performs the handshake on an incoming stream. Returns the peer's handshake, or undefined if it was rejected. */
 export function greet(
   call: ServerDuplexStream<Buffer, Buffer>,
   { identity, onEvent }: GrpcTransportOptions,
 ): Hello | undefined {
   const greeting = readHello(call.metadata);
   const address = call.getPeer();
-  // Sent in any case: the peer's operator wants to know whom it met.
+  // Sent even on rejection, so that the peer can log which node it reached.
   call.sendMetadata(greetingOf(identity()));
   if (greeting.kind === "greeted") {
     onEvent({ kind: "peer-up", direction: "incoming", address, hello: greeting.hello });

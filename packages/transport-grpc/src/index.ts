@@ -2,7 +2,7 @@ export type { PeerAuthentication, PeerCaller } from "./authentication.ts";
 export { decodeFrame } from "./codec/decode.ts";
 export { encodeFrame } from "./codec/encode.ts";
 export type { Hello, PeerIdentity } from "./hello.ts";
-// The name that it has in release 0.1.0.
+// Alias for compatibility with release 0.1.0.
 export { leastPeerProtocol as protocolVersion } from "@quorate/replica";
 export {
   type Direction,

@@ -65,7 +65,7 @@ export interface GrpcTransportOptions {
 // A frame of exactly frameBytesMax must not fail at the receiver, whose own limit may be set a little lower.
 const receiveSlackBytes = 64 * 1024;
 
-/** With the 64 KiB of HTTP/2, a peer 50 ms away would get little more than 1 MiB/s. */
+/** The default HTTP/2 window of 64 KiB would limit throughput to about 1 MiB/s at a 50 ms round-trip time. */
 export const flowControlWindowBytes: number = 1024 * 1024;
 
 /** The options of the channel to a peer. */
@@ -73,11 +73,11 @@ export function channelOptions(limits: TransportLimits): ChannelOptions {
   return {
     ...connectionOptions(limits),
     "grpc.keepalive_permit_without_calls": 1,
-    // Every stream has a connection of its own that is closed with it: a stuck one is never used again.
+    // Each stream has its own connection, which closes with it, so a stalled connection is never reused.
     "grpc.use_local_subchannel_pool": 1,
-    // A retry buffer would hold frames out of sight of the queue's bound.
+    // A retry buffer would hold frames outside the send queue's limit.
     "grpc.enable_retries": 0,
-    // Peers are reached directly, whatever the environment says of proxies.
+    // Connect to peers directly, ignoring proxy environment variables.
     "grpc.enable_http_proxy": 0,
   };
 }

@@ -7,29 +7,28 @@ import { SendQueue } from "./send-queue.ts";
 import { StallDetector } from "./stall-detector.ts";
 import { encodeWithin } from "./codec/split.ts";
 
-/** What a link tells its transport. */
+/** A link's callbacks to its transport. */
 export interface LinkHooks {
   receive(bytes: Buffer, from: OutgoingLink): void;
-  /** It has a stream, or tries to; `ended` follows. */
+  /** Called when the link has a stream or starts dialing. `ended` follows. */
   opened(link: OutgoingLink): void;
   ended(link: OutgoingLink): void;
 }
 
-/** A doubted stream gets this long to speak once another could take over. */
+/** How long a stalled stream has to respond once a replacement is ready. */
 const lastWordMs = 50;
 
-/** What a replaced stream still says is heard for this long. */
+/** How long frames from a replaced stream are still received. */
 const lingerMs = 3_000;
 
 /**
- * The link to an address. Its stream opens when there is something to send, and again when it ended; a peer to whom
- * nobody writes is left alone. A stream that leaves questions unanswered is doubted: it is asked for a sign of life, and
- * another one is tried beside it, which takes over if that comes first. After a cut the network would wake the old one
- * seconds later.
+ * The link to a peer address. Its stream is opened, and reopened, only when there is something to send. If requests go
+ * unanswered, the link sends a health check and dials a second stream, which takes over if it is ready first. After a
+ * partition heals, TCP would take seconds to revive the old stream.
  */
 export class OutgoingLink implements Link {
   readonly address: string;
-  /** What the other end of the present stream speaks, and what it spoke last while there is none. */
+  /** The peer's protocol version on the current stream, or on the last one if there is none. */
   protocol: number | undefined;
   store: StoreId | null = null;
   readonly #options: GrpcTransportOptions;
@@ -37,16 +36,16 @@ export class OutgoingLink implements Link {
   readonly #queue: SendQueue;
   readonly #stallDetector: StallDetector;
   readonly #dialer: Dialer;
-  /** The one that frames go to. */
+  /** The stream that frames are sent on. */
   #stream: PeerStream | undefined;
-  /** While the stream is doubted. */
+  /** Set while the stream is suspected of having stalled. */
   #cancelDoubt: (() => void) | undefined;
-  /** One that was greeted while there is a doubted one. */
+  /** A stream that completed its handshake while the current one is suspected. */
   #rival: { readonly stream: PeerStream; readonly hello: Hello; readonly cancel: () => void } | undefined;
-  /** Those that were replaced, until they are closed. */
+  /** Replaced streams that are not closed yet. */
   readonly #replaced = new Set<PeerStream>();
   #peer: Hello | undefined;
-  /** What was last said of the peer; the same is not said twice. */
+  /** The last event reported for the peer, to suppress repeats. */
   #reported: "peer-up" | End["kind"] | undefined;
   #onEnded: (() => void) | undefined;
   #isClosed = false;
@@ -84,12 +83,12 @@ export class OutgoingLink implements Link {
     return !this.#isBusy && this.#queue.isEmpty;
   }
 
-  /** A peer has opened a stream to this node: if it is the one of this link, it is there. */
+  /** Called when a peer opens a stream to this node. If it is this link's peer, it is known to be up. */
   heardOf(hello: Hello): void {
     const isSame = hello.store !== "" && hello.store === this.#peer?.store;
     if (this.#isClosed || !isSame) return;
     if (this.#stream === undefined) this.#dialer.hurry();
-    // The process that the stream leads to is gone.
+    // The process at the other end of the stream has exited.
     else if (hello.process !== this.#peer?.process) this.#doubt();
   }
 
@@ -101,7 +100,7 @@ export class OutgoingLink implements Link {
     for (const stream of [...this.#replaced, this.#stream]) stream?.end(outdated);
   }
 
-  /** Ends the stream and resolves when the peer did so too. */
+  /** Ends the stream and resolves when the peer has ended it too. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#calm();
@@ -114,7 +113,7 @@ export class OutgoingLink implements Link {
     });
   }
 
-  /** Ends everything at once; nothing is sent any more. */
+  /** Closes all streams immediately, without sending queued frames. */
   abort(reason: string): void {
     this.#isClosed = true;
     this.#calm();
@@ -133,7 +132,7 @@ export class OutgoingLink implements Link {
     return !this.#queue.isEmpty;
   }
 
-  /** What is sent first waits for the first attempt, however long that takes. */
+  /** Drops stale frames. The first frames wait for the first connection attempt, however long it takes. */
   #expire(): void {
     if (this.#reported !== undefined) this.#queue.expire();
   }
@@ -158,7 +157,7 @@ export class OutgoingLink implements Link {
     this.#queue.attach(stream);
   }
 
-  /** The rival takes over. What the old stream did not answer is asked again; what it still says is heard. */
+  /** Switches to the new stream. Unanswered frames are resent, and frames from the old stream are still received. */
   #replace(): void {
     const [old, rival] = [this.#stream, this.#rival];
     if (rival === undefined) return;
@@ -182,7 +181,7 @@ export class OutgoingLink implements Link {
     this.#hooks.receive(bytes, this);
   }
 
-  /** The stream may be dead. */
+  /** Called when the stream may have stalled. */
   #doubt(): void {
     const stream = this.#stream;
     if (stream === undefined || this.#cancelDoubt !== undefined || this.#isClosed) return;
@@ -198,7 +197,7 @@ export class OutgoingLink implements Link {
     this.#dialer.begin(true);
   }
 
-  /** The stream is good, or there is none any more. */
+  /** Clears the suspicion, because the stream responded or was closed. */
   #calm(): void {
     this.#cancelDoubt?.();
     this.#cancelDoubt = undefined;
@@ -227,7 +226,7 @@ export class OutgoingLink implements Link {
     this.#settle();
   }
 
-  /** Tells whoever waits for the end of everything. */
+  /** Notifies callers that are waiting for all streams to end. */
   #settle(): void {
     if (this.#isBusy) return;
     this.#queue.reset();
@@ -249,7 +248,7 @@ export class OutgoingLink implements Link {
 const leaving: End = { kind: "peer-down", reason: "the stream is no longer needed" };
 const outdated: End = { kind: "peer-down", reason: "this node's credentials have changed" };
 
-/** Whether an answer comes by the same stream. */
+/** Whether the message gets a response on the same stream. */
 function isAnswered({ kind, body }: Message): boolean {
   return kind === "question" && body.kind !== "forward";
 }

@@ -10,25 +10,25 @@ import type { FrameSink } from "./send-queue.ts";
 import { reasonOf } from "./codec/split.ts";
 import { placeOf, targetOf } from "./target.ts";
 
-/** Why a stream ended, and whether one of the two ends will not talk to the other. */
+/** Why a stream ended, and whether one end rejected the other. */
 export interface End {
   readonly kind: "peer-down" | "refused";
   readonly reason: string;
 }
 
-/** What a stream tells its link. Nothing comes after `ended`. */
+/** A stream's callbacks to its link. None is called after `ended`. */
 export interface StreamHooks {
   greeted(stream: PeerStream, hello: Hello): void;
   received(stream: PeerStream, bytes: Buffer): void;
   ended(stream: PeerStream, end: End): void;
 }
 
-/** Served by every node, and answered by whatever else listens: with a status that only a server gives. */
+/** Every node serves this method. Any other gRPC server responds with a status that also proves it is reachable. */
 const lifeSignPath = "/grpc.health.v1.Health/Check";
 const lifeSigns: ReadonlySet<status> = new Set([status.UNIMPLEMENTED, status.NOT_FOUND]);
 const lifeSignMs = 3_000;
 
-/** One stream to a peer, from the first attempt to its end, with the connection made for it. */
+/** One stream to a peer and its dedicated connection, from the connection attempt until it ends. */
 export class PeerStream implements FrameSink {
   readonly startedAtMs: number;
   readonly #client: Client;
@@ -39,7 +39,7 @@ export class PeerStream implements FrameSink {
   #hasGreeted = false;
   #isOver = false;
 
-  /** Throws on an address that is none. The peer is to greet within `timeoutMs`. */
+  /** Throws if the address is invalid. The peer must complete the handshake within `timeoutMs`. */
   constructor(
     address: string,
     { identity, clock, limits, encrypt, authentication }: GrpcTransportOptions,
@@ -57,7 +57,7 @@ export class PeerStream implements FrameSink {
     this.#cancelHandshake = clock.after(timeoutMs, () => {
       this.end({ kind: "peer-down", reason: `no answer within ${timeoutMs} ms` });
     });
-    // Without this listener an error of the stream ends the process.
+    // Without this listener, a stream error would crash the process.
     stream.on("error", (error: ServiceError) => {
       // A revoked stream is reopened at once: this node has usually just learned the new credential, or is about to.
       const isRefused = error.code === status.UNAUTHENTICATED && !this.#hasGreeted;
@@ -70,7 +70,7 @@ export class PeerStream implements FrameSink {
     });
   }
 
-  /** Whether the other end has taken a connection. */
+  /** Whether the peer has accepted the connection. */
   get hasConnected(): boolean {
     return this.#credentials.hasConnected;
   }
@@ -79,7 +79,9 @@ export class PeerStream implements FrameSink {
     return this.#stream.write(frame, done);
   }
 
-  /** Calls back if the connection carries a question and its answer, however busy the stream's other end is. */
+  /**
+   * Sends a health check on the same connection and calls `onAlive` on a response, even if the stream is backlogged.
+   */
   askForLife(onAlive: () => void): void {
     const empty = Buffer.alloc(0);
     const same = (bytes: Buffer): Buffer => bytes;
@@ -90,12 +92,12 @@ export class PeerStream implements FrameSink {
     this.#client.makeUnaryRequest(lifeSignPath, same, same, empty, new Metadata(), options, answered);
   }
 
-  /** Says that nothing more is sent; the peer ends the stream. */
+  /** Half-closes the stream. The peer then ends it. */
   finish(): void {
     this.#stream.end();
   }
 
-  /** Ends the stream and its connection at once, and tells so. */
+  /** Closes the stream and its connection immediately, and notifies the link. */
   end(end: End): void {
     if (this.#isOver) return;
     this.#isOver = true;

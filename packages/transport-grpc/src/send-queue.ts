@@ -1,18 +1,18 @@
-/** The writing half of a gRPC stream; `done` is called when the bytes left for the socket. */
+/** The writable side of a gRPC stream. `done` is called when the bytes have been passed to the socket. */
 export interface FrameSink {
   write(frame: Buffer, done: () => void): unknown;
 }
 
-// Enough to keep a connection busy. What was handed to gRPC can no longer be dropped for something newer.
+// Enough to keep a connection busy. Frames passed to gRPC can no longer be dropped in favor of newer ones.
 const inFlightBytesMax = 256 * 1024;
 
-// What a waiting frame costs beside its bytes.
+// The memory overhead of a queued frame.
 const overheadBytes = 128;
 
-// Of what was sent and nothing was heard since, so much is sent again when another stream takes over.
+// The limit on unanswered frames that are resent when another stream takes over.
 const unansweredBytesMax = 1024 * 1024;
 
-/** Whoever sent a frame gives up waiting about then. */
+/** The approximate time after which a frame's sender stops waiting for the response. */
 const staleMs = 1_000;
 
 interface Entry {
@@ -21,7 +21,7 @@ interface Entry {
 }
 
 export interface SendQueueOptions {
-  /** Bytes that may wait, those handed to gRPC included. */
+  /** The maximum bytes queued, including those passed to gRPC. */
   readonly bytesMax: number;
   readonly clock: { now(): number };
   readonly onDropped: (frames: number) => void;
@@ -30,8 +30,8 @@ export interface SendQueueOptions {
 }
 
 /**
- * Frames on their way to one peer, in order and within a bound. A peer that does not read loses the oldest
- * frames: the newest are those whose senders still wait for an answer.
+ * A bounded FIFO queue of frames for one peer. On overflow the oldest frames are dropped, because the senders of the
+ * newest are still waiting for a response.
  */
 export class SendQueue {
   readonly #options: SendQueueOptions;
@@ -56,14 +56,14 @@ export class SendQueue {
     this.#pump();
   }
 
-  /** Writes to a stream that just opened, first what an earlier one left unanswered. */
+  /** Attaches a newly opened stream. Frames that the previous stream left unanswered are sent first. */
   attach(sink: FrameSink): void {
     this.detach();
     this.#sink = sink;
     this.#pump();
   }
 
-  /** The stream is gone, or about to be: what it did not answer waits again. */
+  /** Detaches the stream and requeues its unanswered frames. */
   detach(): void {
     this.#sink = undefined;
     this.#inFlightBytes = 0;
@@ -72,14 +72,14 @@ export class SendQueue {
     this.answered();
   }
 
-  /** The peer said something: it has what was sent, or will have it. */
+  /** Called when the peer responds: the stream works, so sent frames need not be kept. */
   answered(): void {
     if (this.#unanswered.length === 0) return;
     this.#unanswered = [];
     this.#unansweredBytes = 0;
   }
 
-  /** Drops what nobody waits for any more. */
+  /** Drops frames whose senders have timed out. */
   expire(): void {
     const freshMs = this.#options.clock.now() - staleMs;
     const fresh = this.#waiting.findIndex(({ atMs }) => atMs > freshMs);
@@ -88,7 +88,7 @@ export class SendQueue {
     if (stale.length > 0) this.#options.onDropped(stale.length);
   }
 
-  /** Forgets the stream and everything that waits. */
+  /** Detaches the stream and discards all queued frames. */
   reset(): void {
     this.detach();
     const dropped = this.#waiting.length;
@@ -111,7 +111,7 @@ export class SendQueue {
       this.#inFlightBytes += weight;
       if (this.#options.repeats) this.#keep(entry, weight);
       sink.write(entry.frame, () => {
-        // A late word from an earlier stream says nothing of this one.
+        // Ignore a late callback from a previous stream.
         if (this.#sink !== sink) return;
         this.#inFlightBytes -= weight;
         this.#pump();
@@ -120,7 +120,7 @@ export class SendQueue {
   }
 
   #keep(entry: Entry, weight: number): void {
-    // One that is large takes long by itself, and twice as long if it is sent twice.
+    // A large frame is slow to transfer anyway, and resending it would double the delay.
     if (weight > unansweredBytesMax / 4) return;
     if (this.#unansweredBytes + weight > unansweredBytesMax) this.answered();
     this.#unanswered.push(entry);

@@ -6,9 +6,9 @@ import { flowControlWindowBytes } from "./options.ts";
 const created = "http2.server.stream.created";
 
 /**
- * Lets peers send more to a server of this process before it was read than the 64 KiB of HTTP/2, as `channelOptions` does
- * for what it answers. A server of grpc-js has no option for it, and its connections are out of reach but for those who
- * are told of their streams. The returned function ends it for new streams.
+ * Raises the HTTP/2 flow control window of this process's servers above 64 KiB, as `channelOptions` does for clients.
+ * grpc-js has no server option for it and exposes its connections only through stream notifications. Returns a function
+ * that stops this for new streams.
  */
 export function widenServerWindows(): () => void {
   subscribe(created, widen);
@@ -19,7 +19,7 @@ function widen(message: unknown): void {
   const { stream, headers } = message as { readonly stream: ServerHttp2Stream; readonly headers: IncomingHttpHeaders };
   const { session } = stream;
   if (headers[":path"] !== exchangeMethod.path || session === undefined || session.destroyed) return;
-  // Once for a connection: a few settings that wait for their acknowledgement end it.
+  // Only once per connection: too many unacknowledged SETTINGS frames would close it.
   if (session.state.effectiveLocalWindowSize === flowControlWindowBytes) return;
   session.setLocalWindowSize(flowControlWindowBytes);
   session.settings({ initialWindowSize: flowControlWindowBytes });

@@ -29,7 +29,7 @@ export interface GrpcTransport extends Transport {
   reauthenticate(): void;
 }
 
-// Addresses come from administrators: a long row of mistaken ones must not pile up.
+// Addresses come from administrators, so links to mistyped ones must not accumulate.
 const linksMax = 256;
 const closing = "this node is closing its peer streams";
 
@@ -43,7 +43,7 @@ export function createGrpcTransport(options: GrpcTransportOptions): GrpcTranspor
 
 class PeerTransport implements GrpcTransport {
   readonly #options: GrpcTransportOptions;
-  /** The links by address. Idle ones may be forgotten; whoever holds one may still use it. */
+  /** The links by address. Idle links may be evicted, but remain usable by callers that hold a reference. */
   readonly #links = new Map<string, OutgoingLink>();
   /** The links with a stream. */
   readonly #outgoing = new Set<OutgoingLink>();
@@ -96,7 +96,7 @@ class PeerTransport implements GrpcTransport {
     const credential = authentication?.credential();
     if (credential === this.#credential) return;
     this.#credential = credential;
-    // Questions also arrive on outgoing streams, so one to an address that is no longer written to must not stay open.
+    // Requests also arrive on outgoing streams, so a stream to an address that is no longer used must be closed.
     for (const link of new Set([...this.#links.values(), ...this.#outgoing])) link.reopen();
   }
 
@@ -124,7 +124,7 @@ class PeerTransport implements GrpcTransport {
     const { authentication } = this.#options;
     const caller = callerOf(call);
     const refusal = authentication?.refusalOf(caller);
-    // Before the greeting, which names the cluster and the store.
+    // Authenticate before the handshake, which reveals the cluster and store IDs.
     if (refusal !== undefined) return refuse(call, status.UNAUTHENTICATED, "UNAUTHENTICATED", refusal);
     const hello = greet(call, this.#options);
     if (hello === undefined) return;

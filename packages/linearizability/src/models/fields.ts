@@ -1,4 +1,4 @@
-/** The fields of an input that may be anything. */
+/** Returns the fields of an unvalidated input. */
 export function fieldsOf(input: unknown): Readonly<Record<string, unknown>> {
   return typeof input === "object" && input !== null ? { ...input } : {};
 }

@@ -34,25 +34,25 @@ export function registerModel<Value extends RegisterValue>(
   };
 }
 
-/** A text that no other value of a register has. */
+/** Returns a string that uniquely identifies a register value. */
 export function registerKey(value: RegisterValue): string {
   return typeof value === "string" ? `"${value}` : String(value);
 }
 
-/** The value, if a register can hold it. Throws a TypeError that names it otherwise. */
+/** Returns the value. Throws a TypeError if a register cannot hold it. */
 export function primitive<Value extends RegisterValue>(value: Value): Value {
   const problem = valueProblem("initial value", value);
   if (problem !== undefined) throw new TypeError(problem);
   return value;
 }
 
-/** What is wrong with a value of a register, which is called `what`. */
+/** Returns an error message if `value` is not a register value. `what` names it in the message. */
 export function valueProblem(what: string, value: unknown): string | undefined {
   if (value === null || ["string", "number", "boolean"].includes(typeof value)) return undefined;
   return `${what} must be a string, number, boolean or null, got ${textOf(value)}; encode other data as a JSON string`;
 }
 
-/** What is wrong with an operation on a register. */
+/** Returns an error message if a register operation is malformed. */
 export function registerProblem(input: unknown, output: unknown): string | undefined {
   const { kind, value } = fieldsOf(input);
   if (kind === "write") return valueProblem("value", value);

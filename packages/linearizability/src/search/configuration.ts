@@ -1,4 +1,4 @@
-/** One operation put in order; the path to the first one is the order so far, backwards. */
+/** One linearized operation, in a linked list that holds the order so far in reverse. */
 export interface Path<State> {
   readonly kind: "required" | "optional";
   readonly number: number;
@@ -7,10 +7,10 @@ export interface Path<State> {
   readonly before: Path<State> | undefined;
 }
 
-/** How far an order has come at a decision. Every required operation with a lower number has its place in it. */
+/** A partial linearization at a decision. It includes every required operation with a lower number. */
 export interface Configuration<State> {
   readonly state: State;
-  /** The required operations that got a place before they returned, ascending. */
+  /** The required operations that were linearized before they returned, ascending. */
   readonly ahead: readonly number[];
   /** The optional operations that took effect, ascending. */
   readonly spent: readonly number[];
@@ -40,12 +40,12 @@ export function withOptional<State>(from: Configuration<State>, number: number, 
   return { state, ahead: from.ahead, spent: inserted(from.spent, number), path };
 }
 
-/** A configuration as a later decision sees it, if the operations to decide until then have their place. */
+/** Advances a configuration by `count` decisions, whose operations must already be linearized. */
 export function decided<State>(from: Configuration<State>, count: number): Configuration<State> {
   return { state: from.state, ahead: from.ahead.slice(count), spent: from.spent, path: from.path };
 }
 
-/** Whether ascending numbers contain one. */
+/** Whether a sorted array contains a number. */
 export function contains(numbers: readonly number[], number: number): boolean {
   let low = 0;
   let high = numbers.length;
@@ -58,19 +58,19 @@ export function contains(numbers: readonly number[], number: number): boolean {
 }
 
 /**
- * The configurations met at one decision. Of two with the same state and the same required operations in place, the
- * one that spent fewer optional operations can do whatever the other can.
+ * The configurations visited at one decision. Of two with the same state and linearized required operations, the one
+ * that used fewer optional operations subsumes the other.
  */
 export class Visited {
   readonly #spent = new Map<string, (readonly number[])[]>();
   readonly #charge: (work: number) => void;
 
-  /** `charge` is told how many numbers are looked at. */
+  /** `charge` receives the number of elements examined. */
   constructor(charge: (work: number) => void) {
     this.#charge = charge;
   }
 
-  /** Notes a configuration; false if one that can do as much was there before. */
+  /** Records a configuration. Returns false if an earlier one subsumes it. */
   add(stateKey: string | number, { ahead, spent }: Configuration<unknown>): boolean {
     const key = `${typeof stateKey === "number" ? stateKey : JSON.stringify(stateKey)}|${ahead.join()}`;
     const others = this.#spent.get(key);

@@ -1,9 +1,9 @@
 import type { Configuration, Path } from "./configuration.ts";
 import type { Model } from "../model.ts";
 
-/** Where every order comes to its end: the operation that fits nowhere, and what the search knew there. */
+/** The point at which every order fails: the operation that cannot be linearized, and the search state there. */
 export interface DeadEnd<State> {
-  /** The required operation that has no place, by its number; all lower ones can be ordered. */
+  /** The number of the required operation that cannot be linearized. All lower ones can. */
   readonly decision: number;
   /** The order with the most required operations that was found. */
   readonly path: Path<State> | undefined;
@@ -13,7 +13,7 @@ export interface DeadEnd<State> {
 
 const statesMax = 16;
 
-/** Remembers the latest decision that a search came to. */
+/** Tracks the furthest decision that a search has reached. */
 export class Furthest<State> {
   #decision = -1;
   #longest: Configuration<State> | undefined;
@@ -28,11 +28,11 @@ export class Furthest<State> {
       this.#states = [];
     }
     if (configuration.ahead.length > (this.#longest?.ahead.length ?? -1)) this.#longest = configuration;
-    // Different configurations often share a state; the few that are kept are told apart when they are shown.
+    // Different configurations often share a state. The few that are kept are deduplicated for the report.
     if (this.#states.length < 64 * statesMax) this.#states.push(configuration.state);
   }
 
-  /** The end of a search in vain. */
+  /** Returns the result of a failed search. */
   deadEnd(model: Pick<Model<State, unknown, unknown>, "stateKey">): DeadEnd<State> {
     const states = new Map(this.#states.map((state) => [model.stateKey(state), state]));
     return {

@@ -1,10 +1,9 @@
 import type { Schedule } from "./schedule.ts";
 
 /**
- * The required operations that are open at a decision: called, but not returned before it. Two doubly linked lists in
- * the order of the calls, of those that change a state and of those that do not, from which every decided operation is
- * taken out, and into which it is put back in reverse when the search goes back; so neither a step of the search nor
- * the memory grows with the length of the history.
+ * The required operations that are open at a decision: called but not yet returned. They are kept in two doubly linked
+ * lists in call order, one for writes and one for reads. Decided operations are unlinked, and relinked in reverse on
+ * backtracking, so the cost of a step does not grow with the length of the history.
  */
 export class OpenCalls {
   readonly #calls: Float64Array;
@@ -18,7 +17,7 @@ export class OpenCalls {
     this.#end = required.length;
     this.#calls = Float64Array.from(required, ({ call }) => call);
     this.#returns = Float64Array.from(required, ({ return: returned }) => returned);
-    // Each list begins and ends with a number that is no operation's.
+    // Each list begins and ends with a sentinel.
     this.#next = new Int32Array(this.#end + 2);
     this.#previous = new Int32Array(this.#end + 2);
     for (const isRead of [false, true]) {

@@ -6,7 +6,7 @@ import { sameData } from "./same-data.ts";
 export interface Entry<Input, Output> {
   readonly operation: Operation<Input, Output>;
   readonly input: Input;
-  /** Undefined: any answer will do. */
+  /** Undefined matches any output. */
   readonly output: Output | undefined;
   readonly call: number;
   /** Infinity: it may take effect at any time after its call, or never. */
@@ -31,14 +31,14 @@ export interface Schedule<Input, Output> {
   readonly twin: readonly number[];
 }
 
-/** What a history says of an operation that was not refused. */
+/** Converts an applied or unknown operation to a search entry. */
 export function entryOf<Input, Output>(operation: Operation<Input, Output>): Entry<Input, Output> {
   const { input, output, call } = operation;
   const returned = operation.outcome === "applied" ? operation.return : undefined;
   return { operation, input, output, call, return: returned ?? Number.POSITIVE_INFINITY };
 }
 
-/** Orders the operations on one object. Optional ones that change nothing can help no other: they are left out. */
+/** Orders the operations on one object. Optional read-only operations cannot affect others and are omitted. */
 export function scheduleOf<State, Input, Output>(
   model: Model<State, Input, Output>,
   entries: readonly Entry<Input, Output>[],
@@ -95,7 +95,7 @@ function twinsOf<Input, Output>(optional: readonly Entry<Input, Output>[]): numb
   });
 }
 
-/** Only a first sorting: what is in one bucket is still compared. */
+/** A coarse grouping. Inputs in the same bucket are still compared. */
 function bucketOf(input: unknown): string | undefined {
   try {
     return JSON.stringify(input);

@@ -12,18 +12,17 @@ import type { Model } from "../model.ts";
 import { OpenCalls } from "./open-calls.ts";
 import type { Entry, Schedule } from "./schedule.ts";
 
-/** What became of a search, and how many states the model was asked for. */
+/** The result of a search and the number of model steps it took. */
 export type SearchResult<State> =
   | { readonly kind: "ordered"; readonly steps: number }
   | { readonly kind: "dead-end"; readonly steps: number; readonly deadEnd: DeadEnd<State> }
   | { readonly kind: "exhausted"; readonly steps: number };
 
 /**
- * Looks for an order of the operations on one object that the model allows and that respects real time (Wing and Gong,
- * 1993), deciding as late as possible (Lowe, 2017): only when an operation returns does it have to have its place, at
- * best right there, else after some of the open operations, and only then after unknown ones, fewest first. What failed
- * once is not tried again.
- * Stops after about `stepsMax` steps of the model, or when all else took as long as so many steps may.
+ * Searches for an order of one object's operations that the model allows and that respects real time (Wing and Gong,
+ * 1993), deciding as late as possible (Lowe, 2017). An operation is linearized only when it returns: first directly,
+ * then after some open operations, and last after unknown ones, fewest first. Failed configurations are memoized. Stops
+ * after about `stepsMax` model steps, or an equivalent amount of bookkeeping.
  */
 export function search<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -33,15 +32,15 @@ export function search<State, Input, Output>(
   return new Search(model, schedule, stepsMax).run();
 }
 
-/** How many numbers may be copied, compared or passed over for each step of the model, before that counts too. */
+/** The number of elements copied, compared or skipped that count as one model step. */
 const choresPerStep = 64;
 
-/** A decision that the search may come back to: configurations to try, those with fewest optional operations first. */
+/** A backtracking point: the configurations to try, those with the fewest optional operations first. */
 interface Frame<State> {
   readonly decision: number;
   readonly queue: Configuration<State>[];
   head: number;
-  /** Where the decision leads from the configuration at the head, as far as not tried; undefined: not computed. */
+  /** The untried successors of the configuration at the head, or undefined if not computed yet. */
   passing: Configuration<State>[] | undefined;
   /** Which configuration gets optional operations next, once all orders with fewer of them are tried. */
   optionalHead: number;
@@ -61,7 +60,7 @@ class Search<State, Input, Output> {
   readonly #visited = new Map<number, Visited>();
   readonly #frames: Frame<State>[] = [];
   #steps = 0;
-  /** Numbers that were copied, compared or passed over. */
+  /** The number of elements copied, compared or skipped. */
   #chores = 0;
   readonly #charge = (work: number): void => {
     this.#chores += work;
@@ -102,7 +101,7 @@ class Search<State, Input, Output> {
     return this.#steps > this.#stepsMax || this.#chores > choresPerStep * this.#stepsMax;
   }
 
-  /** How many operations have their place already, from the one to decide on. */
+  /** The number of consecutive operations, starting at `decision`, that are already linearized. */
   #decidedCount(decision: number, { ahead }: Configuration<State>): number {
     let count = 0;
     while (ahead[count] === decision + count) count++;
@@ -110,14 +109,14 @@ class Search<State, Input, Output> {
     return count;
   }
 
-  /** Opens a decision, unless it is known that nothing leads on from this configuration. */
+  /** Opens a decision, unless this configuration is known to be a dead end. */
   #enter(decision: number, configuration: Configuration<State>): void {
     const visited = this.#visited.get(decision);
     if (visited !== undefined && !visited.add(this.#keyOf(configuration), configuration)) return;
     this.#frames.push({ decision, queue: [configuration], head: 0, passing: undefined, optionalHead: 0 });
   }
 
-  /** The next way on, from the latest decision that has one. */
+  /** Returns the next alternative of the latest decision that has one. */
   #next(): Next<State> | undefined {
     for (let frame = this.#frames.at(-1); frame !== undefined; frame = this.#frames.at(-1)) {
       this.#openCalls.moveTo(frame.decision);
@@ -151,7 +150,7 @@ class Search<State, Input, Output> {
     }
   }
 
-  /** Gives the operation to decide its place right here, where that is possible. */
+  /** Linearizes the decision's operation at this point, if possible. */
   #pass(decision: number, from: Configuration<State>): Configuration<State>[] {
     if (from.ahead[0] === decision) return [decided(from, 1)];
     if (this.#schedule.readOnly[decision]) return [];
@@ -162,7 +161,7 @@ class Search<State, Input, Output> {
     });
   }
 
-  /** Queues what one more of the open operations leads to, before the one to decide. */
+  /** Queues the configurations that result from linearizing one more open operation first. */
   #expandRequired(frame: Frame<State>, from: Configuration<State>): void {
     const { required } = this.#schedule;
     const calls = this.#openCalls;
@@ -174,7 +173,7 @@ class Search<State, Input, Output> {
     }
   }
 
-  /** Queues what one more optional operation leads to. */
+  /** Queues the configurations that result from one more optional operation. */
   #expandOptional(frame: Frame<State>, from: Configuration<State>): void {
     const { optional, optionalCount, twin } = this.#schedule;
     const count = optionalCount[frame.decision] ?? 0;
@@ -194,7 +193,7 @@ class Search<State, Input, Output> {
     if (visited === undefined) {
       visited = new Visited(this.#charge);
       this.#visited.set(frame.decision, visited);
-      // Noted only now: most decisions are never come back to, and their configurations need no key.
+      // Recorded lazily: most decisions are never revisited, so their configurations need no key.
       const [entered] = frame.queue;
       if (entered !== undefined) visited.add(this.#keyOf(entered), entered);
     }
@@ -202,7 +201,7 @@ class Search<State, Input, Output> {
     if (visited.add(this.#keyOf(settled), settled)) frame.queue.push(settled);
   }
 
-  /** Puts every open operation that changes nothing and fits this state in order at once: no later place is better. */
+  /** Linearizes every open read-only operation that is valid in this state, because deferring one never helps. */
   #withReads(configuration: Configuration<State>): Configuration<State> {
     const { required } = this.#schedule;
     const calls = this.#openCalls;
@@ -211,7 +210,7 @@ class Search<State, Input, Output> {
       this.#chores++;
       if (contains(configuration.ahead, number)) continue;
       if (this.#step(configuration, required[number]).length > 0) fitting.push(number);
-      // What is left out now has no consequence: nothing is done with a search that met its bound.
+      // Stopping early is safe, because a search that reached its limit is discarded.
       if (this.#isExhausted) break;
     }
     return withUnchanging(configuration, fitting);

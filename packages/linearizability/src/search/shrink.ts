@@ -2,31 +2,31 @@ import type { Model } from "../model.ts";
 import { byCall, type Entry, scheduleOf } from "./schedule.ts";
 import { search } from "./search.ts";
 
-/** How much work it may be to make a violation small: steps of the model, for one attempt and in total. */
+/** The limits on shrinking a violation, in model steps per attempt and in total. */
 export interface ShrinkBounds {
   readonly stepsPerAttempt: number;
   readonly stepsMax: number;
 }
 
-/** Entries that have no order. */
+/** Entries that cannot be linearized. */
 export interface Contradiction<State, Input, Output> {
   readonly entries: readonly Entry<Input, Output>[];
-  /** One of the entries, never set free: without its answer there is an order. */
+  /** The entry that is never freed. Without its output, the entries can be linearized. */
   readonly stuck: Entry<Input, Output>;
   /** States the object can have had when it was tried. */
   readonly states: readonly State[];
 }
 
-/** A small contradiction within entries that have no order. */
+/** A small subset of the entries that still cannot be linearized. */
 export interface Shrunken<Input, Output> {
   readonly part: readonly Entry<Input, Output>[];
   readonly isMinimal: boolean;
 }
 
 /**
- * Sets operations free, one after the other and many at once, as long as the rest still has no order: a free operation
- * takes effect at any time after its call or never, whatever it answered. That only weakens what a history claims, so
- * what is left is a contradiction whatever the free ones did; taking a write out instead could make up a new one.
+ * Frees operations, singly and in groups, while the rest still cannot be linearized. A free operation is treated as
+ * unknown: it takes effect at any time after its call, or never. That only weakens the history, so the remainder is a
+ * real violation. Removing a write instead could create a spurious one.
  */
 export function shrink<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -36,14 +36,14 @@ export function shrink<State, Input, Output>(
   return new Shrink(model, contradiction, bounds).run();
 }
 
-/** What an attempt costs for each entry, before any step of the model: it is sorted and laid out anew. */
+/** The cost of an attempt per entry, for sorting and scheduling it again. */
 const stepsPerEntry = 4;
 
 class Shrink<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #contradiction: Contradiction<State, Input, Output>;
   readonly #bounds: ShrinkBounds;
-  /** What is not free, by call; the stuck one not counted. */
+  /** The entries that are not free, in call order, excluding the stuck one. */
   #fixed: Set<Entry<Input, Output>>;
   #steps = 0;
   #isMinimal = true;
@@ -65,7 +65,7 @@ class Shrink<State, Input, Output> {
   }
 
   run(): Shrunken<Input, Output> {
-    // Reads first: without them the search gets easier, and a writer explains more than another reader.
+    // Free reads first: that makes the search cheaper, and a write explains a violation better than another read.
     this.#setFree([...this.#fixed].filter((entry) => this.#isReadOnly(entry)));
     this.#guess();
     this.#setFree([...this.#fixed].filter((entry) => !this.#isReadOnly(entry)));
@@ -73,8 +73,8 @@ class Shrink<State, Input, Output> {
   }
 
   /**
-   * Most contradictions are between the stuck operation, what could have made its answer true, and the last that went
-   * before it. That is tried at once: to set free one half of many writes and then the other takes far longer.
+   * Most violations involve only the stuck operation, the writes that could explain its output, and the last write
+   * before it. Trying that set first is much faster than bisecting many writes.
    */
   #guess(): void {
     const { size } = this.#fixed;
@@ -109,7 +109,7 @@ class Shrink<State, Input, Output> {
     }
   }
 
-  /** Whether there is no order either when only these, and the stuck one, are not free. */
+  /** Checks whether the violation remains if all entries except these and the stuck one are free. */
   #attempt(kept: ReadonlySet<Entry<Input, Output>>): "contradiction" | "order" | "undecided" | "no budget" {
     const { entries, stuck } = this.#contradiction;
     const { stepsPerAttempt, stepsMax } = this.#bounds;
@@ -123,7 +123,7 @@ class Shrink<State, Input, Output> {
     return result.kind === "ordered" ? "order" : "undecided";
   }
 
-  /** Whether an operation leads from a state the object can have had to one in which the stuck one fits. */
+  /** Whether an operation leads from a possible state to one in which the stuck operation is valid. */
   #couldExplain({ input }: Entry<Input, Output>): boolean {
     const { stuck, states } = this.#contradiction;
     const { step } = this.#model;

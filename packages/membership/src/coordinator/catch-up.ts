@@ -10,12 +10,12 @@ export const copyKeysMax = 256;
 type Listing = JointTask & { readonly kind: "list" };
 type Copying = JointTask & { readonly kind: "copy" };
 
-/** The catch-up of an epoch, from its beginning (R9). */
+/** Starts an epoch's catch-up from the first key (R9). */
 export function beginCatchUp(stage: InJoint): InJoint {
   return { ...stage, keysDone: 0, task: listing(undefined) };
 }
 
-/** Takes a page or a copied key; those of other ranges and stores change nothing (R5). */
+/** Handles a page or a copied key. Events for other ranges and stores are ignored (R5). */
 export function stepCatchUp(stage: InJoint, event: ChangeEvent & { readonly kind: "paged" | "copied" }): InJoint {
   const { task } = stage;
   if (event.kind === "paged") {
@@ -31,7 +31,7 @@ export function stepCatchUp(stage: InJoint, event: ChangeEvent & { readonly kind
   return { ...stage, task: { ...task, copying } };
 }
 
-/** Goes on once a majority of the old set has answered a listing, or once every key of a batch was copied. */
+/** Advances once a majority of the old set has returned its page, or every key of a batch has been copied. */
 export function advanceCatchUp(state: ChangeState, stage: InJoint): InJoint {
   const { task } = stage;
   if (task.kind === "list") {
@@ -44,7 +44,7 @@ export function advanceCatchUp(state: ChangeState, stage: InJoint): InJoint {
   return { ...stage, keysDone, keysTotal, task: afterBatch(state, task) };
 }
 
-/** Pages from the old set, then identity rounds for what the pages named. */
+/** Returns the page requests to the old set, or the identity rounds for the listed keys. */
 export function catchUpEffects(
   configuration: Joint,
   task: Listing | Copying,
@@ -58,7 +58,7 @@ export function catchUpEffects(
       (member): Effect => ({
         kind: "list",
         epoch,
-        // A member that moves is reached at its new address already.
+        // A member whose address is changing is already at its new address.
         member: memberWith(configuration, member.store) ?? member,
         after: task.cursor,
       }),
@@ -66,8 +66,8 @@ export function catchUpEffects(
 }
 
 /**
- * Merges the pages of a majority of the old set, up to the first end of *any* of them: a page says nothing of keys
- * beyond its end, so that the range would lack its majority there (R5).
+ * Merges the pages of a majority of the old set, up to the lowest end of any page. The keys beyond it are not covered
+ * by a majority (R5).
  */
 function merged({ cursor, pages }: Listing): JointTask {
   const ends = [...pages.values()].flatMap(({ keys, last }) => (last ? [] : keys.slice(-1)));
@@ -98,7 +98,7 @@ function listing(cursor: string | undefined): Listing {
   return { kind: "list", cursor, pages: new Map() };
 }
 
-/** A page that is not above its cursor, not in order, or empty without being the last proves nothing. */
+/** Validates a page: its keys must be sorted and above the cursor, and only the last page may be empty. */
 function isSoundPage({ keys, last, total }: Page, cursor: string | undefined): boolean {
   if (!Number.isSafeInteger(total) || total < 0) return false;
   const isAbove = (key: string, below: string | undefined): boolean =>

@@ -5,7 +5,7 @@ import { type Configuration, checked, memberWith } from "../configuration.ts";
 import { compareByCodePoint } from "../keys.ts";
 import { checkUpgrading } from "./upgrading.ts";
 
-/** Throws if a change breaks an invariant, or if `after` cannot come from `before`; run at every step. */
+/** Throws if a change violates an invariant, or if `after` is not a valid successor of `before`. Runs at every step. */
 export function checkState(before: ChangeState, after: ChangeState): void {
   assert(after.nowMs >= before.nowMs, "time must not go backwards");
   checkStage(after.stage);

@@ -337,17 +337,17 @@ export function batchesIn({ stage }: ChangeState): readonly number[] {
   return stage.kind === "joint" && stage.task.kind === "fill" ? stage.task.batches.map(({ number }) => number) : [];
 }
 
-/** What follows a complete catch-up. */
+/** Returns the task that follows a complete catch-up. */
 export function beginCommitting({ nowMs }: Pick<ChangeState, "nowMs">): Committing {
   return { kind: "commit", answered: new Set(), sinceMs: nowMs };
 }
 
-/** The newcomers that must hold everything before the new set is decided (R31). */
+/** Returns the added members that must have all data before the new set is committed (R31). */
 export function owedIn({ allowDegraded }: ChangeState, { link }: InJoint): readonly Member[] {
   return allowDegraded ? [] : newcomersIn(link.configuration);
 }
 
-/** The end of a change. */
+/** Returns the final stage of a change. */
 export function finished(result: ChangeResult, progress: Progress, farewell?: Effect): Finished {
   return { kind: "finished", result, progress, farewell };
 }
@@ -367,7 +367,7 @@ const jointSteps = {
   abort: "reconfig-decide-abort",
 } as const satisfies Record<Exclude<JointTask["kind"], "fill">, StepName>;
 
-/** The phase that each task of a joint phase is announced as. */
+/** The phase reported for each task of the joint stage. */
 export const jointPhases: Readonly<Record<JointTask["kind"], Phase>> = {
   consult: "JOINT",
   adopt: "JOINT",
@@ -385,7 +385,7 @@ const upgradePhases: Readonly<Record<UpgradeTask["kind"], Phase>> = {
   adopt: "ADOPTING",
 };
 
-/** A catch-up that did not begin. */
+/** The counters before a catch-up has started. */
 export const nothing: Caught = { keysDone: 0, keysTotal: 0, bytesDone: 0 };
 
 /** Whether at least one range was scanned and merged. */

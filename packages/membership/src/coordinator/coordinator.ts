@@ -165,7 +165,7 @@ function applied(state: ChangeState, event: ChangeEvent): ChangeStage {
   }
 }
 
-/** Takes every step that needs no further event. */
+/** Advances through all steps that need no further event. */
 function advanced(state: ChangeState): ChangeState {
   let before = state;
   for (;;) {

@@ -12,7 +12,7 @@ export interface Merged {
   readonly lacking: ReadonlyMap<StoreId, Copies>;
   /** The keys whose highest ballot appeared only in digests. They need an identity round. */
   readonly rounds: readonly string[];
-  /** The size of the keys and values in `copies`, about. */
+  /** The approximate size of the keys and values in `copies`. */
   readonly bytes: number;
 }
 

@@ -6,7 +6,7 @@ import { type Member, enterJoint, membersProblem, storesIn } from "../configurat
 import { lastSpare } from "./failure-detector.ts";
 import { judgeProbe } from "../plan.ts";
 
-/** Takes one event while newcomers and majorities are being asked. */
+/** Handles one event in the probing stage. */
 export function stepProbing(state: ChangeState, stage: Probing, event: ChangeEvent): ChangeStage {
   switch (event.kind) {
     case "abort":
@@ -26,7 +26,7 @@ export function stepProbing(state: ChangeState, stage: Probing, event: ChangeEve
   }
 }
 
-/** Goes on once everybody needed has answered, and gives up when the time for it is over. */
+/** Advances once all required nodes have responded, and fails on timeout. */
 export function advanceProbing(state: ChangeState, stage: Probing): ChangeStage {
   const isOver = state.nowMs - stage.sinceMs >= state.limits.probeMs;
   const missing = whoIsMissing(stage) ?? (state.allowDegraded ? undefined : whoIsMissed(stage, isOver));
@@ -40,7 +40,7 @@ export function advanceProbing(state: ChangeState, stage: Probing): ChangeStage 
   return { kind: "entering", current: stage.current, joint, aborting: false, sinceMs: state.nowMs };
 }
 
-/** Probes the targets that have not answered, and asks the members in force for signs of life. */
+/** Returns the probes for targets that have not responded, and the heartbeats for current members. */
 export function probingEffects(state: ChangeState, stage: Probing): readonly Effect[] {
   const probes = stage.entries.flatMap((entry): readonly Effect[] =>
     entry.kind === "probe" && !stage.joining.has(entry.target.address) ? [{ kind: "probe", target: entry.target }] : [],
@@ -65,7 +65,7 @@ function probed(
   return { ...stage, joining: new Map(stage.joining).set(address, verdict.member) };
 }
 
-/** The refusal if a needed answer is missing; undefined if the change may begin. */
+/** Returns the refusal if a required response is missing, or undefined if the change may start. */
 function whoIsMissing(stage: Probing): Refusal | undefined {
   const old = stage.current.configuration.members;
   const reached = [...stage.reached];
@@ -80,7 +80,7 @@ function whoIsMissing(stage: Probing): Refusal | undefined {
   if (silent.length > 0) return { reason: "MEMBER_UNREACHABLE", detail: `no answer from ${named(stage, silent)}` };
   const members = targetMembers(stage);
   const present = new Set<StoreId>(storesIn(old));
-  // A newcomer's answer to the probe is its sign of life; a present member must answer as one that votes.
+  // A new member is alive if it answered the probe. A current member must answer as a voter.
   const alive = members.filter(({ store }) => stage.reached.has(store) || !present.has(store));
   const needed = storesIn(members);
   if (new Set(needed).size === needed.length && !isQuorum(quorumOf(needed), storesIn(alive))) {
@@ -91,7 +91,10 @@ function whoIsMissing(stage: Probing): Refusal | undefined {
   return undefined;
 }
 
-/** The refusal of a change that takes a living member away while a silent one stays, and no other is to spare (R31). */
+/**
+ * Returns the refusal if the change removes a healthy member, keeps an unresponsive one, and could tolerate no further
+ * failure (R31).
+ */
 function whoIsMissed(stage: Probing, isOver: boolean): Refusal | undefined {
   const sets = { old: stage.current.configuration.members, new: targetMembers(stage) };
   const answered = new Set([...stage.reached, ...storesIn([...stage.joining.values()])]);
@@ -101,7 +104,7 @@ function whoIsMissed(stage: Probing, isOver: boolean): Refusal | undefined {
   return { reason: "UNSAFE_RECONFIG", detail };
 }
 
-/** Whether the target is in force already. */
+/** Whether the members are already as requested. */
 function isInForce({ entries, current }: Probing): boolean {
   return entries.length === current.configuration.members.length && entries.every(({ kind }) => kind === "keep");
 }

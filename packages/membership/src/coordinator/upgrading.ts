@@ -17,7 +17,7 @@ import { outdated } from "../plan.ts";
 
 type Task<Kind extends UpgradeTask["kind"]> = Extract<UpgradeTask, { readonly kind: Kind }>;
 
-/** Begins to raise the level of formats to the newest one (R26). This build knows it, so its own node need not be asked. */
+/** Starts an upgrade to the newest format level (R26). The local node supports it, so it is not queried. */
 export function beginUpgrading(
   { self, ids, now, since }: Pick<ChangeState, "self" | "ids"> & { readonly now: number; readonly since?: number },
   current: StableLink,
@@ -28,12 +28,12 @@ export function beginUpgrading(
   return { kind: "upgrading", current, next, asksOnly, task, sinceMs: now };
 }
 
-/** Takes one event while the level is being raised. */
+/** Handles one event during an upgrade. */
 export function stepUpgrading(state: ChangeState, stage: Upgrading, event: ChangeEvent): ChangeStage {
   const { task, current } = stage;
   switch (event.kind) {
     case "abort": {
-      // A round that carries the new epoch may have been sent. It does no harm, so the upgrade goes on.
+      // A round for the new epoch may already have been sent. It is harmless, so the upgrade continues.
       if (task.kind === "decide" || task.kind === "adopt") return stage;
       const detail = `aborted on request; the format level stays ${levelOf(current.configuration)}`;
       return end(state, { kind: "aborted", link: current, detail });
@@ -57,7 +57,10 @@ export function stepUpgrading(state: ChangeState, stage: Upgrading, event: Chang
   }
 }
 
-/** Everybody knows the level, everybody has noted it, a majority has decided on it, and as many as possible adopted it. */
+/**
+ * Advances through the steps: all members support the level, all record it, a majority chooses it, and the members
+ * adopt it.
+ */
 export function advanceUpgrading(state: ChangeState, stage: Upgrading): ChangeStage {
   const { task, current } = stage;
   const { members } = current.configuration;
@@ -87,7 +90,7 @@ export function advanceUpgrading(state: ChangeState, stage: Upgrading): ChangeSt
   }
 }
 
-/** The effects of the present task, for the members that have not answered it. */
+/** Returns the current task's effects for the members that have not responded. */
 export function upgradingEffects({ current, next, task }: Upgrading): readonly Effect[] {
   const { members, id } = current.configuration;
   switch (task.kind) {
@@ -102,7 +105,7 @@ export function upgradingEffects({ current, next, task }: Upgrading): readonly E
   }
 }
 
-/** Throws where the new epoch is to be decided and a member has not noted its level (R26). */
+/** Throws if the new epoch is proposed before every member has recorded its level (R26). */
 export function checkUpgrading(before: Upgrading, after: Upgrading): void {
   if (after.task.kind !== "decide" || before.task.kind === "decide") return;
   const { members } = before.current.configuration;
@@ -124,7 +127,7 @@ function answered(
   return { ...task, silences: new Map(task.silences).set(address, detail) };
 }
 
-/** Who cannot use the new level, each by name; undefined if everybody can. */
+/** Returns a refusal naming the members that cannot use the new level, or undefined if all can. */
 function unfit({ current, next }: Upgrading, { known, silences }: Task<"ask">): Refusal | undefined {
   const { members } = current.configuration;
   const level = levelOf(next);
@@ -174,7 +177,7 @@ function isRaised({ next }: Upgrading, configuration: Configuration): boolean {
   return levelOf(configuration) >= levelOf(next);
 }
 
-/** A majority has to adopt the new epoch; the rest is waited for, but not for long (R11). */
+/** Waits for a majority to adopt the new epoch, then briefly for the remaining members (R11). */
 function adopting(state: ChangeState, stage: Upgrading, task: Task<"adopt">): ChangeStage {
   const { members } = stage.next;
   const late = without(members, task.adopted);

@@ -2,7 +2,7 @@ import { readdir } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Database } from "../records/head.ts";
 
-/** LevelDB's own calls, which the type of its portable cousin lacks. */
+/** LevelDB methods that the portable `Level` type omits. */
 interface Compactable {
   compactRange(start: Buffer, end: Buffer): Promise<void>;
   getProperty(name: string): string;
@@ -17,15 +17,15 @@ export function tablesInUse(database: Database & Partial<Compactable>): number {
   }, 0);
 }
 
-/** No keys of a store begin like these. */
+/** Bounds outside the range of all store keys. */
 export const beforeAll: Buffer = Buffer.of(0);
 export const behindAll: Buffer = Buffer.of(0xff);
 
-/** How often LevelDB is asked for tables that reads still use, and how long they have in between. */
+/** The number of attempts to delete tables that reads still use, and the delay between attempts. */
 const sweepsMax = 5;
 const readMs = 5;
 
-/** Has LevelDB merge the tables that hold the greatest key, and delete what it merged: reads may use that for a moment. */
+/** Compacts the tables that hold the greatest key and deletes the obsolete ones, which reads may briefly still use. */
 export async function mergeWritten(database: Database & Partial<Compactable>, path: string): Promise<void> {
   await database.compactRange?.(behindAll, behindAll);
   for (let sweeps = 0; sweeps < sweepsMax && (await countTables(path)) > tablesInUse(database); sweeps++) {
@@ -38,19 +38,19 @@ async function countTables(path: string): Promise<number> {
   return (await readdir(path)).filter((name) => /^\d+\.(ldb|sst)$/.test(name)).length;
 }
 
-/** It waits until nothing was deleted for so long, but not for ever. */
+/** Compaction waits, up to a limit, until there has been no delete for this long. */
 const quietMs = 500;
 const waitMsMax = 5_000;
 
-/** Keys whose tables are written anew at a time: a store that is to close waits for no more. */
+/** The number of keys compacted at a time, which bounds how long `close` waits. */
 const keysAtOnce = 4096;
 
 /**
- * Has LevelDB give back the room of what was deleted or overwritten. It does so by itself when it writes its tables anew,
- * but only while much is written, and a full disk takes nothing.
+ * Reclaims the disk space of deleted and overwritten values. LevelDB compacts by itself only under write load, and a
+ * full disk accepts no writes.
  */
 export class Reclaim {
-  /** The least and the greatest key that was written since. */
+  /** The range of keys written since the last compaction. */
   #range: { readonly from: Buffer; readonly to: Buffer } | undefined;
   #notedAtMs = 0;
   #waitsSinceMs: number | undefined;
@@ -58,7 +58,7 @@ export class Reclaim {
   #restsUntilMs = 0;
   #hasLeftovers = false;
 
-  /** What this key held before takes room for nothing now. */
+  /** Records that the key's previous value is now garbage. */
   note(key: Buffer): void {
     this.#notedAtMs = performance.now();
     this.#waitsSinceMs ??= this.#notedAtMs;
@@ -67,24 +67,24 @@ export class Reclaim {
   }
 
   /**
-   * Has LevelDB delete the tables that it has merged. It does that right after a merge, and leaves those that a read uses
-   * just then until it writes a table again, which may be never where nothing more is taken.
+   * Makes LevelDB delete obsolete tables. After a compaction it keeps those that a read is using until it next writes a
+   * table, which may never happen on a full disk.
    */
   async sweep(database: Database & Partial<Compactable>, path: string): Promise<void> {
     if (this.#isRunning) return;
     const hasLeftovers = (await countTables(path)) > tablesInUse(database);
-    // Those of a merge that is under way are gone, or in use, at the next look.
+    // The tables of a running compaction are deleted or live by the next check.
     const isLasting = hasLeftovers && this.#hasLeftovers;
     this.#hasLeftovers = hasLeftovers && !isLasting;
     if (isLasting) await database.compactRange?.(behindAll, behindAll);
   }
 
-  /** Works through what was noted, as long as `isWanted`; at most a third of the time. */
+  /** Compacts the recorded range while `isWanted` returns true, using at most a third of the time. */
   async run(database: Database & Partial<Compactable>, isWanted: () => boolean): Promise<void> {
     const startedAt = performance.now();
     const range = this.#range;
     if (range === undefined || this.#isRunning || startedAt < this.#restsUntilMs) return;
-    // What is deleted a moment later need not be written anew, which takes room itself.
+    // Compaction itself needs space, so avoid rewriting values that are about to be deleted.
     const isLong = startedAt - (this.#waitsSinceMs ?? startedAt) >= waitMsMax;
     if (startedAt - this.#notedAtMs < quietMs && !isLong) return;
     this.#isRunning = true;

@@ -7,48 +7,50 @@ import type { Room } from "@quorate/replica";
 
 const mebibyte = 1024 * 1024;
 
-/** The file that keeps room for a store whose disk somebody else fills. */
+/** The ballast file, which reserves space in case another program fills the disk. */
 const ballastName = "RESERVE";
 
-/** How a store divides its disk; smaller on one of less than two gigabytes. */
+/** A store's buffer and file sizes. They are scaled down on disks smaller than 2 GB. */
 export interface DiskPlan {
   /**
-   * What LevelDB gathers in memory before it writes a table: the more, the less is written over and over. With a million
-   * registers a write costs a third less than with half of it, and little less with twice as much.
+   * The memtable size. A larger one reduces write amplification. With a million registers, a write costs a third less
+   * than with half this size, and doubling it gains little.
    */
   readonly writeBufferBytes: number;
-  /** The size of a table. By LevelDB's own 2 MB a large store has thousands, and most reads have to open one first. */
+  /**
+   * The table size. With LevelDB's default of 2 MB, a large store has thousands of tables and most reads must open one.
+   */
   readonly tableBytesMax: number;
-  /** What LevelDB needs beside a store while it writes tables anew: a table, the ten or so below it, and a log. */
+  /** The extra space that a compaction needs: one table, about ten tables in the next level, and a log. */
   readonly workBytesMax: number;
 }
 
-/** With more than this left nobody fills the disk between two looks. */
+/** With more free space than this, the disk cannot fill up between two checks. */
 const nearBytes = 4096 * mebibyte;
 
-/** A disk without inodes takes no new file, however much room it has. */
+/** A disk without free inodes cannot create files, regardless of its free space. */
 const inodesMin = 8;
 
-/** Once room was short there has to be so much more of it, or the store would change its mind with every batch. */
+/** Hysteresis: leaving the low-space state requires this factor more space, so that the state does not flap. */
 const relief = 1.25;
 
 /**
- * Whoever is still filling the disk would take the ballast as well: it is given back when there was no less room for so
- * long. Somebody who fills it slowly is not waited for.
+ * A program that is still filling the disk would consume the ballast too, so it is released only after free space has
+ * not fallen for this long. The wait is bounded in case the disk fills slowly.
  */
 const calmMs = 500;
 const calmMsMax = 3_000;
 
-/** Whoever waits for room has taken by then what was given back. */
+/** The time within which another program that is waiting for space would consume the released ballast. */
 const greedMs = 200;
 
-/** With so many times more room than LevelDB needs, there is time for the ballast to grow. */
+/** With this multiple of LevelDB's working space free, the ballast has time to grow. */
 const exposedShare = 8;
 
-/** How often the disk is looked at while something waits for room. */
+/** The polling interval while waiting for disk space. */
 export const roomEveryMs = 100;
 
-/** How old a look may be by which a store that is short of room takes a batch. */
+/** The maximum age of a measurement when a store that is low on space admits a batch. */
 const freshMs = 5;
 
 function planFor(diskBytes: number): DiskPlan {
@@ -62,10 +64,10 @@ function planFor(diskBytes: number): DiskPlan {
 }
 
 /**
- * How much room a store has. LevelDB is no use after a write that found none, so the store says in time that it takes
- * nothing more that grows it, and keeps what is needed to make room again: for deletes, and for the tables that are
- * written anew without what was deleted. It keeps that twice: free, for itself, and as a file, the ballast, which nobody
- * else can take. The ballast is given back only where nothing else is left, and taken again as soon as there is more.
+ * Tracks a store's disk space. LevelDB is unusable after a write fails for lack of space, so the store rejects growth
+ * early and reserves enough for deletes and the compaction that frees their space. It reserves that amount twice: as
+ * free space, and as a ballast file that other programs cannot consume. The ballast is released only as a last resort,
+ * and recreated as soon as there is space.
  */
 export class Reserve {
   readonly plan: DiskPlan;
@@ -74,22 +76,22 @@ export class Reserve {
   #heldBytes: number;
   #storeBytes = 0;
   #freeBytes = 0;
-  /** When there was less room than just before, and since when there has been none. */
+  /** When free space last fell, and since when there has been none. */
   #fellAtMs: number = Number.NEGATIVE_INFINITY;
   #noneSinceMs: number = Number.NEGATIVE_INFINITY;
   #measuredAtMs = 0;
   #givenBackAtMs: number = Number.NEGATIVE_INFINITY;
   #room: Exclude<Room, "none"> = "ample";
-  /** There is less than a batch needs. */
+  /** Whether there is less free space than a batch needs. */
   #isBare = false;
-  /** There was, and no batch has been written since: LevelDB may have failed meanwhile. */
+  /** Whether space ran out and no batch has been written since. LevelDB may have failed in the meantime. */
   #isShut = false;
   #bytesUntilLook = 0;
-  /** What was written since LevelDB last had to merge. */
+  /** The bytes written since the last forced compaction. */
   #unmergedBytes = 0;
-  /** The ballast was given back, and room has been short since. */
+  /** Whether the ballast was released and space has been low since. */
   #isLent = false;
-  /** Settles when the ballast is as large as it should be, or can be. */
+  /** Settles when the ballast has reached its target size or cannot grow further. */
   #filling: Promise<void> | undefined;
   #timesGivenBack = 0;
 
@@ -108,34 +110,34 @@ export class Reserve {
     return this.#isShut ? "none" : this.#room;
   }
 
-  /** Whether a batch may be tried where there was no room: nobody took at once what was given back. */
+  /** Whether a batch may be tried after space ran out, because no other program consumed the released ballast. */
   get isReady(): boolean {
     if (this.#isBare) return false;
     return this.#heldBytes > 0 || (this.#isCalm && performance.now() - this.#givenBackAtMs >= greedMs);
   }
 
-  /** A batch was written. */
+  /** Records that a batch was written. */
   unshut(): void {
     this.#isShut = this.#isBare;
   }
 
   /**
-   * What LevelDB may need beside a store of this size. Where room is short it merges after each write buffer, so that there
-   * are at most a log of one, a table of one, and what the last batch had too much; and the merged tables, which are no
-   * larger than the store, for then nothing new is taken.
+   * The working space that LevelDB may need. When space is low, it compacts after each memtable, so it needs at most
+   * one log, one table, the last batch's overflow and the compaction output. That output is no larger than the store,
+   * which accepts no growth then.
    */
   get #workBytes(): number {
     return Math.min(this.plan.workBytesMax, 3 * this.plan.writeBufferBytes + this.#storeBytes);
   }
 
-  /** What the ballast should have: some more, for the store goes on growing until it finds room short. */
+  /** The target size of the ballast, with a margin because the store grows until it detects low space. */
   get #ballastBytes(): number {
     return Math.min(this.plan.workBytesMax, 1.25 * this.#workBytes);
   }
 
   /**
-   * So much is about to be written. The disk is looked at when that could matter. Returns whether LevelDB has to merge what it
-   * wrote before, lest it need more room for that than there is.
+   * Accounts for an upcoming write, measuring the disk if necessary. Returns whether LevelDB must compact first,
+   * because a later compaction could need more space than is free.
    */
   spend(bytes: number): boolean {
     this.#bytesUntilLook -= bytes;
@@ -143,21 +145,21 @@ export class Reserve {
     if (this.#bytesUntilLook < 0) {
       this.#measure();
     }
-    // A small disk may be full before the next look that comes by itself.
+    // A small disk can fill up before the next periodic check.
     this.fill();
     const isMergeDue = this.#room !== "ample" && this.#unmergedBytes >= this.plan.writeBufferBytes;
     this.#unmergedBytes = (isMergeDue ? 0 : this.#unmergedBytes) + bytes;
     return isMergeDue;
   }
 
-  /** To be called now and then: others write to the disk, too. */
+  /** Measures free space. Call it periodically, because other programs also write to the disk. */
   look(): void {
     this.#storeBytes = bytesOfStore(this.#path, this.plan.workBytesMax);
     this.#measure();
     if (this.#isBare && this.#isCalm) this.#giveBack();
   }
 
-  /** Waits for room where there is none, and for a ballast that is too small, but no longer than that. */
+  /** Waits up to `timeoutMs` for free space and for an undersized ballast to grow. */
   async wait(timeoutMs: number): Promise<void> {
     const [filling, endMs] = [this.#filling, performance.now() + timeoutMs];
     // The last measurement may predate the batches that made the ballast grow.
@@ -178,9 +180,8 @@ export class Reserve {
   }
 
   /**
-   * Sees to the room that opening LevelDB takes, and finishing what it had begun. Waits until nobody fills the disk any more,
-   * but no longer than `timeoutMs`, and gives the ballast back if the rest is too little, or was. False if there is no room
-   * all the same.
+   * Makes space for opening LevelDB and finishing its interrupted work. Waits up to `timeoutMs` for free space to stop
+   * falling, then releases the ballast if space is or was insufficient. Resolves to false if there is still no space.
    */
   async recover(timeoutMs: number, wasTooLittle: boolean): Promise<boolean> {
     this.look();
@@ -193,8 +194,8 @@ export class Reserve {
   }
 
   /**
-   * Has the ballast grow with the store, if the disk is small enough to be filled between two looks, and grow again after it
-   * was given back. What fails here is tried again after the next look.
+   * Grows the ballast with the store if the disk could fill up between two checks, and recreates it after a release.
+   * Failures are retried after the next check.
    */
   fill(): void {
     if (this.#filling !== undefined || this.#isShut || this.#freeBytes > nearBytes) return;
@@ -207,14 +208,14 @@ export class Reserve {
       });
   }
 
-  /** Whether others could fill the disk before the ballast has grown with the store, which could delete nothing then. */
+  /** Whether other programs could fill the disk before the ballast has grown, leaving the store unable to delete. */
   get #isExposed(): boolean {
     return this.#heldBytes < this.#workBytes && this.#freeBytes < exposedShare * this.#workBytes;
   }
 
   /**
-   * LevelDB's own share comes first where there is not enough for both: with something to spare once the ballast was given
-   * back, for then it is in use.
+   * LevelDB's working space takes priority over the ballast. After a release that space is in use, so a margin is
+   * added.
    */
   get #ballastBytesMax(): number {
     return this.#heldBytes + this.#freeBytes - (this.#isLent ? relief : 1) * this.#workBytes;
@@ -223,10 +224,10 @@ export class Reserve {
   async #extendBallast(): Promise<void> {
     const file = await open(this.#ballast, "a");
     try {
-      // Not zeros: some file systems keep no room for them.
+      // Some file systems do not allocate space for zeros.
       const chunk = randomBytes(mebibyte / 4);
       const times = this.#timesGivenBack;
-      // What is given back meanwhile is wanted elsewhere.
+      // If the ballast was released meanwhile, the space is needed elsewhere.
       while (this.#heldBytes < Math.min(this.#ballastBytes, this.#ballastBytesMax) && times === this.#timesGivenBack) {
         await file.write(chunk);
         this.#heldBytes = fstatSync(file.fd).size;
@@ -244,7 +245,7 @@ export class Reserve {
     return nowMs - this.#fellAtMs >= calmMs || nowMs - this.#noneSinceMs >= calmMsMax;
   }
 
-  /** Whether LevelDB may not find what it needs. */
+  /** Whether free space may be less than LevelDB needs. */
   get #isTight(): boolean {
     return this.#freeBytes < this.#workBytes;
   }
@@ -264,10 +265,10 @@ export class Reserve {
     this.#measuredAtMs = performance.now();
     if (bytes < this.#freeBytes) this.#fellAtMs = this.#measuredAtMs;
     this.#freeBytes = bytes;
-    // The ballast counts as if it were there: it is written later, or was given back and is to be written again.
+    // Count the ballast at its full size, because it will be written or recreated later.
     const neededBytes = this.#room === "ample" ? this.#workBytes + this.#ballastBytes : 2 * relief * this.#workBytes;
     const spareBytes = bytes + this.#heldBytes - neededBytes;
-    // While LevelDB writes tables anew little may be left for a moment, but a batch needs no more than this.
+    // Free space can drop briefly during a compaction, but a batch needs no more than this.
     this.#isBare = !hasInodes || bytes < this.plan.tableBytesMax;
     if (this.#isBare && !this.#isShut) this.#noneSinceMs = this.#measuredAtMs;
     this.#isShut ||= this.#isBare;
@@ -284,14 +285,14 @@ interface Free {
 
 function freeOn(path: string): Free {
   const { bavail, blocks, bsize, files, ffree } = statfsSync(path);
-  // Some file systems count neither.
+  // Some file systems report neither blocks nor inodes.
   return {
     bytes: blocks === 0 ? Number.POSITIVE_INFINITY : bavail * bsize,
     hasInodes: files === 0 || ffree >= inodesMin,
   };
 }
 
-/** What the files of a store take, as far as it matters. */
+/** Returns the size of a store's files, counting only as far as `bytesMax` requires. */
 function bytesOfStore(path: string, bytesMax: number): number {
   let bytes = 0;
   for (const name of readdirSync(path)) {

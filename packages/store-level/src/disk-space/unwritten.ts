@@ -5,9 +5,9 @@ import { join } from "node:path";
 const pattern = /^UNWRITTEN-(\d+)$/;
 
 /**
- * Notes that a batch of so many operations failed. LevelDB has counted them all the same, and may write that count into
- * its manifest while it ends: at the next start it would look as if the end of the log were lost. The note is an empty
- * file, because the disk is full as a rule.
+ * Records that a batch of `operations` operations failed. LevelDB has still advanced its sequence number and may write
+ * it to the manifest on close, so the next start would see a truncated log. The marker is an empty file, because the
+ * disk is usually full.
  */
 export function noteUnwritten(path: string, operations: number): void {
   closeSync(openSync(join(path, `UNWRITTEN-${operations}`), "w"));
@@ -22,7 +22,7 @@ export function unwrittenIn(names: readonly string[]): number {
   return Math.max(0, ...names.map((name) => Number(pattern.exec(name)?.[1] ?? 0)));
 }
 
-/** LevelDB has opened its files and begun a new log: from here on nothing may be missing. */
+/** Removes the markers once LevelDB has started a new log. From then on, no operation may be missing. */
 export async function forgetUnwritten(path: string): Promise<void> {
   for (const name of await readdir(path)) if (pattern.test(name)) await rm(join(path, name), { force: true });
 }

@@ -15,10 +15,9 @@ interface Log {
 }
 
 /**
- * Checks the files of a LevelDB database that nobody has open, before LevelDB reads them: it drops damaged
- * log records silently, verifies no table, and takes a log that is missing for one that never was (R19).
- * Reads each file once, one at a time, but no table that is known to be `whole`. Resolves with the names of its tables.
- * Throws {@link FileDamage} or ForeignDatabase.
+ * Verifies the files of a closed LevelDB database (R19). LevelDB itself silently drops corrupt log records, does not
+ * verify tables and ignores missing logs. Reads each file once, sequentially, skipping the tables in `whole`. Resolves
+ * with the table names. Throws {@link FileDamage} or ForeignDatabase.
  */
 export async function checkDatabaseFiles(
   directory: string,
@@ -75,7 +74,7 @@ async function checkLogs(directory: string, manifest: Manifest, names: readonly 
     const file = fileName(number, "log");
     const content = readLogFile(file, await read(directory, file));
     const isUnused = content.records.length === 0 && content.tornAt === undefined;
-    // A log is begun only after everything in the one before it was synced; an unused one, also at a restart.
+    // LevelDB starts a log only after the previous one is synced. A restart also starts one, which may be empty.
     if (previous?.content.tornAt !== undefined && !isUnused)
       throw new FileDamage(previous.file, "the file is truncated");
     expected = checkBatches({ file, content }, expected, manifest);
@@ -86,7 +85,7 @@ async function checkLogs(directory: string, manifest: Manifest, names: readonly 
   }
 }
 
-/** Checks that LevelDB's own numbers follow each other through the logs; returns the next one. */
+/** Checks that LevelDB's sequence numbers are consecutive across the logs, and returns the next one. */
 function checkBatches({ file, content }: Log, start: number | undefined, manifest: Manifest): number | undefined {
   let expected = start;
   for (const record of content.records) {

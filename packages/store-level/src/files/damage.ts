@@ -1,4 +1,4 @@
-/** Thrown by the readers of LevelDB's files: what is wrong with which file. */
+/** Thrown by the readers of LevelDB's files. It names the file and the corruption. */
 export class FileDamage extends Error {
   override readonly name = "FileDamage";
   readonly file: string;
@@ -11,7 +11,7 @@ export class FileDamage extends Error {
   }
 }
 
-/** Thrown for a sound LevelDB database that cannot be a store of ours. */
+/** Thrown for a valid LevelDB database that is not a quorate store. */
 export class ForeignDatabase extends Error {
   override readonly name = "ForeignDatabase";
 }

@@ -5,7 +5,9 @@ import { FileDamage } from "./damage.ts";
 const blockBytes = 32 * 1024;
 const headerBytes = 7;
 
-/** A record that fits into its block is one part; a longer one has a first, middles, of type 3, and a last. */
+/**
+ * A record that fits in its block is one fragment. A longer one has a first, any middle (type 3) and a last fragment.
+ */
 const full = 1;
 const first = 2;
 const last = 4;
@@ -24,9 +26,8 @@ interface Fragment {
 }
 
 /**
- * Reads a log file and refuses what LevelDB skips: a damaged record with a sound one behind it. Only the
- * end may be torn, which is what a crash in the middle of a write leaves; damage done to the very last
- * record cannot be told from it.
+ * Reads a log file and rejects what LevelDB would skip: a corrupt record followed by a valid one. Only the end may be
+ * torn, as after a crash during a write. Corruption of the last record is indistinguishable from that.
  */
 export function readLogFile(file: string, bytes: Buffer): LogContent {
   const records: Buffer[] = [];
@@ -56,7 +57,7 @@ export function readLogFile(file: string, bytes: Buffer): LogContent {
   return { records, tornAt: open === undefined ? undefined : openedAt };
 }
 
-/** The physical record at an offset, or undefined when there is no sound one. */
+/** Returns the physical record at an offset, or undefined if it is not valid. */
 function readFragment(bytes: Buffer, at: number): Fragment | undefined {
   const roomInBlock = blockBytes - (at % blockBytes);
   if (roomInBlock < headerBytes || at + headerBytes > bytes.length) return undefined;
@@ -76,8 +77,8 @@ function skipTrailer(at: number): number {
 }
 
 /**
- * Where the next logical record starts behind a damaged place, if one does. Behind a torn last record
- * there may be parts of that same record, because a disk writes pages in any order, but never a start.
+ * Finds the start of the next logical record after a corrupt offset, if any. A torn last record may be followed by its
+ * own fragments, because disks reorder page writes, but never by the start of another record.
  */
 function findNextStart(bytes: Buffer, damagedAt: number): number | undefined {
   const blockEnd = Math.min(bytes.length, damagedAt - (damagedAt % blockBytes) + blockBytes);

@@ -2,11 +2,11 @@ import { ByteReader, DecodeError } from "../records/bytes.ts";
 import { FileDamage, ForeignDatabase } from "./damage.ts";
 import { readLogFile } from "./log-file.ts";
 
-/** What LevelDB's manifest says is alive. */
+/** The live files according to LevelDB's manifest. */
 export interface Manifest {
   /** The oldest log that still holds data not in any table; 0 in a database that was just created. */
   readonly logNumber: number;
-  /** The sequence number of LevelDB's own counting that was durable when the manifest was last written. */
+  /** LevelDB's last durable sequence number when the manifest was written. */
   readonly lastSequence: number;
   /** Table files by number, with their sizes in bytes. */
   readonly tables: ReadonlyMap<number, number>;
@@ -50,7 +50,7 @@ function applyEdit(draft: Draft, reader: ByteReader): void {
         draft.logNumber = reader.varint();
         break;
       case 3: // The next file number, which only LevelDB needs.
-      case 9: // The number of a second log, unused since long.
+      case 9: // The previous log number, an obsolete field.
         reader.varint();
         break;
       case 4:

@@ -21,7 +21,7 @@ export function checkTable(file: string, bytes: Buffer): void {
   for (const _ of checkTableInSteps(file, bytes));
 }
 
-/** The same in steps of less than a millisecond, for a process that has other things to do. */
+/** Like {@link checkTable}, but yields at least every millisecond so that it does not block the event loop. */
 export function* checkTableInSteps(file: string, bytes: Buffer): Generator<void> {
   try {
     yield* checkBlocks(file, bytes);

@@ -19,7 +19,7 @@ import {
 /** A LevelDB database of binary keys and values. */
 export type Database = Level<Buffer, Buffer>;
 
-/** A store as it was found or formatted. */
+/** The state of a store after it was opened or formatted. */
 export interface OpenedStore {
   readonly head: StoreHead;
   readonly codec: RecordCodec;
@@ -28,7 +28,7 @@ export interface OpenedStore {
 /** Records removed in one batch when a store is erased. */
 export const eraseBatchMax = 1000;
 
-/** Reads and checks what an opened database says of itself; formats it when there is nothing in it. */
+/** Reads and verifies the metadata of an open database. Formats the database if it is empty. */
 export async function readHead(database: Database, directory: string): Promise<OpenedStore> {
   const record = await database.get(formatKey);
   if (record === undefined) {
@@ -40,7 +40,7 @@ export async function readHead(database: Database, directory: string): Promise<O
     () => "the format record",
     () => decodeFormat(record),
   );
-  // A crash interrupted an erase: it is carried on, so that it happened as a whole.
+  // A crash interrupted an erase. Finish it, so that the erase is atomic.
   if (erasing) return await eraseAll(database, drawBinding());
   const codec = new RecordCodec(binding);
   const last = await readRing(database, directory, codec);
@@ -55,8 +55,8 @@ export function drawBinding(): Buffer {
 }
 
 /**
- * Removes every record, durably, and formats anew with the given binding id. The first batch marks the
- * store, so that after a crash it is either as before or erased to the end.
+ * Durably removes every record and reformats with the given binding ID. The first batch marks the store as being
+ * erased, which makes the operation atomic across crashes.
  */
 export async function eraseAll(database: Database, binding: Buffer): Promise<OpenedStore> {
   const marked = encodeFormat({ binding, erasing: true, level: 1 });

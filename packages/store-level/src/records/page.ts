@@ -7,12 +7,12 @@ import { keysAsText, kinds, textKey, textOf } from "./record.ts";
 const readAheadBytes = 256 * 1024;
 const readAheadEntries = 1000;
 
-/** Which LevelDB keys a page is of. */
+/** The LevelDB key range of a page. */
 export interface PageRange {
   readonly gte?: Buffer;
   readonly gt?: Buffer;
   readonly lt: Buffer;
-  /** What was stored then; what is stored now unless given. */
+  /** The snapshot to read. Default: the current state. */
   readonly snapshot?: ReturnType<Database["snapshot"]>;
 }
 
@@ -39,7 +39,7 @@ export async function readPage(
   assertCount("bytesMax", bytesMax, 0);
   const entries: (readonly [string, Register])[] = [];
   let bytes = 0;
-  // Without a limit of its own: one that has reached it asks LevelDB nothing more.
+  // The iterator has no limit, because one that has reached its limit no longer calls LevelDB.
   const iterator = database.iterator<string | Buffer, Buffer>({
     ...range,
     keyEncoding: keysAsText,
@@ -47,7 +47,7 @@ export async function readPage(
   });
   try {
     for (;;) {
-      // One more than the page holds tells whether the listing ends with it.
+      // Read one extra entry to find out whether this is the last page.
       const chunk = await iterator.nextv(Math.min(readAheadEntries, entriesMax + 1 - entries.length));
       if (chunk.length === 0) return { entries, last: true };
       for (const [key, record] of chunk as [string, Buffer][]) {
@@ -78,8 +78,8 @@ export async function readLastKeys(
 }
 
 /**
- * Rejects if anything was left out. LevelDB goes on behind a table that it cannot open or read, and its iterator tells
- * of that only when it has come to an end: so it is sent there.
+ * Rejects if the iterator skipped data. LevelDB skips a table that it cannot open or read, and reports the error only
+ * when the iterator ends, so this seeks to the end.
  */
 async function proveWhole(
   iterator: Pick<ReturnType<Database["iterator"]>, "seek" | "nextv">,

@@ -3,9 +3,9 @@ import { type Ballot, type Register, newestLevel, varintLength, writeVarint } fr
 import { ByteReader, DecodeError } from "./bytes.ts";
 
 /**
- * What is on disk. A LevelDB key is one byte that says the kind, then the name; a record is the format
- * version, the content, and a CRC-32 over the store's binding id, the LevelDB key and all before it.
- * A record of another key or store therefore fails its check like a damaged one (R19).
+ * The on-disk format. A LevelDB key is a kind byte followed by the name. A record is the format version, the content,
+ * and a CRC-32 of the store's binding ID, the LevelDB key and the preceding bytes. A record from another key or store
+ * therefore fails verification like a corrupt one (R19).
  */
 export const kinds = {
   /** No UTF-8 text begins with these bytes, so that keys of another program are not taken for ours. */
@@ -15,7 +15,7 @@ export const kinds = {
   register: 0xb3,
 } as const;
 
-/** Batches whose sequence numbers are kept, to see at open whether one in between was dropped (R19). */
+/** The number of recent batches whose sequence numbers are kept, to detect a dropped batch on open (R19). */
 export const ringSize = 64;
 
 /** The length of a store's binding id, which ties its records to it. */
@@ -41,8 +41,8 @@ export interface RingRecord {
 }
 
 /**
- * The record that makes a directory a store. While `erasing`, every other record is on its way out. A `level` above 1 is
- * for builds that know it.
+ * The record that identifies a store. While `erasing` is set, all other records are being deleted. A build refuses a
+ * `level` that it does not support.
  */
 export interface FormatRecord {
   readonly binding: Buffer;
@@ -75,8 +75,8 @@ export function textOf(key: Buffer): string {
 }
 
 /**
- * Has an iterator hand keys over as text, which costs half of what bytes do. The kind is one character then: no text begins
- * with its byte, and so it is read as a replacement character. Bounds stay bytes.
+ * Iterator options that decode keys as strings, at half the cost of buffers. The kind byte is invalid UTF-8, so it
+ * decodes as one replacement character. Range bounds remain bytes.
  */
 export const keysAsText: {
   readonly name: string;
@@ -119,7 +119,7 @@ export function decodeFormat(record: Buffer): FormatRecord {
 export class RecordCodec {
   readonly binding: Buffer;
   readonly #seed: number;
-  /** What the checksums of all registers begin with. */
+  /** The checksum of the prefix that all registers share. */
   readonly #registerSeed: number;
 
   constructor(binding: Buffer) {
@@ -161,7 +161,7 @@ export class RecordCodec {
     return seal(key, record, this.#seed);
   }
 
-  /** By the register's own key: whoever lists registers has no LevelDB key in bytes. */
+  /** Takes the register's key as a string, because listings do not have the LevelDB key as bytes. */
   decodeRegister(name: string, record: Buffer): Register {
     const reader = unseal(record, crc32(name, this.#registerSeed));
     const flags = reader.byte();
@@ -195,7 +195,7 @@ function readBallot(reader: ByteReader, proposerOf: Ballot | undefined): Ballot 
   return { epoch, counter, proposer };
 }
 
-/** A record with room for its version in front and its checksum behind. */
+/** Allocates a record with space for the leading version and the trailing checksum. */
 function allocate(contentBytes: number): Buffer {
   const record = Buffer.allocUnsafe(1 + contentBytes + checksumBytes);
   record[0] = version;
@@ -208,7 +208,7 @@ function seal(key: Buffer, record: Buffer, seed: number): Buffer {
   return record;
 }
 
-/** Checks a record, from the checksum of its key on, and returns a reader of its content, behind the version. */
+/** Verifies a record, starting from the checksum of its key, and returns a reader positioned after the version. */
 function unseal(record: Buffer, keyChecksum: number, known: number = version): ByteReader {
   const contentBytes = record.length - checksumBytes;
   if (contentBytes < 1) throw new DecodeError(`the record is too short (${record.length} bytes)`);
@@ -218,7 +218,7 @@ function unseal(record: Buffer, keyChecksum: number, known: number = version): B
   return new ByteReader(record, 1, contentBytes);
 }
 
-/** Values leave as plain byte arrays: a Buffer compares unequal to them in tests, and stringifies otherwise. */
+/** Returns a plain Uint8Array, because a Buffer compares and serializes differently. */
 function plain(bytes: Buffer): Uint8Array {
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
 }

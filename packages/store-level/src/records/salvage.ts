@@ -4,7 +4,7 @@ import { DecodeError } from "./bytes.ts";
 import { type Database, type OpenedStore, decoded, rangeOf } from "./head.ts";
 import { RecordCodec, decodeFormat, formatKey, kinds, textOf } from "./record.ts";
 
-/** What can still be read of a store that is damaged. It must never vote again (R19). */
+/** Reads the surviving metadata of a corrupt store. Such a store must never vote again (R19). */
 export async function salvageHead(database: Database, directory: string): Promise<OpenedStore> {
   const record = await database.get(formatKey);
   if (record === undefined) {
@@ -39,7 +39,7 @@ async function readable<Content>(
   return found;
 }
 
-/** What a decoder makes of a record; undefined if that is damaged. */
+/** Returns the decoder's result, or undefined if the record is corrupt. */
 export function orNothing<Content>(decode: () => Content): Content | undefined {
   try {
     return decode();

@@ -4,17 +4,19 @@ import type { ProcessTable, Processes } from "./process-table.ts";
 
 type Body = Message["body"];
 
-/** How one kind of message travels: as a message of its own in the field of `PeerMessage` that is named like the kind. */
+/** The wire format of one message kind: a nested message in the `PeerMessage` field of the same name. */
 export interface BodyCodec<Own extends Body> {
-  /** About how long it is on the wire, in bytes: known beforehand, its fields need not move for their length. */
+  /** Estimates the encoded size in bytes, so that the writer need not move the fields to fit the length prefix. */
   readonly bytes?: (body: Own) => number;
-  /** Writes its fields. Throws a RangeError on numbers that cannot travel. */
+  /** Writes the fields. Throws a RangeError for numbers that cannot be encoded. */
   readonly write: (writer: WireWriter, body: Own, processes: ProcessTable) => void;
-  /** Reads all of it. Throws on anything that `write` does not write. The body shares no memory with what was received. */
+  /**
+   * Reads the whole body. Throws on anything that `write` does not produce. The result shares no memory with the input.
+   */
   readonly read: (reader: WireReader, processes: Processes) => Own;
 }
 
-/** The codecs of some kinds, each of which peer.proto has a field for. */
+/** The codecs for a set of kinds, each of which has a field in peer.proto. */
 export type BodyCodecs<Kind extends Body["kind"] & keyof PeerMessage> = {
   readonly [Own in Kind]: BodyCodec<Extract<Body, { readonly kind: Own }>>;
 };

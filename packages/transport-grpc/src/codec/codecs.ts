@@ -15,7 +15,9 @@ type Codecs = typeof roundCodecs &
   typeof forwardingCodecs &
   typeof followCodecs;
 
-/** Every kind that is written and read field by field, by itself. Runs have their own way, and the generated codec the rest. */
+/**
+ * The kinds with a hand-written codec. Runs are encoded in run-codec.ts, and all other kinds by the generated codec.
+ */
 const codecs: Codecs = {
   ...roundCodecs,
   ...copyCodecs,
@@ -40,12 +42,12 @@ for (const [name, number] of peerFields) {
   byField[number] = codec ?? "generated";
 }
 
-/** The codec of a kind with its field of a `PeerMessage`; undefined for the kinds that are written in another way. */
+/** Returns a kind's codec and its `PeerMessage` field number, or undefined if the kind is encoded another way. */
 export function codecOf({ kind }: Body): CodecInPlace | undefined {
   return byKind.get(kind);
 }
 
-/** What reads a field of a `PeerMessage`; undefined for one that only a later version knows. */
+/** Returns the decoder of a `PeerMessage` field, or undefined for a field from a later version. */
 export function codecAt(field: number): BodyCodec<Body> | "generated" | undefined {
   return byField[field];
 }

@@ -3,10 +3,10 @@ import { type Ballot, type Copies, type ProposerId, type ScanPage, copyBriefly, 
 import type { BodyCodecs } from "./body-codec.ts";
 import type { ProcessTable, Processes } from "./process-table.ts";
 
-/** About what a register takes on the wire beside its key and value, in bytes. */
+/** The estimated encoded size of a register, excluding its key and value, in bytes. */
 const rowBytes = 20;
 
-/** The messages of a catch-up by copies, a thousand registers to one. */
+/** Codecs for catch-up messages, each of which can carry a thousand registers. */
 export const copyCodecs: BodyCodecs<"scanned" | "fill" | "filled"> = {
   scanned: {
     bytes: ({ page }) => 50 + copiesBytes(page),
@@ -30,7 +30,7 @@ export interface Columns {
   readonly values: Uint8Array[];
 }
 
-/** About how long columns are on the wire, in bytes. */
+/** Estimates the encoded size of the columns, in bytes. */
 export function copiesBytes({ keys, values }: Pick<ScanPage, "keys" | "values">): number {
   return keys.length * (rowBytes + (keys[0]?.length ?? 0) + (values?.[0]?.length ?? 0));
 }
@@ -46,7 +46,7 @@ export function writePage(writer: WireWriter, page: ScanPage, processes: Process
   if (page.sum !== undefined) writer.varint(5, page.sum);
 }
 
-/** Writes the fields of `Copies`, without values those of a digest. */
+/** Writes the fields of `Copies`. A digest has the same fields without the values. */
 export function writeColumns(
   writer: WireWriter,
   { keys, ballots, values }: Pick<Copies, "keys" | "ballots"> & { readonly values: Copies["values"] | undefined },
@@ -106,11 +106,11 @@ export function readColumns(reader: WireReader, processes: Processes): Columns {
     else if (field === 2) epochs.push(reader.varint());
     else if (field === 3) counters.push(reader.varint());
     else if (field === 4) {
-      // The last of a row's three, so that no column of positions is needed.
+      // This is the last of a row's three fields, so no column of positions is needed.
       const row = columns.ballots.length;
       columns.ballots.push(ballotOf(epochs[row], counters[row], reader.varint(), processes));
     } else if (field === 5) {
-      // A view would keep the whole frame in memory for as long as the value.
+      // Copy, because a view would retain the whole frame for the lifetime of the value.
       columns.values.push(copyBriefly(reader.bytes()));
     } else reader.skip();
   }
@@ -143,7 +143,7 @@ function ballotOf(
   processes: Processes,
 ): Ballot {
   const proposer = processes[position];
-  // Position 0 is nobody, who accepts nothing.
+  // Position 0 is the empty proposer ID, which no accepted ballot has.
   if (epoch !== undefined && counter !== undefined && proposer !== undefined && position > 0) {
     const ballot = { epoch, counter, proposer: proposer as ProposerId };
     if (isBallot(ballot)) return ballot;

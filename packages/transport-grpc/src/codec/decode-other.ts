@@ -20,7 +20,7 @@ import { there } from "./round-codec.ts";
 /** Reused for every field that the generated codec reads. */
 const others = new WireWriter();
 
-/** The generated codec reads what is rare. It takes whole frames. */
+/** Decodes infrequent messages with the generated codec, which accepts only whole frames. */
 export function readOtherBody(reader: WireReader, processes: Processes): QuestionBody | AnswerBody {
   const whole = reader.whole();
   others.begin(11);
@@ -236,7 +236,7 @@ function ballotFrom(received: wire.BallotReceived | null | undefined, processes:
   throw new Error(`the ballot with epoch ${epoch} and counter ${counter} is out of range`);
 }
 
-/** A whole number that travelled as a double. */
+/** Validates an integer that was encoded as a double. */
 export function count(value: number | undefined, name: string): number {
   if (value !== undefined && Number.isSafeInteger(value) && value >= 0) return value;
   throw new Error(`${name} must be an integer from 0 to 2^53 - 1, got ${value}`);

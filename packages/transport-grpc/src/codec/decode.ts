@@ -43,14 +43,14 @@ export function decodeFrame(bytes: Uint8Array): Frame {
   const [, cluster = "", node = "", store, process, to, , configuration = ""] = texts;
   const from = { node, store: store as StoreId, process: process as ProposerId };
   const counts = { epoch: count(epoch, "epoch"), durable: count(durable, "durable") };
-  // Their table comes after them.
+  // Resolved last, because the process table follows these fields.
   const sightings = seen.map(({ position, durable: told }) => ({
     process: processAt(position, processes),
     durable: told,
   }));
   const frame: Frame = { cluster, from, to: to as StoreId | "", configuration, ...counts, seen: sightings, messages };
   const roomy = isFull ? { ...frame, isFull } : frame;
-  // What is no number is nobody's time.
+  // Ignore a timestamp that is not a number.
   const timed = Number.isFinite(wallMs) ? { ...roomy, wallMs } : roomy;
   const whole = Number.isFinite(agreedMs) ? { ...timed, agreedMs } : timed;
   return unread.length === 0 ? whole : { ...whole, unread };
@@ -69,8 +69,8 @@ function readSighting(reader: WireReader): { readonly position: number; readonly
 }
 
 /**
- * Reads a message, or a run of them, whose table of process ids came before it, as `encodeFrame` writes it. Of a question
- * that only a later version knows the attempt is put into `unread`; an answer that only it knows says nothing here.
+ * Reads a message or a run. The process table must precede it, as `encodeFrame` guarantees. For a request from a later
+ * version, the attempt is added to `unread`; a response from a later version is ignored.
  */
 function readMessages(reader: WireReader, processes: Processes, messages: Message[], unread: number[]): void {
   let [attempt, position] = [0, 0];
@@ -84,7 +84,7 @@ function readMessages(reader: WireReader, processes: Processes, messages: Messag
       bodies = readBodies(field, reader, processes);
       isKnown = bodies !== undefined;
     }
-    // Each may stand for thousands.
+    // One run can expand to thousands of messages.
     else throw new DecodeError("a message has two bodies");
   }
   reader.leave(outer);

@@ -16,7 +16,7 @@ import { type CodedBody, codecOf } from "./codecs.ts";
 import { ProcessTable } from "./process-table.ts";
 import { type RunBody, isRunBody, runAt, runBytes, writeRun } from "./run-codec.ts";
 
-/** Reused for every frame; nothing here waits in between. */
+/** Reused for every frame. This is safe because encoding is synchronous. */
 const frames = new WireWriter();
 const bodies = new WireWriter();
 
@@ -53,7 +53,7 @@ function encoded(frame: Frame): Buffer {
   frames.text(7, frame.configuration);
   frames.double(8, count(frame.durable));
   frames.fields(seen);
-  // Before the messages, which name processes by their places.
+  // The table precedes the messages, which refer to processes by index.
   for (const id of processes.ids) frames.text(10, id);
   frames.fields(messages);
   if (frame.isFull === true) frames.varint(12, 1);
@@ -62,7 +62,7 @@ function encoded(frame: Frame): Buffer {
   return frames.finish();
 }
 
-/** Writes the message at `start`, or the run that begins there, and answers where the next one is. */
+/** Writes the message or run that begins at `start`, and returns the index of the next message. */
 function writeMessages(messages: readonly Message[], start: number, processes: ProcessTable): number {
   const message = messages[start] as Message;
   const { body } = message;

@@ -4,7 +4,7 @@ import type { BodyCodecs } from "./body-codec.ts";
 import { type Columns, copiesBytes, readColumns, writeColumns } from "./copy-codec.ts";
 import type { Processes } from "./process-table.ts";
 
-/** What members say when one of them serves watchers. */
+/** Codecs for the notifications sent to a member that serves watches. */
 export const followCodecs: BodyCodecs<"told"> = {
   told: {
     bytes: ({ keys }) => 50 + copiesBytes({ keys, values: undefined }),

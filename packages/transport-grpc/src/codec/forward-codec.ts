@@ -6,7 +6,7 @@ import { readBallot, there, writeBallot } from "./round-codec.ts";
 
 type Reply<Kind> = Extract<ForwardReply, { readonly kind: Kind }>;
 
-/** The messages that forward operations and say what became of them. */
+/** Codecs for forwarded operations and their outcomes. */
 export const forwardingCodecs: BodyCodecs<"forward" | "attempted" | "chosen" | "declined"> = {
   forward: {
     write: (writer, { key, birth, operations }, processes) => {
@@ -64,7 +64,7 @@ function readOperation(reader: WireReader): ForwardedOperation {
   let number = 0;
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {
-    // A view would keep the whole frame in memory for as long as the command.
+    // Copy, because a view would retain the whole frame for the lifetime of the command.
     if (field === 1) command = new Uint8Array(reader.bytes());
     else if (field === 2) number = counted(reader.double());
     else reader.skip();

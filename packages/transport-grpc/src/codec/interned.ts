@@ -1,10 +1,10 @@
-/** Ids are few, and come with every frame: a cluster's stores, processes and configurations of some days. */
+/** Every frame carries store, process and configuration IDs, but a cluster uses few distinct ones over several days. */
 const idsMax = 256;
 const ids = new Map<string, string>();
 
 /**
- * The same text as the object that was seen first. Ids are compared all the time and kept with every register: one
- * object of each makes the first cheap and the second small.
+ * Interns a string. IDs are compared often and stored with every register, so sharing one instance saves time and
+ * memory.
  */
 export function interned(text: string): string {
   const known = ids.get(text);

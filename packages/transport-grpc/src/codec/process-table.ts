@@ -1,7 +1,7 @@
 import { DecodeError } from "@quorate/protos/contract";
 import type { ProposerId } from "@quorate/replica";
 
-/** Process ids are long and few: a message names one by its position in the frame's table, counted from 1. */
+/** Process IDs are long and few, so messages refer to them by a 1-based index into the frame's table. */
 export class ProcessTable {
   readonly ids: string[] = [];
   readonly #positions = new Map<string, number>([["", 0]]);
@@ -9,7 +9,7 @@ export class ProcessTable {
   #lastPosition = 0;
 
   position(id: string): number {
-    // A frame is mostly about one process.
+    // Most messages in a frame refer to the same process.
     if (id === this.#lastId) return this.#lastPosition;
     const position = this.#positions.get(id) ?? this.ids.push(id);
     this.#positions.set(id, position);

@@ -4,7 +4,7 @@ import type { BodyCodecs } from "./body-codec.ts";
 import { copiesBytes, readCopies, readKeys, readPage, writeColumns, writeKeys, writePage } from "./copy-codec.ts";
 import type { Processes } from "./process-table.ts";
 
-/** What members say when they compare their stores. */
+/** Codecs for anti-entropy messages. */
 export const repairCodecs: BodyCodecs<"compare" | "same" | "differs" | "fetch" | "fetched"> = {
   compare: {
     write: (writer, { after, end, digest, standing }) => {
@@ -65,7 +65,7 @@ function readCompare(reader: WireReader): Extract<QuestionBody, { readonly kind:
   return { kind: "compare", after, end, digest, standing };
 }
 
-/** An answer to a comparison: a page first, where there is a difference, then how far the store is behind. */
+/** Reads the response to a comparison: a page if the stores differ, then the store's lag. */
 function readAnswer(reader: WireReader, processes: Processes) {
   let page: ReturnType<typeof readPage> | undefined;
   let standing = unknown;

@@ -5,7 +5,7 @@ import { type ProcessTable, type Processes, processAt } from "./process-table.ts
 
 type BodyOf<Kind> = Extract<Message["body"], { readonly kind: Kind }>;
 
-/** What rounds say that begin anew or come to nothing. */
+/** Codecs for the prepare phase and for conflicts. */
 export const roundCodecs: BodyCodecs<"prepare" | "promised" | "conflict"> = {
   prepare: {
     bytes: ({ key }) => 40 + key.length,
@@ -30,7 +30,7 @@ export const roundCodecs: BodyCodecs<"prepare" | "promised" | "conflict"> = {
   },
 };
 
-/** Writes a ballot as field `field`. Throws a RangeError for one beyond the limits. */
+/** Writes a ballot as field `field`. Throws a RangeError if it is out of range. */
 export function writeBallot(writer: WireWriter, field: number, ballot: Ballot, processes: ProcessTable): void {
   writer.begin(field, 20);
   writeBallotFields(writer, ballot, processes);
@@ -64,7 +64,7 @@ function readPromised(reader: WireReader, processes: Processes): BodyOf<"promise
   const outer = reader.enter();
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === 1) accepted = readBallot(reader, processes);
-    // A view would keep the whole frame in memory for as long as the value.
+    // Copy, because a view would retain the whole frame for the lifetime of the value.
     else if (field === 2) value = copyBriefly(reader.bytes());
     else if (field === 3) floor = readBallot(reader, processes);
     else reader.skip();
@@ -73,7 +73,7 @@ function readPromised(reader: WireReader, processes: Processes): BodyOf<"promise
   return { kind: "promised", ...found(accepted, value), floor: there(floor, "floor") };
 }
 
-/** Reads a ballot; throws for one beyond the limits. */
+/** Reads a ballot. Throws if it is out of range. */
 export function readBallot(reader: WireReader, processes: Processes): Ballot {
   let [epoch, counter, position] = [0, 0, 0];
   const outer = reader.enter();
@@ -87,14 +87,14 @@ export function readBallot(reader: WireReader, processes: Processes): Ballot {
   return checkedBallot({ epoch, counter, proposer: processAt(position, processes) });
 }
 
-/** The ballot itself; throws for one beyond the limits. */
+/** Returns the ballot. Throws if it is out of range. */
 export function checkedBallot(ballot: Ballot): Ballot {
   if (isBallot(ballot)) return ballot;
   const { epoch, counter } = ballot;
   throw new DecodeError(`the ballot with epoch ${epoch} and counter ${counter} is out of range`);
 }
 
-/** An accepted ballot above zero comes with a value, and only such a one does (`Register` of synod). */
+/** A value must be present if and only if the accepted ballot is above zero (see `Register` in synod). */
 function found(
   accepted: Ballot | undefined,
   value: Uint8Array | undefined,
@@ -104,12 +104,12 @@ function found(
   throw new DecodeError("an accepted ballot and its value must both be present or both be absent");
 }
 
-/** Whether it is the ballot of a register that nothing was accepted in. */
+/** Whether this is the zero ballot, which means that nothing was accepted. */
 export function isNobodys({ epoch, counter, proposer }: Ballot): boolean {
   return epoch === 0 && counter === 0 && proposer === "";
 }
 
-/** A part that a message must have; throws without it. */
+/** Returns a required field. Throws if it is missing. */
 export function there<Part>(part: Part | null | undefined, name: string): Part {
   if (part !== null && part !== undefined) return part;
   throw new DecodeError(`a message has no ${name}`);

@@ -12,8 +12,8 @@ import { type ProcessTable, type Processes, processAt } from "./process-table.ts
 import { checkedBallot, isNobodys } from "./round-codec.ts";
 
 /**
- * What rounds of many keys say to each other, which is nearly all that a frame carries. A node begins them in a row, so
- * that their attempts count on: a run of them is one `PeerMessage` with a column for each thing in which they differ.
+ * The messages that make up nearly all traffic. A node starts rounds for many keys with consecutive attempt numbers, so
+ * a run of such messages is encoded as one `PeerMessage` with a column for each field that varies.
  */
 export type RunBody = Extract<QuestionBody | AnswerBody, { readonly kind: keyof typeof bodyFields }>;
 type BodyOf<Kind extends RunBody["kind"]> = Extract<RunBody, { readonly kind: Kind }>;
@@ -21,21 +21,24 @@ type BodyOf<Kind extends RunBody["kind"]> = Extract<RunBody, { readonly kind: Ki
 /** The field numbers of `PeerMessage`. */
 const bodyFields = { accept: 4, read: 5, accepted: 13, observed: 15, confirm: 34, confirmed: 35 } as const;
 
-/** The messages of a frame. A node has far fewer rounds under way, and a run of answers takes no room that bounds it. */
+/**
+ * The maximum number of messages in a frame. The frame size does not bound it, because a run of responses can be
+ * encoded as a count. A node has far fewer rounds in flight.
+ */
 export const messagesMax: number = 64 * 1024;
 
-/** What a row takes beside its key and its value, about. */
+/** The estimated encoded size of a row, excluding its key and value. */
 const rowBytes = 16;
 
-/** Those that go on whatever they say. */
+/** The kinds that extend a run regardless of their content. */
 const alike: ReadonlySet<Message["body"]["kind"]> = new Set(["read", "observed", "confirmed"]);
 
-/** Whether a body travels in a run, be it one of its own. */
+/** Whether a body is encoded as a run, even if it is alone. */
 export function isRunBody(body: QuestionBody | AnswerBody): body is RunBody {
   return Object.hasOwn(bodyFields, body.kind);
 }
 
-/** The messages from `start` on, whose body is a {@link RunBody}, that travel as one. */
+/** Returns the messages from `start` on that can be encoded as one run. The first must have a {@link RunBody}. */
 export function runAt(messages: readonly Message[], start: number): readonly Message[] {
   let end = start + 1;
   while (end < messages.length && goesOn(messages[end - 1] as Message, messages[end] as Message)) end++;
@@ -54,8 +57,8 @@ function goesOn(before: Message, message: Message): boolean {
 }
 
 /**
- * Writes the bodies of a run, which begins with `first` and is about so many bytes long, as a field of a `PeerMessage`.
- * Throws a RangeError on ballots that cannot travel.
+ * Writes a run as a field of a `PeerMessage`, given its first body and estimated size. Throws a RangeError for ballots
+ * that cannot be encoded.
  */
 export function writeRun(
   writer: WireWriter,
@@ -98,11 +101,11 @@ function writeRow(writer: WireWriter, body: RunBody, processes: ProcessTable): v
       return;
     case "accepted":
     case "confirmed":
-    // All of them are alike, and counted.
+    // The bodies are identical, so only their count is written.
   }
 }
 
-/** About how long a run is on the wire, in bytes. */
+/** Estimates the encoded size of a run, in bytes. */
 export function runBytes(run: readonly Message[]): number {
   let bytes = rowBytes;
   for (const { body } of run) {
@@ -117,7 +120,7 @@ function travelling(ballot: Ballot): Ballot {
   throw new RangeError(`the ballot ${JSON.stringify(ballot)} is out of range`);
 }
 
-/** The piggybacked ballot: one of the same epoch and proposer, by the acceptor's rule, so that it travels as a counter. */
+/** The piggybacked ballot. The acceptor requires the same epoch and proposer, so only its counter is encoded. */
 function nextOf({ ballot }: BodyOf<"accept">, next: Ballot): Ballot {
   if (next.epoch === ballot.epoch && next.proposer === ballot.proposer) return travelling(next);
   throw new RangeError(
@@ -126,8 +129,8 @@ function nextOf({ ballot }: BodyOf<"accept">, next: Ballot): Ballot {
 }
 
 /**
- * Reads the bodies in field `field` of a `PeerMessage`; undefined if it is none of a run. Throws on anything that
- * {@link writeRun} does not write. The bodies share no memory with what was received.
+ * Reads the bodies in field `field` of a `PeerMessage`, or returns undefined if the field is not a run. Throws on
+ * anything that {@link writeRun} does not produce. The bodies share no memory with the input.
  */
 export function readRun(field: number, reader: WireReader, processes: Processes): readonly RunBody[] | undefined {
   switch (field) {
@@ -159,7 +162,7 @@ function readAccepts(reader: WireReader, processes: Processes): readonly RunBody
   });
 }
 
-/** The columns of rounds of one process. The last two are there only where something is to be accepted. */
+/** The columns of one process's rounds. The last two are present only for accepts. */
 interface Rounds {
   readonly keys: readonly string[];
   readonly ballots: readonly Ballot[];
@@ -178,7 +181,7 @@ function readRounds(reader: WireReader, processes: Processes): Rounds {
     if (field === 3) keys.push(reader.text());
     else if (field === 4) counters.push(reader.varint());
     else if (field === 5) nexts.push(reader.varint());
-    // A view would keep the whole frame in memory for as long as the value.
+    // Copy, because a view would retain the whole frame for the lifetime of the value.
     else if (field === 6) values.push(copyOf(reader.bytes()));
     else if (field === 1) epoch = reader.double();
     else if (field === 2) position = reader.varint();
@@ -206,7 +209,7 @@ function readConfirms(reader: WireReader, processes: Processes): readonly RunBod
   return keys.map((key, row) => ({ kind: "confirm", key, ballot: ballots[row] as Ballot }));
 }
 
-/** One body for each that was accepted. */
+/** Expands the count of acceptances into one body each. */
 function readAccepted(reader: WireReader): readonly RunBody[] {
   let nextPromised = false;
   let count = 0;
@@ -239,7 +242,7 @@ function readObserved(reader: WireReader, processes: Processes): readonly RunBod
   const bodies = epochs.map((epoch, row): RunBody => {
     const proposer = processAt(positions[row] as number, processes);
     const accepted = checkedBallot({ epoch, counter: counters[row] as number, proposer });
-    // A register has a value exactly where something was accepted (`Register` of synod).
+    // A register has a value if and only if something was accepted (see `Register` in synod).
     return { kind: "observed", accepted, value: isNobodys(accepted) ? undefined : values[taken++] };
   });
   if (taken !== values.length) {

@@ -2,8 +2,8 @@ import type { Frame } from "@quorate/replica";
 import { encodeFrame } from "./encode.ts";
 
 /**
- * Encodes a frame into as many as the limit asks for, in order. A message that is too large by itself, or
- * cannot be encoded, is left out and reported.
+ * Encodes a frame, splitting it in order to fit the size limit. A message that is too large by itself or cannot be
+ * encoded is dropped and reported.
  */
 export function encodeWithin(frame: Frame, bytesMax: number, onLost: (reason: string) => void): readonly Buffer[] {
   const bytes = encoded(frame, onLost);
@@ -29,7 +29,7 @@ function encoded(frame: Frame, onLost: (reason: string) => void): Buffer | undef
   }
 }
 
-/** What an error says, whatever was thrown. */
+/** Returns the message of any thrown value. */
 export function reasonOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
