@@ -26,7 +26,7 @@ it("a session whose value waits for memory leaves the next ones with their sende
   const metadata = new Metadata();
   const addService: Server["addService"] = ({ handle: method }, { handle }) => {
     if (method?.path === operatePath)
-      (handle as (stream: Duplex) => void)(Object.assign(call, { metadata, getAuthContext: () => ({}) }));
+      (handle as unknown as (stream: Duplex) => void)(Object.assign(call, { metadata, getAuthContext: () => ({}) }));
   };
   const server = new RpcServer(node);
   addMethods({ addService }, server);

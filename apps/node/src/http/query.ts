@@ -54,11 +54,12 @@ export function texts(description: string): Parameter<readonly string[]> {
   return { description, schema: { type: "array", items: { type: "string" } }, read: (values) => values };
 }
 
-/** A positive integer. Any other text is NaN, which the service rejects with the valid range. */
+/** A positive integer. The service checks its upper bound. */
 export function count(description: string): Parameter<number | undefined> {
-  return single(description, { type: "integer", minimum: 1 }, (given) => {
+  return single(description, { type: "integer", minimum: 1 }, (given, name) => {
     if (given === "") return undefined;
-    return /^0*[1-9]\d*$/.test(given) ? Number(given) : Number.NaN;
+    if (/^0*[1-9]\d*$/.test(given)) return Number(given);
+    throw invalid(name, `${name} must be a positive integer, got ${JSON.stringify(given)}`);
   });
 }
 

@@ -38,7 +38,7 @@ describe("the pipeline", () => {
     const { node, pipeline, run, operation, call } = setUp();
     const refresh = Promise.withResolvers<void>();
     vi.spyOn(node.access, "isOff", "get").mockReturnValueOnce(false);
-    vi.spyOn(node.access, "heard").mockReturnValueOnce(refresh.promise);
+    vi.spyOn(node.access, "refreshIfStale").mockReturnValueOnce(refresh.promise);
     const guarded = { ...operation, permission: () => ({ kind: "user" }) as const };
     const result = pipeline.invoke(withCaller(node, node.access.anonymous), guarded, {}, call());
     pipeline.abandon(() => true);

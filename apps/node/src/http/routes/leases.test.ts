@@ -35,8 +35,8 @@ describe("/v1/leases", () => {
     for (const query of ["ttl=soon", "ttl=10ms", "ttl=30s&lease=a", "lease=a%2Fb"]) {
       expect(await ask("PUT", `/v1/kv/a?${query}`, { payload: "3" })).toMatchObject(exact(400, "INVALID_ARGUMENT"));
     }
-    const both = { payload: "3", headers: { "if-none-match": "*" } };
-    expect(await ask("PUT", "/v1/kv/b?ttl=30s", both)).toMatchObject(exact(400, "INVALID_ARGUMENT"));
+    const ifAbsent = { payload: "3", headers: { "if-none-match": "*" } };
+    expect(await ask("PUT", "/v1/kv/a?ttl=30s", ifAbsent)).toMatchObject(exact(412, "KEY_EXISTS"));
     expect((await ask("GET", "/v1/kv/a")).text).toBe("2");
   });
 });

@@ -26,6 +26,16 @@ describe("write options over REST", () => {
     expect((await ask("GET", "/v1/kv/k")).status).toBe(404);
   });
 
+  it("attach a key to a lease in a transaction", async () => {
+    const { ask } = rest();
+    const granted = await ask("POST", "/v1/leases", { payload: '{"ttlMs":60000}' });
+    const { lease } = JSON.parse(granted.text) as { lease: string };
+    const payload = `{"then":[{"put":{"key":"a","value":"1","lease":"${lease}"}},{"put":{"key":"b","value":"2","ttlMs":30000}}]}`;
+    const answer = await ask("POST", "/v1/txn", { payload, headers: { "idempotency-key": "k" } });
+    expect(JSON.parse(answer.text)).toEqual({ succeeded: true, results: [{ created: true }, { created: true }] });
+    expect(JSON.parse((await ask("GET", `/v1/leases/${lease}`)).text)).toMatchObject({ keys: ["a"] });
+  });
+
   it("run a transition only if its precondition holds", async () => {
     const { ask } = rest();
     const sign = () =>
