@@ -60,7 +60,7 @@ interface VotingParts {
   readonly self: StoreId;
   readonly ballots: Ballots;
   readonly startHistory: StartHistory;
-  /** Shows a register to whoever wants to hear of it. */
+  /** Notifies subscribers of a local write to a register. */
   readonly onLocalWrite: (key: string, register: Register | undefined) => void;
   readonly host: AcceptorHost;
   readonly exchange: Exchange;
@@ -101,7 +101,7 @@ export interface Core extends VotingParts, DrivingParts {
   stop(): void;
 }
 
-/** What a store holds at its opening, formatted. */
+/** The state of a formatted store when it is opened. */
 export interface OpenedStore {
   readonly state: DurableState;
   readonly head: StoreHead;
@@ -111,8 +111,8 @@ export interface OpenedStore {
 }
 
 /**
- * Reads the state of a store, formatting a blank one (R12). The record of this opening is durable before any peer is
- * told of a batch (R19).
+ * Reads the state of a store, formatting a blank one (R12). The record of this start is durable before any batch number
+ * is sent to a peer (R19).
  */
 export async function readStore(
   { store, random }: Pick<ReplicaOptions, "store" | "random">,
@@ -165,7 +165,7 @@ export function createCore(options: ReplicaOptions, opened: OpenedStore, onFatal
   };
 }
 
-/** Builds the acceptor, the exchange with other stores, and the configuration in force. */
+/** Builds the acceptor, the exchange with other stores, and the active configuration. */
 function createVoting(
   options: ReplicaOptions,
   { state, head, startHistory, isNew }: OpenedStore,
@@ -236,7 +236,7 @@ function createVoting(
   return { self, ballots, startHistory, onLocalWrite, host, outbox, exchange, peers, walls, inForce, restartCheck };
 }
 
-/** Builds the frames that go out, and whom they go to. */
+/** Builds the components that assemble and route outgoing frames. */
 function createExchange(
   { clock, transport, limits, observe, node }: ReplicaOptions,
   { self, ballots, host }: Pick<VotingParts, "self" | "ballots" | "host">,
@@ -325,7 +325,7 @@ function createServing(options: ReplicaOptions, voting: VotingParts): ServingPar
     batchBytesMax: limits.frameBytesMax / commandsShare,
   });
   const isFull = (store: StoreId, sinceMs?: number) => (store === self ? host.isFull : peers.isFull(store, sinceMs));
-  // A store that was not heard lately may have room again.
+  // A store that has not been heard from recently may have disk space again.
   const lacksRoom = () => {
     const sinceMs = clock.now() - 2 * limits.roundMs;
     return !hasQuorumWithRoom(inForce.dataElectorate(), (store) => isFull(store, sinceMs));

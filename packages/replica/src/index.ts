@@ -76,7 +76,7 @@ export type {
   StoredContent,
   StoredRegister,
 } from "./api/replica.ts";
-// The vocabulary of the ports, for those who implement one and may import nothing below this package.
+// The types that the ports use, for implementations that must not import lower-level packages.
 export {
   type Configuration,
   type Copies,

@@ -41,7 +41,7 @@ export async function readPage(
   };
 }
 
-/** Says what a page holds. */
+/** Describes the registers of a page. */
 export function describePage({ entries, last }: StorePage, collection: Collection): RegisterPage {
   const registers = entries.map(([key, { promised, accepted, value }]): StoredRegister => {
     const bytes = value?.length ?? 0;

@@ -38,7 +38,7 @@ import type { Watch, WatchQuery } from "./api/watching.ts";
 import { checkServing, notReady } from "./serving.ts";
 import { Unready } from "./api/unready.ts";
 
-/** How often a drain looks whether everything is answered. */
+/** How often a drain checks for pending operations. */
 const drainPollMs = 10;
 
 /**
@@ -113,7 +113,7 @@ class OpenReplica implements Replica {
     const bounded = { ...query, entriesMax: Math.min(query.entriesMax, pageEntriesMax) };
     const page = await readPage(this.#options.store, bounded, pageBytesMax).catch((error: unknown) => {
       this.#checkRunning();
-      // A damaged record is never skipped (R19), whoever met it.
+      // A corrupt record is never skipped, regardless of which operation found it (R19).
       this.#fail(error instanceof Error ? error : new Error(String(error)));
       throw error;
     });
@@ -148,8 +148,8 @@ class OpenReplica implements Replica {
   }
 
   /**
-   * The answer of a change that keeps the value which a read finds; undefined for any other. While there is no room,
-   * nearly every change ends so, and a round for each would write the value again.
+   * Runs a change against a read, and returns its output if it leaves the value unchanged, otherwise undefined. While
+   * the disk is full nearly every change does, and a round for each would rewrite the value.
    */
   async #tryOut<Output>(key: string, change: Change<Output>, deadline: number): Promise<Applied<Output> | undefined> {
     const current = await this.#core.reader.read(key, deadline);
@@ -254,7 +254,7 @@ class OpenReplica implements Replica {
 
   async #abort(): Promise<Link> {
     const { reconfigurations, inForce, watcher } = this.#core;
-    // A change whose coordinator died may be chosen without anybody here having heard of it.
+    // A change whose coordinator crashed may have been chosen without this node's knowledge.
     const isUnheardOf = reconfigurations.progress === undefined && inForce.configuration?.kind === "stable";
     const hasLooked = isUnheardOf && (await watcher.look());
     this.#checkRunning();
@@ -344,14 +344,14 @@ class OpenReplica implements Replica {
     }
     this.#checkTime(deadline, "the membership change");
     const result = reconfigurations.begin(request, adopted, inForce.context().cluster, onProgress);
-    // A change goes on after the deadline (R9, R16).
+    // The change continues after the deadline (R9, R16).
     const late = request.dryRun ? changesNothing : goesOn;
     return withDeadline(this.#options.clock, deadline, this.#known(result).then(linkInForce), late);
   }
 
   /**
-   * How a change ended, once this node itself knows the members that are in force then. A coordinator that they leave
-   * out is the last to adopt them, and whoever has heard that it is removed must not be told otherwise here.
+   * Resolves with a change's result once this node has adopted the resulting members. A coordinator that removes itself
+   * adopts them last, and must not report itself as a member after the change has returned.
    */
   async #known(change: Promise<ChangeResult>): Promise<ChangeResult> {
     const result = await change;
@@ -375,7 +375,7 @@ class OpenReplica implements Replica {
     });
   }
 
-  /** Refuses to begin after the deadline: the change would go on with nobody waiting for it. */
+  /** Refuses to start after the deadline, because the change would continue with no caller waiting for it. */
   #checkTime(deadline: number, what: string): void {
     if (this.#options.clock.now() < deadline) return;
     throw new OperationError("NO_QUORUM", "not-applied", `the deadline expired before ${what} started`);

@@ -19,7 +19,7 @@ interface Servant {
 export function checkServing({ host, inForce }: Servant): void {
   const stage = stageOf(host.state);
   const { configuration } = inForce;
-  // While the birth of a cluster is not durable yet, no configuration is in force.
+  // No configuration is active until the cluster's bootstrap is durable.
   if (stage.kind === "blank" || configuration === undefined) throw notReady("this node has not joined a cluster yet");
   if (stage.kind === "forming") throw notReady("the cluster bootstrap has not finished yet");
   if (stage.kind !== "retired") return;

@@ -1,5 +1,4 @@
-// The pure steps under the asynchronous shell, for those who explore them exhaustively. Not covered by the promises of
-// the package's version.
+// The pure step functions, exported for model checking. They are not covered by the package's compatibility guarantees.
 export { adopt } from "./acceptor/adoption.ts";
 export { Ballots } from "./acceptor/ballots.ts";
 export type { Change, Current, Decision } from "./api/change.ts";

@@ -6,9 +6,9 @@ import type { Room } from "../api/ports.ts";
 import type { Transaction } from "./transaction.ts";
 
 /**
- * The refusal of a question that a store has no room for; undefined if it may be stepped. A store that is short of room
- * refuses new data, but serves reads and the rounds that settle them, deletes, collection, and changes of the
- * configuration. It also takes the writes that finish a decided transaction, for nobody can read their keys before (R23).
+ * Returns the refusal for a request that the store has no disk space for, or undefined if it may proceed. A store that
+ * is low on space refuses new data, but serves reads and their rounds, deletes, garbage collection and membership
+ * changes. It also accepts the writes that finish a committed transaction, whose keys are unreadable until then (R23).
  */
 export function lackOfRoom(
   room: Room,
@@ -25,7 +25,7 @@ interface Asked {
   readonly members: readonly { readonly store: StoreId }[];
 }
 
-/** Whether a quorum of the stores that a round asks has room for its value. */
+/** Whether a quorum of the round's stores has disk space for its value. */
 export function hasQuorumWithRoom({ quorum, members }: Asked, isFull: (store: StoreId) => boolean): boolean {
   return isQuorum(
     quorum,

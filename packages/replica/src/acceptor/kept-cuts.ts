@@ -11,9 +11,9 @@ export interface KeptCutsOptions {
   readonly clock: Clock;
   readonly pageEntriesMax: number;
   readonly pageBytesMax: number;
-  /** Whether the disk is short of room, which a snapshot takes more of with every write. */
+  /** Whether the disk is low on space. An open snapshot uses more with every write. */
   readonly isFull: () => boolean;
-  /** Whether rounds on data may begin, as far as this node has heard (R25). */
+  /** Whether this node knows that data rounds may start (R25). */
   readonly mayBegin: () => boolean;
   /** The epoch that is adopted. */
   readonly epoch: () => number;
@@ -41,7 +41,7 @@ const idleMsMax = 120_000;
 const msMax = 6 * 3_600_000;
 const lookMs = 5_000;
 
-/** What this store held when it adopted a cut that names it, until the backup has read it (R25). */
+/** The snapshots that this store took when it adopted a cut, kept until the backup has read them (R25). */
 export class KeptCuts {
   readonly #options: KeptCutsOptions;
   readonly #kept = new Map<number, Kept>();
@@ -59,13 +59,13 @@ export class KeptCuts {
     return this.#kept.size;
   }
 
-  /** Answers once the batch is durable: an adoption in it is in force then. */
+  /** Responds once the batch is durable, so that an adoption in the same batch has taken effect. */
   vote(body: CutQuestion): Vote {
     const { mayBegin, epoch, onFailure } = this.#options;
     const asked = epoch();
     return (answer) => {
       if (body.kind === "meet") {
-        // Where a later epoch was adopted behind the question, rounds may begin in that one, which says nothing of this.
+        // If a later epoch was adopted after the request, `mayBegin` refers to that epoch, not this one.
         answer({ kind: "met", mayBegin: epoch() === asked && mayBegin(), isKept: this.#kept.has(asked) });
       } else if (body.kind === "release") {
         this.#releasedEpoch = Math.max(this.#releasedEpoch, body.epoch);
@@ -75,7 +75,7 @@ export class KeptCuts {
     };
   }
 
-  /** Called when an adoption is durable, and before anybody hears of it. Whatever is stepped later is left out. */
+  /** Takes the snapshot after an adoption is durable and before it is acknowledged. Later writes are excluded. */
   keep(self: StoreId, configuration: Configuration, registers: number): void {
     const { store, clock } = this.#options;
     if (store.snapshot === undefined || !cutOf(configuration).includes(self)) return;
@@ -85,7 +85,7 @@ export class KeptCuts {
     this.#cancelLook ??= clock.after(lookMs, () => this.#look());
   }
 
-  /** A part of what is kept, with the values, unless the asker holds the same. */
+  /** Reads a page of the snapshot. The values are omitted if the requester has the same ones. */
   async #part({ epoch, after, end, entriesMax, sum }: CutBody): Promise<AnswerBody> {
     const { clock, pageEntriesMax, pageBytesMax } = this.#options;
     const kept = this.#kept.get(epoch);
@@ -118,7 +118,7 @@ export class KeptCuts {
   #release(epoch: number): void {
     const kept = this.#kept.get(epoch);
     this.#kept.delete(epoch);
-    // Whatever goes wrong, the store itself hears of it.
+    // The store reports any failure itself.
     void kept?.snapshot.close().catch(() => undefined);
   }
 

@@ -17,7 +17,7 @@ export interface Asked {
   readonly bytes: number;
 }
 
-/** A step that this process asks for itself; its transaction tells it the result once that is durable. */
+/** A request from this process. Its transaction delivers the result once that is durable. */
 export interface Local {
   readonly kind: "local";
   /** The registers that the step needs in memory. */
@@ -32,7 +32,7 @@ export interface Local {
 
 export type Entry = Asked | Local;
 
-/** How many questions one batch takes at most; the rest waits for the next. */
+/** The maximum number of requests in a batch. The rest wait for the next one. */
 const batchEntriesMax = 4096;
 
 /** Questions that wait while the disk is slow; more are lost, like frames on a bad network. */
@@ -100,7 +100,7 @@ export interface Loaded {
   readonly passing: ReadonlySet<string>;
 }
 
-/** Reads the registers that a batch needs and the cache lacks, all at once. */
+/** Loads the uncached registers that a batch needs, in one read. */
 export async function load(store: AcceptorStore, cache: RegisterCache, entries: readonly Entry[]): Promise<Loaded> {
   const keys = new Set<string>();
   const passing = new Set<string>();
@@ -118,7 +118,7 @@ export async function load(store: AcceptorStore, cache: RegisterCache, entries: 
   return { loaded: new Map(wanted.map((key, index) => [key, registers[index]])), passing };
 }
 
-/** Answers the questions of a batch. Local entries were told by their transaction already. */
+/** Responds to the requests of a batch. Local entries already got their results from their transaction. */
 export function answerAll(batch: readonly Entry[], votes: readonly (Vote | void)[]): void {
   for (const [index, entry] of batch.entries()) {
     const result = votes[index];

@@ -5,19 +5,19 @@ import type { Sighting } from "../api/frame.ts";
 import { mayShareStart, startsMax } from "./start-history.ts";
 import type { Clock } from "../api/ports.ts";
 
-/** How often, at most, the numbers are written along with a batch. */
+/** The minimum interval at which the numbers are persisted along with a batch. */
 const persistMs = 1000;
 
 /**
- * Sightings kept of one store: one for every opening that it tells apart, and one for a process that it does not know,
- * because the batches which that one told of were lost. The highest are kept: processes whose batches are all still
- * there told of lower numbers.
+ * The sightings kept per store: one for each start that the store remembers, and one for a process that it does not
+ * know because that process's batches were lost. The highest are kept, because processes whose batches all survived
+ * reported lower numbers.
  */
 const sightingsMax = startsMax + 1;
 
 /**
- * The highest durable batch seen of every other store of the configuration in force, by the process that told it
- * (R19). Durable from time to time: it is a second witness, not a vote.
+ * The highest durable batch number seen from each other member's store, by reporting process (R19). It is persisted
+ * only periodically, because it is additional evidence of data loss, not a vote.
  */
 export class SeenBatches {
   readonly #seen: Map<StoreId, readonly Sighting[]>;
@@ -42,7 +42,7 @@ export class SeenBatches {
     if (known.some((each) => isSame(each) && each.durable >= durable)) return;
     if (configuration === undefined || memberWith(configuration, store) === undefined) return;
     const others = known.filter((each) => !isSame(each));
-    // The usual case: only one process of this store was ever seen, and it tells of one more batch.
+    // Fast path: the only known process of this store reports a later batch.
     const highest =
       others.length === 0
         ? [sighting]

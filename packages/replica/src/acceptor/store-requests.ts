@@ -13,17 +13,17 @@ export type StoreBody = Exclude<FencedBody, RegisterBody | { readonly kind: "ann
 type CompareBody = Extract<StoreBody, { readonly kind: "compare" }>;
 type FetchBody = Extract<StoreBody, { readonly kind: "fetch" }>;
 
-/** What the store is, and what its host knows of it. */
+/** The store and the host state that store requests need. */
 export interface StoreContext extends StoreRanges {
   readonly store: AcceptorStore;
-  /** How many registers it holds now, beside the configuration's. */
+  /** Returns the number of registers, excluding the configuration register. */
   readonly total: () => number;
   readonly standing: Standing;
 }
 
 /**
- * Registers read at once, and the most reads for one question. The range may hold more registers here than at the
- * asker, whose digest counts live ones only.
+ * The registers per read, and the maximum reads per request. This store may have more registers in the range than the
+ * requester, whose digest counts only live ones.
  */
 const pageEntries = 256;
 const pagesMax = 3;
@@ -39,7 +39,7 @@ export async function answerFromStore(body: StoreBody, context: StoreContext): P
       return { kind: "page", page: { keys: entries.map(([key]) => key), last, total: context.total() } };
     }
     case "scan": {
-      // Whoever copies a whole store goes by every key once; only lists come again.
+      // A full copy visits each key once, so only listings benefit from the cache.
       if (body.entriesMax !== undefined && body.isPassing !== true) {
         return { kind: "scanned", page: await listedPart({ ...body, after: startOf(body.after) }, context) };
       }
@@ -63,8 +63,8 @@ function listed(
 }
 
 /**
- * Compares a range with the asker's digest of its live registers; where they differ, answers what this store accepted
- * there (R29).
+ * Compares a range with the requester's digest of its live registers. If they differ, returns what this store accepted
+ * in the range (R29).
  */
 async function comparedTo({ after, end, digest }: CompareBody, context: StoreContext): Promise<AnswerBody> {
   const { store, pageBytesMax, total, standing } = context;
@@ -92,14 +92,14 @@ async function rangeIn(
 }
 
 /**
- * What this store accepted for some keys, in their order, until the answer is full. A key that is missing before the
- * last one shown has no accepted value here.
+ * Returns this store's accepted values for the keys, in order, until the response is full. A key omitted before the
+ * last returned one has no accepted value here.
  */
 async function fetchedFrom({ keys }: FetchBody, { store, pageBytesMax: bytesMax }: StoreContext): Promise<AnswerBody> {
   const copies = { keys: [] as string[], ballots: [] as Ballot[], values: [] as Uint8Array[] };
   let bytes = 0;
   for (let start = 0; start < keys.length && bytes < bytesMax; ) {
-    // Values may be large: the average size so far tells how many more fit.
+    // Values may be large, so estimate from the average size so far how many more fit.
     const fitting = bytes === 0 ? firstRead : Math.ceil(((bytesMax - bytes) / bytes) * start);
     const read = keys.slice(start, start + Math.min(fitting, pageEntries));
     for (const [index, register] of (await store.get(read)).entries()) {

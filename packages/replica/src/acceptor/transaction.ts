@@ -69,7 +69,7 @@ export class Transaction {
     const loaded = this.#loaded.get(key);
     if (loaded !== undefined || this.#loaded.has(key)) return loaded;
     const cached = this.#cache.get(key);
-    // A register taken for absent because nobody read it would forget its promises.
+    // Treating a register that was not loaded as absent would lose its promises.
     assert(cached !== undefined || this.#cache.has(key), "a register must be loaded before the batch that uses it");
     return cached;
   }

@@ -47,7 +47,7 @@ export interface Delays {
   readonly isDetailed?: boolean;
 }
 
-/** Tells of an operation that ends now, if it took long. */
+/** Reports an operation that just ended, if it was slow. */
 export function tellOperation(
   { clock, delays }: { readonly clock: Clock; readonly delays?: Delays },
   kind: SlowOperation["kind"],
@@ -58,7 +58,7 @@ export function tellOperation(
   if (delays !== undefined && tookMs >= delays.operationMs) delays.onOperation({ key, kind, tookMs });
 }
 
-/** Tells of a step, if it took long. */
+/** Reports a step, if it was slow. */
 export function tellStep(delays: Delays | undefined, step: SlowStep): void {
   if (delays !== undefined && step.tookMs >= delays.stepMs) delays.onStep(step);
 }

@@ -313,7 +313,7 @@ export type Refusal =
 /** The header fields that apply to all messages in a frame. */
 export type FrameHeader = Pick<Frame, "cluster" | "to" | "epoch" | "configuration">;
 
-/** What is known of a kind of question beside its fields. */
+/** The static properties of a request kind. */
 export interface QuestionKind {
   /** The version of the peer protocol that brought it: 3 is that of release 0.1.0. */
   readonly since: number;

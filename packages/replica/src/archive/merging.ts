@@ -4,7 +4,7 @@ import { reservedEnd } from "../content/keys.ts";
 import { type KeptPart, merged } from "../cuts/merged.ts";
 import type { Remains } from "./survey.ts";
 
-/** Of a page of one store. Those of all stores are in memory at once. */
+/** The page size per store. One page of every store is in memory at a time. */
 const entriesMax = 1_000;
 const bytesMax = 1024 * 1024;
 

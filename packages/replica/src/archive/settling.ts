@@ -11,7 +11,7 @@ import type { Kept } from "./kept.ts";
  * transaction's commit record is on its lowest key.
  */
 export class Settling {
-  /** What decided transactions do to keys that come yet. */
+  /** The writes of committed transactions to keys that have not been reached yet. */
   readonly #writes = new Map<string, Write | undefined>();
   #undecided = 0;
 
@@ -33,7 +33,7 @@ export class Settling {
     return keptOf(key, payload, version, tag);
   }
 
-  /** What the transaction of a hold does to its key; undefined if it leaves it as it is. */
+  /** Returns the write of a lock's transaction to its key, or undefined if it leaves the key unchanged. */
   #writeOf(key: string, { transaction }: Hold): Write | undefined {
     const place = placeOf(transaction, key);
     if (!this.#writes.has(place)) this.#undecided++;

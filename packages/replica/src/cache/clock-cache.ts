@@ -25,13 +25,13 @@ export class ClockCache<Value> {
 
   readonly #onEvicted: ((key: string, value: Value) => void) | undefined;
 
-  /** `onEvicted` is told of entries that go for want of room, once they are gone. */
+  /** `onEvicted` is called after an entry has been evicted. */
   constructor(weightMax: number, onEvicted?: (key: string, value: Value) => void) {
     this.#weightMax = weightMax;
     this.#onEvicted = onEvicted;
   }
 
-  /** Takes effect with the next entry that is set: until then nothing that somebody has seen here goes. */
+  /** Sets the weight limit. Nothing is evicted until the next entry is set. */
   limit(weightMax: number): void {
     this.#weightMax = weightMax;
   }
@@ -83,7 +83,7 @@ export class ClockCache<Value> {
   /** Moves the hand by one entry, and evicts it unless it was used since the last turn. */
   #evict(): void {
     const next = this.#hand.next();
-    // What came in this turn stands behind all that was there before, and nobody has had the time to use it.
+    // Entries added in this turn come after all older ones, and have had no chance to be used.
     if (next.done === true || next.value[1].turn === this.#turn) return this.#beginTurn();
     const [key, slot] = next.value;
     if (slot.used) slot.used = false;

@@ -1,7 +1,7 @@
 /** There are so many tables, which grow one at a time, so that none of them takes long. */
 const tablesBits = 10;
 const slotsMin = 16;
-/** Keys that somebody chose to have one hash are not taken beyond so many. */
+/** The maximum probe length, which bounds the cost of deliberately colliding keys. */
 const stepsMax = 64;
 
 /**

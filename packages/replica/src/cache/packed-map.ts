@@ -7,9 +7,9 @@ const segmentsMin = 8;
 const entryShare = 1 / 8;
 /** No map takes larger ones. */
 export const entryBytesMax: number = segmentBytesMax * entryShare;
-/** How much may be entries that are still there before a map grows, or drops some. The more, the oftener they are moved. */
+/** The fraction of live entries above which the map grows or evicts. A higher value moves entries more often. */
 const liveShare = 4 / 5;
-/** Where so many segments in a row have no room, the next one is emptied: nobody should wait for long. */
+/** After this many consecutive full segments, the next one is emptied, which bounds the latency of an insert. */
 const fullMax = 16;
 /** Places of entries have 32 bits. */
 const wordsMax = 2 ** 32;
@@ -27,11 +27,11 @@ interface Segment {
 }
 
 /**
- * Byte arrays by key, in so much memory at most, beside the index, and outside the heap: millions of them cost a collector
- * nothing. Where there is no room the oldest are dropped.
+ * A map of byte arrays with a memory limit, excluding the index. It is stored off-heap, so millions of entries cost the
+ * garbage collector nothing. When it is full, the oldest entries are evicted.
  *
- * Entries are written one behind another into a segment, then into the one after it, which is used anew: what is still there of
- * its entries stays at its beginning. Where that is most of them there are more segments, up to the limit.
+ * Entries are appended to a segment. When that is full, the next one is reused after compacting its live entries to its
+ * start. If most entries are live, segments are added, up to the limit.
  */
 export class PackedMap {
   readonly #segmentWords: number;
@@ -109,7 +109,7 @@ export class PackedMap {
     this.#index.remove(words[at] as number, place);
   }
 
-  /** The segment that is being filled, with room for so many words. */
+  /** Returns the current segment, with space for `length` words. */
   #roomFor(length: number): Segment {
     for (let full = 0; ; full++) {
       const segment = this.#segments[this.#current];

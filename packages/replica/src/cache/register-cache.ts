@@ -21,7 +21,7 @@ export class RegisterCache {
     const packed = packedBytesMax === 0 ? undefined : new PackedMap(packedBytesMax);
     this.#packed = packed;
     this.#registers = new ClockCache(bytesMax, (key, register) => {
-      // A large value is not copied in vain.
+      // Avoid copying a large value needlessly.
       if (register !== undefined && (register.value?.length ?? 0) < entryBytesMax) packed?.set(key, pack(register));
     });
   }

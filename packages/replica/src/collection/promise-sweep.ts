@@ -6,7 +6,7 @@ export interface PromiseSweepOptions {
   readonly settleMs: number;
   /** The most promises to remember. */
   readonly max: number;
-  /** Whether the disk has room for a write. */
+  /** Whether the disk has space for a write. */
   readonly mayDrop: () => boolean;
   readonly drop: (promises: ReadonlyMap<string, Ballot>) => Promise<void>;
 }

@@ -1,8 +1,8 @@
 import type { StoreId } from "@quorate/synod";
 
 /**
- * Spreads keys over stores: `rankOf(key)` is how many of the stores come before `self` for the key, 0 for one of
- * them. Everyone who knows the same stores agrees on it, and a store that goes or comes moves few keys.
+ * Rendezvous hashing: `rankOf(key)` is the number of stores that rank before `self` for the key. Nodes with the same
+ * list of stores agree on the ranks, and adding or removing a store moves few keys.
  */
 export function rendezvous(stores: readonly StoreId[], self: StoreId): (key: string) => number {
   const own = hashOf(self);

@@ -6,19 +6,19 @@ export interface StoreScanOptions {
   readonly clock: Clock;
   readonly pageEntriesMax: number;
   readonly pageBytesMax: number;
-  /** Whether there is room to remember the keys that a page may show. */
+  /** Whether there is memory to track the keys of another page. */
   readonly hasRoom: () => boolean;
   readonly onFound: (key: string, register: Register) => void;
   readonly onFatal: (error: unknown) => void;
 }
 
-/** How long between two pages: looking for what can be collected leaves the disk to clients. */
+/** The delay between pages, which leaves disk bandwidth for clients. */
 const pauseMs = 250;
 
 /** The pause before `hasRoom` is asked again. */
 const roomMs = 500;
 
-/** Looks through a store, page by page, at its opening and whenever it is asked to again. */
+/** Scans a store page by page, when it opens and on request. */
 export class StoreScan {
   readonly #options: StoreScanOptions;
   #after: string | undefined;
@@ -30,7 +30,7 @@ export class StoreScan {
     this.#options = options;
   }
 
-  /** Begins in `delayMs`; while a scan is under way, another one follows it. */
+  /** Starts a scan in `delayMs`. If one is running, another follows it. */
   begin(delayMs: number): void {
     this.#wanted = true;
     if (this.#cancel === undefined) this.#later(delayMs);

@@ -10,7 +10,7 @@ export interface Tombstone {
 
 /** The waiting tombstones for which this node has the same rank, oldest first. */
 class Lane {
-  /** When the oldest one last left the store, or when all waits began anew. */
+  /** When the oldest tombstone was last removed, or when all waits were restarted. */
   movedAtMs = 0;
   readonly #waiting = new Map<string, Tombstone>();
   /** Kept between calls: a new iterator would step over all deleted entries again. */
@@ -70,7 +70,7 @@ export class Tombstones {
     return this.#held.has(key);
   }
 
-  /** The store holds a tombstone. False if there is no room to remember it. */
+  /** Records a tombstone in the store. Returns false if the tracking limit is reached. */
   note(key: string, accepted: Ballot, nowMs: number): boolean {
     const known = this.#known.get(key);
     // Only a promise of the key has changed: no reason to wait longer.
@@ -130,7 +130,7 @@ export class Tombstones {
     for (const lane of this.#lanes) lane.movedAtMs = nowMs;
   }
 
-  /** Other members are in force: the ranks of all keys change. */
+  /** Recomputes the ranks of all keys after a membership change. */
   rank(rankOf: (key: string) => number, nowMs: number): void {
     this.#rankOf = rankOf;
     this.#lanes = [];

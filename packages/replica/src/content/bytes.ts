@@ -75,21 +75,21 @@ export class ByteWriter {
     return this;
   }
 
-  /** How much is written. */
+  /** The number of bytes written. */
   get length(): number {
     return this.#length;
   }
 
-  /** What was written, until more is. */
+  /** A view of the written bytes, valid until the next write. */
   get written(): Uint8Array {
     return this.#buffer.subarray(0, this.#length);
   }
 
-  /** What was written, as bytes of their own; the writer starts again from nothing. */
+  /** Returns a copy of the written bytes and resets the writer. */
   finish(): Uint8Array {
     const bytes = copyOf(this.#buffer.subarray(0, this.#length));
     this.reset();
-    // One large record must not hold its memory for ever.
+    // Do not retain the buffer of one large record indefinitely.
     if (this.#buffer.length > keptBytesMax) this.#buffer = new Uint8Array(256);
     return bytes;
   }

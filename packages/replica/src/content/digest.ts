@@ -25,7 +25,7 @@ export function digestOf(entries: StorePage["entries"]): number {
   return hash.digest;
 }
 
-/** Two lanes of 32 bits, mixed by multiplication: against chance, not against somebody who wants them to be equal. */
+/** A multiplicative hash with two 32-bit lanes. It detects accidental differences and is not cryptographic. */
 export class Hash {
   #high = 0x9e3779b9;
   #low = 0x7f4a7c15;
@@ -36,7 +36,7 @@ export class Hash {
     return (high & 0x1fffff) * 2 ** 32 + low;
   }
 
-  /** With its length in front, so that no two sequences of texts look alike. */
+  /** Adds a length-prefixed string, so that different sequences of strings have different encodings. */
   text(text: string): void {
     this.#add(text.length);
     for (let index = 0; index < text.length; index++) this.#add(text.charCodeAt(index));

@@ -137,7 +137,7 @@ export function blankState(store: StoreId): DurableState {
   return { identity, chain: [], seen: new Map(), floor: zeroBallot, level: 1 };
 }
 
-/** The configuration in force for this store. */
+/** Returns the configuration that this store has adopted. */
 export function adoptedIn({ chain }: DurableState): Configuration | undefined {
   return chain.at(-1)?.configuration;
 }
@@ -148,7 +148,7 @@ export function adoptedIn({ chain }: DurableState): Configuration | undefined {
  */
 const stages = new WeakMap<Chain, { readonly identity: Identity; readonly stage: Stage }>();
 
-/** Where in its life a store is (R12). */
+/** Returns a store's lifecycle stage (R12). */
 export function stageOf({ identity, chain }: Pick<DurableState, "identity" | "chain">): Stage {
   const known = stages.get(chain);
   if (known?.identity === identity) return known.stage;

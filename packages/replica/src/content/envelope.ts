@@ -63,13 +63,18 @@ export type Presence =
   | { readonly kind: "not-in" }
   | { readonly kind: "unknown" };
 
-/** How many origins a register remembers. More cost bytes in every register, fewer cost resolved outcomes. */
+/**
+ * The number of origins that a register remembers. More cost bytes in every register; fewer leave more outcomes
+ * unknown.
+ */
 export const originsMax = 16;
 
 /** The format of everything that a replica keeps in its store. */
 export const formatVersion = 2;
 
-/** Of an envelope with marks or a tag, which needs the level of transactions: release 0.1.0 refuses it. */
+/**
+ * The version of an envelope with marks or a tag. It requires the transactions format level; release 0.1.0 rejects it.
+ */
 const markedVersion = 3;
 const taggedVersion = 4;
 const markedAndTaggedVersion = 5;
@@ -85,14 +90,14 @@ export const emptyEnvelope: Envelope = {
 };
 
 /**
- * What a round of `epoch` starts from where its quorum of promises, with `floor` the highest floor among them, found
- * no register: nothing, and a memory that ends where a collection may have taken one away (R14, R17).
+ * The envelope that a round of `epoch` starts from if its quorum found no register. `floor` is the quorum's highest
+ * floor. The envelope is empty, and records up to which ballot garbage collection may have removed history (R14, R17).
  *
- * Say an operation was applied, and its register deleted and collected. Two rounds of one epoch, or of one and the
- * next, share a store whatever set changes between them. The store they share had accepted the operation, and shows
- * no register: so it collected it, at a ballot above the operation's, which is above its birth, and its floor says
- * so. Of what is older than the epoch before, no floor needs to be left. A register that is created here must go on
- * saying it: the retry of such an operation may find it present, without an entry, long after.
+ * Suppose an operation was applied, and its register was deleted and collected. Two rounds of the same or consecutive
+ * epochs share a store, regardless of membership changes. That store accepted the operation and now has no register, so
+ * it collected it at a ballot above the operation's, which is above the operation's birth, and its floor shows this.
+ * For epochs older than the previous one, no floor need remain. A new register must preserve this information, because
+ * a much later retry of the operation may find the register without an entry for it.
  */
 export function absentEnvelope({ floor, epoch }: { readonly floor: Ballot; readonly epoch: number }): Envelope {
   const epochBefore: Ballot = { ...zeroBallot, epoch: epoch - 1 };
@@ -125,14 +130,14 @@ export function recorded(envelope: Envelope, entry: Entry): Envelope {
   };
 }
 
-/** What a change sees of a register that no transaction holds. A tombstone's revision is never visible. */
+/** Returns the state that a change sees in an unlocked register. A tombstone's revision is never visible. */
 export function currentOf(content: Content): Current | undefined {
   const { payload, marks } = content;
   assert(marks?.hold === undefined, "a value locked by a transaction must not be read (R23)");
   return payload && new Seen(content, payload);
 }
 
-/** Makes the revision only when it is read: few changes look at it. */
+/** Computes the revision lazily, because few changes read it. */
 class Seen implements Current {
   readonly #content: Content;
   readonly payload: Uint8Array;

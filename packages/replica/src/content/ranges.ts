@@ -29,7 +29,7 @@ export function textBefore(key: string): string {
   return `${before}${String.fromCodePoint(lower, last)}`;
 }
 
-/** Where the keys with a prefix end; undefined if no other key can follow them. */
+/** Returns the exclusive upper bound of the keys with a prefix, or undefined if there is none. */
 function afterPrefix(prefix: string): string | undefined {
   const points = Array.from(prefix);
   while (points.at(-1)?.codePointAt(0) === last) points.pop();

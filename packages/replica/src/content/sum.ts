@@ -4,10 +4,10 @@ import { Hash } from "./digest.ts";
 /** Sums stay below it, so that any two of them can be added exactly. */
 const modulus = 2 ** 52;
 
-/** What the sum over no registers is; 0 would be no number on the wire. */
+/** The checksum of an empty range. It is not 0, which the wire format would omit. */
 export const emptySum = 1;
 
-/** Tells in 52 bits which key was accepted at which ballot, and so with which value (R15). */
+/** A 52-bit hash of a key and its accepted ballot, which also identifies the value (R15). */
 export function hashOf(key: string, { epoch, counter, proposer }: Ballot): number {
   const hash = new Hash();
   hash.text(key);
@@ -23,7 +23,7 @@ export function added(sum: number, hash: number): number {
   return result >= modulus ? result - modulus : result;
 }
 
-/** The same of what a key holds; the ballot at which a store accepted it may change without the content. */
+/** A hash of a key and its revision. Unlike the accepted ballot, the revision changes only with the content. */
 export function hashOfRevision(key: string, revision: string): number {
   const hash = new Hash();
   hash.text(key);

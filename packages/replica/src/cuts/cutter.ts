@@ -92,7 +92,7 @@ export class Cutter {
     await this.#confirm(next);
   }
 
-  /** The configuration in force, if a cut can follow it. */
+  /** Returns the active configuration, if a cut can follow it. */
   #stable(): Stable {
     const { inForce, self } = this.#options;
     const { configuration } = inForce;
@@ -143,7 +143,9 @@ export class Cutter {
     if (failure !== undefined) throw failure;
   }
 
-  /** Asks members whether they are in the epoch in force. Resolves to false unless `isDone` is satisfied within a round. */
+  /**
+   * Asks members whether they are in the current epoch. Resolves to false unless `isDone` is satisfied within a round.
+   */
   #ask(members: readonly Member[], isDone: (store: StoreId, body: AnswerBody) => boolean): Promise<boolean> {
     const { exchange, inForce, clock, roundMs } = this.#options;
     return new Promise((resolve) => {

@@ -2,7 +2,7 @@ import { type Ballot, compareBallots } from "@quorate/synod";
 import type { CutEntry } from "../api/cut.ts";
 import { compareKeys, isWithin } from "../content/keys.ts";
 
-/** What one store has of a part: columns of the same length, up to `end`, or to the last key there is. */
+/** One store's page of a range, as parallel arrays. It extends to `end`, or to the last key. */
 export interface KeptPart {
   readonly keys: readonly string[];
   readonly ballots: readonly Ballot[];
@@ -11,8 +11,8 @@ export interface KeptPart {
 }
 
 /**
- * What the parts of several stores come to, such as those of a majority (R6, R25): of each key the value with the highest
- * ballot, as far as all of them reach. They begin at the same key.
+ * Merges pages that start at the same key, such as those of a majority (R6, R25). Takes each key's value with the
+ * highest ballot, up to the lowest end of any page.
  */
 export function merged(parts: readonly KeptPart[]): {
   readonly entries: readonly CutEntry[];

@@ -32,20 +32,20 @@ interface Begun {
 }
 
 /**
- * Registers of one page: so few that clients of the same process do not notice. Where a page takes long all the same, because
- * the machine is busy with other things, fewer and larger ones cost everybody less.
+ * The registers per page, few enough not to affect client latency. If pages are slow anyway because the machine is
+ * busy, fewer and larger pages cost less overall.
  */
 const pageEntries = 250;
 const largePageEntries = 1_000;
 const longMs = 30;
 
-/** Pages that are under way at a time: some wait for a disk, others for a member. */
+/** The number of pages in flight, each waiting for a disk or a member. */
 const aheadMax = 4;
 
-/** From the beginning of one page to that of the next, at least: about half of the processor time is left to clients. */
+/** The minimum interval between the starts of two pages, which leaves about half of the CPU time to clients. */
 const pageMs = 8;
 
-/** How often a member is asked that does not answer, each time for as long as a round. */
+/** The number of attempts for an unresponsive member. Each waits for one round timeout. */
 const triesMax = 10;
 
 /** A cut that was taken, read from the members that keep it (R25). */
@@ -115,13 +115,13 @@ export class ReadableCut implements Cut {
     return { page, parts: handled(Promise.all(others.map((member) => this.#compared(member, after, page)))), paused };
   }
 
-  /** What another member kept where `page` is, nothing if it is the same. */
+  /** Returns another member's snapshot of the page's range, or nothing if it is identical. */
   async #compared(member: Member, after: string | undefined, { keys, end, sum }: ScanPage): Promise<KeptPart> {
     const behind = end === undefined ? undefined : keyAfter(end);
     const entriesMax = Math.max(1, keys.length);
     const theirs = await this.#page(member, { after, end: behind, entriesMax, sum });
     const isSame = theirs.sum === sum && theirs.end === undefined;
-    // Nobody looked behind the end of the page.
+    // Keys beyond the end of the page were not compared.
     return isSame ? { keys: [], ballots: [], values: [], end } : { ...partOf(theirs), end: theirs.end ?? end };
   }
 
@@ -162,7 +162,7 @@ function partOf({ keys, ballots, values = [], end }: ScanPage): KeptPart {
   return { keys, ballots, values, end };
 }
 
-/** Nobody may come to ask for what was read ahead. */
+/** Prevents an unhandled rejection if a prefetched page is never requested. */
 function handled<Result>(promise: Promise<Result>): Promise<Result> {
   promise.catch(() => undefined);
   return promise;

@@ -243,7 +243,7 @@ export class Forwarder {
     this.#cancelLook = clock.after(Math.max(0, atMs - clock.now()), () => this.#look());
   }
 
-  /** Ends the wait for owners that are silent, or that are heard but take too long. */
+  /** Times out owners that are unresponsive, or alive but too slow. */
   #look(): void {
     const { clock, peers, exchange } = this.#options;
     const nowMs = clock.now();

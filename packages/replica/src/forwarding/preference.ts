@@ -8,7 +8,7 @@ import { majority } from "@quorate/synod";
 export interface Distances {
   /** From asking the owner to its answer. */
   readonly owner: number;
-  /** From forwarding to the owner until it says that the operations are chosen. Undefined if it never did. */
+  /** The latency from forwarding until the owner reports the operations as chosen. Undefined if it never has. */
   readonly forwarded: number | undefined;
   /** From asking the nearest quorum to its answers. */
   readonly own: number;
@@ -19,7 +19,7 @@ export interface Distances {
 /** Within this distance a node is near: forwarding there costs less than a duel. */
 const nearMs = 10;
 
-/** The least patience with an owner that is silent, and the most with one that is near. */
+/** The minimum timeout for an unresponsive owner, and the maximum for a nearby one. */
 const timeoutMsMin = 30;
 const timeoutMsMax = 80;
 
@@ -51,13 +51,13 @@ export function quorumDistance<Store>(
 }
 
 export interface ForwardTimeouts {
-  /** After this long without an answer, an owner from which nothing is heard meanwhile is taken for gone. */
+  /** The timeout for an owner that sends no messages at all. */
   readonly silentMs: number;
-  /** After this long without an answer, nobody waits for it any more. */
+  /** The timeout for any owner, even one that is known to be alive. */
   readonly longestMs: number;
 }
 
-/** How long to wait for the owner; `typicalMs` is what forwarding took of late, `leastMs` the least it can take. */
+/** Computes the timeouts for an owner from the recent (`typicalMs`) and minimum (`leastMs`) forwarding latency. */
 export function forwardTimeoutsOf(typicalMs: number | undefined, leastMs: number): ForwardTimeouts {
   const typical = Math.max(leastMs, typicalMs ?? leastMs);
   const most = Math.max(timeoutMsMax, 1.5 * leastMs + timeoutMsMin, 2 * typical);

@@ -9,7 +9,7 @@ const closeMs = 2;
 /** After this many operations of its own in a row, a node takes a key over that only it uses. */
 const streakMax = 3;
 
-/** Where nodes write the same keys, one of them seldom has so many operations in a row by chance. */
+/** If several nodes write the same keys, one of them rarely has this many consecutive operations by chance. */
 const sharedStreakMax = 12;
 
 /** Keys are shared where more than this part of the changes follow one of another node. */
@@ -17,7 +17,7 @@ const sharedPart = 1 / 3;
 /** The weight of a change in that part, and how many it takes to judge. */
 const weight = 1 / 256;
 const notedMin = 16;
-/** Who makes a smaller part of the changes than this share of its equal one leaves them to others. */
+/** A node that makes less than this fraction of an equal share of the writes leaves shared keys to other nodes. */
 const fairShare = 2 / 3;
 
 /** A node that declined to gather this often in a row is not asked to for so long. */
@@ -55,8 +55,8 @@ export class Sharing {
   }
 
   /**
-   * Whether this node, one of so many, may gather shared keys. To one that seldom writes them nearly all changes seem to
-   * follow those of others, and whoever does write them would take them back.
+   * Whether this node may become the owner of shared keys. A node that rarely writes them sees nearly every write as
+   * contended, and the frequent writers would take the keys back.
    */
   mayGather(members: number): boolean {
     return this.isShared && this.#part < 1 - fairShare / members;
@@ -81,7 +81,7 @@ export class Sharing {
     return this.isShared && this.#isClose(owner) ? sharedStreakMax : streakMax;
   }
 
-  /** What a member said to a key that it was to gather. */
+  /** Records whether a member agreed to become the owner of a key. */
   answered(store: StoreId, isWilling: boolean): void {
     if ((this.#declined.get(store)?.untilMs ?? 0) > this.#clock.now()) return;
     if (isWilling) return void this.#declined.delete(store);
@@ -90,7 +90,7 @@ export class Sharing {
     this.#declined.set(store, { times, untilMs });
   }
 
-  /** A member let this node wait in vain: it gathers nothing for a while, even if it answers other questions. */
+  /** Records that a member timed out. It is not chosen as an owner for a while, even if it answers other requests. */
   wasLate(store: StoreId): void {
     this.#declined.set(store, { times: declinedMax, untilMs: this.#clock.now() + lateMs });
   }

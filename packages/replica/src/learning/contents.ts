@@ -3,8 +3,8 @@ import type { Current } from "../api/change.ts";
 import { type Content, decodeContent } from "../content/envelope.ts";
 
 /**
- * What a register shows; undefined if nothing was ever written to it, or not since it was collected: that has no revision. Bytes
- * that are nobody's show nothing either; whoever reads that key hears why.
+ * Decodes a register's content. Returns undefined if it has no revision, because it was not written since its creation
+ * or garbage collection. Also returns undefined for undecodable bytes; a read of the key reports that error.
  */
 export function contentOf(value: Uint8Array): Content | undefined {
   try {
@@ -20,7 +20,7 @@ export function isHeld(content: Content | undefined): boolean {
   return content?.marks?.hold !== undefined;
 }
 
-/** The same of what a client would see. */
+/** Like {@link contentOf}, but from the state that a client sees. */
 export function contentShownBy({ payload, revision, version, tag }: Current): Content {
   const parts = revision.split(".");
   const [epoch, counter, index] = [Number(parts[0]), Number(parts[1]), Number(parts.at(-1))];

@@ -38,7 +38,7 @@ export class Payloads {
   }
 }
 
-/** With about what is kept beside it, and the copy that watchers are told. */
+/** Estimates a payload's memory, including its overhead and the copy sent to watchers. */
 function sizeOf({ payload }: Known["content"]): number {
   return 200 + 2 * (payload?.length ?? 0);
 }

@@ -10,7 +10,7 @@ interface Entry<Value> {
   reach: string | undefined;
 }
 
-/** Finds what belongs to the ranges that a key is in, without a look at all of them. */
+/** Finds the values of the ranges that contain a key, without scanning all ranges. */
 export class RangeIndex<Value> {
   /** Ranges of one key. */
   readonly #single = new Map<string, Value>();

@@ -15,11 +15,11 @@ export interface StreamsOptions {
   readonly clock: Clock;
   /** A store accepted this ballot for a key. */
   readonly onTold: (store: StoreId, key: string, ballot: Ballot) => void;
-  /** Whatever was waited for may be there, or something is missing. */
+  /** Called when an awaited response may have arrived, or a notification was missed. */
   readonly onChange: () => void;
 }
 
-/** What one member tells. */
+/** The notification stream from one member. */
 interface Stream {
   readonly member: Member;
   readonly attempt: OpenAttempt;
@@ -28,22 +28,22 @@ interface Stream {
   heardAtMs: number;
 }
 
-/** How often each member is looked after; asked again this long after the last time, or at once if it owes an answer. */
+/** How often members are checked, and how often a subscription is renewed unless a response is outstanding. */
 const lookMs = 250;
 const renewMs = 1_000;
 
-/** A member that says nothing for so long is missed: what it accepts meanwhile may never be told. */
+/** After this long without a message, a member's notifications are assumed to have been lost. */
 const silentMs = 3_000;
 
 /**
- * Has every member tell what it accepts in the range that is watched on this node (R22), and knows of each since when
- * nothing of that was missed.
+ * Subscribes to the values that each member accepts in this node's watched range (R22), and tracks since when each
+ * stream has had no gap.
  */
 export class Streams {
   readonly #options: StreamsOptions;
   readonly #streams = new Map<StoreId, Stream>();
   #range: KeyRange | undefined;
-  /** Of the last question; each new range and each echo has its own. */
+  /** The number of the last request. Each new range and each echo gets its own. */
   #number = 0;
   #runs = 0;
   #isDue = false;
@@ -53,7 +53,7 @@ export class Streams {
     this.#options = options;
   }
 
-  /** Has everything told that is accepted in a range, from the answers to this question on. */
+  /** Subscribes to a range. Notifications start with each member's response to this request. */
   follow(range: KeyRange): number {
     this.#range = range;
     return this.echo();
@@ -66,14 +66,14 @@ export class Streams {
   }
 
   /**
-   * Asks all members to answer; everything that one has accepted before it answers has been told then. The number is for
-   * {@link isHeard}.
+   * Requests a response from all members. A response proves that the member has reported everything it accepted before.
+   * Pass the result to {@link isHeard}.
    */
   echo(): number {
     if (this.#isDue) return this.#number;
     this.#number++;
     this.#isDue = true;
-    // One question serves all who want one in the same tick.
+    // Callers in the same tick share one request.
     this.#options.clock.defer(() => {
       this.#isDue = false;
       this.#look(true);
@@ -111,7 +111,7 @@ export class Streams {
     );
   }
 
-  /** Another configuration is in force: what was asked in the last one is not answered any more. */
+  /** Resubscribes after a configuration change, which ends the previous subscriptions. */
   restart(): void {
     for (const { attempt } of this.#streams.values()) attempt.forget();
     this.#streams.clear();
@@ -120,7 +120,7 @@ export class Streams {
     if (this.#range !== undefined) this.echo();
   }
 
-  /** Asks whoever is to be asked, and gives up on those who are silent. */
+  /** Sends the requests that are due, and times out unresponsive members. */
   #look(asksAll: boolean): void {
     const { clock, inForce, peers, onChange } = this.#options;
     // All are about to be asked, in a range that may still grow.
@@ -130,7 +130,7 @@ export class Streams {
     let isMissing = false;
     for (const member of inForce.dataElectorate().members) {
       if (!peers.understands(member.store, "follow")) {
-        // A release may be taken back, and an earlier one tells nothing (R26).
+        // A member may be downgraded to a release that sends no notifications (R26).
         isMissing = this.#streams.get(member.store)?.gaps.restart() === true || isMissing;
         continue;
       }
@@ -160,7 +160,7 @@ export class Streams {
     if (stream === undefined || body.kind !== "told") return;
     const { clock, onTold, onChange } = this.#options;
     stream.heardAtMs = clock.now();
-    // Before it counts as heard: whoever waits for an answer relies on all that was told before it.
+    // Do this before recording the response, because callers waiting for it rely on all earlier notifications.
     for (const [index, key] of body.keys.entries()) onTold(store, key, body.ballots[index] as Ballot);
     if (stream.gaps.take(body, stream.heardAtMs)) onChange();
   }

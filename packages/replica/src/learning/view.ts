@@ -3,7 +3,7 @@ import type { WatchEvent } from "../api/watching.ts";
 import { type Content, emptyEnvelope } from "../content/envelope.ts";
 import { firstPlace } from "../content/search.ts";
 
-/** What is chosen for a key. */
+/** The chosen value of a key. */
 export interface Chosen {
   /** At this ballot, or at a later one. */
   readonly accepted: Ballot;
@@ -11,31 +11,31 @@ export interface Chosen {
   readonly content: Content | undefined;
 }
 
-/** One key as watchers are told of it. */
+/** The state of one key as reported to watchers. */
 export interface Known {
   readonly key: string;
   accepted: Ballot;
-  /** What was told last; its payload may be forgotten, to be looked up again. */
+  /** The latest content. Its payload may be evicted and read again later. */
   content: Content;
   isPresent: boolean;
   /** The position of its last change; 0 if it was never there. */
   at: number;
-  /** Where it came and went before, in turn: the positions, the last few. */
+  /** The most recent positions at which the key was alternately created and deleted. */
   turns: readonly number[];
-  /** What watchers are told of its content, once the first of them has been; it is forgotten with the payload. */
+  /** The cached event for the content, built for the first watcher and evicted with the payload. */
   put: WatchEvent | undefined;
 }
 
-/** Of a key that comes and goes all the time; an even number. */
+/** The limit on `turns` for a key that is repeatedly created and deleted. Must be even. */
 const turnsMax = 16;
 
-/** Whether a key was there at a position; of long ago it may be said though it was not. */
+/** Whether a key existed at a position. May return a false positive for old positions. */
 export function wasPresentAt({ turns }: Known, position: number): boolean {
   const next = turns.findIndex((turn) => turn > position);
   return next < 0 ? turns.length % 2 === 1 : next % 2 === 1 || (next === 0 && turns.length >= turnsMax);
 }
 
-/** Deleted keys that are remembered. Whoever has not heard of one that is not, begins anew. */
+/** The number of deleted keys remembered. A watcher that missed a forgotten deletion is reset. */
 const deletedMax = 10_000;
 
 /** Places of the log that count no more are cleared away when there are more of them than of others, and so many. */
@@ -53,8 +53,8 @@ export function isLast({ at, known }: Place): boolean {
 }
 
 /**
- * What was learned of a range, in the order of the last changes: whoever has been told everything up to a position is told the
- * rest by going on from there, however slow it is (R22).
+ * The learned state of a range, ordered by last change. A watcher at any position catches up by continuing from there,
+ * however slow it is (R22).
  */
 export class View {
   readonly #nextPosition: () => number;
@@ -89,13 +89,13 @@ export class View {
   }
 
   /**
-   * Takes what was found out about a key by questions that were asked at the position `askedAt`. False if it cannot be told
-   * whether that came before or after what is known: then it has to be found out again.
+   * Records the state of a key from requests sent at position `askedAt`. Returns false if its order relative to the
+   * known state is unclear, in which case the key must be read again.
    */
   learn(key: string, { accepted, content }: Chosen, askedAt: number): boolean {
     const known = this.#known.get(key);
     if (known === undefined) {
-      // Of a key that never was it is remembered that this is known.
+      // Also remember that a key is known never to have existed.
       if (content !== undefined || !isZeroBallot(accepted)) this.#add(key, accepted, content ?? emptyEnvelope);
       return true;
     }

@@ -8,11 +8,11 @@ import { type Known, type Place, isLast, wasPresentAt } from "./view.ts";
 export interface WatcherOptions {
   readonly follower: Pick<Follower, "view" | "mark">;
   readonly keysOnly: boolean;
-  /** What it has been told up to; undefined if it begins anew, 0 if it does so for the first time. */
+  /** The last position delivered. Undefined for a reset, and 0 for a new watch. */
   readonly after: number | undefined;
   /** Makes a position printable. */
   readonly print: (position: number) => string;
-  /** Looks up a payload that memory has let go; undefined if that is not the key's content any more. */
+  /** Reads an evicted payload. Resolves to undefined if the key has changed since. */
   readonly payloadOf: (known: Known) => Promise<Uint8Array | undefined>;
   readonly onClose: (watcher: Watcher) => void;
 }
@@ -20,26 +20,28 @@ export interface WatcherOptions {
 /** Events that are handed over at a time, and about the bytes of their payloads. */
 const eventsMax = 1_000;
 const bytesMax = 1024 * 1024;
-/** Of these the ones whose payloads are looked up together. */
+/** The number of payloads that are read together. */
 const togetherMax = 32;
 
 const nothing = new Uint8Array(0);
 
 /**
- * A place in the order in which a range has changed (R22): all that a watcher takes, whatever it has not been told yet. So a
- * slow one gets the last state of each key, and costs no more than a fast one.
+ * A cursor into the change order of a range (R22). That is a watcher's only state, so a slow watcher gets the latest
+ * state of each key and costs no more than a fast one.
  */
 export class Watcher implements Watch {
   readonly #options: WatcherOptions;
   #at: number;
   #isReset: boolean;
-  /** Marks that were granted, and are told once nothing is left before them. */
+  /** Pending markers, delivered after all events that precede them. */
   #isSynced = false;
   #isProgress = false;
-  /** Whether a progress mark is asked for that was not told yet, and once more since. */
+  /** Whether a progress marker is pending, and whether another was requested since. */
   #isAsked = false;
   #isAskedAgain = false;
-  /** Whether all is in the view that was there when it began. Somebody who comes from another node has seen newer things. */
+  /**
+   * Whether the view has caught up with the start of the watch. A client from another node may have seen newer state.
+   */
   #isOpen = false;
   #end: OperationError | "closed" | undefined;
   #wake: (() => void) | undefined;
@@ -72,7 +74,7 @@ export class Watcher implements Watch {
     this.#isAsked = true;
   }
 
-  /** Has a mark told that nobody asked for, unless somebody does meanwhile. */
+  /** Schedules an unsolicited progress marker, unless the client requests one first. */
   remind(): void {
     if (!this.#isAsked && this.#isOpen) this.#options.follower.mark(this.#grantReminder, this.#isWatching);
   }
@@ -155,7 +157,7 @@ export class Watcher implements Watch {
     return this.#taken(events, places, upTo);
   }
 
-  /** Looks up the payloads that memory has let go, some at a time. */
+  /** Reads evicted payloads in batches. */
   async #lookUp(events: WatchEvent[], places: readonly Place[], upTo: number): Promise<readonly WatchEvent[]> {
     const before = this.#at;
     for (let [start, bytes] = [0, 0]; start < places.length && bytes < bytesMax; ) {
@@ -187,7 +189,7 @@ export class Watcher implements Watch {
     return events;
   }
 
-  /** Keys may have been deleted that nobody remembers. */
+  /** Resets the watch, because it may have missed deletions that are no longer remembered. */
   #beginAnew(): void {
     this.#at = 0;
     this.#isReset = true;
@@ -212,8 +214,8 @@ export class Watcher implements Watch {
   }
 
   /**
-   * Adds what is to be told of a place, and answers how many bytes the payload has. Nothing is told of a key that came and
-   * went, or of one that changes again this moment.
+   * Adds the event for a position and returns the size of its payload. Skips a key that was both created and deleted,
+   * or that is changing again right now.
    */
   #add(events: WatchEvent[], place: Place, before: number, payload: Uint8Array | undefined): number {
     const { print, keysOnly } = this.#options;
@@ -241,7 +243,7 @@ export class Watcher implements Watch {
       },
       position: print(at),
     };
-    // The same for all who watch the range, unless memory has let go of the payload.
+    // All watchers of the range share the event, unless the payload was evicted.
     if (content.payload !== undefined) known.put = put;
     events.push(put);
     return payload.length;

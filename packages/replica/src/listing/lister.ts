@@ -13,7 +13,7 @@ import { type Found, type Passed, judged } from "./pass.ts";
 export interface ListerOptions extends AskingOptions {
   readonly inForce: ConfigurationInForce;
   readonly reader: { read(key: string, deadline: number): Promise<Current | undefined> };
-  /** Where to begin for the last entries of a range, as far as the own store knows; at its beginning unless given. */
+  /** Estimates from the local store where the last entries of a range start. Default: the start of the range. */
   readonly beginningOfLast?: (range: KeyRange, entriesMax: number) => Promise<string>;
 }
 
@@ -29,12 +29,15 @@ const restMinMs = 10;
 /** Keys of a pass that are read by themselves at a time. */
 const readsMax = 64;
 
-/** The limits of one page, and who hears of all that it covers. */
+/** The limits of one page, and the callback for the keys that it covers. */
 interface Filling {
   readonly page: FillingPage;
   readonly bytesMax: number;
   readonly deadline: number;
-  /** Many deleted keys are passed without an entry, and whoever asks hears how far this has come before the time is over. */
+  /**
+   * When to return a partial page. Skipping many deleted keys yields no entries, so progress is returned before the
+   * deadline.
+   */
   readonly restAtMs: number;
   readonly onHeld: ((held: Held) => void) | undefined;
 }
@@ -42,14 +45,14 @@ interface Filling {
 /** Lists keys: what stands in the pages of a quorum, and a read for every key on which these differ (R21). */
 export class Lister {
   readonly #options: ListerOptions;
-  /** What was decoded for a list before: most keys have not changed since. The bytes are never written again. */
+  /** Decoded values from earlier listings. Most keys are unchanged, and the bytes are immutable. */
   readonly #known = new WeakMap<Uint8Array, Held>();
 
   constructor(options: ListerOptions) {
     this.#options = options;
   }
 
-  /** See `Replica.list`. `onHeld` is told of every key that the answer covers, deleted ones too. */
+  /** See `Replica.list`. `onHeld` is called for every key that the result covers, including deleted ones. */
   async list(
     { entriesMax, bytesMax, keysOnly = false, reverse = false, ...range }: ListQuery,
     deadline: number,
@@ -74,7 +77,7 @@ export class Lister {
         }
       }
       if (upTo === undefined) return undefined;
-      // Whether anything follows a full page is for the next one to tell.
+      // The next page determines whether anything follows a full page.
       const isOver = page.left <= 0 || this.#options.clock.now() > restAtMs;
       if (isOver && compareKeys(upTo, range.from) >= 0) return upTo;
       after = upTo;
@@ -101,7 +104,7 @@ export class Lister {
     }
   }
 
-  /** The last keys of a range, as many as there is room for, and from where on they are all there are. */
+  /** Returns as many of a range's last keys as fit, and the key from which they are complete. */
   async #lastOf(
     range: KeyRange,
     { page, bytesMax, deadline }: Filling,
@@ -123,10 +126,10 @@ export class Lister {
     }
   }
 
-  /** What stands is known at once; only what has to be read is waited for. */
+  /** Settled values are available synchronously. Only keys that need a read are awaited. */
   async #held(found: readonly Found[], deadline: number): Promise<readonly Held[]> {
     const { reader } = this.#options;
-    // First, for it may throw: nobody would hear what became of a read then.
+    // Do this first because it may throw, which would leave a started read unhandled.
     const shown = found.map(({ key, value }) => value && this.#shown(key, value));
     const reads: Promise<void>[] = [];
     for (const [index, { key }] of found.entries()) {
@@ -138,7 +141,10 @@ export class Lister {
     return shown as Held[];
   }
 
-  /** What a register shows. Undefined where a transaction holds it, which may have changed it already (R23): a read finds out. */
+  /**
+   * Decodes a register. Returns undefined if a transaction has locked it and may have committed (R23); it then needs a
+   * read.
+   */
   #shown(key: string, value: Uint8Array): Held | undefined {
     const known = this.#known.get(value);
     if (known !== undefined) return known;
@@ -172,7 +178,7 @@ export class Lister {
   }
 }
 
-/** The same with its revision made, once for all lists. */
+/** Computes the revision once, for all listings. */
 function withRevision({ payload, revision, version, tag }: Current): Current {
   return { payload, revision, version, tag };
 }

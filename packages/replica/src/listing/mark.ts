@@ -1,15 +1,15 @@
 import { OperationError } from "../api/error.ts";
 
-/** What a snapshot of several parts has come to. */
+/** The progress of a snapshot that spans several parts. */
 export interface Mark {
-  /** The process that began it: nobody else knows of its deletions. */
+  /** The process that started the snapshot. Only that process knows its deletion count. */
   readonly process: string;
   readonly epoch: number;
   /** How many deletions its store had accepted when the snapshot began. */
   readonly deletions: number;
-  /** Of the keys and revisions that were answered. */
+  /** The checksum of the keys and revisions returned so far. */
   readonly sent: number;
-  /** The same of the second pass, as far as that has come; undefined before it. */
+  /** The checksum of the second pass so far, or undefined before it starts. */
   readonly seen: number | undefined;
 }
 

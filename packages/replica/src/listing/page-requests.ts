@@ -6,12 +6,12 @@ import { keyAfter } from "../content/ranges.ts";
 import type { Exchange } from "../rounds/exchange.ts";
 import type { Electorate } from "../rounds/phase.ts";
 
-/** What a pass asks the stores for: the registers above `after` and below `end`, so many at most. */
+/** The range that a pass requests: a limited number of registers above `after` and below `end`. */
 export interface Part {
   readonly after: string;
   readonly end?: string | undefined;
   readonly entriesMax: number;
-  /** Whom it asks; all members unless given. */
+  /** Selects the stores to ask. Default: all members. */
   readonly among?: ((store: StoreId) => boolean) | undefined;
 }
 
@@ -19,7 +19,7 @@ export interface AskingOptions {
   readonly self: StoreId;
   readonly exchange: Pick<Exchange, "ask">;
   readonly clock: Clock;
-  /** How long the pages of a quorum are waited for. */
+  /** The timeout for the pages of a quorum. */
   readonly roundMs: number;
 }
 
@@ -27,11 +27,11 @@ export interface AskingOptions {
 const ownShare = 1 / 8;
 
 /**
- * The pages of a quorum with the own store, if it answers; undefined if there is none within the patience of a round, or
- * if too many refused, after a pause of `restMs`.
+ * Requests the pages of a quorum, including the local store if it responds. The result is undefined after a round
+ * timeout or, if too many stores refused, after `restMs`.
  *
- * The own store is asked first, and the others whether they hold the same: then nothing but a number travels. Each page
- * still shows all that its store had accepted before the pass began.
+ * The local store is read first, and the others return only a checksum if they match it. Each page still includes
+ * everything that its store had accepted before the pass began.
  */
 export function askPages(
   { self, exchange, clock, roundMs }: AskingOptions,
@@ -66,7 +66,7 @@ export function askPages(
       // Without the values of the own store every key has to be read.
       if (isEnough() && (pages.has(self) || refusing.has(self))) return end();
       const willing = members.flatMap((member) => (refusing.has(member.store) ? [] : [member.store]));
-      // They may have adopted another configuration, which this node is about to hear of.
+      // They may have adopted a newer configuration, which this node will learn shortly.
       if (body.kind !== "scanned" && !isQuorum(quorum, willing)) forgets.push(clock.after(Math.min(restMs, left), end));
     };
     forgets.push(clock.after(left, end), clock.after(left * ownShare, askOthers));
@@ -91,7 +91,7 @@ function comparison({ keys, end, sum }: ScanPage, part: Part): ScanBody {
 /** The answer to a comparison as a page. Keys that it left out are those of the own page, and are shared with it. */
 function completed(page: ScanPage, { keys, ballots, end, sum }: ScanPage): ScanPage {
   const isSame = sum !== undefined && page.sum === sum && page.end === undefined;
-  // Nobody looked behind the end of the own page.
+  // Keys beyond the end of the local page were not compared.
   const { end: reached = end } = page;
   return isSame ? { ...page, keys, ballots, end } : { ...page, end: reached };
 }

@@ -2,12 +2,12 @@ import type { Current } from "../api/change.ts";
 import type { ListedEntry } from "../api/listing.ts";
 import type { Content } from "../content/envelope.ts";
 
-/** What a key held at some moment during a pass. */
+/** The state of a key at some point during a pass. */
 export interface Held {
   readonly key: string;
   /** Undefined if it was absent. */
   readonly current: Current | undefined;
-  /** Of a deleted one its tombstone, unless it had to be read by itself. */
+  /** The tombstone of a deleted key, unless the key had to be read individually. */
   readonly tombstone: Content | undefined;
 }
 
@@ -36,16 +36,16 @@ export class FillingPage {
     return this.#place;
   }
 
-  /** How many entries there may still be. */
+  /** The number of entries that still fit. */
   get left(): number {
     return this.#entriesMax - this.entries.length;
   }
 
-  /** Takes a key in, if there is room for it. */
+  /** Adds a key if it fits. */
   add({ key, current }: Held): boolean {
     if (current !== undefined) {
       const bytes = bytesOf(key, this.#keysOnly ? undefined : current);
-      // One entry always goes, or nobody would get on.
+      // The first entry always fits, which guarantees progress.
       if (this.entries.length > 0 && (this.left <= 0 || this.#bytes + bytes > this.#bytesMax)) return false;
       this.#bytes += bytes;
       this.entries.push({ key, current: this.#keysOnly ? withoutPayload(current) : current });

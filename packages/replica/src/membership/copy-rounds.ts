@@ -10,7 +10,7 @@ import type { Intervention } from "../operations/operation.ts";
 /** How long one identity round may take before it is asked for again. */
 const roundMs = 5_000;
 
-/** Runs a round that looks at what a quorum holds for a key, and writes it again. */
+/** Runs a round that reads a key's value from a quorum and writes it back. */
 export interface IdentityRounds {
   intervene<Output>(key: string, look: Intervention<Output>, deadline: number): Promise<Applied<Output>>;
 }

@@ -1,7 +1,7 @@
 import { type ChangeResult, type Link, membersOf } from "@quorate/membership";
 import { OperationError } from "../api/error.ts";
 
-/** What is in force after a change that was asked for. */
+/** Returns the configuration that is active after a requested change. */
 export function linkInForce(result: ChangeResult): Link {
   if (result.kind === "done") return result.link;
   throw failureOf(result);
@@ -19,7 +19,7 @@ export function failureOf(result: Exclude<ChangeResult, { readonly kind: "done" 
   }
 }
 
-/** How a change ended, for people who look into logs and at a node's status. */
+/** Describes the result of a change, for logs and the node's status. */
 export function endInWords(result: ChangeResult): string {
   switch (result.kind) {
     case "done":
@@ -61,7 +61,7 @@ function namesIn({ configuration }: Link): string {
     .join(", ");
 }
 
-/** The deadline passed, but the change goes on (R9, R16). */
+/** The error for a change that continues after the caller's deadline (R9, R16). */
 export function goesOn(): OperationError {
   const detail =
     "the membership change did not finish before the deadline and continues in the background; check the reconfiguration status";

@@ -32,17 +32,20 @@ export class Reconfigurations {
     this.#options = options;
   }
 
-  /** How far the change that this node coordinates has come. */
+  /** The progress of the change that this node coordinates. */
   get progress(): Progress | undefined {
     return this.#running?.progress;
   }
 
-  /** How the last change ended that this node coordinated, in words. */
+  /** A description of the result of the last change that this node coordinated. */
   get lastEnd(): string | undefined {
     return this.#lastEnd;
   }
 
-  /** Begins anew where a cut or a higher level was decided first: both leave the members as they are (R25, R26). */
+  /**
+   * Starts a change. Retries if a cut or a format upgrade was chosen first, because neither changes the members (R25,
+   * R26).
+   */
   async begin(
     request: ReconfigureRequest,
     current: Link,
@@ -56,13 +59,13 @@ export class Reconfigurations {
     const result = await this.#run(step, onProgress);
     if (result.kind !== "refused" || result.refusal.reason !== "EPOCH_MISMATCH") return result;
     await look();
-    // Whoever asked for another change meanwhile found none here.
+    // Another change may have started in the meantime.
     if (this.#running !== undefined) return result;
     const { adopted } = inForce;
     const { epoch } = current.configuration;
     const isOvertaken = adopted !== undefined && adopted.configuration.epoch > epoch;
     if (!isOvertaken || inForce.dataElectorate().since > epoch) return result;
-    // Who expected the epoch before expects this one; who expected another is still refused.
+    // An expectation of the previous epoch carries over to this one. Any other expectation is still rejected.
     const expectedEpoch = request.expectedEpoch === epoch ? adopted.configuration.epoch : request.expectedEpoch;
     return this.begin({ ...request, expectedEpoch }, adopted, cluster, onProgress);
   }
@@ -82,8 +85,8 @@ export class Reconfigurations {
   }
 
   /**
-   * Resolves when a change ends that is in force here already, and only waits for the last members to adopt it (R11):
-   * another change can wait for that instead of being refused. Undefined if there is none.
+   * Resolves when a change ends that is already active here and only waits for the last members to adopt it (R11). A
+   * new change can wait for this instead of being rejected. Undefined if there is no such change.
    */
   ending(): Promise<unknown> | undefined {
     const running = this.#running;

@@ -98,7 +98,7 @@ export class RunningReconfiguration {
     });
   }
 
-  /** Carries out the first step, or goes on with the events that wait. */
+  /** Performs the first step, or continues with the queued events. */
   start(first: ChangeStep | undefined): void {
     this.#stepping = true;
     this.#run(first).then(
@@ -204,7 +204,7 @@ export class RunningReconfiguration {
 
   #probe(address: string): void {
     const { exchange } = this.#options;
-    // The probe names no cluster, so that a store of another cluster says which, instead of refusing.
+    // The probe omits the cluster ID, so that a store of another cluster reports its own instead of refusing.
     const context = { cluster: "", epoch: 0, configuration: "" };
     const forget = exchange.askAddress(address, context, { kind: "probe" }, (_, body) => {
       if (body.kind === "probed") this.tell({ kind: "probed", address, answer: body.answer });
@@ -304,7 +304,7 @@ export class RunningReconfiguration {
   }
 }
 
-/** How a change ended, unless it was done: the log must not take an abort or a refusal for success. */
+/** Describes an unsuccessful result, so that the log does not report an abort or a refusal as success. */
 function endIn({ stage }: ChangeState): string | undefined {
   return stage.kind !== "finished" || stage.result.kind === "done" ? undefined : endInWords(stage.result);
 }

@@ -25,7 +25,7 @@ export function createMemoryStore(disk: MemoryDisk): AcceptorStore {
   return new MemoryStore(disk);
 }
 
-/** What a register's numbers and ids take in a page, about. */
+/** The approximate size of a register's ballots in a page. */
 const ballotsBytes = 64;
 
 class Disk implements MemoryDisk {
@@ -118,7 +118,7 @@ class MemoryStore implements AcceptorStore {
   }
 
   snapshot(): StoreSnapshot {
-    // Opened on a disk of its own, so that nobody else takes it over.
+    // Opened on a private disk, so that no other store can take it over.
     const store = new MemoryStore(this.#use().clone() as Disk);
     const opened = store.open();
     return {
@@ -167,7 +167,7 @@ class MemoryStore implements AcceptorStore {
   }
 }
 
-/** Bytes are copied on the way in and out, so that nobody can change what is on the disk. */
+/** Bytes are copied in and out, so that callers cannot mutate the stored data. */
 function copyOf({ promised, accepted, value }: Register): Register {
   return { promised: { ...promised }, accepted: { ...accepted }, value: value?.slice() };
 }

@@ -15,17 +15,16 @@ export type Bounded<Output> =
 /** The limits of a change. */
 export interface Bounds {
   readonly payloadBytesMax: number;
-  /** Whether a quorum has room for what the change would write. */
+  /** Whether a quorum has disk space for the write. */
   readonly hasRoom: () => boolean;
   /** Whether all members read what has a tag beside the payload (R26). */
   readonly mayTag: () => boolean;
 }
 
 /**
- * Wraps a caller's change. If it throws, or writes more than there is room for, the content is kept, so that one
- * caller's mistake costs no other operation of the key. The caller sees a copy of the payload: the next round may go on
- * from the original bytes (R15). The payload that it writes is copied into the envelope before anything else can
- * happen.
+ * Wraps a caller's change. If it throws or exceeds the available space, the content is kept, so that other operations
+ * on the key are unaffected. The caller gets a copy of the payload, because the next round may reuse the original bytes
+ * (R15). The payload that it writes is copied into the envelope synchronously.
  */
 export function boundChange<Output>(
   change: Change<Output>,

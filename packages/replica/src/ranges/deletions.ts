@@ -13,7 +13,7 @@ export class Deletions {
   readonly #revisions = new Map<string, string>();
   #count = 0;
 
-  /** How many there were since this process started. */
+  /** The number of deletions since this process started. */
   get count(): number {
     return this.#count;
   }

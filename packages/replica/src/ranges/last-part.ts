@@ -7,8 +7,8 @@ import { isInRange, textBefore } from "../content/ranges.ts";
 const pageEntries = 1_000;
 
 /**
- * A key from which on a store holds so many registers of a range, or the beginning of the range if it does not hold more.
- * It only says where to begin: other stores may hold more behind it, or less.
+ * Returns the key at which a store's last registers in a range start, or the start of the range if it has too few. This
+ * is only a hint, because other stores may have more or fewer.
  */
 export async function beginningOfLast(
   store: AcceptorStore,

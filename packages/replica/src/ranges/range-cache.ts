@@ -11,7 +11,7 @@ interface Stretch {
   readonly from: string;
   end: string | undefined;
   entries: Entry[];
-  /** Of each entry, as in `sum.ts`. */
+  /** The hash of each entry (see `sum.ts`). */
   hashes: number[];
   usedAt: number;
 }
@@ -50,8 +50,8 @@ const stretchesMax = 256;
 const stretchMax = 8_192;
 
 /**
- * What the store holds of some ranges, durably, so that lists of them need no disk. Whoever writes only leaves a note, and
- * whoever lists next takes these into account.
+ * Caches the durable content of some ranges, so that listing them needs no disk reads. Writes are only recorded, and
+ * applied by the next listing.
  */
 export class RangeCache {
   readonly #bytesMax: number;
@@ -63,7 +63,7 @@ export class RangeCache {
   readonly #readings = new Set<Reading>();
   #uses = 0;
 
-  /** `onBytes` is told how much memory this takes, whenever that changes. */
+  /** `onBytes` is called with the cache's memory usage whenever it changes. */
   constructor(bytesMax: number, onBytes: (bytes: number) => void) {
     this.#bytesMax = bytesMax;
     this.#onBytes = onBytes;
@@ -76,7 +76,7 @@ export class RangeCache {
     if (this.#written.push([key, register]) > writtenMax) this.#forget();
   }
 
-  /** What is known of a part, from its beginning on; undefined if that is nothing. */
+  /** Returns the cached prefix of a range, or undefined if there is none. */
   page({ after, end, entriesMax, bytesMax }: Part): KnownPage | undefined {
     this.#catchUp();
     let place = keyAfter(after);
@@ -140,7 +140,7 @@ export class RangeCache {
     this.#onBytes(this.#bytes);
   }
 
-  /** Makes room for a stretch: what lies in it goes, and what reaches into it ends, or goes too. */
+  /** Clears an interval: cached ranges inside it are removed, and overlapping ones are truncated or removed. */
   #cut(from: string, end: string | undefined): void {
     const isApart = (stretch: Stretch): boolean =>
       (stretch.end !== undefined && compareKeys(stretch.end, from) <= 0) ||

@@ -9,7 +9,7 @@ import type { KnownPage, Part, RangeCache } from "./range-cache.ts";
 
 type ScanBody = Extract<FencedBody, { readonly kind: "scan" }>;
 
-/** Where a store's registers are found. */
+/** The sources of a store's registers. */
 export interface StoreRanges {
   readonly store: Pick<AcceptorStore, "list">;
   readonly ranges: RangeCache;
@@ -18,13 +18,13 @@ export interface StoreRanges {
   readonly total: () => number;
 }
 
-/** The same, without what was listed before where nothing comes again. */
+/** Like {@link StoreRanges}, but the cache is optional, for ranges that are read only once. */
 type Source = Omit<StoreRanges, "ranges"> & Partial<Pick<StoreRanges, "ranges">>;
 
-/** Registers that a store may hold beside those that the asker knows of, and still be compared with it at once. */
+/** The number of extra registers that a store may have and still be compared with the requester's page in one step. */
 const sparesMax = 64;
 
-/** What a store accepted of a list (R21): all that was stepped before, if it is asked for behind that. */
+/** Returns a store's accepted values for a listing (R21), including those of all requests processed before it. */
 export async function listedPart(
   { after = "", end, entriesMax = 1, sum: known, values }: ScanBody,
   context: Source,
@@ -33,7 +33,7 @@ export async function listedPart(
   const part =
     known === undefined
       ? { after, end, entriesMax: Math.min(entriesMax, pageEntriesMax), bytesMax: pageBytesMax }
-      : // The asker's page was full: the same registers may take a little more room here.
+      : // The requester's page was full, and the same registers may be slightly larger here.
         { after, end, entriesMax: Math.min(entriesMax, pageEntriesMax) + sparesMax, bytesMax: 2 * pageBytesMax };
   const { entries, sum, upTo } = await partOf(part, context);
   const rest = { end: upTo, total: total(), sum };
@@ -54,7 +54,7 @@ async function partOf(part: Part, { store, ranges }: Source): Promise<KnownPage>
   const { entries: read, last } = await store.list(after, entriesMax, bytesMax, end);
   const lastRead = read.at(-1)?.[0] ?? after;
   const upTo = last || (end !== undefined && compareKeys(lastRead, end) >= 0) ? undefined : lastRead;
-  // Bare promises are nobody's to list.
+  // Registers that have only a promise are not listed.
   const range = { from: keyAfter(after), end };
   const entries = read.filter(([key, { value }]) => value !== undefined && isInRange(key, range));
   keep?.(after, upTo === undefined ? end : keyAfter(upTo), entries);

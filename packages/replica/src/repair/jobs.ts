@@ -15,7 +15,7 @@ export interface JobsOptions {
   readonly clock: Clock;
 }
 
-/** The most jobs at once: comparing goes on while values travel and are synced. */
+/** The maximum number of concurrent jobs. Comparison continues while values are transferred and synced. */
 const jobsMax = 4;
 
 /** The identity rounds that a job makes at once, how long each may take, and how often a key gets one. */
@@ -102,7 +102,7 @@ export class Jobs {
 
   async #copy(member: Member, context: Context, keys: readonly string[], done: (count: number) => void): Promise<void> {
     const { requests, host, self } = this.#options;
-    // A full disk takes no copies; the rest counts as missing until there is room.
+    // A full disk accepts no copies. The remaining keys count as missing until there is space.
     for (let rest = keys; rest.length > 0 && !host.isFull; ) {
       const fetched = await requests.fetch(member, context, rest);
       // The member is silent: identity rounds need only a quorum.

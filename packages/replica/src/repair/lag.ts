@@ -3,15 +3,15 @@ import type { ProposerId, StoreId } from "@quorate/synod";
 import type { Clock } from "../api/ports.ts";
 import type { MemberStanding, Standing } from "../api/standing.ts";
 
-/** The standing of a member that has not told its own yet. */
+/** The lag of a member that has not reported it yet. */
 const unheard: Standing = { isBehind: false, missing: 0, comparedMs: undefined };
 
-/** The standings that other members last told, and whether they answer. */
+/** Tracks the lag that other members last reported, and whether they respond. */
 export class LagTracker {
   readonly #clock: Pick<Clock, "now">;
   readonly #told = new Map<StoreId, { readonly standing: Standing; readonly atMs: number }>();
   readonly #heard = new Map<StoreId, { process: ProposerId; atMs: number }>();
-  /** Stores that did not answer the last question, each with the process heard before. */
+  /** The stores that did not answer the last request, each with its last known process. */
   readonly #silent = new Map<StoreId, ProposerId | undefined>();
 
   constructor(clock: Pick<Clock, "now">) {
@@ -34,7 +34,7 @@ export class LagTracker {
     return (this.#heard.get(store)?.atMs ?? 0) > sinceMs;
   }
 
-  /** Notes whether a store answered. If it did after a silence, tells whether it is still the same process. */
+  /** Records whether a store responded. If it did after being unresponsive, returns whether its process is the same. */
   answers(store: StoreId, isThere: boolean): "same" | "new" | undefined {
     const process = this.#heard.get(store)?.process;
     const isSilent = this.#silent.has(store);

@@ -33,7 +33,7 @@ export interface RepairOptions {
   readonly store: AcceptorStore;
   readonly inForce: ConfigurationInForce;
   readonly exchange: Exchange;
-  /** Whether a member compares itself by digests, and says how far it is behind: those of release 0.1.0 do not. */
+  /** Whether a member supports digest comparison and reports its lag. Release 0.1.0 does not. */
   readonly knowsDigests: (member: Member) => boolean;
   readonly proposer: Proposer;
   readonly clock: Clock;
@@ -48,7 +48,7 @@ export interface RepairOptions {
 /** The failpoint that is reached before an immediate anti-entropy pass starts. */
 export const repairFailpoint = "repair-begin";
 
-/** How soon a store that may not vote yet looks again whether it may. */
+/** The polling interval while the store may not vote yet. */
 const soonMs = 50;
 
 /** The wait before the first range of a process, in rests between ranges: 1.5 s. */
@@ -58,9 +58,9 @@ const startRests = 70;
 const rangesMax = 4;
 
 /**
- * Compares this store with those of the other members for ever, and copies what it missed (R29). It hurries when the
- * store may lack something: after a start, after a change of members, and when a silent member answers again. Otherwise
- * it is slow, and reads every record now and then, so that damage is found before a record is needed (R19).
+ * Anti-entropy: continuously compares this store with the other members' and copies what it missed (R29). It runs fast
+ * after a start, after a membership change, and when an unresponsive member returns. Otherwise it runs slowly and
+ * eventually reads every record, so that corruption is found before the record is needed (R19).
  */
 export class Repair {
   readonly #options: RepairOptions;
@@ -108,12 +108,11 @@ export class Repair {
     this.#adoptedEpoch = inForce.context().epoch;
     this.#endListening = inForce.onAdopted(({ configuration }) => this.#adopted(configuration.epoch));
     this.#begin();
-    // Not at once: a process that has just started is slow, and would take processor time from clients of others on its
-    // machine.
+    // Start after a delay: a new process is slow, and would take CPU time from other nodes on the same machine.
     this.#later(startRests * tempo.hurryMs);
   }
 
-  /** How far this store is behind. */
+  /** The lag of this store. */
   get standing(): Standing {
     const { clock } = this.#options;
     return {
@@ -123,7 +122,7 @@ export class Repair {
     };
   }
 
-  /** How far each member of the configuration in force is behind, as far as this node knows. */
+  /** The lag of each current member, as last known to this node. */
   get members(): readonly MemberStanding[] {
     const { self, inForce } = this.#options;
     return (inForce.unanimousElectorate()?.members ?? []).map((member) =>
@@ -168,7 +167,7 @@ export class Repair {
     if (haveMembersChanged || isUnderWay) this.#begin();
   }
 
-  /** The store was opened, or other members are in force: it is compared with all of them, from the beginning. */
+  /** Starts a full comparison with all members, after the store opens or the membership changes. */
   #begin(): void {
     const electorate = this.#options.inForce.unanimousElectorate();
     [this.#urgent, this.#background] = [undefined, undefined];
@@ -258,9 +257,9 @@ export class Repair {
   }
 
   /**
-   * Leaves out members beyond a majority: a majority has everything that was chosen (R6), and a comparison costs each
-   * member processor time that clients need. The slow comparison covers them later. Each member chooses first those
-   * before it in the list, so that they share the work.
+   * Skips the members beyond a majority. A majority has every chosen value (R6), and each comparison takes CPU time
+   * from clients. The slow pass covers the skipped members later. Each member prefers those before it in the list,
+   * which spreads the load.
    */
   #spareSome(electorate: Electorate): void {
     const { self, knowsDigests } = this.#options;

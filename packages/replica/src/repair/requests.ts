@@ -21,7 +21,7 @@ const readsMax = 16;
 
 export interface RepairRequestsOptions {
   readonly exchange: Pick<Exchange, "ask">;
-  /** Whether a member compares itself by digests, and says how far it is behind: those of release 0.1.0 do not. */
+  /** Whether a member supports digest comparison and reports its lag. Release 0.1.0 does not. */
   readonly knowsDigests: (member: Member) => boolean;
   readonly clock: Clock;
   /** How long to wait for an answer once another member has answered. */

@@ -3,7 +3,7 @@ import type { StoreId } from "@quorate/synod";
 import type { Gate } from "./phase.ts";
 import type { Clock } from "../api/ports.ts";
 
-/** Keeps the rounds of this node back until it has heard that all stores are there which a cut names (R25). */
+/** Holds back this node's rounds until it knows that all snapshotting stores have adopted the cut (R25). */
 export class CutGate implements Gate {
   readonly #configuration: Configuration;
   readonly #clock: Pick<Clock, "now" | "after">;
@@ -30,13 +30,13 @@ export class CutGate implements Gate {
     if (mayBegin(this.#configuration, this.#there)) this.open();
   }
 
-  /** Another node has heard that all are there. */
+  /** Opens the gate because another node knows that all of them have adopted it. */
   open(): void {
     this.#isOpen = true;
     this.#tell();
   }
 
-  /** A later configuration is in force: what waits here has to begin anew. */
+  /** Called when a later configuration is adopted. Waiting rounds must restart. */
   end(): void {
     this.#isOver = true;
     this.#tell();
@@ -57,7 +57,7 @@ export class CutGate implements Gate {
     return this.#isOpen && !this.#isOver;
   }
 
-  /** The stores that the cut names and that were not heard of. */
+  /** The snapshotting stores that have not confirmed the cut. */
   get missing(): readonly StoreId[] {
     return cutOf(this.#configuration).filter((store) => !this.#there.has(store));
   }

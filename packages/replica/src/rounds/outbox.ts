@@ -6,7 +6,7 @@ interface OpenFrame {
   readonly header: FrameHeader;
   readonly messages: Message[];
   bytes: number;
-  /** How many of the messages are questions or answers of reads. */
+  /** The number of messages that are read requests or responses. */
   reads: number;
 }
 
@@ -14,8 +14,8 @@ interface OpenFrame {
 const headerWeight = 1024;
 
 /**
- * A frame with this many reads is sent at once, so that one end works on it while the other goes on. Writes wait for
- * the end of the tick: the more of them arrive together, the more share a sync.
+ * A frame with this many reads is sent immediately, so that both ends work in parallel. Writes wait for the end of the
+ * tick, so that more of them share a sync.
  */
 const readsMax = 64;
 const readKinds: ReadonlySet<Message["body"]["kind"]> = new Set(["read", "confirm", "observed", "confirmed"]);
@@ -34,9 +34,9 @@ export class Outbox {
   readonly #complete: (header: FrameHeader) => Omit<Frame, "messages">;
   readonly #observe: Observer;
   #open = new Map<Way, OpenFrame[]>();
-  /** Frames of replies that tell origins of attempts. */
+  /** The frames of `attempted` replies. */
   #told = new Map<Way, OpenFrame[]>();
-  /** Frames to send in the next turn: the origins of their attempts were told in this one. */
+  /** The frames to send in the next turn, after this turn's `attempted` replies. */
   #held = new Map<Way, OpenFrame[]>();
   #isDeferred = false;
 
@@ -86,8 +86,8 @@ export class Outbox {
       for (const [link, frames] of open) this.#send(link, frames);
       return;
     }
-    // Sent in the next turn, even if more attempts are told of by then: the sockets have the present replies before
-    // that.
+    // Send them in the next turn even if it has new `attempted` replies. The current replies reach the sockets before
+    // then.
     this.#held = open;
     this.#flushLater();
   }

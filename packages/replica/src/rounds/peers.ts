@@ -45,7 +45,7 @@ const peersMax = 64;
 /** The weight of a new sample in smoothed times. */
 const weight = 0.2;
 
-/** What other nodes' frames and answers tell of them: who they are, how far away, whether they live. Hints only. */
+/** Tracks the identity, latency and liveness of other nodes from their frames. These are hints only. */
 export class Peers {
   readonly #peers = new Map<StoreId, Peer>();
   readonly #full = new Set<StoreId>();
@@ -71,7 +71,7 @@ export class Peers {
     this.#peers.set(store, { process, protocol, heardAtMs: nowMs, distance, forwarded, ...unknown });
   }
 
-  /** Notes whether the store has room for new data, as its last frame said. */
+  /** Records whether the store's last frame reported disk space for new data. */
   hasRoom(store: StoreId, hasRoom: boolean): void {
     if (!hasRoom) this.#full.add(store);
     else if (this.#full.size > 0) this.#full.delete(store);
@@ -81,12 +81,12 @@ export class Peers {
     return this.#full.size > 0;
   }
 
-  /** Whether the store has no room for new data. With `sinceMs`, only if it was heard since. */
+  /** Whether the store has no disk space for new data. With `sinceMs`, only a report since then counts. */
   isFull(store: StoreId, sinceMs: number = Number.NEGATIVE_INFINITY): boolean {
     return this.#full.has(store) && (this.#peers.get(store)?.heardAtMs ?? sinceMs) >= sinceMs;
   }
 
-  /** The store answered an attempt, in the frame that was heard of it last. */
+  /** Records that the store's latest frame answered an attempt. */
   answered(store: StoreId, attempt: number, askedAtMs: number | undefined): void {
     const peer = this.#peers.get(store);
     if (peer === undefined) return;
@@ -113,15 +113,15 @@ export class Peers {
     return this.#peers.get(store)?.goneSince !== undefined;
   }
 
-  /** The store whose process this is, if its last frame said so. */
+  /** Returns the store of a process, according to its last frame. */
   storeOf(process: ProposerId): StoreId | undefined {
     for (const [store, peer] of this.#peers) if (peer.process === process) return store;
     return undefined;
   }
 
   /**
-   * Whether the store's process understands this kind of message, by the version of the peer protocol that its last frame
-   * came with, whichever end opened the stream. False as long as nothing was heard of it.
+   * Whether the store's process supports a message kind, according to the protocol version of its last frame on any
+   * stream. False until a frame has been received.
    */
   understands(store: StoreId, kind: Message["body"]["kind"]): boolean {
     const spoken = store === this.#self ? peerProtocol : (this.#peers.get(store)?.protocol ?? 0);
@@ -137,9 +137,7 @@ export class Peers {
     return this.#peers.get(store)?.distance.value;
   }
 
-  /**
-   * The time from forwarding operations until the store says that they are chosen: the least, and the recent average.
-   */
+  /** The minimum and recent average latency from forwarding operations until the store reports them as chosen. */
   forwardingTo(store: StoreId): { readonly leastMs: number | undefined; readonly typicalMs: number | undefined } {
     const peer = this.#peers.get(store);
     return { leastMs: peer?.forwarded.value, typicalMs: peer?.typicalMs };

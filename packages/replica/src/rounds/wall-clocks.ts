@@ -3,10 +3,10 @@ import { type ProposerId, type StoreId, majority } from "@quorate/synod";
 import type { Frame } from "../api/frame.ts";
 import type { Clock } from "../api/ports.ts";
 
-/** Each member is told the time of day so often, with a frame that travels anyway. */
+/** The interval at which the wall-clock time is piggybacked on a frame to each member. */
 const tellEveryMs = 1_000;
 
-/** Whoever has sent frames for so long, and none with the time, is of a release that does not tell it. */
+/** A member that sends frames without the time for this long runs a release that does not report it. */
 const muteMs = 5_000;
 
 /** Stores remembered; a cluster has far fewer. */
@@ -17,17 +17,17 @@ export type Told = Pick<Frame, "wallMs" | "agreedMs">;
 const nothing: Told = {};
 
 /**
- * What the members' clocks say. A single one may be an hour ahead, and what is due by it alone would happen an hour early
- * (R24). What was heard once goes on by this node's steady clock, so that silence changes nothing. All times in here are
- * those when that clock was 0.
+ * Tracks the members' wall clocks. A single clock may be an hour ahead, and trusting it would expire things early
+ * (R24). Each reading advances with this node's monotonic clock, so a silent member changes nothing. All times here are
+ * offsets from that clock.
  */
 export class WallClocks {
   readonly #self: StoreId;
   readonly #clock: Clock;
   readonly #configuration: () => Configuration | undefined;
-  /** Of each store; a frame takes its time, so they are a little late. */
+  /** The clock of each store. Network latency makes the readings slightly late. */
   readonly #clocks = new Map<StoreId, number>();
-  /** What somebody says who knows the clocks of all members. */
+  /** The time reported by a node that knows the clocks of all members. */
   #agreed: number | undefined;
   readonly #toldAtMs = new Map<StoreId, number>();
   readonly #processes = new Map<StoreId, { readonly id: ProposerId; readonly sinceMs: number }>();
@@ -38,7 +38,7 @@ export class WallClocks {
     this.#configuration = configuration;
   }
 
-  /** What a frame to this store tells of the time, if it is its turn. */
+  /** Returns the time fields for a frame to this store, if they are due. */
   toTell(store: StoreId | ""): Told {
     if (store === "" || this.#clock.wall === undefined) return nothing;
     const now = this.#clock.now();
@@ -53,7 +53,7 @@ export class WallClocks {
   /** A frame has come, with something of the time or without it. */
   heard(store: StoreId, process: ProposerId, { wallMs, agreedMs }: Told): void {
     if (this.#processes.get(store)?.id !== process) {
-      // It knows nothing yet, and is told with the answer.
+      // The sender has no readings yet, so include the time in the response.
       this.#toldAtMs.delete(store);
       if (this.#processes.size >= storesMax) this.#processes.clear();
       this.#processes.set(store, { id: process, sinceMs: this.#clock.now() });
@@ -81,7 +81,7 @@ export class WallClocks {
   #agreedOr(choose: (times: readonly number[], members: number) => number): number | undefined {
     const { times, members } = this.#known();
     if (members === 0) return undefined;
-    // With one clock wrong and another one unknown, nobody could tell which of two is right.
+    // With one clock wrong and another unknown, it is impossible to decide which of two readings is right.
     const isUnsure = times.length < members;
     if (isUnsure && this.#agreed !== undefined) return this.#clock.now() + this.#agreed;
     return times.length < majority(members) ? undefined : this.#clock.now() + choose(times, members);

@@ -1,7 +1,7 @@
 import type { Message } from "../api/frame.ts";
 import { answerWeight } from "../operations/batch.ts";
 
-/** What a message takes beside its texts and bytes. */
+/** The fixed overhead of a message, excluding its strings and bytes. */
 const fixed = 256;
 
 /** Returns a conservative estimate of a message's encoded size, in bytes. */

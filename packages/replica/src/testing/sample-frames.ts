@@ -280,7 +280,7 @@ export function frameWith(messages: readonly Message[], durable = 0): Frame {
   };
 }
 
-/** A frame as it is before there is a cluster: a probe of whoever listens. */
+/** A frame from before a cluster exists: a probe of an unknown node. */
 export const probeFrame: Frame = {
   ...frameWith([{ kind: "question", attempt: 1, body: { kind: "probe" } }]),
   cluster: "",

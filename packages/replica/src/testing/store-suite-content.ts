@@ -3,7 +3,7 @@ import { playAgainstModel } from "./store-model.ts";
 import type { StoreBatch } from "../api/ports.ts";
 import { type StoreTest, empty, reopened } from "./store-harness.ts";
 
-/** What a store promises of single registers. */
+/** Tests a store's guarantees for single registers. */
 export function registerTests(test: StoreTest): void {
   test("registers come back in the order of the keys asked for, absent ones as undefined", async (_subject, store) => {
     await store.open();
@@ -111,7 +111,7 @@ export function registerTests(test: StoreTest): void {
   });
 }
 
-/** What a store promises of listings. */
+/** Tests a store's guarantees for listings. */
 export function listTests(test: StoreTest): void {
   test("keys are listed by code points, so that those above U+FFFF come last", async (_subject, store) => {
     await store.open();

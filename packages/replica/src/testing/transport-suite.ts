@@ -148,7 +148,7 @@ function failureTests(test: Test): void {
     from.send(numbered(2));
     const after = new Mailbox(bed.clock);
     await bed.start(after.receive, peer.address);
-    // Frames may be lost while the connection is made anew, so the sender insists.
+    // Frames may be lost during a reconnect, so the sender retries.
     const arrived = await sendUntilArrived(bed.clock, link, after);
     assertSame(arrived, numbered(3), "a frame after the restart");
   });
@@ -170,7 +170,9 @@ function failureTests(test: Test): void {
   });
 }
 
-/** The samples that the other end says to understand; a transport that does not tell carries what 0.1.0 did. */
+/**
+ * Returns the samples that the receiver supports. A transport that reports no version supports those of release 0.1.0.
+ */
 async function readableAt(link: Link, mailbox: Mailbox): Promise<readonly Message[]> {
   // By the time this frame arrives, the other end has greeted.
   link.send(probeFrame);

@@ -3,7 +3,7 @@ import type { Resolution, Transform } from "../api/transaction.ts";
 import { Unready } from "../api/unready.ts";
 import { checkKeys } from "./resolution.ts";
 
-/** What a transform made, or threw. */
+/** The result of a transform, or the error that it threw. */
 export type Transformed<Output> =
   | { readonly kind: "made"; readonly output: Output }
   | { readonly kind: "threw"; readonly error: unknown };

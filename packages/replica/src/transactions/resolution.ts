@@ -11,7 +11,7 @@ export interface ResolutionBounds {
 /** About what a register takes beside its payload and the writes of a note. */
 const envelopeBytes = 256 * 1024;
 
-/** What a write takes in a note beside its key and payload. */
+/** The overhead of a write in a commit record, excluding its key and payload. */
 const writeBytes = 16;
 
 /** Throws unless a transaction may decide so: nothing is changed then. */
