@@ -3,7 +3,7 @@ import type { Change, Command, Current, Decision, Replica } from "@quorate/repli
 import { type Content, type Input, type Output, applied, isCount } from "./watching/model.ts";
 import { bytesOf, textOf } from "./text.ts";
 
-/** What an operation showed of a key. */
+/** The state of a key that an operation returned. */
 export interface Known {
   readonly content: Content;
   readonly revision: string | undefined;
@@ -44,7 +44,7 @@ export async function ask(
   return { output, content, revision: done.revision, isNew };
 }
 
-/** What nodes make of the operations that others forward to them. */
+/** Decodes a forwarded operation into its change function. */
 export function changeIn(command: Uint8Array): Change<Uint8Array> {
   const { input, revision } = JSON.parse(textOf(command)) as { readonly input: Input; readonly revision?: string };
   const change = changeFor(input, revision);

@@ -34,7 +34,7 @@ export class Bank {
     return this.#stamps++;
   }
 
-  /** What all accounts have, by the content of their keys. */
+  /** Returns the balances of all accounts, given the content of their keys. */
   amountsIn(contentOf: (key: string) => string | undefined): BankOutput {
     return accounts.map((key) => Number(contentOf(key) ?? 0));
   }
@@ -52,7 +52,7 @@ export class Bank {
     );
   }
 
-  /** What all accounts have, as this node tells. */
+  /** Reads the balances of all accounts through a node. */
   async sum(node: SimNode): Promise<BankOutput | undefined> {
     return await this.#operate(`auditor at ${node.name}`, node, { kind: "sum" }, 10_000);
   }

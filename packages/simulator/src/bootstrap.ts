@@ -1,7 +1,7 @@
 import type { ActorOptions } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
 
-/** Makes the first cluster of a run, as its plan says, and resolves when all of its nodes are members. */
+/** Bootstraps the initial cluster according to the plan, and resolves when all its nodes are members. */
 export async function born(options: ActorOptions): Promise<void> {
   const { plan, cluster } = options;
   const nodes = Array.from({ length: plan.nodes }, () => cluster.add());
@@ -16,7 +16,9 @@ export async function born(options: ActorOptions): Promise<void> {
   await cluster.call(former, (replica) => replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY));
 }
 
-/** A former that dies goes on by itself with what it formed; before that it is told again. */
+/**
+ * If the bootstrapping node crashes after forming the cluster, it resumes by itself. Otherwise the request is repeated.
+ */
 async function bornAsAList(options: ActorOptions, former: SimNode, nodes: readonly SimNode[]): Promise<void> {
   const { plan, cluster, stream, watch, time } = options;
   const initial = { members: nodes.map((node) => node.target), token: `token ${plan.seed}` };
@@ -32,7 +34,7 @@ async function bornAsAList(options: ActorOptions, former: SimNode, nodes: readon
   while (!isBorn(former, nodes)) {
     const stage = former.replica?.status().stage.kind;
     if (former.isUp && (stage === "blank" || stage === "forming")) {
-      // Refused while it dies; the next look shows what it came to.
+      // The call fails if the node crashes. The next check shows whether it took effect.
       await cluster.call(former, (replica) => replica.formWith(initial)).catch(() => undefined);
     }
     await time.sleep(20);

@@ -3,7 +3,7 @@ import type { ReplicaEvent } from "@quorate/replica";
 import type { Situation } from "./watching/sometimes.ts";
 import type { Trace } from "./trace.ts";
 
-/** Notes what a replica says of itself, and recognizes situations in it. */
+/** Records a replica's event in the trace, along with any situation that it reaches. */
 export function narrated(
   event: ReplicaEvent,
   node: { readonly name: string },

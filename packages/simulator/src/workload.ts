@@ -19,12 +19,12 @@ import { type Input, type Output, answerText, describe } from "./watching/model.
 import type { Stream } from "./random.ts";
 import { textOf } from "./text.ts";
 
-/** Clients that ask, on contended keys, and remember what they were told. */
+/** Clients that send operations on contended keys and record their history. */
 export class Workload {
   readonly history: Operation<Input, Output>[] = [];
   readonly counts: Record<Outcome, number> = { applied: 0, "not-applied": 0, unknown: 0 };
   readonly keys: readonly string[];
-  /** What was answered with a revision. */
+  /** The results that included a revision. */
   readonly facts: Fact[] = [];
   readonly #options: ActorOptions;
   readonly #newest = new Map<string, string>();
@@ -75,7 +75,7 @@ export class Workload {
   async #client(index: number, stream: Stream): Promise<void> {
     const { plan, time } = this.#options;
     const client = `client ${index}`;
-    // Of its own, so that those who list nothing do what they did before there were lists.
+    // A separate random stream keeps runs without listings unchanged.
     const lists = stream.fork("lists");
     while (this.#left > 0) {
       if (plan.lists > 0 && lists.chance(plan.lists)) {
@@ -129,8 +129,8 @@ export class Workload {
   }
 
   /**
-   * Begins a look at all keys. The returned function ends it with what was seen of them: of each key what it held at some
-   * moment in between (R21, R22). What is behind `end` was not looked at.
+   * Starts a read of all keys. The returned function completes it with the observed state, which each key must have had
+   * at some point in between (R21, R22). Keys beyond `end` were not read.
    */
   look(client: string): (seen: ReadonlyMap<string, Known>, end?: string) => void {
     const calls = this.keys.map((key) => ({ key, call: this.#stamps++, since: this.#newest.get(key) }));
@@ -145,7 +145,7 @@ export class Workload {
     };
   }
 
-  /** Lists all keys, or takes a snapshot of them in parts of so many entries, which shows them at one instant (R21). */
+  /** Lists all keys, or takes an atomic snapshot of them in parts of `part` entries (R21). */
   async #list(client: string, node: SimNode, part: number | undefined): Promise<void> {
     const { cluster, plan, trace, watch } = this.#options;
     trace.note("call", client, this.#stamps, () => `${node.name} lists all keys`);

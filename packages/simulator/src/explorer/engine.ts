@@ -126,7 +126,7 @@ function act<Slot>(state: EngineState<Slot>, index: number, client: EngineClient
     );
     return;
   }
-  // Any majority of those that answered may be the one that is heard: each may make another value the highest.
+  // The client may receive any majority of the responses, and each may yield a different highest value.
   const found = new Set(
     highestOfMajorities(
       answers.filter((each) => each !== "accepted"),

@@ -4,7 +4,7 @@ export class Interner<Thing> {
   readonly #things: Thing[] = [];
   readonly #nameOf: (thing: Thing) => string;
 
-  /** `nameOf` tells apart exactly the things that must not be taken for one. */
+  /** `nameOf` must return the same name for two values exactly if they are interchangeable. */
   constructor(nameOf: (thing: Thing) => string) {
     this.#nameOf = nameOf;
   }

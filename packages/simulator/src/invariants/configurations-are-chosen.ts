@@ -44,7 +44,7 @@ function whatIsMissing({ configuration, ballot }: Link, witness: Witness): strin
   const deciding = storesIn(before.kind === "stable" ? before.members : before.old);
   if (!isQuorum(registerQuorum(before), deciding.filter(holds))) return "which is not chosen yet";
   if (configuration.kind === "joint") return undefined;
-  // Chosen again at a higher ballot it need not be installed where it is in force already.
+  // If it was chosen again at a higher ballot, stores that already adopted it need not install it.
   const knows = (id: StoreId) => holds(id) || hasReached(witness, id, configuration.epoch);
   const members = storesIn(configuration.members);
   return isQuorum(quorumOf(members), members.filter(knows)) ? undefined : "which too few of its members hold";

@@ -5,9 +5,8 @@ import { type DurableStep, type StoreView, type Witness, configurationKey } from
 import type { Invariant } from "./invariant.ts";
 
 /**
- * R31: once the new set of a change is in force anywhere, every newcomer holds, for every key, at least what was chosen
- * when the joint phase began, unless the change was allowed to leave one behind. A key that was deleted or collected
- * meanwhile owes nothing.
+ * R31: once any store adopts the new set, every added member has, for every key, at least the value that was chosen
+ * when the joint phase began, unless the change set `allowDegraded`. Keys deleted or collected meanwhile are exempt.
  */
 export function newcomersAreWhole(): Invariant {
   /** What was chosen when each joint epoch began. */

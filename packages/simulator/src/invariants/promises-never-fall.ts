@@ -18,7 +18,7 @@ export function promisesNeverFall(): Invariant {
           return `the promise of ${key} on ${store.node} fell from ${formatBallot(promised)} to ${formatBallot(now)}`;
         }
         const accepted = was?.accepted ?? zeroBallot;
-        // What was collected is gone, and the floor stands for it: also where a promise followed in the same batch.
+        // The floor replaces a collected value, even if a promise followed in the same batch.
         if (is !== undefined && compareBallots(maxBallot(is.accepted, store.floor), accepted) < 0) {
           return `the accepted ballot of ${key} on ${store.node} fell below ${formatBallot(accepted)}`;
         }

@@ -1,18 +1,18 @@
 import type { Model } from "@quorate/linearizability";
 
-/** What a client asks of a bank: accounts are named by their places. */
+/** A bank operation. Accounts are identified by index. */
 export type BankInput =
   /** Takes an amount from one account and gives it to another, in one transaction. */
   | { readonly kind: "transfer"; readonly from: number; readonly to: number; readonly amount: number }
   /** Gives all that an account has to another, and deletes it. */
   | { readonly kind: "close"; readonly from: number; readonly to: number }
-  /** Looks at all accounts at one instant. */
+  /** Reads all accounts atomically. */
   | { readonly kind: "sum" }
   /** An ordinary change, and an ordinary read, of one account. */
   | { readonly kind: "deposit"; readonly to: number; readonly amount: number }
   | { readonly kind: "look"; readonly at: number };
 
-/** What the accounts that were named had before, in the order of their places. */
+/** The previous balances of the accounts involved, in index order. */
 export type BankOutput = readonly number[];
 
 /** Several registers as one object: transactions over them are strictly serializable if it is linearizable (R23). */

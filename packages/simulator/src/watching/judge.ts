@@ -2,23 +2,23 @@ import { checkHistory, describeViolation, type Model, type Operation, renderTime
 import { type BankInput, type BankOutput, bankModel } from "./bank-model.ts";
 import { type Input, type Output, keyModel } from "./model.ts";
 
-/** States that the checker may look at for one key. */
+/** The checker's step limit for one key. */
 const statesMax = 2_000_000;
 
-/** What is wrong with a history: in words, and as a page with a picture if it was decided. */
+/** A description of why a history failed the check, with an HTML timeline if a violation was found. */
 export interface Judgement {
   readonly detail: string;
   readonly timeline: (() => string) | undefined;
 }
 
-/** Judges what clients were told; undefined if some order explains it. */
+/** Checks the clients' history. Returns undefined if it is linearizable. */
 export function judge(history: readonly Operation<Input, Output>[]): Judgement | undefined {
   return judgeBy(keyModel(history), history);
 }
 
 /**
- * The same for what a cut has (R25): a part of a history, of which all is known, in which much is in doubt. Undefined, too, if
- * it takes long to find out.
+ * Checks a cut against a history prefix with many unknown outcomes (R25). Also returns undefined if the check reaches
+ * its step limit.
  */
 export function judgeCut<State, In, Out>(
   model: Model<State, In, Out>,
@@ -28,7 +28,7 @@ export function judgeCut<State, In, Out>(
   return verdict.kind === "violation" ? describeViolation(model, verdict) : undefined;
 }
 
-/** The same for a bank: whether its transactions are strictly serializable (R23). */
+/** Checks that the bank's transactions are strictly serializable (R23). */
 export function judgeBank(
   accounts: number,
   history: readonly Operation<BankInput, BankOutput>[],

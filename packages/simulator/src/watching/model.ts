@@ -1,6 +1,6 @@
 import type { Model, Operation } from "@quorate/linearizability";
 
-/** What a client asks of a key. Tags are used once, so that equal contents are the same write. */
+/** An operation on a key. Tags are unique, so equal contents come from the same write. */
 export type Input =
   | { readonly kind: "read" }
   | { readonly kind: "write"; readonly tag: string }
@@ -12,7 +12,7 @@ export type Input =
   | { readonly kind: "delete" }
   | { readonly kind: "increment" };
 
-/** What it was told: whether the operation did what it says, and the content it left, or found where it did nothing. */
+/** The result of an operation: whether it succeeded, and the content that it left or, on failure, found. */
 export interface Output {
   readonly done: boolean;
   readonly content: string | undefined;
@@ -21,7 +21,7 @@ export interface Output {
 /** The content of a key; undefined while it is absent. */
 export type Content = string | undefined;
 
-/** What an operation answers, and leaves behind, on a content. */
+/** Returns the result of applying an operation to a content, and the new content. */
 export function applied(content: Content, input: Input): { readonly content: Content; readonly output: Output } {
   switch (input.kind) {
     case "read":
@@ -54,9 +54,9 @@ function wrote(content: string): { readonly content: Content; readonly output: O
 }
 
 /**
- * One key as a linearizable object: what the histories of a run are checked against. An operation of which nobody knows
- * the outcome is tried only where it leaves the beginning of a content that somebody saw: had it left anything else,
- * what came next did not look, and fits without it too. Without this, every such operation doubles the search.
+ * The linearizability model of one key. An operation with an unknown outcome is tried only if it leaves a prefix of a
+ * content that some client observed; otherwise later operations did not depend on it. Without this pruning, each such
+ * operation would double the search.
  */
 export function keyModel(history: readonly Operation<Input, Output>[]): Model<Content, Input, Output> {
   const seen = new Set<string>();
@@ -95,7 +95,7 @@ export function describe(input: Input): string {
   }
 }
 
-/** What an operation was told, in words. */
+/** Formats the result of an operation. */
 export function answerText({ done, content }: Output): string {
   return `${done ? "" : "refused: "}${content ?? "absent"}`;
 }

@@ -187,7 +187,7 @@ export class Spotter {
     }
   }
 
-  /** A store told a reader at which ballot it accepted last. */
+  /** Records the last accepted ballot that a store returned to a reader. */
   #found(reading: string, accepted: Ballot, epoch: number): void {
     if (!isZeroBallot(accepted) && accepted.epoch < epoch) this.reach("a quorum read fell back because of the epoch");
     const ballot = formatBallot(accepted);

@@ -11,7 +11,7 @@ import type { Faults } from "../plan.ts";
 import type { Stream } from "../random.ts";
 import type { Owner, VirtualTime } from "./virtual-time.ts";
 
-/** What is durable on a disk. */
+/** The durable content of a disk. */
 export interface Image {
   readonly registers: Map<string, Register>;
   readonly meta: Map<string, Uint8Array>;
@@ -32,7 +32,7 @@ export interface DurableBatch {
 /** Why a disk is no use any more: its member has to be replaced. */
 export type Loss = "wiped" | "older" | "torn" | "corrupt" | "misdirected";
 
-/** The disk of a node. It outlives processes; what was written and not synced when one dies is lost, or kept whole. */
+/** The disk of a node, which outlives its processes. In a crash, an unsynced batch is lost or kept atomically. */
 export class Disk {
   readonly node: string;
   image: Image = emptyImage();
@@ -41,7 +41,7 @@ export class Disk {
   loss: Loss | undefined;
   /** Registers that fail their check (R19). */
   readonly badKeys: Set<string> = new Set();
-  /** What was asked for and is not durable yet, in order. */
+  /** The writes that are not durable yet, in order. */
   readonly pending: (StoreBatch | "erase")[] = [];
   /** When the last of it will be: nothing overtakes on a disk. */
   busyUntilMs = 0;
@@ -72,7 +72,7 @@ export class Disk {
     return image.sequence;
   }
 
-  /** Everything goes; what was there is left to whoever still looks at it. */
+  /** Replaces the content with an empty image. References to the old image stay valid. */
   wipe(): void {
     this.image = emptyImage();
     this.snapshot = undefined;
@@ -86,7 +86,7 @@ export class Disk {
     return first === undefined || first === "erase" ? 0 : this.apply(first);
   }
 
-  /** The process died: what is under way is lost, or reached the disk up to some point. True if all of it did. */
+  /** Simulates a crash: only a prefix of the pending writes becomes durable. Returns true if all of them did. */
   crash(stream: Stream): boolean {
     const kept = stream.below(this.pending.length + 1);
     for (let step = 0; step < kept; step++) this.settle();
@@ -106,7 +106,7 @@ function emptyImage(): Image {
   return { registers: new Map(), meta: new Map(), sequence: 0, counter: 0, registersTotal: 0, level: 1 };
 }
 
-/** What a process that died in the middle of a task still asks for: it reaches no disk. */
+/** The result of I/O that a crashed process starts while finishing its task: it never completes. */
 function never(): Promise<never> {
   return new Promise(() => {});
 }
@@ -117,14 +117,14 @@ export interface DiskStoreOptions {
   readonly owner: Owner;
   readonly stream: Stream;
   readonly syncMs: number;
-  /** What may go wrong now; it changes when the faults stop. */
+  /** Returns the current fault probabilities, which change when fault injection stops. */
   readonly faults: () => Pick<Faults, "writeDeath" | "slowSync" | "eio" | "fullDisk">;
   readonly onFault: (kind: string) => void;
   /** Ends the process at once. */
   readonly die: (why: string) => void;
 }
 
-/** What a process sees of its disk. After the first error everything rejects. */
+/** A process's view of its disk. After the first error, every call rejects. */
 export class DiskStore implements AcceptorStore {
   readonly #options: DiskStoreOptions;
   #error: Error | undefined;
@@ -215,7 +215,7 @@ export class DiskStore implements AcceptorStore {
     });
   }
 
-  /** How long until something is durable that takes `delayMs` by itself and waits for what was asked for before it. */
+  /** Returns the delay until a write that takes `delayMs` is durable, after all earlier writes. */
   #turnAfter(delayMs: number): number {
     const { disk, time } = this.#options;
     disk.busyUntilMs = Math.max(disk.busyUntilMs, time.nowMs + delayMs);

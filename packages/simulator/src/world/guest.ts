@@ -1,6 +1,6 @@
 import type { Clock, Replica, ReplicaOptions } from "@quorate/replica";
 
-/** What a process has beside its replica: a service that is built on it. */
+/** A service that runs in a process on top of its replica. */
 export interface Guest extends Partial<Pick<ReplicaOptions, "clock" | "attention" | "commands">> {
   readonly opened: (replica: Replica) => void;
 }

@@ -60,13 +60,13 @@ export interface NetworkOptions {
   readonly delayMs: number;
   readonly faults: () => Faults;
   readonly onFault: (kind: string) => void;
-  /** A frame leaves a process, whatever becomes of it. */
+  /** Called when a process sends a frame, whether or not it arrives. */
   readonly onSent: (frame: Frame, from: Endpoint, to: string) => void;
   /** A frame is about to be received; false keeps it away. */
   readonly onArrival: (frame: Frame, to: Endpoint) => boolean;
   /** Takes frames on their way; undefined for the network's own delay. */
   readonly carry: Carry | undefined;
-  /** A process dies within its broadcast. */
+  /** Crashes a process during a broadcast. */
   readonly die: (endpoint: Endpoint, why: string) => void;
 }
 
@@ -74,10 +74,10 @@ function halfOf<Item>(items: readonly Item[]): readonly Item[] {
   return items.slice(0, Math.floor(items.length / 2));
 }
 
-/** Of the late copies, how many are kept back until all is over; and the most of them. */
+/** The fraction of late duplicates that are held until the end of the run, and their maximum number. */
 const keptShare = 0.3;
 const keptMax = 200;
-/** How long it takes to bring them, once that begins. */
+/** The time it takes to deliver all held duplicates. */
 export const keptMsMax = 100;
 
 /** A network that loses, repeats, delays, reorders and cuts, silently. Frames are never changed, so none is copied. */
@@ -88,7 +88,7 @@ export class Network {
   readonly #cuts = new Set<string>();
   readonly #slow = new Map<string, number>();
   readonly #lastAtMs = new Map<string, number>();
-  /** Copies that come when nobody thinks of them any more. */
+  /** The duplicates held until the end of the run. */
   #kept: (() => void)[] = [];
 
   constructor(options: NetworkOptions) {
@@ -198,7 +198,7 @@ export class Network {
       onFault("reorder");
       return tookMs + stream.below(4 * delayMs + 4);
     }
-    // One stream a link: nothing overtakes.
+    // Each link is one stream, so its frames stay in order.
     const lastMs = this.#lastAtMs.get(way) ?? 0;
     if (time.nowMs + tookMs < lastMs) tookMs = lastMs - time.nowMs;
     this.#lastAtMs.set(way, time.nowMs + tookMs);
@@ -231,7 +231,7 @@ export class Network {
   }
 }
 
-/** What an endpoint knows of another one: an earlier release knows of no version above its own. */
+/** The protocol version that an endpoint sees in another. An earlier release knows no version above its own. */
 function spokenBetween(self: Endpoint, other: Endpoint | undefined): number | undefined {
   return other && Math.min(self.protocol, other.protocol);
 }

@@ -3,7 +3,7 @@ import type { ProposerId } from "@quorate/synod";
 import type { Disk } from "./disk.ts";
 import { Owner } from "./virtual-time.ts";
 
-/** What a caller learns when the process it asked died: nothing. */
+/** The error for a call whose process crashed. The outcome of the call is unknown. */
 export class ProcessDied extends Error {
   static {
     brandError(this, "@quorate/simulator.ProcessDied");
@@ -15,7 +15,7 @@ export class SimNode {
   readonly name: NodeId;
   readonly address: string;
   readonly disk: Disk;
-  /** The id of its process, once it said anything, and the last batch that was durable when it opened the disk. */
+  /** The ID of the current process once it has sent a frame, and the last durable batch when it opened the disk. */
   process: ProposerId | undefined;
   openedAt = 0;
   /** How many processes it had. */
@@ -25,7 +25,7 @@ export class SimNode {
   isEarlier = false;
   /** There while its process serves. */
   replica: Replica | undefined;
-  /** Whoever waits for this process. */
+  /** The rejection callbacks of pending calls to this process. */
   readonly callers: Set<(error: ProcessDied) => void> = new Set();
 
   constructor(name: string, disk: Disk, address: string = `sim://${name}`) {
@@ -40,7 +40,7 @@ export class SimNode {
     return this.replica !== undefined && this.owner.alive;
   }
 
-  /** Whether a frame tells this process that its disk once held more. */
+  /** Whether a frame reveals that this process's disk was rolled back. */
   isBetrayedBy({ seen }: Frame): boolean {
     return seen.some(({ process, durable }) => process !== this.process && durable > this.openedAt);
   }

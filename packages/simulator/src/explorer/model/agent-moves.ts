@@ -7,7 +7,7 @@ import type { Column } from "./column.ts";
 import type { Core } from "./core.ts";
 import { type Question, nameOfQuestion } from "./question.ts";
 
-/** Where a step of one agent leads. */
+/** The result of one step of an agent. */
 export interface AgentMove {
   readonly next: number;
   readonly label: string;
@@ -79,7 +79,7 @@ export class AgentMoves {
     ));
   }
 
-  /** The steps of an agent; `seen` names all that it can know of the world, which `look` gives in full. */
+  /** Returns an agent's steps. `seen` is the cache key for the view that `look` builds. */
   moves(
     index: number,
     number: number,
@@ -135,7 +135,7 @@ export class AgentMoves {
     }));
   }
 
-  /** One value to a ballot, ever (R15). */
+  /** Checks that a ballot never carries two values (R15). */
   #reuseIn(agent: Agent): string | undefined {
     const accepts = agent.sent.flatMap((number) => {
       const { body } = this.question(number);

@@ -3,7 +3,7 @@ import { type Answer as Heard, type Ballot, type Quorum, type StoreId, compareBa
 import type { Core } from "./core.ts";
 import type { Answer, Question } from "./question.ts";
 
-/** What an agent may know of the world when it takes a step. */
+/** The state that an agent can observe when it takes a step. */
 export interface View {
   readonly core: Core;
   /** The stores by place. */
@@ -38,13 +38,13 @@ export function hasUseFor(counters: Counters, epoch: number): boolean {
   return Object.keys(counters).some((each) => Number(each) >= epoch);
 }
 
-/** What every agent has: the questions it ever sent, and those of them whose answers still count. */
+/** The state common to all agents: every request sent, and those whose responses are still awaited. */
 export interface Asking {
   readonly sent: readonly number[];
   readonly open: readonly number[];
 }
 
-/** What a read found, to be judged against everything chosen. */
+/** The result of a read, to be checked against the chosen values. */
 export interface ReadResult {
   /** The highest ballot that was chosen when the read began. */
   readonly since: Ballot | undefined;
@@ -81,8 +81,8 @@ function smallestQuorums(view: View, quorum: Quorum): readonly (readonly number[
 }
 
 /**
- * The steps that send a question: it goes on its way and stays on it, or, `atOnce`, a smallest quorum takes it in the
- * very step and nobody else ever does, which leaves out answers that come one by one and late copies.
+ * Returns the steps that send a request. Normally it stays in the network forever. With `atOnce`, a minimal quorum
+ * processes it in the same step and no other store ever does, which omits interleaved responses and late duplicates.
  */
 export function sending<Agent extends Asking>(
   agent: Agent,
@@ -98,7 +98,7 @@ export function sending<Agent extends Asking>(
   }));
 }
 
-/** Every set of answers that may be the ones heard, at most one of each store. */
+/** Returns every set of responses that the agent may receive, with at most one per store. */
 export function heard<Kind extends Answer["kind"]>(
   view: View,
   question: number,

@@ -5,10 +5,10 @@ import { stepsOfCoordinator } from "./coordinator.ts";
 import { type Proposer, nameOfProposer, stepsOfProposer } from "./proposer.ts";
 import { type Reader, nameOfReader, stepsOfReader } from "./reader.ts";
 
-/** Whoever asks the stores. */
+/** A process that sends requests to the stores. */
 export type Agent = Proposer | Reader | Collector | Coordinator;
 
-/** Tells states of one agent apart. */
+/** Returns a key that identifies an agent's state. */
 export function nameOfAgent(agent: Agent): string {
   switch (agent.kind) {
     case "proposer":

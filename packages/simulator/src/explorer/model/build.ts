@@ -28,7 +28,7 @@ function ballotOf(proposer: string, counter: number): Ballot {
   return { epoch: firstEpoch, counter, proposer: proposer as ProposerId };
 }
 
-/** What the members of a cluster hold at first. */
+/** The initial state of a cluster's members. */
 export interface Founding {
   readonly columns: readonly Column[];
   readonly stores: readonly StoreId[];

@@ -13,7 +13,7 @@ export interface Proposal {
   readonly round: Round;
 }
 
-/** What is chosen for ever: kept beside the protocol, to judge it. */
+/** The history of chosen values. It is not protocol state, and is kept only to check invariants. */
 export interface Chosen {
   /** Values of the data register that a quorum accepted, or a read returned; lowest ballot first. */
   readonly proposals: readonly Proposal[];
@@ -24,13 +24,13 @@ export interface Chosen {
 /** Nothing was chosen yet. */
 export const nothingChosen: Chosen = { proposals: [], configurations: [] };
 
-/** Tells apart what was chosen. */
+/** Returns a key that identifies a history of chosen values. */
 export function nameOfChosen({ proposals, configurations }: Chosen): string {
   const ids = configurations.map(({ id }) => id).toSorted();
   return `${proposals.map(({ number }) => number).join()}|${ids.join()}`;
 }
 
-/** What was chosen afterwards, and what is wrong with that. */
+/** The updated history and the violation, if any. */
 export interface Judgement {
   readonly chosen: Chosen;
   readonly broken: string | undefined;
@@ -55,9 +55,9 @@ export function isChosenBy(core: Core, { body, configuration }: Question, voters
 }
 
 /**
- * One more value of the data register is chosen. Everything chosen has to lie on one line of descent, in the order of
- * ballots: a value continues from the one before it, or from nothing where that one was a tombstone. No operation is on
- * it twice, and none that began after a higher ballot was chosen.
+ * Records a newly chosen value of the data register. Chosen values must form one chain in ballot order: each derives
+ * from the previous one, or from nothing after a tombstone. No operation appears twice, and none that began after a
+ * higher ballot was chosen.
  */
 export function choose(chosen: Chosen, proposal: Proposal, sent: readonly Proposal[]): Judgement {
   if (chosen.proposals.some(({ number }) => number === proposal.number)) return { chosen, broken: undefined };

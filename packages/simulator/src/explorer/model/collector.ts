@@ -23,7 +23,7 @@ export interface CollectorPlan {
   readonly kind: "collector";
   readonly name: string;
   readonly counters: Counters;
-  /** Whether all members take each of its prepares at once. */
+  /** Whether all members process each prepare in the step that sends it. */
   readonly preparesAtOnce: boolean;
 }
 
@@ -53,7 +53,7 @@ export function collector(plan: CollectorPlan, chain: Chain): Collector {
   };
 }
 
-/** Tells collectors of one plan apart. */
+/** Returns a key that identifies a collector's state. */
 export function nameOfCollector({ chain, phase, drawn, sent, open }: Collector): string {
   const asked = phase.kind === "idle" ? "" : `${phase.kind} ${phase.question}`;
   return `${nameOfChain(chain)}|${asked}|${drawn.epoch} ${drawn.counter}|${sent.join()}|${open.join()}`;

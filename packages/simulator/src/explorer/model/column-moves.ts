@@ -4,7 +4,7 @@ import type { Core } from "./core.ts";
 import type { Question } from "./question.ts";
 import { nameOfChain } from "./text.ts";
 
-/** Where a step of one store leads; `votes` are the accepts it acknowledged by it. */
+/** The result of one step of a store. `votes` are the accepts that the step acknowledged. */
 export interface ColumnMove {
   readonly next: number;
   readonly votes: readonly number[];
@@ -65,7 +65,7 @@ export class ColumnMoves {
     return move;
   }
 
-  /** The store without answers to questions that are not open; `owner` names the state of who asks. */
+  /** Returns the store without its responses to closed requests. `owner` identifies the requester's state. */
   pruned(number: number, owner: string, isOpen: (question: number) => boolean): number {
     let known = this.#pruned.get(owner);
     if (known === undefined) this.#pruned.set(owner, (known = new Map<number, number>()));
@@ -85,7 +85,7 @@ export class ColumnMoves {
     return after === before ? number : this.#columns.number(after);
   }
 
-  /** What the asker of some questions can tell of the store: equal numbers look the same to it. */
+  /** Returns an ID for the part of the store's state that a requester can observe. */
   sign(number: number, asker: number, isAskers: (question: number) => boolean): number {
     const index = number * 16 + asker;
     let sign = this.#signOf.get(index);
@@ -117,7 +117,7 @@ export class ColumnMoves {
 const ownSteps = {
   /** Its batch is durable. */
   sync: (column: Column): Column => (column.memory === column.durable ? column : sync(column)),
-  /** Its process dies before the batch is. */
+  /** The process crashes before the batch is durable. */
   crash: (column: Column): Column => (column.memory === column.durable ? column : crash(column)),
   /** Its host drops a promise-only record. */
   sweep: (column: Column): Column => sweep(column),

@@ -3,7 +3,7 @@ import type { Answer, Question } from "./question.ts";
 import { type Store, dropPromiseOf, nameOfStore } from "./store.ts";
 import { nameOfBallot, nameOfBytes, nameOfRegister } from "./text.ts";
 
-/** An answer to a question, named by its number. `answer` is undefined once nobody waits for it. */
+/** The response to the request with this number. `answer` is undefined once it is no longer awaited. */
 export interface Given {
   readonly question: number;
   readonly answer: Answer | undefined;
@@ -12,14 +12,14 @@ export interface Given {
 }
 
 /**
- * One store with all that concerns it alone: what it holds, what it has answered to questions that are still open, and
- * which accepts it has acknowledged. Interchangeable stores may then trade places as wholes.
+ * All state of one store: its data, its responses to open requests, and the accepts it acknowledged. Keeping these
+ * together lets interchangeable stores be permuted.
  */
 export interface Column {
   /** Stores of one kind are interchangeable. */
   readonly kind: number;
   readonly durable: Store;
-  /** What was stepped; the same as `durable` once it is synced. */
+  /** The in-memory state, which equals `durable` after a sync. */
   readonly memory: Store;
   /** Answers that may not leave before the next sync (R18), oldest first. */
   readonly held: readonly Given[];
@@ -28,14 +28,16 @@ export interface Column {
   readonly votes: readonly number[];
 }
 
-/** Tells columns apart. */
+/** Returns a key that identifies a column. */
 export function nameOfColumn({ kind, durable, memory, held, answers, votes }: Column): string {
   const stepped = memory === durable ? "" : `~${nameOfStore(memory)}~${held.map(nameOfGiven).join(";")}`;
   const given = answers.map(nameOfGiven).toSorted().join(";");
   return `${kind}|${nameOfStore(durable)}${stepped}|${given}|${votes.toSorted((a, b) => a - b).join(",")}`;
 }
 
-/** A question arrives. With `syncs` the store syncs at once and answers; else both are steps of their own. */
+/**
+ * Delivers a request. With `syncs`, the store syncs and responds in the same step; otherwise those are separate steps.
+ */
 export function deliver(
   core: Core,
   column: Column,
@@ -52,7 +54,7 @@ export function deliver(
     return isSaid ? told(after, [given]) : after;
   }
   const isHeld = column.held.some((each) => nameOfGiven(each) === nameOfGiven(given));
-  // A store with nothing to sync may answer at once; one with something holds even an answer that writes nothing.
+  // A store with unsynced writes delays every response, even to a request that writes nothing.
   if (!isChanged && column.memory === column.durable) return isSaid ? told(column, [given]) : column;
   if (!isChanged && (!isSaid || isHeld)) return column;
   return { ...column, memory: isChanged ? store : column.memory, held: isSaid ? [...column.held, given] : column.held };
@@ -63,7 +65,7 @@ export function sync(column: Column): Column {
   return told({ ...column, durable: column.memory, held: [] }, column.held);
 }
 
-/** The process dies: what was not synced is gone, and nobody heard of it. */
+/** Crashes the process. Unsynced writes, which were never acknowledged, are lost. */
 export function crash(column: Column): Column {
   return { ...column, memory: column.durable, held: [] };
 }
@@ -97,14 +99,14 @@ function told(column: Column, given: readonly Given[]): Column {
   let { answers, votes } = column;
   for (const each of given) {
     if (each.isVote && !votes.includes(each.question)) votes = [...votes, each.question];
-    // A later answer to a copy of the question may differ; either may be the one that is heard.
+    // The response to a duplicate of the request may differ, and the requester may receive either.
     const isKnown = answers.some((other) => nameOfGiven(other) === nameOfGiven(each));
     if (each.answer !== undefined && !isKnown) answers = [...answers, each];
   }
   return answers === column.answers && votes === column.votes ? column : { ...column, answers, votes };
 }
 
-/** Tells apart what was answered. */
+/** Returns a key that identifies a response. */
 export function nameOfGiven({ question, answer, isVote }: Given): string {
   return `${question}${isVote ? "!" : ":"}${answer === undefined ? "" : nameOfAnswer(answer)}`;
 }

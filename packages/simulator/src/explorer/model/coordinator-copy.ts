@@ -88,7 +88,7 @@ function copied(agent: Coordinator, view: View): Coordinator {
   return told({ ...closed(agent), copy: { kind: "none" } }, [{ kind: "copied", key: dataKey }], view);
 }
 
-/** The copy's round under way is over. */
+/** Ends the current catch-up round. */
 function closed(agent: Coordinator): Coordinator {
   const { copy: round } = agent;
   return "question" in round ? { ...agent, open: agent.open.filter((each) => each !== round.question) } : agent;

@@ -64,20 +64,20 @@ function conclude(agent: Coordinator, view: View): readonly AgentStep<Coordinato
   });
 }
 
-/** A round that a majority took at once goes on; any other may be given up for a later one at any time. */
+/** A round that a majority processed in one step always continues. Any other may be abandoned for a later one. */
 function isStuck({ plan, register, chain }: Coordinator, view: View): boolean {
   if (plan.atOnce === "nothing" || !("question" in register)) return true;
   const stores = view.answersTo(register.question).map(({ place }) => view.stores[place] ?? ("" as StoreId));
   return !isQuorum(view.core.registerQuorum(inForce(chain)), stores);
 }
 
-/** Sends a question, to be taken at any time, or by any majority at once. */
+/** Sends a request, to be processed at any later time or by any majority in the same step. */
 function sent(agent: Coordinator, question: number, label: string, view: View): readonly AgentStep<Coordinator>[] {
   const quorum = view.core.registerQuorum(inForce(agent.chain));
   return sending(agent, { question, quorum, atOnce: agent.plan.atOnce !== "nothing" }, label, view);
 }
 
-/** The register's round under way is over. */
+/** Ends the current round on the configuration register. */
 function closed(agent: Coordinator): Coordinator {
   const { register } = agent;
   if (!("question" in register)) return agent;

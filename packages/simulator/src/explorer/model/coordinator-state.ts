@@ -13,11 +13,11 @@ import { type Ballot, type Register, type StoreId, compareBallots, zeroBallot } 
 import { type Asking, type Counters, type Drawn, type View, asking, inForce } from "./agent.ts";
 import { nameOfBallot, nameOfBytes, nameOfChain } from "./text.ts";
 
-/** Somebody who changes the set of members. */
+/** The parameters of a membership change coordinator. */
 export interface CoordinatorPlan {
   readonly kind: "coordinator";
   readonly name: string;
-  /** The new set, one letter for each member; undefined for one who only takes over a joint phase it sees. */
+  /** The new members, one letter each. Undefined for a coordinator that only takes over a joint phase. */
   readonly target: string | undefined;
   /** For rounds of the configuration register. */
   readonly registerCounters: Counters;
@@ -26,11 +26,11 @@ export interface CoordinatorPlan {
   /** Catch up by identity rounds (the reference path), or by copying with rounds for what is refused (R6, R7). */
   readonly catchUp: "rounds" | "copies";
   /**
-   * Which of its questions a smallest quorum takes at once and nobody else ever: none, all but adoption, which each
-   * store takes by itself, or all; what is adopted at once by a quorum may be adopted by the others later.
+   * Which requests a minimal quorum processes in the step that sends them: none, all except adoption, or all. The other
+   * stores never process them, except that they may adopt later.
    */
   readonly atOnce: "nothing" | "all but adoption" | "everything";
-  /** How often its process may die, to take the joint phase over later. */
+  /** How many times its process may crash and later take over the joint phase. */
   readonly crashes: number;
   /** Whether it may abort while it works, and may take over in order to abort. */
   readonly aborts: boolean;
@@ -52,22 +52,22 @@ export interface Coordinator extends Asking {
   /** Undefined when it has no change to see to. */
   readonly change: ChangeState | undefined;
   readonly isDone: boolean;
-  /** What the stepper wants of the configuration register. */
+  /** The coordinator's pending effect on the configuration register. */
   readonly wanted: Extract<Effect, { readonly kind: "consult" | "decide" }> | undefined;
   readonly register: CoordinatorRound;
   readonly copy: CoordinatorRound;
   /** The highest record of the pages it counted. */
   readonly record: Register | undefined;
-  /** What it asked many stores at once, and of which answers count. */
+  /** The broadcast requests whose responses are still awaited. */
   readonly asked: { readonly adopt?: number; readonly list?: number; readonly install?: number };
   readonly drawnRegister: Drawn;
   readonly drawnData: Drawn;
 }
 
-/** Its node is no member: it waits for nobody but the quorums. */
+/** The coordinator's own store. It is not a member, so the coordinator waits only for quorums. */
 export const self: StoreId = "admin" as StoreId;
 
-/** Patience plays no part in a model: nobody ticks before the end. */
+/** Timeouts never expire in the model. */
 export const limits = {
   probeMs: 1,
   reachMs: 1,
@@ -84,7 +84,7 @@ export const limits = {
  */
 export const allowDegraded = true;
 
-/** What a coordinator forgets when its process dies. */
+/** The volatile state of a coordinator after a crash. */
 export const nothing = {
   change: undefined,
   isDone: false,
@@ -102,7 +102,7 @@ export function idsOf({ plan, incarnation }: Pick<Coordinator, "plan" | "incarna
   return { joint: `joint-${name}`, stable: `stable-${name}`, aborted: `aborted-${name}` } as ConfigurationIds;
 }
 
-/** Tells coordinators of one plan apart. */
+/** Returns a key that identifies a coordinator's state. */
 export function nameOfCoordinator(agent: Coordinator): string {
   const { incarnation, chain, isDone, wanted, register, copy, record, asked, drawnRegister, drawnData } = agent;
   const numbers = [incarnation, isDone, drawnRegister.epoch, drawnRegister.counter, drawnData.epoch, drawnData.counter];
@@ -141,14 +141,14 @@ export function carriedOutAll(agent: Coordinator, effects: readonly Effect[], vi
 function extended(agent: Coordinator, link: Link): Coordinator {
   const step = extendChain(agent.chain, [link]);
   if (step.kind === "forked") throw new Error(`epoch ${step.epoch} has two configurations`);
-  // Nobody forges links here.
+  // The model has no forged links.
   if (step.kind === "unfit") throw new Error(`what was chosen at epoch ${step.epoch} does not follow`);
   return step.kind === "extended" ? { ...agent, chain: step.chain } : agent;
 }
 
 /**
- * A step is over, and with it all that it asked: only adoption of the joint configuration is still to come, and a round
- * of the register goes on in its queue, where what is wanted next waits for it.
+ * Closes the requests of a finished step. Only the adoption of the joint configuration stays open. A round on the
+ * configuration register continues, and the next one queues behind it.
  */
 function withoutQuestions(agent: Coordinator, next: ChangeState): Coordinator {
   const { register, asked } = agent;
@@ -166,7 +166,7 @@ function withoutRegister(agent: Coordinator): Coordinator {
   return { ...agent, open, register: { kind: "none" } };
 }
 
-/** Whether a question of many stores is taken at once. */
+/** Whether a broadcast request is processed in the step that sends it. */
 export function isAtOnce({ atOnce }: CoordinatorPlan, part: keyof Coordinator["asked"]): boolean {
   return atOnce === "everything" || (atOnce === "all but adoption" && part !== "adopt");
 }
@@ -176,7 +176,7 @@ function carriedOut(agent: Coordinator, effect: Effect, view: View): Coordinator
   const ask = (part: keyof Coordinator["asked"], body: Parameters<View["ask"]>[0]["body"], at: readonly number[]) => {
     const attempt = `${agent.plan.name}${agent.incarnation}`;
     const question = view.ask({ attempt, configuration: inForce(agent.chain), places: at, body, round: undefined });
-    // A repeat is the same question, which is on its way for ever.
+    // A retry is the same request, which stays in the network forever.
     if (agent.sent.includes(question)) return agent;
     const isSent = !isAtOnce(agent.plan, part);
     const after = isSent ? askingToo(agent, question) : { ...agent, open: [...agent.open, question] };
@@ -227,14 +227,14 @@ function whom(
   return { places: { all: placesOf(membersOf(joint)), old: placesOf(joint.old), new: placesOf(joint.new) } };
 }
 
-/** Once a majority adopted the successor there is nothing left to decide: the rest is patience. */
+/** Once a majority has adopted the successor, nothing is left to decide and only timeouts remain. */
 function settled(agent: Coordinator): Coordinator {
   const stage = agent.change?.stage;
   if (stage?.kind !== "leaving" || stage.step === "install" || stage.sinceMs === undefined) return agent;
   return { ...extended(agent, stage.link), ...nothing, isDone: true };
 }
 
-/** What of a change its future depends on: answers counted before the present step no longer matter. */
+/** Returns a key for the state that determines a change's future. Responses from earlier steps are omitted. */
 function nameOfChange(change: ChangeState | undefined): string {
   if (change === undefined) return "none";
   const { stage } = change;

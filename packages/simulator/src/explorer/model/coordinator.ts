@@ -31,7 +31,7 @@ import { members } from "./members.ts";
 import { cluster } from "./store.ts";
 import { describeConfiguration } from "./text.ts";
 
-/** A coordinator whose probe was answered and who is to get the joint configuration decided. */
+/** Creates a coordinator that has finished probing and is about to propose the joint configuration. */
 export function coordinator(plan: CoordinatorPlan, chain: Chain): Coordinator {
   const drawnRegister = { epoch: 0, counter: 0 };
   const idle: Coordinator = {
@@ -78,7 +78,7 @@ export function stepsOfCoordinator(agent: Coordinator, view: View): readonly Age
   ];
 }
 
-/** Takes note of the answers of some stores, if they are enough to go on. */
+/** Receives a set of responses, if it is sufficient to make progress. */
 function hear(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   const { asked, change, plan } = agent;
   if (change === undefined) return [];
@@ -113,7 +113,7 @@ function hear(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[]
   return steps;
 }
 
-/** A smallest quorum takes at once what is not sent one by one. */
+/** Requests that are not delivered one by one are processed by a minimal quorum in the same step. */
 function ask(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   const { asked, change, plan } = agent;
   const stage = change?.stage;
@@ -135,7 +135,7 @@ function ask(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] 
   });
 }
 
-/** Its node adopts a longer chain, and the change is told so. */
+/** The coordinator's node adopts a longer chain and notifies the change. */
 function learn(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
   return view.chains
     .filter((chain) => chain.length > agent.chain.length)

@@ -25,7 +25,7 @@ export interface OperationPlan {
   readonly change: Change<unknown>;
 }
 
-/** What a proposer of a model may do. */
+/** The parameters of a model proposer. */
 export interface ProposerPlan {
   readonly kind: "proposer";
   readonly name: string;
@@ -33,9 +33,9 @@ export interface ProposerPlan {
   readonly operations: readonly OperationPlan[];
   /** Whether its accepts may carry the ballot of the next round. */
   readonly piggybacks: boolean;
-  /** Whether a smallest quorum takes each of its prepares at once. */
+  /** Whether a minimal quorum processes each prepare in the step that sends it. */
   readonly preparesAtOnce: boolean;
-  /** How often its process may die and start again, with a new id and the counters from the first. */
+  /** How many times its process may crash and restart, with a new ID and its counters reset. */
   readonly restarts: number;
 }
 
@@ -66,7 +66,7 @@ export interface Proposer extends Asking {
   readonly chain: Chain;
   readonly phase: Phase;
   readonly cached: Cached | undefined;
-  /** What is in doubt of the operation under way (R17). */
+  /** The current operation's attempts whose outcome is unknown (R17). */
   readonly doubt: Doubt;
   /** The operation under way, or the one to begin next. */
   readonly operation: number;
@@ -79,7 +79,7 @@ export function proposer(plan: ProposerPlan, chain: Chain): Proposer {
   return { kind: "proposer", plan, incarnation: 0, chain, ...fresh, operation: 0, sent: [] };
 }
 
-/** Tells proposers of one plan apart. */
+/** Returns a key that identifies a proposer's state. */
 export function nameOfProposer(agent: Proposer): string {
   const { phase, cached, doubt, drawn } = agent;
   const asked = phase.kind === "idle" ? "" : `${phase.kind} ${phase.question} ${nameOfBallot(phase.ballot)}`;
@@ -107,7 +107,7 @@ const fresh = {
   open: [],
 } as const;
 
-/** Starts a round; one under way is given up for it, as after a conflict or when patience is over (R15). */
+/** Starts a round, abandoning the current one as after a conflict or timeout (R15). */
 function begin(agent: Proposer, view: View): readonly AgentStep<Proposer>[] {
   const { plan, cached, phase } = agent;
   if (agent.operation >= plan.operations.length) return [];
@@ -133,7 +133,7 @@ function begin(agent: Proposer, view: View): readonly AgentStep<Proposer>[] {
   });
 }
 
-/** Goes on when a quorum answered. */
+/** Continues once a quorum has responded. */
 function conclude(agent: Proposer, view: View): readonly AgentStep<Proposer>[] {
   const { phase, plan } = agent;
   const quorum = view.core.dataQuorum(inForce(agent.chain));
@@ -233,7 +233,7 @@ function ended(agent: Proposer): Proposer {
   return { ...agent, phase: fresh.phase, doubt: undefined, operation: agent.operation + 1, open: [] };
 }
 
-/** Adopts a longer chain; the round under way is over, and what it may have done stays in doubt. */
+/** Adopts a longer chain. The current round ends with an unknown outcome. */
 function learn(agent: Proposer, { chains }: View): readonly AgentStep<Proposer>[] {
   return chains
     .filter((chain) => chain.length > agent.chain.length && hasUseFor(agent.plan.counters, inForce(chain).epoch))
@@ -243,7 +243,7 @@ function learn(agent: Proposer, { chains }: View): readonly AgentStep<Proposer>[
     }));
 }
 
-/** Dies and starts again: its operation is given up, and nothing is remembered. */
+/** Crashes and restarts, losing the current operation and all volatile state. */
 function restart(agent: Proposer): readonly AgentStep<Proposer>[] {
   const { plan, incarnation, operation, phase } = agent;
   if (incarnation >= plan.restarts || operation >= plan.operations.length) return [];

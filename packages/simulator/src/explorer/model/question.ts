@@ -8,12 +8,12 @@ export const dataKey = "k";
 
 export type QuestionBody = FencedBody | ControlBody;
 
-/** What the stores of a model answer; a page brings the records it lists along, for a catch-up that copies. */
+/** A model store's response. A page includes its records, for catch-up by copying. */
 export type Answer =
   | Exclude<AnswerBody, { readonly kind: "page" }>
   | (Extract<AnswerBody, { readonly kind: "page" }> & { readonly record: Register | undefined });
 
-/** What is known beside the protocol of the round behind an accept of the data register. */
+/** Metadata about the round behind an accept on the data register, kept only to check invariants. */
 export interface Round {
   /** The ballot of the value it continues from; zero if it found none. */
   readonly ground: Ballot;
@@ -24,11 +24,11 @@ export interface Round {
   readonly deletes: boolean;
 }
 
-/** A question that was sent. It stays on the network for ever: any store asked may meet it, late, repeatedly or never. */
+/** A sent request. It stays in the network forever, so each recipient may receive it late, repeatedly or never. */
 export interface Question {
-  /** Who asked; answers of different askers and attempts never mix. */
+  /** Identifies the sender and attempt, so that responses to different ones never mix. */
   readonly attempt: string;
-  /** The configuration in force for the asker. */
+  /** The sender's active configuration. */
   readonly configuration: Configuration;
   /** The places of the stores it was sent to. */
   readonly places: readonly number[];
@@ -37,7 +37,7 @@ export interface Question {
   readonly round: Round | undefined;
 }
 
-/** Tells questions apart. */
+/** Returns a key that identifies a request. */
 export function nameOfQuestion({ attempt, configuration, places, body, round }: Question): string {
   const facts = round && `${nameOfBallot(round.ground)} ${round.stale} ${round.applied.join("+")} ${round.deletes}`;
   return `${attempt}/${configuration.id}/${places.join("")}/${describe(body, nameOfBytes)}/${facts}`;

@@ -9,7 +9,7 @@ export interface ReaderPlan {
   readonly kind: "reader";
   readonly name: string;
   readonly reads: number;
-  /** Whether a smallest quorum takes each of its reads at once. */
+  /** Whether a minimal quorum processes each read in the step that sends it. */
   readonly readsAtOnce: boolean;
 }
 
@@ -27,7 +27,7 @@ export function reader(plan: ReaderPlan, chain: Chain): Reader {
   return { kind: "reader", plan, chain, begun: 0, reading: undefined, sent: [], open: [] };
 }
 
-/** Tells readers of one plan apart. */
+/** Returns a key that identifies a reader's state. */
 export function nameOfReader({ chain, begun, reading, sent }: Reader): string {
   const under = reading && `${reading.question} ${nameOfBallot(reading.since)}`;
   return `${nameOfChain(chain)}|${begun}|${under}|${sent.join()}`;
@@ -51,7 +51,7 @@ function begin(agent: Reader, view: View): readonly AgentStep<Reader>[] {
     round: undefined,
   });
   const reading = { question, since: view.highest };
-  // A copy of an old read changes nothing, so nothing but the read under way need stay on the network.
+  // A duplicate of an old read has no effect, so only the current read stays in the network.
   const after = { ...idle(agent), reading, begun: begun + 1 };
   return sending(after, { question, quorum, atOnce: plan.readsAtOnce }, `${plan.name} sends a read`, view);
 }

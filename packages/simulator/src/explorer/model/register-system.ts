@@ -26,7 +26,7 @@ import { nameOfBallot } from "./text.ts";
 export interface RegisterModel {
   readonly core: Core;
   readonly stores: readonly StoreId[];
-  /** What each store holds at first. Those of one kind are interchangeable, and stand next to each other. */
+  /** The initial state of each store. Stores of the same kind are interchangeable and adjacent. */
   readonly columns: readonly Column[];
   readonly agents: readonly Agent[];
   /** The accept behind the value that the stores hold at first, if they hold one. */

@@ -25,7 +25,7 @@ export interface Store {
   readonly configuration: Register | undefined;
 }
 
-/** What a store does with a question: what it holds afterwards, and its answer; refusals are as good as none. */
+/** A store's new state and response after a request. A refusal is equivalent to no response. */
 export interface StoreStep {
   readonly store: Store;
   readonly answer: Answer | undefined;
@@ -101,7 +101,7 @@ export function dropPromiseOf(store: Store): Store {
   return step.removed ? { ...store, data: step.register, state: { ...store.state, floor: step.floor } } : store;
 }
 
-/** Tells apart stores of one kind; who a store is shows in the place it holds. */
+/** Returns a key that identifies a store's state. Its identity is given by its position instead. */
 export function nameOfStore({ state, data, configuration }: Store): string {
   const registers = `${nameOfRegister(data)}|${nameOfRegister(configuration)}`;
   return `${nameOfChain(state.chain)}|${registers}|${nameOfBallot(state.floor)}`;
@@ -127,7 +127,7 @@ function written(transaction: Transaction, store: Store): Store {
   return { state, data: transaction.get(dataKey), configuration: transaction.get(configurationKey) };
 }
 
-/** A store's own source of ballots has no part in its answers. Nothing is ever to be reported: nobody forges here. */
+/** A store's own ballot counter does not affect its responses. No event is expected, because nothing is forged. */
 function reporters(): Parameters<typeof adopt>[1] {
   const observe: Observer = (event) => {
     throw new Error(`a store reported ${JSON.stringify(event)}`);

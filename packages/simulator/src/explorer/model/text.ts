@@ -1,7 +1,7 @@
 import type { Chain, Configuration } from "@quorate/membership";
 import { type Ballot, type Register, formatBallot, isZeroBallot } from "@quorate/synod";
 
-// How the pieces of a state are named: the names tell apart what behaves differently, and scripts are written in them.
+// Names for the parts of a state. They serve as state keys and appear in counterexamples.
 
 const names = new WeakMap<Uint8Array, string>();
 
