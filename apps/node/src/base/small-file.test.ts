@@ -7,7 +7,7 @@ import { accessRegister, encodeUsers } from "@quorate/services/auth/content";
 import { leaveNote, notesIn, removeNotes } from "../start/security/auth-recovery-file.ts";
 import { introduceSelf } from "../start/security/member-token.ts";
 import { keepToken } from "../cli/token.ts";
-import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { writeSmallFile } from "./small-file.ts";
 import { damageNote, removedNote } from "../start/member-note.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
@@ -102,13 +102,13 @@ it("notes are all there that are left at the same instant, and what a loss of po
 
 /** A node makes itself known as soon as there are users. */
 async function introduced(): Promise<void> {
-  const replica = new FakeReplica();
-  const node = fakeNode(replica);
+  const replica = new MemoryReplica();
+  const node = memoryNode(replica);
   const token = { id: "1", hash: "", createdMs: 0 };
   const root = { name: "root", id: "1", roles: ["admin"], tokens: [token] };
   const payload = encodeUsers({ isEnabled: true, users: [root], roles: [] });
-  await replica.change(accessRegister, () => ({ kind: "write", payload, output: undefined }), 0);
-  await node.access.ask(0);
+  await replica.write(accessRegister, payload);
+  await node.access.ask(node.clock.now() + 50_000);
   introduceSelf(node, directory);
   const known = () => Buffer.from(replica.registers.get(accessRegister)?.payload ?? []).toString();
   await expect.poll(known).toContain('"nodes":[');

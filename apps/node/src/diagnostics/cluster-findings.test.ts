@@ -1,7 +1,7 @@
 import type { Member, NodeStatus } from "@quorate/client";
 import { describe, expect, it } from "vitest";
 import { failure } from "../cli/fake-cluster.test-support.ts";
-import { hostFacts } from "@quorate/services/testing/fake-node.test-support";
+import { hostFacts } from "@quorate/services/testing/memory-node.test-support";
 import { type NodeReport, clusterFindings } from "./cluster-findings.ts";
 import type { Survey } from "./survey.ts";
 

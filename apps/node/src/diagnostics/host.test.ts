@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { hostFacts } from "@quorate/services/testing/fake-node.test-support";
+import { hostFacts } from "@quorate/services/testing/memory-node.test-support";
 import { hostFindings } from "./finding.ts";
 import { examineHost, onceAtATime } from "./host.ts";
 

@@ -1,6 +1,6 @@
 import type { Change } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
-import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { localNode } from "./local-node.ts";
 
 /** As many as run at a time. */
@@ -12,14 +12,14 @@ describe("a node in a program that has all the operations it runs at a time", ()
     const held = new Promise<void>((resolve) => {
       answer = resolve;
     });
-    class Held extends FakeReplica {
+    class Held extends MemoryReplica {
       override async change<Output>(key: string, change: Change<Output>, deadline: number) {
         await held;
         return await super.change(key, change, deadline);
       }
     }
     const replica = new Held();
-    const node = localNode(fakeNode(replica), "here");
+    const node = localNode(memoryNode(replica), "here");
     const put = (key: string, limitMs: number) => node.operate({ kind: "put", key, value: new Uint8Array(1) }, limitMs);
     const running = Array.from({ length: operationsMax }, (_, index) => put(`k${index}`, 60_000));
     const patient = put("patient", 60_000);

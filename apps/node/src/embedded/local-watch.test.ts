@@ -2,7 +2,7 @@ import { connectLocally } from "@quorate/client/local";
 import { defineMachine } from "@quorate/machine";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
-import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { localNode } from "./local-node.ts";
 
 const counter = defineMachine({
@@ -12,8 +12,8 @@ const counter = defineMachine({
 });
 
 function open() {
-  const replica = new FakeReplica();
-  const node = fakeNode(replica, { machines: new Map([[counter.name, counter]]) });
+  const replica = new MemoryReplica();
+  const node = memoryNode(replica, { machines: new Map([[counter.name, counter]]) });
   return { replica, node, ...connectLocally(localNode(node, "http://127.0.0.1:1"), 1_000) };
 }
 

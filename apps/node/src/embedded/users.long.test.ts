@@ -11,7 +11,7 @@ import { operator } from "@quorate/services/auth/change";
 import { accessRegister, decodeUsers } from "@quorate/services/auth/content";
 import { updateUsers } from "@quorate/services/auth/update-users";
 import { leaveNote } from "../start/security/auth-recovery-file.ts";
-import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { open } from "./open.ts";
 
 it("lets the program around a node do everything, whoever else has to say who he is", async () => {
@@ -68,8 +68,8 @@ it("does all that notes in its directory ask for, and says so if it cannot read 
 
 it("does what a note asks for that is left while an earlier one waits for a majority", async () => {
   const dir = await mkdtemp(join(tmpdir(), "quorate-notes-"));
-  const replica = new FakeReplica();
-  const node = fakeNode(replica);
+  const replica = new MemoryReplica();
+  const node = memoryNode(replica);
   const leave = (user: string) =>
     leaveNote(dir, { kind: "addToken", user, token: storedToken(newToken(systemRandom), Date.now()) });
   try {

@@ -19,7 +19,13 @@ import {
 } from "@quorate/protos/contract";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { type ErrorReason, wireStatus, ServiceError } from "@quorate/services/base/error";
-import { FakeReplica, fakeNode, memberNamed, stableOf } from "@quorate/services/testing/fake-node.test-support";
+import {
+  MemoryReplica,
+  memoryNode,
+  memberNamed,
+  stableOf,
+  stubReconfigure,
+} from "@quorate/services/testing/memory-node.test-support";
 import { RpcServer } from "@quorate/services/api/rpc/server";
 import { addMethods } from "./adapter.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
@@ -146,9 +152,9 @@ describe("the table of errors", () => {
 
 describe("a failed call", () => {
   it("carries reason and outcome as trailers and in the details", async () => {
-    const replica = new FakeReplica();
+    const replica = new MemoryReplica();
     replica.failure = new OperationError("NOT_A_MEMBER", "not-applied", "gone", { members: "http://a:1,http://b:2" });
-    const { put } = await serve(fakeNode(replica));
+    const { put } = await serve(memoryNode(replica));
     const error = await failureOf(put({ key: "k", value: Buffer.from("v") }));
     expect(error).toMatchObject({ code: status.FAILED_PRECONDITION, details: "gone" });
     expect(trailersOf(error)).toEqual({ reason: "NOT_A_MEMBER", outcome: "not-applied" });
@@ -166,16 +172,16 @@ describe("a failed call", () => {
     ["OUTCOME_UNKNOWN", "unknown"],
     ["RECONFIG_ABORTED", "not-applied"],
   ])("keeps the outcome of %s", async (reason, outcome) => {
-    const replica = new FakeReplica();
+    const replica = new MemoryReplica();
     replica.failure = new OperationError(reason, outcome, "no");
-    const { put } = await serve(fakeNode(replica));
+    const { put } = await serve(memoryNode(replica));
     expect(trailersOf(await failureOf(put({ key: "k" })))).toEqual({ reason, outcome });
   });
 
   it("of an unexpected kind is INTERNAL with an unknown outcome, and its id leads to the log", async () => {
-    const replica = new FakeReplica();
+    const replica = new MemoryReplica();
     replica.failure = new TypeError("secret detail");
-    const node = fakeNode(replica);
+    const node = memoryNode(replica);
     const logged = vi.spyOn(node.log, "error");
     const { put, get } = await serve(node);
     const error = await failureOf(put({ key: "k" }));
@@ -194,8 +200,8 @@ describe("a failed call", () => {
     ["has a key that claims 4 GiB", [0x0a, 0xff, 0xff, 0xff, 0xff, 0x0f, 0x01]],
     ["has a key that is not UTF-8", [0x0a, 0x02, 0xff, 0xfe]],
   ])("whose message %s is INVALID_ARGUMENT and changes nothing, and the connection lives", async (_, bytes) => {
-    const replica = new FakeReplica();
-    const { kv, get } = await serve(fakeNode(replica));
+    const replica = new MemoryReplica();
+    const { kv, get } = await serve(memoryNode(replica));
     const malformed = new Promise((resolve, reject) => {
       const raw = Buffer.from(bytes);
       const { path } = services.KV.Put;
@@ -212,7 +218,7 @@ describe("a failed call", () => {
     expect(trailersOf(error)).toEqual({ reason: "INVALID_ARGUMENT", outcome: "not-applied" });
     expect(replica.registers.size).toBe(0);
     await expect(get({ key: "k" })).resolves.toMatchObject({
-      header: { clusterId: "cluster-1", member: "n1", epoch: "1" },
+      header: { clusterId: replica.status().cluster, member: "n1", epoch: "1" },
     });
   });
 
@@ -222,8 +228,8 @@ describe("a failed call", () => {
     ["a key of 342 three-byte letters", { key: "€".repeat(342) }, "INVALID_ARGUMENT"],
     ["a value above the limit", { key: "k", value: Buffer.alloc(1_025) }, "VALUE_TOO_LARGE"],
   ])("%s is refused before anything is sent", async (_, message, reason) => {
-    const replica = new FakeReplica();
-    const { put } = await serve(fakeNode(replica));
+    const replica = new MemoryReplica();
+    const { put } = await serve(memoryNode(replica));
     const error = await failureOf(put(message));
     expect(error.code).toBe(status.INVALID_ARGUMENT);
     expect(trailersOf(error)).toEqual({ reason, outcome: "not-applied" });
@@ -231,9 +237,9 @@ describe("a failed call", () => {
   });
 
   it("for the members of a node that belongs to no cluster yet is NOT_READY", async () => {
-    const replica = new FakeReplica();
-    replica.configuration = undefined;
-    const { list } = await serve(fakeNode(replica));
+    const replica = new MemoryReplica();
+    replica.overrides.configuration = undefined;
+    const { list } = await serve(memoryNode(replica));
     const error = await failureOf(list({}));
     expect(error).toMatchObject({ code: status.UNAVAILABLE, details: expect.stringMatching(/n1 .*cluster/) });
     expect(trailersOf(error)).toEqual({ reason: "NOT_READY", outcome: "not-applied" });
@@ -243,7 +249,7 @@ describe("a failed call", () => {
     const replica = () => {
       throw new ServiceError("NOT_READY", "n1 is starting");
     };
-    const { get, list } = await serve(fakeNode(new FakeReplica(), { replica }));
+    const { get, list } = await serve(memoryNode(new MemoryReplica(), { replica }));
     for (const call of [get({ key: "k" }), list({})]) {
       expect(await failureOf(call)).toMatchObject({ code: status.UNAVAILABLE });
     }
@@ -252,8 +258,8 @@ describe("a failed call", () => {
 
 describe("the time a call may take", () => {
   it("is the caller's, less a margin to answer in", async () => {
-    const replica = new FakeReplica();
-    const node = fakeNode(replica);
+    const replica = new MemoryReplica();
+    const node = memoryNode(replica);
     const { put } = await serve(node);
     const before = node.clock.now();
     await put({ key: "k" }, { deadlineMs: 1_000 });
@@ -262,8 +268,8 @@ describe("the time a call may take", () => {
   });
 
   it("is at most the node's own", async () => {
-    const replica = new FakeReplica();
-    const node = fakeNode(replica, { requestTimeoutMs: 300 });
+    const replica = new MemoryReplica();
+    const node = memoryNode(replica, { requestTimeoutMs: 300 });
     const { put } = await serve(node);
     const before = node.clock.now();
     await put({ key: "k" }, { deadlineMs: 4_000 });
@@ -272,9 +278,9 @@ describe("the time a call may take", () => {
   });
 
   it("ends even for an operation that never does: the outcome is unknown then", async () => {
-    const replica = new FakeReplica();
+    const replica = new MemoryReplica();
     replica.change = () => new Promise(() => {});
-    const { put } = await serve(fakeNode(replica, { requestTimeoutMs: 100 }));
+    const { put } = await serve(memoryNode(replica, { requestTimeoutMs: 100 }));
     const error = await failureOf(put({ key: "k" }));
     expect(error.code).toBe(status.UNKNOWN);
     expect(trailersOf(error)).toEqual({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
@@ -292,7 +298,9 @@ describe("a change of members over a stream", () => {
   }
 
   it("tells its progress and ends with exactly one DONE", async () => {
-    const { cluster } = await serve(fakeNode(new FakeReplica()));
+    const replica = new MemoryReplica();
+    stubReconfigure(replica);
+    const { cluster } = await serve(memoryNode(replica));
     await expect(follow(cluster.memberAdd({ name: "n2", peerUrl: "http://n2:1" }))).resolves.toEqual([
       { phase: "PROBING", epoch: "1", keysDone: "0", keysTotal: "0", bytesDone: "0", silent: [], level: "0" },
       { phase: "CATCH_UP", epoch: "2", keysDone: "3", keysTotal: "5", bytesDone: "432", silent: [], level: "0" },
@@ -301,15 +309,15 @@ describe("a change of members over a stream", () => {
   });
 
   it("ends with an error that names the reason", async () => {
-    const { cluster } = await serve(fakeNode(new FakeReplica()));
+    const { cluster } = await serve(memoryNode(new MemoryReplica()));
     const error = await failureOf(follow(cluster.memberRemove({ name: "n1" })));
     expect(error.code).toBe(status.FAILED_PRECONDITION);
     expect(trailersOf(error)).toEqual({ reason: "LAST_MEMBER", outcome: "not-applied" });
   });
 
   it("goes on when its caller goes away", async () => {
-    const replica = new FakeReplica();
-    const { reconfigure } = replica;
+    const replica = new MemoryReplica();
+    const reconfigure = stubReconfigure(replica);
     const started = Promise.withResolvers<void>();
     const goOn = Promise.withResolvers<void>();
     const finished = Promise.withResolvers<void>();
@@ -320,7 +328,7 @@ describe("a change of members over a stream", () => {
       finished.resolve();
       return link;
     };
-    const { cluster, list } = await serve(fakeNode(replica));
+    const { cluster, list } = await serve(memoryNode(replica));
     const stream = cluster.memberAdd({ name: "n2", peerUrl: "http://n2:1" });
     const cancelled = failureOf(follow(stream));
     await started.promise;
@@ -332,13 +340,13 @@ describe("a change of members over a stream", () => {
   });
 
   it("is told by its caller's deadline what became of it, and by its own where the caller has none", async () => {
-    const replica = new FakeReplica();
+    const replica = new MemoryReplica();
     const deadlines: number[] = [];
     replica.reconfigure = (_request, _onProgress, deadline) => {
       deadlines.push(deadline);
       return Promise.reject(new OperationError("OUTCOME_UNKNOWN", "unknown", "it goes on by itself"));
     };
-    const node = fakeNode(replica);
+    const node = memoryNode(replica);
     const { cluster } = await serve(node);
     const before = node.clock.now();
     const request = { name: "n2", peerUrl: "http://n2:1" };
@@ -354,7 +362,7 @@ describe("a change of members over a stream", () => {
   });
 
   it("refuses an epoch that no number can hold", async () => {
-    const { cluster } = await serve(fakeNode(new FakeReplica()));
+    const { cluster } = await serve(memoryNode(new MemoryReplica()));
     const options = { expectedEpoch: "18446744073709551615" };
     const error = await failureOf(follow(cluster.memberRemove({ name: "n1", options })));
     expect(trailersOf(error).reason).toBe("INVALID_ARGUMENT");
@@ -363,32 +371,38 @@ describe("a change of members over a stream", () => {
 
 describe("an abort", () => {
   it("is answered with the epoch and the members after it, though the node itself is still joint", async () => {
-    const replica = new FakeReplica();
-    replica.configuration = enterJoint(stableOf(["n1"], 3), [memberNamed("n2")], "c2" as Configuration["id"]);
+    const replica = new MemoryReplica();
+    replica.overrides.configuration = enterJoint(stableOf(["n1"], 3), [memberNamed("n2")], "c2" as Configuration["id"]);
     const ballot = { epoch: 4, counter: 1, proposer: "p" } as Link["ballot"];
     replica.abort = async () => ({ configuration: stableOf(["n1"], 5), ballot });
-    const { abort } = await serve(fakeNode(replica));
+    const { abort } = await serve(memoryNode(replica));
     expect(await abort({})).toMatchObject({ header: { epoch: "5", member: "n1" }, members: [{ name: "n1" }] });
   });
 });
 
 describe("compare-and-set", () => {
   it("needs to be told what to expect", async () => {
-    const { cas } = await serve(fakeNode(new FakeReplica()));
+    const { cas } = await serve(memoryNode(new MemoryReplica()));
     for (const message of [{ key: "k" }, { key: "k", revision: "" }]) {
       expect(trailersOf(await failureOf(cas(message))).reason).toBe("INVALID_ARGUMENT");
     }
   });
 
   it("writes what holds the expected revision, and names the current one otherwise", async () => {
-    const { cas, get } = await serve(fakeNode(new FakeReplica()));
-    await expect(cas({ key: "k", absent: {}, value: Buffer.from("1") })).resolves.toMatchObject({ revision: "r1" });
+    const { cas, get } = await serve(memoryNode(new MemoryReplica()));
+    const { revision } = await cas({ key: "k", absent: {}, value: Buffer.from("1") });
+    await expect(get({ key: "k" })).resolves.toMatchObject({ revision });
     expect(trailersOf(await failureOf(cas({ key: "k", absent: {} }))).reason).toBe("KEY_EXISTS");
     const mismatch = await failureOf(cas({ key: "k", revision: "r0", value: Buffer.from("2") }));
     expect(decodeErrorDetails(mismatch.metadata.get(errorDetailsKey)[0] as Buffer)?.metadata).toEqual({
-      currentRevision: "r1",
+      currentRevision: revision,
     });
-    await expect(cas({ key: "k", revision: "r1", value: Buffer.from("2") })).resolves.toMatchObject({ revision: "r2" });
-    await expect(get({ key: "k" })).resolves.toMatchObject({ value: Buffer.from("2"), version: "2" });
+    const next = await cas({ key: "k", revision, value: Buffer.from("2") });
+    expect(next.revision).not.toBe(revision);
+    await expect(get({ key: "k" })).resolves.toMatchObject({
+      value: Buffer.from("2"),
+      revision: next.revision,
+      version: "2",
+    });
   });
 });

@@ -6,19 +6,19 @@ import { pino } from "pino";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { Crowd } from "../net/connection-limiter.ts";
 import { createGrpcServer } from "./server.ts";
-import { FakeReplica, fakeNode, memberNamed } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, memoryNode, memberNamed } from "@quorate/services/testing/memory-node.test-support";
 
-let replica: FakeReplica;
+let replica: MemoryReplica;
 let client: Client;
 
 beforeEach(async () => {
-  replica = new FakeReplica();
+  replica = new MemoryReplica();
   const peer = {
     definition: { Exchange: exchangeMethod },
     implementation: { Exchange: (call: { end(): void }) => call.end() },
   };
   const crowd = new Crowd({ clients: 10, spare: 2 }, pino({ level: "silent" }));
-  const server = createGrpcServer(fakeNode(replica), peer, crowd, {});
+  const server = createGrpcServer(memoryNode(replica), peer, crowd, {});
   const port = await server.listen({ host: "127.0.0.1", port: 0 });
   client = connect({ endpoints: [`http://127.0.0.1:${port}`], timeoutMs: 5_000 });
   onTestFinished(async () => {
@@ -150,6 +150,7 @@ it("a backup ends with its signal while the node waits for a member that is down
 }, 10_000);
 
 it("what ends a cut early ends the backup with its reason, at the beginning and later", async () => {
+  replica.cut = () => Promise.reject(new OperationError("NOT_READY", "not-applied", "this node is stopping"));
   await expect(client.backup()).rejects.toMatchObject({ reason: "NOT_READY", outcome: "not-applied" });
   const { cut } = cutOf(async function* () {
     yield [];

@@ -4,7 +4,7 @@ import { defineMachine } from "@quorate/machine";
 import { clients } from "@quorate/protos/contract";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { edgesOf, tokenOf } from "../integration/interfaces.test-support.ts";
-import { stableOf } from "@quorate/services/testing/fake-node.test-support";
+import { stableOf } from "@quorate/services/testing/memory-node.test-support";
 
 const counter = defineMachine({
   name: "counter",
@@ -109,7 +109,7 @@ describe("the client's idempotencyKey", () => {
 describe("idempotency keys with authentication", () => {
   it.each([3, 4])("are scoped to the user at format level %i", async (level) => {
     const { ada, bob, enable, replica } = await setUp();
-    replica.configuration = { ...stableOf(["n1"]), level };
+    replica.overrides.configuration = { ...stableOf(["n1"]), level };
     await enable();
     expect([await add(ada), await add(bob), await add(ada), await add(bob)]).toEqual([1, 2, 1, 2]);
   });
@@ -132,7 +132,7 @@ describe("idempotency keys with authentication", () => {
     await add(ada);
     const [first = ""] = records();
     await add(bob);
-    replica.registers.delete(first);
+    await replica.write(first, undefined);
     expect([await add(bob), await add(ada), await add(bob)]).toEqual([2, 3, 2]);
   });
 
@@ -145,7 +145,7 @@ describe("idempotency keys with authentication", () => {
 
   it("keep the record that a 0.2.0 member reads alive as long as any user's", async () => {
     const { ada, bob, enable, replica, records } = await setUp();
-    replica.configuration = { ...stableOf(["n1"]), level: 3 };
+    replica.overrides.configuration = { ...stableOf(["n1"]), level: 3 };
     await enable();
     await add(ada);
     const [shared = ""] = records();

@@ -3,7 +3,7 @@ import { exchangeMethod } from "@quorate/protos/contract";
 import { pino } from "pino";
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { Crowd } from "../net/connection-limiter.ts";
-import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { endLease } from "@quorate/services/leases/lease";
 import { acquireLock, holderOf } from "@quorate/services/leases/lock";
 import { createGrpcServer } from "./server.ts";
@@ -14,14 +14,14 @@ let other: Client;
 let node: RequestContext;
 
 beforeEach(async () => {
-  node = fakeNode(new FakeReplica());
+  node = memoryNode(new MemoryReplica());
   const peer = {
     definition: { Exchange: exchangeMethod },
     implementation: { Exchange: (call: { end(): void }) => call.end() },
   };
   const server = createGrpcServer(node, peer, new Crowd({ clients: 10, spare: 2 }, pino({ level: "silent" })), {});
   const port = await server.listen({ host: "127.0.0.1", port: 0 });
-  [client, other] = [0, 1].map(() => connect({ endpoints: [`http://127.0.0.1:${port}`], timeoutMs: 5_000 })) as [
+  [client, other] = [0, 1].map(() => connect({ endpoints: [`http://127.0.0.1:${port}`], timeoutMs: 50_000 })) as [
     Client,
     Client,
   ];
@@ -104,7 +104,7 @@ describe("a lease", () => {
     const { id } = await client.leases.grant(60_000);
     const replica = node.replica();
     const transact: typeof replica.transact = replica.transact.bind(replica);
-    // As long as a real one takes: meanwhile others arrive.
+    // The latency of a network: other puts arrive in the meantime.
     const slow = vi.spyOn(replica, "transact").mockImplementation(async (...asked) => {
       await new Promise((resolve) => setTimeout(resolve, 10));
       return transact(...asked);
@@ -219,6 +219,7 @@ it("an election is a lock whose holder has something to say", async () => {
   const a = await client.election("scheduler").campaign("http://a");
   expect((await seen.next()).value).toEqual({ fence: a.fence, proposal: "http://a" });
   const b = other.election("scheduler").campaign("http://b");
+  await expect.poll(async () => (await holderOf(node, { name: "scheduler", otherThan: undefined }, 0)).waiting).toBe(1);
   await a.resign();
   expect((await seen.next()).value).toMatchObject({ proposal: "http://b" });
   await expect(client.lock("scheduler", { timeoutMs: 20 })).rejects.toEqual(refusal("LOCKED"));

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { edgesOf } from "../integration/interfaces.test-support.ts";
 import { Crowd } from "../net/connection-limiter.ts";
 import { createGrpcServer } from "./server.ts";
-import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, memoryNode, stubReconfigure } from "@quorate/services/testing/memory-node.test-support";
 import { Certificates } from "../net/tls/certificates.ts";
 import { encryptWith } from "../net/tls/dial.ts";
 import { peerClientAt } from "../start/joining/peer-client.ts";
@@ -52,7 +52,7 @@ it("a client's certificate does not speak as a node, whatever its connection is 
     implementation: { Exchange: (call: { end(): void }) => call.end() },
   };
   const crowd = new Crowd({ clients: 9, spare: 2 }, log);
-  const server = createGrpcServer(fakeNode(new FakeReplica()), peer, crowd, {}, certificatesOf("n1"));
+  const server = createGrpcServer(memoryNode(new MemoryReplica()), peer, crowd, {}, certificatesOf("n1"));
   onTestFinished(() => server.stop(100));
   const address = `https://127.0.0.1:${await server.listen({ host: "127.0.0.1", port: 0 })}`;
   const alice = readCredentials({ ca: trustedCaFile, cert: file("alice.pem"), key: file("alice.key") });
@@ -63,7 +63,8 @@ it("a client's certificate does not speak as a node, whatever its connection is 
 });
 
 it("a node's certificate needs no user for what administrators may do, and is named in the log for it", async () => {
-  const { node, port, enable } = await edgesOf({}, {}, certificatesOf("n1"));
+  const { node, replica, port, enable } = await edgesOf({}, {}, certificatesOf("n1"));
+  stubReconfigure(replica);
   await enable();
   const allowed = vi.spyOn(node.access.audit, "allowed");
   const url = `https://127.0.0.1:${port}`;

@@ -14,7 +14,7 @@ import { clients, exchangeMethod, operateMethod } from "@quorate/protos/contract
 import { pino } from "pino";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { Crowd } from "../net/connection-limiter.ts";
-import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { Certificates } from "../net/tls/certificates.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
 import { createGrpcServer } from "./server.ts";
@@ -40,7 +40,7 @@ async function mutualTls(): Promise<readonly [Certificates, ChannelCredentials]>
 }
 
 async function serve([certificates, secrets]: readonly [Certificates | undefined, ChannelCredentials]) {
-  const node = fakeNode(new FakeReplica(), { valueBytesMax: value.length });
+  const node = memoryNode(new MemoryReplica(), { valueBytesMax: value.length });
   const peer = { definition: { Exchange: exchangeMethod }, implementation: { Exchange: () => undefined } };
   const server = createGrpcServer(node, peer, new Crowd({ clients: 9, spare: 2 }, node.log), {}, certificates);
   onTestFinished(() => server.stop(100));
@@ -77,7 +77,7 @@ describe("memory limits that depend on private fields", () => {
           readAhead.resolve(call.readableHighWaterMark);
         },
       });
-    addMethods({ addService }, new RpcServer(fakeNode(new FakeReplica())));
+    addMethods({ addService }, new RpcServer(memoryNode(new MemoryReplica())));
     const port = await promisify(server.bindAsync.bind(server))("127.0.0.1:0", ServerCredentials.createInsecure());
     const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
     onTestFinished(() => client.close());
@@ -87,7 +87,7 @@ describe("memory limits that depend on private fields", () => {
   });
 
   it("log one warning if a field is missing", () => {
-    const node = fakeNode(new FakeReplica());
+    const node = memoryNode(new MemoryReplica());
     const warn = vi.spyOn(node.log, "warn");
     const method = { path: "/quorate.v1.KV/Put", requestStream: false, responseStream: false };
     for (let calls = 0; calls < 2; calls++) admissionControl(node)(method as never, {} as never);

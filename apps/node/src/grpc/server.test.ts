@@ -5,7 +5,7 @@ import { clients, exchangeMethod, services } from "@quorate/protos/contract";
 import { pino } from "pino";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { Crowd } from "../net/connection-limiter.ts";
-import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { type GrpcServer, createGrpcServer } from "./server.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
 
@@ -26,7 +26,7 @@ async function serve(clientsMax: number): Promise<string> {
     implementation: { Exchange: (call: { end(): void }) => call.end() },
   };
   const crowd = new Crowd({ clients: clientsMax, spare: 2 }, log);
-  node = fakeNode(new FakeReplica());
+  node = memoryNode(new MemoryReplica());
   server = createGrpcServer(node, peer, crowd, {});
   return `127.0.0.1:${await server.listen({ host: "127.0.0.1", port: 0 })}`;
 }

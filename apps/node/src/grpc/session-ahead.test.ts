@@ -5,7 +5,7 @@ import { WireWriter, operatePath, writeRequest } from "@quorate/protos/contract"
 import { expect, it } from "vitest";
 import { processClock } from "../base/clock.ts";
 import { ByteBudget } from "@quorate/services/base/byte-budget";
-import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { RpcServer } from "@quorate/services/api/rpc/server";
 import { addMethods } from "./adapter.ts";
 
@@ -13,7 +13,7 @@ it("a session whose value waits for memory leaves the next ones with their sende
   const bytesMax = 100_000;
   const arriving = new ByteBudget(processClock, { bytesMax, waitingMax: 10 });
   void arriving.take(bytesMax, 0);
-  const node = fakeNode(new FakeReplica(), { arriving, valueBytesMax: bytesMax });
+  const node = memoryNode(new MemoryReplica(), { arriving, valueBytesMax: bytesMax });
   let taken = 0;
   /** A caller that always has one more value, as gRPC makes its streams. */
   const call = new Duplex({

@@ -17,7 +17,7 @@ import {
 } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, initialStatus, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { RpcServer } from "@quorate/services/api/rpc/server";
 import { addMethods } from "./adapter.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
@@ -87,7 +87,7 @@ function put(id: number, key = `k${id}`): SessionRequest {
 }
 
 /** Lets the operations of a replica wait until they are let go. */
-function holding(replica: FakeReplica): { started: number; go(): void } {
+function holding(replica: MemoryReplica): { started: number; go(): void } {
   let go = (): void => {};
   const gate = new Promise<void>((resolve) => (go = resolve));
   const held = { started: 0, go: () => go() };
@@ -115,23 +115,25 @@ const counter = defineMachine({
 
 describe("a session", () => {
   it("answers every kind of operation under its id, and names the node once", async () => {
-    const { caller } = await serve(fakeNode(new FakeReplica(), { machines: new Map([["counter", counter]]) }));
+    const { caller } = await serve(memoryNode(new MemoryReplica(), { machines: new Map([["counter", counter]]) }));
     caller.send(put(1, "a"));
-    await caller.answers(1);
+    const revision = (await caller.answers(1)).get("1")?.put?.revision ?? "";
+    expect(revision).not.toBe("");
+    caller.send({ id: 2, get: { key: "a" } });
+    await caller.answers(2);
     caller.send(
-      { id: 2, get: { key: "a" } },
       { id: 3, get: { key: "none" } },
       { id: 4, compareAndSet: { key: "b", absent: {}, value: Buffer.from("new") } },
-      { id: 5, compareAndSet: { key: "a", revision: "r1", value: Buffer.from("next") } },
+      { id: 5, compareAndSet: { key: "a", revision, value: Buffer.from("next") } },
       { id: 6, delete: { key: "none" } },
       { id: 7, execute: { machine: "counter", id: "c", transition: "add" } },
       { id: 8, readState: { machine: "counter", id: "other" } },
       { id: 9, deleteState: { machine: "counter", id: "other" } },
     );
     const answers = await caller.answers(9);
-    expect(caller.messages[0]?.header).toEqual({ clusterId: "cluster-1", member: "n1", epoch: "1" });
-    expect(answers.get("1")).toMatchObject({ result: "put", put: { revision: "r1", version: "1", created: true } });
-    expect(answers.get("2")?.get).toMatchObject({ value: Buffer.from("v1"), revision: "r1", version: "1" });
+    expect(caller.messages[0]?.header).toEqual({ clusterId: initialStatus.cluster, member: "n1", epoch: "1" });
+    expect(answers.get("1")).toMatchObject({ result: "put", put: { revision, version: "1", created: true } });
+    expect(answers.get("2")?.get).toMatchObject({ value: Buffer.from("v1"), revision, version: "1" });
     expect(answers.get("3")?.get).toMatchObject({ revision: "", version: "0" });
     expect(answers.get("3")?.get?.value).toBeUndefined();
     expect(answers.get("4")?.compareAndSet).toMatchObject({ version: "1" });
@@ -143,8 +145,8 @@ describe("a session", () => {
   });
 
   it("says of a failed operation what the call would have said, and goes on", async () => {
-    const replica = new FakeReplica();
-    const { caller } = await serve(fakeNode(replica, { machines: new Map([["counter", counter]]) }));
+    const replica = new MemoryReplica();
+    const { caller } = await serve(memoryNode(replica, { machines: new Map([["counter", counter]]) }));
     const add = { machine: "counter", id: "c", transition: "add" };
     caller.send(put(1, "a"), { id: 2, execute: add });
     await caller.answers(2);
@@ -174,7 +176,10 @@ describe("a session", () => {
       ["REJECTED_BY_TRANSITION", status.FAILED_PRECONDITION, "not-applied"],
       ["INVALID_ARGUMENT", status.INVALID_ARGUMENT, "not-applied"],
     ]);
-    expect(errors[0]).toMatchObject({ metadata: { currentRevision: "r1" }, message: expect.stringContaining('"a"') });
+    expect(errors[0]).toMatchObject({
+      metadata: { currentRevision: answers.get("1")?.put?.revision },
+      message: expect.stringContaining('"a"'),
+    });
     replica.failure = new OperationError("OUTCOME_UNKNOWN", "unknown", "no quorum accepted");
     caller.send(put(13));
     const last = (await caller.answers(13)).get("13");
@@ -182,9 +187,9 @@ describe("a session", () => {
   });
 
   it("answers what came before a malformed message, runs nothing of it, and refuses it with a reason", async () => {
-    const replica = new FakeReplica();
+    const replica = new MemoryReplica();
     const held = holding(replica);
-    const { client } = await serve(fakeNode(replica));
+    const { client } = await serve(memoryNode(replica));
     const stream = client.makeBidiStreamRequest(
       operateMethod.path,
       (bytes: Buffer) => bytes,
@@ -207,15 +212,15 @@ describe("a session", () => {
   });
 
   it("refuses a message above the limit of the transport", async () => {
-    const { caller } = await serve(fakeNode(new FakeReplica()));
+    const { caller } = await serve(memoryNode(new MemoryReplica()));
     caller.send({ id: 1, put: { key: "a", value: Buffer.alloc(5 * 1024 * 1024) } });
     expect(await caller.ended).toMatchObject({ code: status.RESOURCE_EXHAUSTED });
   });
 
   it("runs 4096 operations at a time and no more, and answers 10 000", async () => {
-    const replica = new FakeReplica();
+    const replica = new MemoryReplica();
     const held = holding(replica);
-    const { caller, roundTrip } = await serve(fakeNode(replica));
+    const { caller, roundTrip } = await serve(memoryNode(replica));
     for (let message = 0; message < 10; message++) {
       caller.send(...Array.from({ length: 1_000 }, (_, index) => put(message * 1_000 + index)));
     }
@@ -230,9 +235,9 @@ describe("a session", () => {
   });
 
   it("stops reading for a caller that does not take its answers, and goes on when it does", async () => {
-    const replica = new FakeReplica();
-    await replica.change("kv/large", () => ({ kind: "write", payload: Buffer.alloc(1024 * 1024), output: 0 }), 0);
-    const { caller, roundTrip } = await serve(fakeNode(replica));
+    const replica = new MemoryReplica();
+    await replica.write("kv/large", Buffer.alloc(1024 * 1024));
+    const { caller, roundTrip } = await serve(memoryNode(replica));
     const before = replica.deadlines.length;
     caller.stream.pause();
     for (let id = 0; id < 100; id++) caller.send({ id, get: { key: "large" } });
@@ -246,12 +251,12 @@ describe("a session", () => {
   });
 
   it("holds no more than 64 MiB of answers for such a caller", async () => {
-    const replica = new FakeReplica();
-    await replica.change("kv/large", () => ({ kind: "write", payload: Buffer.alloc(1024 * 1024), output: 0 }), 0);
-    const { caller } = await serve(fakeNode(replica));
+    const replica = new MemoryReplica();
+    await replica.write("kv/large", Buffer.alloc(1024 * 1024));
+    const { caller } = await serve(memoryNode(replica));
     caller.stream.pause();
     caller.send(...Array.from({ length: 100 }, (_, id) => ({ id, get: { key: "large" } })));
-    await vi.waitFor(() => expect(replica.deadlines.length).toBe(101));
+    await vi.waitFor(() => expect(replica.deadlines.length).toBe(100));
     caller.stream.resume();
     const answers = [...(await caller.answers(100)).values()];
     const refused = answers.filter(({ result }) => result === "error");
@@ -261,8 +266,8 @@ describe("a session", () => {
   });
 
   it("gives an operation the caller's time, but no more than the node's", async () => {
-    const replica = new FakeReplica();
-    const node = fakeNode(replica, { requestTimeoutMs: 2_000 });
+    const replica = new MemoryReplica();
+    const node = memoryNode(replica, { requestTimeoutMs: 2_000 });
     const { caller } = await serve(node);
     const before = node.clock.now();
     caller.send({ ...put(1), timeoutMs: 400 });
@@ -280,9 +285,9 @@ describe("a session", () => {
   });
 
   it("says that the outcome is unknown if the replica never answers, and ignores what it says later", async () => {
-    const replica = new FakeReplica();
+    const replica = new MemoryReplica();
     const held = holding(replica);
-    const real = fakeNode(replica).clock;
+    const real = memoryNode(replica).clock;
     const due: (() => void)[] = [];
     let skippedMs = 0;
     const clock = {
@@ -290,7 +295,7 @@ describe("a session", () => {
       now: () => real.now() + skippedMs,
       after: (_: number, task: () => void) => (due.push(task), () => {}),
     };
-    const { caller } = await serve(fakeNode(replica, { clock }));
+    const { caller } = await serve(memoryNode(replica, { clock, requestTimeoutMs: 2_000 }));
     caller.send(put(1));
     await vi.waitFor(() => expect(due.length).toBe(1));
     due.shift()?.();
@@ -304,9 +309,9 @@ describe("a session", () => {
   });
 
   it("answers everything after the caller ended its side, then ends the stream", async () => {
-    const replica = new FakeReplica();
+    const replica = new MemoryReplica();
     const held = holding(replica);
-    const { caller } = await serve(fakeNode(replica));
+    const { caller } = await serve(memoryNode(replica));
     caller.send(put(1), put(2));
     caller.stream.end();
     await vi.waitFor(() => expect(held.started).toBe(2));
@@ -316,9 +321,9 @@ describe("a session", () => {
   });
 
   it("says when the node drains, still answers what was sent, and ends once the caller does", async () => {
-    const replica = new FakeReplica();
+    const replica = new MemoryReplica();
     const held = holding(replica);
-    const node = fakeNode(replica);
+    const node = memoryNode(replica);
     const { sessions, caller, client } = await serve(node);
     caller.send(put(1));
     await vi.waitFor(() => expect(held.started).toBe(1));
@@ -341,9 +346,9 @@ describe("a session", () => {
   });
 
   it("that is closed says of everything it started what became of it, and starts nothing more", async () => {
-    const replica = new FakeReplica();
+    const replica = new MemoryReplica();
     const held = holding(replica);
-    const node = fakeNode(replica);
+    const node = memoryNode(replica);
     const { sessions, caller, client } = await serve(node);
     caller.send(...Array.from({ length: 5_000 }, (_, id) => put(id)));
     await vi.waitFor(() => expect(held.started).toBe(4_096));
@@ -361,9 +366,9 @@ describe("a session", () => {
   });
 
   it("lets go of a caller that went away, and still counts what runs for it", async () => {
-    const replica = new FakeReplica();
+    const replica = new MemoryReplica();
     const held = holding(replica);
-    const node = fakeNode(replica);
+    const node = memoryNode(replica);
     const { caller, client } = await serve(node);
     caller.send(put(1), put(2));
     await vi.waitFor(() => expect(held.started).toBe(2));
@@ -383,7 +388,7 @@ describe("a session", () => {
     const replica = (): never => {
       throw new ServiceError("NOT_READY", "starting");
     };
-    const { caller } = await serve(fakeNode(new FakeReplica(), { replica }));
+    const { caller } = await serve(memoryNode(new MemoryReplica(), { replica }));
     caller.send(put(1));
     expect((await caller.answers(1)).get("1")?.error).toMatchObject({ reason: "NOT_READY", outcome: "not-applied" });
     expect(caller.messages[0]?.header).toBeNull();

@@ -3,7 +3,7 @@ import { defineMachine, reject } from "@quorate/machine";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { localNode } from "../embedded/local-node.ts";
-import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 
 const amount = {
   "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value: value as number }) },
@@ -21,8 +21,8 @@ const article = defineMachine({
 });
 
 function setUp() {
-  const replica = new FakeReplica();
-  const node = localNode(fakeNode(replica, { machines: new Map([[article.name, article]]) }), "http://127.0.0.1:1");
+  const replica = new MemoryReplica();
+  const node = localNode(memoryNode(replica, { machines: new Map([[article.name, article]]) }), "http://127.0.0.1:1");
   const [{ client }, { client: other }] = [connectLocally(node, 5_000), connectLocally(node, 5_000)];
   onTestFinished(() => {
     client.close();

@@ -8,7 +8,7 @@ import { pino } from "pino";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { localNode } from "../embedded/local-node.ts";
 import { Crowd } from "../net/connection-limiter.ts";
-import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { createGrpcServer } from "./server.ts";
 
 const log = pino({ level: "silent" });
@@ -24,8 +24,8 @@ const article = defineMachine({
   },
 });
 
-async function served(replica: FakeReplica): Promise<{ readonly target: string; readonly client: Client }> {
-  const node = fakeNode(replica, { machines: new Map([[article.name, article]]) });
+async function served(replica: MemoryReplica): Promise<{ readonly target: string; readonly client: Client }> {
+  const node = memoryNode(replica, { machines: new Map([[article.name, article]]) });
   const peer = {
     definition: { Exchange: exchangeMethod },
     implementation: { Exchange: (call: { end(): void }) => call.end() },
@@ -40,8 +40,8 @@ async function served(replica: FakeReplica): Promise<{ readonly target: string; 
   return { target, client };
 }
 
-function local(replica: FakeReplica): { readonly client: Client } {
-  const node = fakeNode(replica, { machines: new Map([[article.name, article]]) });
+function local(replica: MemoryReplica): { readonly client: Client } {
+  const node = memoryNode(replica, { machines: new Map([[article.name, article]]) });
   const connection = connectLocally(localNode(node, "http://127.0.0.1:1"), 5_000);
   onTestFinished(() => connection.close());
   return connection;
@@ -54,7 +54,7 @@ describe.each([
   ["in the process of its node", local],
 ])("a transaction of a client %s", (_, open) => {
   const setUp = async () => {
-    const replica = new FakeReplica();
+    const replica = new MemoryReplica();
     const { client } = await open(replica);
     return { replica, client, value: async (key: string) => text((await client.get(key))?.value) };
   };
@@ -228,7 +228,7 @@ describe.each([
 
 describe("update", () => {
   it("changes the JSON of a key, and runs again when somebody was faster", async () => {
-    const { client } = local(new FakeReplica());
+    const { client } = local(new MemoryReplica());
     await expect(client.update("config", (old) => ({ ...old, beta: true }))).resolves.toMatchObject({
       value: { beta: true },
     });
@@ -245,7 +245,7 @@ describe("update", () => {
   });
 
   it("refuses a key that holds something else, and a function that returns nothing", async () => {
-    const { client } = local(new FakeReplica());
+    const { client } = local(new MemoryReplica());
     await client.put("a", "plain text");
     await expect(client.update("a", (old) => old ?? {})).rejects.toThrow("not valid JSON");
     await expect(client.update("b", (() => undefined) as never)).rejects.toThrow("got undefined");
@@ -255,7 +255,7 @@ describe("update", () => {
 
 describe("KV.Txn", () => {
   it("answers a call of its own, with any library", async () => {
-    const { target } = await served(new FakeReplica());
+    const { target } = await served(new MemoryReplica());
     const kv = new clients.KV(target, credentials.createInsecure());
     onTestFinished(() => kv.close());
     const ask = (request: Parameters<typeof kv.txn>[0]): Promise<TxnResponseReceived | undefined> =>

@@ -3,7 +3,7 @@ import { defineMachine } from "@quorate/machine";
 import { type WatchCreate, type WatchRequest, type WatchResponseReceived, clients } from "@quorate/protos/contract";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { execute } from "@quorate/services/machines/execute";
 import { putKey } from "@quorate/services/kv/kv";
 import { RpcServer } from "@quorate/services/api/rpc/server";
@@ -63,7 +63,7 @@ async function serve(node: RequestContext): Promise<() => Caller> {
 
 describe("a stream of watches", () => {
   it("tells each watch what there is, then what changes, of keys and of machines", async () => {
-    const node = fakeNode(new FakeReplica(), { machines: new Map([["counter", counter]]) });
+    const node = memoryNode(new MemoryReplica(), { machines: new Map([["counter", counter]]) });
     await putKey(node, "a/1", Buffer.from("one"), soon);
     await execute(node, { machine: "counter", id: "c1", transition: "add", input: undefined }, soon);
     const caller = (await serve(node))();
@@ -85,7 +85,7 @@ describe("a stream of watches", () => {
   });
 
   it("ends one watch and not the others: when it is cancelled, and when it cannot be", async () => {
-    const node = fakeNode(new FakeReplica());
+    const node = memoryNode(new MemoryReplica());
     const caller = (await serve(node))();
     caller.watch({ id: 1, prefix: "" });
     caller.watch({ id: 2, key: "a" });
@@ -107,7 +107,7 @@ describe("a stream of watches", () => {
   });
 
   it("says that it is there at once, and every second in which nothing happens", async () => {
-    const caller = (await serve(fakeNode(new FakeReplica())))();
+    const caller = (await serve(memoryNode(new MemoryReplica())))();
     const startedAt = performance.now();
     await vi.waitFor(() => expect(caller.messages.length).toBe(1), 900);
     await vi.waitFor(() => expect(caller.messages.length).toBe(3), 5_000);
@@ -116,8 +116,8 @@ describe("a stream of watches", () => {
   });
 
   it("goes on for those who have said all, and ends with the last watch", async () => {
-    const replica = new FakeReplica();
-    const node = fakeNode(replica);
+    const replica = new MemoryReplica();
+    const node = memoryNode(replica);
     const caller = (await serve(node))();
     caller.watch({ id: 1, key: "a" });
     caller.stream.end();
@@ -137,7 +137,7 @@ describe("a stream of watches", () => {
   });
 
   it("ends well when the node drains, having said why, and lets go of everything when the caller leaves", async () => {
-    const node = fakeNode(new FakeReplica());
+    const node = memoryNode(new MemoryReplica());
     const call = await serve(node);
     const [one, other] = [call(), call()];
     for (const caller of [one, other]) caller.watch({ id: 1, prefix: "" });
@@ -152,7 +152,7 @@ describe("a stream of watches", () => {
   });
 
   it("sends its callers elsewhere while the node is cut off", async () => {
-    const node = fakeNode(new FakeReplica());
+    const node = memoryNode(new MemoryReplica());
     const call = await serve(node);
     const caller = call();
     await vi.waitFor(() => expect(caller.messages).not.toEqual([]));
@@ -163,8 +163,8 @@ describe("a stream of watches", () => {
   });
 
   it("takes no more from a watch than its caller reads", async () => {
-    const replica = new FakeReplica();
-    const node = fakeNode(replica);
+    const replica = new MemoryReplica();
+    const node = memoryNode(replica);
     const watch = replica.watch.bind(replica);
     const current = { payload: Buffer.alloc(1024 * 1024), revision: "r", version: 1 };
     let taken = 0;

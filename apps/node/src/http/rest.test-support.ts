@@ -5,7 +5,7 @@ import type { InjectOptions } from "fastify";
 import { expect } from "vitest";
 import { Crowd } from "../net/connection-limiter.ts";
 import { createMetrics } from "../telemetry/metrics.ts";
-import { FakeReplica, type NodeChanges, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, type NodeChanges, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { createHttpServer, createRoutes } from "./server.ts";
 import type { OriginOptions } from "./origin-checks.ts";
 
@@ -22,15 +22,15 @@ const launch = defineMachine({
   },
 });
 
-/** The routes of one node around a fake replica; `ask` answers what a client sees. */
+/** The routes of one node around an in-memory replica; `ask` answers what a client sees. */
 export function rest(
   changes: NodeChanges = {},
   draining = false,
   pageFolder = "/there/is/no/page",
   originChecks: OriginOptions = {},
 ) {
-  const replica = new FakeReplica();
-  const node = fakeNode(replica, { machines: new Map([[launch.name, launch]]), ...changes });
+  const replica = new MemoryReplica();
+  const node = memoryNode(replica, { machines: new Map([[launch.name, launch]]), ...changes });
   const metrics = createMetrics({ version: "0.0.0", status: () => replica.status(), peers: () => [] });
   const crowd = new Crowd({ clients: 100, spare: 10 }, node.log);
   const options = { metrics, draining: () => draining, pageFolder, crowd, ...originChecks };

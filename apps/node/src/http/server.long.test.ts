@@ -5,25 +5,25 @@ import { OperationError } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import type { InjectOptions } from "fastify";
 import { describe, expect, it } from "vitest";
+import { type MemoryReplica, initialStatus } from "@quorate/services/testing/memory-node.test-support";
 import { exact, rest } from "./rest.test-support.ts";
 import { createHttpServer } from "./server.ts";
 
+const storedTag = (replica: MemoryReplica): string => `"${replica.registers.get("kv/k")?.revision}"`;
+
 describe("a key over HTTP", () => {
   it("is created with 201, replaced with 204, read with 200 and deleted with 204, with its revision as entity tag", async () => {
-    const { ask } = rest();
-    await expect(ask("PUT", "/v1/kv/k", { payload: "one" })).resolves.toMatchObject({
-      status: 201,
-      headers: { etag: '"r1"' },
-    });
-    await expect(ask("PUT", "/v1/kv/k", { payload: "two" })).resolves.toMatchObject({
-      status: 204,
-      headers: { etag: '"r2"' },
-    });
+    const { ask, replica } = rest();
+    const created = await ask("PUT", "/v1/kv/k", { payload: "one" });
+    expect(created).toMatchObject({ status: 201, headers: { etag: storedTag(replica) } });
+    const replaced = await ask("PUT", "/v1/kv/k", { payload: "two" });
+    expect(replaced).toMatchObject({ status: 204, headers: { etag: storedTag(replica) } });
+    expect(replaced.headers.etag).not.toBe(created.headers.etag);
     await expect(ask("GET", "/v1/kv/k")).resolves.toMatchObject({
       status: 200,
       text: "two",
       type: "application/octet-stream",
-      headers: { etag: '"r2"' },
+      headers: { etag: replaced.headers.etag },
     });
     const deleted = await ask("DELETE", "/v1/kv/k");
     expect(deleted).toMatchObject({ status: 204, text: "" });
@@ -52,9 +52,13 @@ describe("a key over HTTP", () => {
   });
 
   it("answers HEAD like GET without the body", async () => {
-    const { ask } = rest();
+    const { ask, replica } = rest();
     await ask("PUT", "/v1/kv/k", { payload: "one" });
-    await expect(ask("HEAD", "/v1/kv/k")).resolves.toMatchObject({ status: 200, text: "", headers: { etag: '"r1"' } });
+    await expect(ask("HEAD", "/v1/kv/k")).resolves.toMatchObject({
+      status: 200,
+      text: "",
+      headers: { etag: storedTag(replica) },
+    });
   });
 
   it.each([
@@ -132,20 +136,24 @@ describe("a precondition", () => {
     ["PUT", "there", { "if-match": "" }, 400, "INVALID_ARGUMENT"],
   ];
 
-  it.each<Case>(cases)("%s of a key that is %s with %o is %d %s", async (method, state, headers, status, reason) => {
+  it.each<Case>(cases)("%s of a key that is %s with %o is %d %s", async (method, state, template, status, reason) => {
     const { ask, replica } = rest();
     if (state === "there") await ask("PUT", "/v1/kv/k", { payload: "one" });
     const before = replica.registers.get("kv/k");
+    // In the cases, r1 stands for the current revision.
+    const headers = Object.fromEntries(
+      Object.entries(template).map(([name, tags]) => [name, tags.replace("r1", before?.revision ?? "r1")]),
+    );
     const answer = await ask(method, "/v1/kv/k", { headers, ...(method === "PUT" ? { payload: "two" } : {}) });
     expect(answer).toMatchObject(reason === undefined ? { status } : exact(status, reason));
     if (reason !== undefined) expect(replica.registers.get("kv/k")).toEqual(before);
-    if (status === 412 && before !== undefined) expect(answer.headers["etag"]).toBe('"r1"');
+    if (status === 412 && before !== undefined) expect(answer.headers["etag"]).toBe(storedTag(replica));
   });
 
   it("of a read that has the revision already is 304", async () => {
-    const { ask } = rest();
+    const { ask, replica } = rest();
     await ask("PUT", "/v1/kv/k", { payload: "one" });
-    await expect(ask("GET", "/v1/kv/k", { headers: { "if-none-match": '"r1"' } })).resolves.toMatchObject({
+    await expect(ask("GET", "/v1/kv/k", { headers: { "if-none-match": storedTag(replica) } })).resolves.toMatchObject({
       status: 304,
       text: "",
     });
@@ -155,7 +163,7 @@ describe("a precondition", () => {
     await expect(ask("GET", "/v1/kv/k", { headers: { "if-match": '"r0"' } })).resolves.toMatchObject(
       exact(412, "REVISION_MISMATCH"),
     );
-    const both = { headers: { "if-match": '"r1"', "if-none-match": '"r1"' } };
+    const both = { headers: { "if-match": storedTag(replica), "if-none-match": storedTag(replica) } };
     await expect(ask("GET", "/v1/kv/k", both)).resolves.toMatchObject({ status: 304 });
     const missing = ask("GET", "/v1/kv/missing", { headers: { "if-match": '"r1"' } });
     await expect(missing).resolves.toMatchObject(exact(404, "KEY_NOT_FOUND"));
@@ -260,7 +268,7 @@ describe("the operator's pages", () => {
 
   it("/readyz is not ready before the node is a member, nor while it stops", async () => {
     const { ask, replica } = rest();
-    replica.stage = { kind: "joining" };
+    replica.overrides.stage = { kind: "joining" };
     const joining = await ask("GET", "/readyz");
     expect(joining).toMatchObject(exact(503, "NOT_READY"));
     expect(joining.problem?.["detail"]).toContain("is not committed");
@@ -271,12 +279,12 @@ describe("the operator's pages", () => {
     const { ask, replica } = rest();
     const { store } = replica.status();
     const own = { node: "n1" as NodeId, store, answers: true, missing: 7, comparedMs: 10 };
-    replica.standings = [{ ...own, isBehind: true }];
+    replica.overrides.standings = [{ ...own, isBehind: true }];
     expect((await ask("GET", "/readyz")).status).toBe(200);
     const behind = await ask("GET", "/healthz");
     expect(behind).toMatchObject(exact(503, "NOT_READY"));
     expect(behind.problem?.["detail"]).toContain("7 registers");
-    replica.standings = [
+    replica.overrides.standings = [
       { ...own, isBehind: false },
       { ...own, store: "store-n2" as StoreId, isBehind: true },
     ];
@@ -288,16 +296,16 @@ describe("the operator's pages", () => {
   it("/v1/members and /v1/status tell what the node knows", async () => {
     const { ask } = rest();
     expect(JSON.parse((await ask("GET", "/v1/members")).text)).toEqual({
-      clusterId: "cluster-1",
+      clusterId: initialStatus.cluster,
       epoch: 1,
       joint: false,
-      members: [{ name: "n1", storeId: "store-n1", peerUrl: "http://127.0.0.1:4049" }],
+      members: [{ name: "n1", storeId: initialStatus.store, peerUrl: "http://127.0.0.1:4049" }],
       joining: [],
     });
     expect(JSON.parse((await ask("GET", "/v1/status")).text)).toMatchObject({
       name: "n1",
-      clusterId: "cluster-1",
-      storeId: "store-n1",
+      clusterId: initialStatus.cluster,
+      storeId: initialStatus.store,
       stage: "member",
       epoch: 1,
       members: 1,
@@ -311,16 +319,16 @@ describe("the operator's pages", () => {
   it("/v1/status tells how far a change of members is, and nothing of one that has ended", async () => {
     const { ask, replica } = rest();
     const target = ["n1", "n2"] as NodeId[];
-    replica.progress = { phase: "CATCH_UP", epoch: 2, keysDone: 3, keysTotal: 5, bytesDone: 432, target };
+    replica.overrides.progress = { phase: "CATCH_UP", epoch: 2, keysDone: 3, keysTotal: 5, bytesDone: 432, target };
     const change = async () => JSON.parse((await ask("GET", "/v1/status")).text).change;
     expect(await change()).toEqual({ phase: "CATCH_UP", epoch: 2, keysDone: 3, keysTotal: 5, bytesDone: 432, target });
-    replica.progress = { ...replica.progress, phase: "DONE" };
+    replica.overrides.progress = { ...replica.overrides.progress, phase: "DONE" };
     expect(await change()).toBeNull();
   });
 
   it("/v1/members of a node that belongs to no cluster yet is 503", async () => {
     const { ask, replica } = rest();
-    replica.configuration = undefined;
+    replica.overrides.configuration = undefined;
     await expect(ask("GET", "/v1/members")).resolves.toMatchObject(exact(503, "NOT_READY"));
   });
 

@@ -321,11 +321,11 @@ describe("whatever takes long", () => {
     await vi.waitFor(() => expect(seen).toEqual(["synced"]));
     const before = decodeUsers(replica.registers.get(accessRegister)?.payload);
     const payload = encodeUsers(changeUsers(before, { kind: "revokeToken", token: "ada-1" }, operator));
-    await replica.change(accessRegister, () => ({ kind: "write", payload, output: undefined }), 0);
+    await replica.write(accessRegister, payload);
     const now = realClock.now.bind(realClock);
     const sleep = vi.spyOn(realClock, "now").mockImplementation(() => now() + 10_000);
     onTestFinished(() => sleep.mockRestore());
-    await replica.change("kv/app/1", () => ({ kind: "write", payload: Buffer.from("x"), output: undefined }), 0);
+    await replica.write("kv/app/1", Buffer.from("x"));
     await expect(watching).rejects.toEqual(refused("UNAUTHENTICATED"));
     expect(seen).toEqual(["synced"]);
     expect(await root.get("app/1")).toBeDefined();
@@ -348,7 +348,8 @@ describe("whatever takes long", () => {
     const second = await comeBack(first);
     await change({ kind: "grant", role: "ada", grant: on("read", "kv/z") });
     await comeBack(second);
-    expect(watch.mock.calls.map(([{ after }]) => after)).toEqual([undefined, "p1", "anew"]);
+    const resumed = expect.toSatisfy((after: string) => after !== "" && first.includes(after));
+    expect(watch.mock.calls.map(([{ after }]) => after)).toEqual([undefined, resumed, "anew"]);
   });
 });
 

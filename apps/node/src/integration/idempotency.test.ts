@@ -2,7 +2,7 @@ import { defineMachine, reject } from "@quorate/machine";
 import type { TxnStep } from "@quorate/protos/contract";
 import { describe, expect, it } from "vitest";
 import { exact, rest } from "../http/rest.test-support.ts";
-import { FakeReplica, fakeNode, stableOf } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, memoryNode, stableOf } from "@quorate/services/testing/memory-node.test-support";
 import { runStep, transactOnce } from "@quorate/services/idempotency/idempotency";
 
 const counter = defineMachine({
@@ -16,8 +16,8 @@ const addStep = { kind: "execute", machine: "counter", id: "a", transition: "add
 const soon = () => performance.now() + 5_000;
 
 function setUp() {
-  const replica = new FakeReplica();
-  const node = fakeNode(replica, { machines: new Map([[counter.name, counter]]) });
+  const replica = new MemoryReplica();
+  const node = memoryNode(replica, { machines: new Map([[counter.name, counter]]) });
   const add = (key: string) => runStep(node, addStep, { idempotencyKey: key }, soon());
   return { replica, node, add };
 }
@@ -38,14 +38,14 @@ describe("an operation with an idempotency key", () => {
     await add("two");
     const rejection = { reason: "REJECTED_BY_TRANSITION", metadata: { code: "FULL", recorded: "true" } };
     await expect(add("three")).rejects.toMatchObject(rejection);
-    replica.registers.delete("machine/counter/a");
+    await replica.write("machine/counter/a", undefined);
     await expect(add("three")).rejects.toMatchObject(rejection);
     expect((await add("four")).outputJson).toBe("1");
   });
 
   it("has one result on nodes that disagree about whether it is valid", async () => {
     const { add, replica } = setUp();
-    const withoutMachine = (key: string) => runStep(fakeNode(replica), addStep, { idempotencyKey: key }, soon());
+    const withoutMachine = (key: string) => runStep(memoryNode(replica), addStep, { idempotencyKey: key }, soon());
     const applied = await add("applied first");
     expect(await withoutMachine("applied first")).toEqual(applied);
     await expect(withoutMachine("rejected first")).rejects.toMatchObject({ reason: "UNKNOWN_MACHINE" });
@@ -55,16 +55,15 @@ describe("an operation with an idempotency key", () => {
 
   it("does not record an error that the client retries", async () => {
     const { add, replica } = setUp();
-    const fromNewerCode = { payload: Buffer.from("0"), revision: "r", version: 1, tag: '{"version":9}' };
-    replica.registers.set("machine/counter/a", fromNewerCode);
+    await replica.write("machine/counter/a", Buffer.from("0"), '{"version":9}');
     await expect(add("one")).rejects.toMatchObject({ reason: "MACHINE_OUTDATED" });
-    replica.registers.delete("machine/counter/a");
+    await replica.write("machine/counter/a", undefined);
     expect((await add("one")).outputJson).toBe("1");
   });
 
   it("records no rejection while a member may run release 0.2.0, which cannot read one", async () => {
     const { add, node, replica } = setUp();
-    replica.configuration = { ...stableOf(["n1"]), level: 3 };
+    replica.overrides.configuration = { ...stableOf(["n1"]), level: 3 };
     await add("one");
     await add("two");
     await expect(add("three")).rejects.toHaveProperty("metadata", { code: "FULL" });
@@ -91,7 +90,7 @@ describe("an operation with an idempotency key", () => {
     const first = await transactOnce(node, "t", both, soon());
     expect(first.results).toMatchObject([{ value: undefined }, { created: true }]);
     expect(await transactOnce(node, "t", both, soon())).toEqual(first);
-    replica.registers.set("kv/large", { payload: Buffer.alloc(100_000), revision: "r", version: 1 });
+    await replica.write("kv/large", Buffer.alloc(100_000));
     const large = transactOnce(node, "u", txn({ kind: "get", key: "large" }), soon());
     await expect(large).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE" });
   });

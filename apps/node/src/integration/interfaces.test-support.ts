@@ -5,7 +5,7 @@ import { createRoutes } from "../http/server.ts";
 import { Crowd } from "../net/connection-limiter.ts";
 import { createMetrics } from "../telemetry/metrics.ts";
 import { createGrpcServer } from "../grpc/server.ts";
-import { FakeReplica, type NodeChanges, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, type NodeChanges, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { hashOf } from "@quorate/services/auth/caller";
 import { type UsersChange, changeUsers, operator } from "@quorate/services/auth/change";
@@ -16,14 +16,14 @@ import type { Grant } from "@quorate/services/auth/rights";
 /** The token of a user of {@link edgesOf}. */
 export const tokenOf = (user: string): string => `token-of-${user}`;
 
-/** Both servers of one node, around a fake replica, with a user and a role for each list of grants. */
+/** Both servers of one node, around an in-memory replica, with a user and a role for each list of grants. */
 export async function edgesOf(
   users: Readonly<Record<string, readonly Grant[]>>,
   changes: NodeChanges = {},
   certificates?: Certificates,
 ) {
-  const replica = new FakeReplica();
-  const node = fakeNode(replica, changes);
+  const replica = new MemoryReplica();
+  const node = memoryNode(replica, changes);
   const change = (wanted: UsersChange): Promise<void> => updateUsers(node, wanted, operator, node.clock.now() + 1_000);
   const root: Grant = { right: "admin", on: "", isPrefix: true };
   for (const [user, grants] of Object.entries({ root: [root], ...users })) {
@@ -37,8 +37,8 @@ export async function edgesOf(
   const enabled = changeUsers(before, { kind: "enable" }, { user: "id-of-root", token: hashOf(tokenOf("root")) });
   const enable = async (): Promise<void> => {
     const payload = Buffer.from(JSON.stringify(enabled));
-    await replica.change(accessRegister, () => ({ kind: "write", payload, output: undefined }), 0);
-    await node.access.ask(0);
+    await replica.write(accessRegister, payload);
+    await node.access.ask(node.clock.now() + 50_000);
   };
   const log = pino({ level: "silent" });
   const crowd = new Crowd({ clients: 1_000, spare: 2 }, log);

@@ -10,7 +10,7 @@ import { createMetrics } from "../telemetry/metrics.ts";
 import { processClock } from "../base/clock.ts";
 import { createGrpcServer } from "../grpc/server.ts";
 import { ByteBudget } from "@quorate/services/base/byte-budget";
-import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 
 type Bytes = Uint8Array<ArrayBuffer>;
 const value: Bytes = new Uint8Array(200_000).fill(1);
@@ -20,7 +20,7 @@ const count = 8;
 const bytesMax = 450_000;
 
 /** Takes its time for each operation, and counts those on large values that run side by side. */
-class SlowReplica extends FakeReplica {
+class SlowReplica extends MemoryReplica {
   most = 0;
   #running = 0;
 
@@ -51,7 +51,7 @@ async function serve(requestTimeoutMs = 10_000) {
   const replica = new SlowReplica();
   const budget = () => new ByteBudget(processClock, { bytesMax, waitingMax: 1_000 });
   const changes = { valueBytesMax: value.length, requestTimeoutMs, arriving: budget(), answering: budget() };
-  const node = fakeNode(replica, changes);
+  const node = memoryNode(replica, changes);
   const crowd = new Crowd({ clients: 100, spare: 10 }, node.log);
   const peer = { definition: { Exchange: exchangeMethod }, implementation: { Exchange: () => undefined } };
   const grpc = createGrpcServer(node, peer, crowd, {});

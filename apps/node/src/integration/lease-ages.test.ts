@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { refuseLeftovers } from "@quorate/store-level";
 import { pino } from "pino";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { FakeReplica, fakeNode } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { deleteKey } from "@quorate/services/kv/kv";
 import { keepAgesIn } from "../start/lease-age-file.ts";
 import { LeaseAges } from "@quorate/services/leases/ages";
@@ -85,9 +85,9 @@ it("keeps the ages in the data directory, where they do not prevent the replacem
 });
 
 it("R24: only a keep-alive renews a lease", async () => {
-  const [clock, replica] = [new MovedClock(), new FakeReplica()];
+  const [clock, replica] = [new MovedClock(), new MemoryReplica()];
   const leaseExpiry = new LeaseExpiry(clock);
-  const node = fakeNode(replica, { clock, leaseExpiry });
+  const node = memoryNode(replica, { clock, leaseExpiry });
   replica.attention = { prefix: "time/", stored: (key, current) => leaseExpiry.stored(key, current) };
   const put = (key: string) => putWithLease(node, { key, value: new Uint8Array(), expiry: { lease: "l" } }, never);
   const leftMs = async () => (await showLease(node, "l", never)).remainingMs;
@@ -105,5 +105,7 @@ it("R24: only a keep-alive renews a lease", async () => {
   await put("in place of k1");
   expect(await leftMs()).toBe(19_000);
   expect(await endLease(node, "time/lease/l", renewal, never)).toEqual({ kind: "ended" });
-  expect(replica.registers.size).toBe(0);
+  expect((await replica.list({ from: "", end: undefined, entriesMax: 10, bytesMax: 1_000 }, never)).entries).toEqual(
+    [],
+  );
 });

@@ -7,6 +7,7 @@ import { encoded, lockIn } from "@quorate/services/leases/content";
 import { grantLease, listLeases, renewLease, revokeLease } from "@quorate/services/leases/lease";
 import { acquireLock, acquireOrLeave, holderOf, releaseLock } from "@quorate/services/leases/lock";
 import { lockChange } from "@quorate/services/leases/queue";
+import { stableOf } from "@quorate/services/testing/memory-node.test-support";
 
 const name = "job";
 const register = `time/lock/${name}`;
@@ -171,7 +172,7 @@ describe("a cancelled gRPC call", () => {
 
   it("keeps its place while a member may run release 0.2.0", async () => {
     const { node, replica, overGrpc, queue } = await setUp();
-    replica.configuration &&= { ...replica.configuration, level: 3 };
+    replica.overrides.configuration = { ...stableOf(["n1"]), level: 3 };
     const { call } = overGrpc("a");
     await vi.waitFor(() => expect(queue()).toHaveLength(2));
     call.cancel();
@@ -183,7 +184,7 @@ describe("a cancelled gRPC call", () => {
 describe("R24: an expired holder stays expired", () => {
   it.each([3, 4])("when its lease id is granted again (level %i)", async (level) => {
     const { node, replica, party } = await setUp();
-    replica.configuration &&= { ...replica.configuration, level };
+    replica.overrides.configuration = { ...stableOf(["n1"]), level };
     const regrant = async () => {
       await revokeLease(node, "first", never);
       await grantLease(node, { id: "first", ttlMs: 60_000 }, never);
@@ -209,7 +210,7 @@ describe("R24: an expired holder stays expired", () => {
 
   it("but a node of release 0.2.0 can take a lock with a newer lease", async () => {
     const { node, replica, release } = await setUp();
-    replica.configuration &&= { ...replica.configuration, level: 3 };
+    replica.overrides.configuration = { ...stableOf(["n1"]), level: 3 };
     await grantLease(node, { id: "mixed", ttlMs: 60_000 }, never);
     await release("first");
     await replica.change(register, lockChange(["join", "mixed", "", ""]), never);

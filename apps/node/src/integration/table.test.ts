@@ -4,6 +4,7 @@ import { defineMachine } from "@quorate/machine";
 import type { FastifyInstance } from "fastify";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { grantLease } from "@quorate/services/leases/lease";
+import { stubReconfigure } from "@quorate/services/testing/memory-node.test-support";
 import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
 import type { Grant } from "@quorate/services/auth/rights";
 import { allRoutes } from "../http/routes/all.ts";
@@ -66,7 +67,8 @@ const definitions = new Map<string, ServiceDefinition[string]>();
 
 it("says of every call of every edge who may make it", async () => {
   const addService = vi.spyOn(Server.prototype, "addService");
-  const { node, http, port, enable } = await edgesOf(roles, { machines: new Map([["counter", counter]]) });
+  const { node, replica, http, port, enable } = await edgesOf(roles, { machines: new Map([["counter", counter]]) });
+  stubReconfigure(replica);
   for (const [definition] of addService.mock.calls) {
     for (const method of Object.values(definition)) definitions.set(method.path, method);
   }

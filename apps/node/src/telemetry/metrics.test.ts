@@ -3,7 +3,7 @@ import { runInNewContext } from "node:vm";
 import type { NodeId } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import { FakeReplica, stableOf } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, stableOf } from "@quorate/services/testing/memory-node.test-support";
 import { createMetrics } from "./metrics.ts";
 
 setFlagsFromString("--expose-gc");
@@ -55,7 +55,7 @@ describe("the metrics of a node", () => {
   });
 
   it("read the state of the replica at every scrape", async () => {
-    const replica = new FakeReplica();
+    const replica = new MemoryReplica();
     let open = false;
     const metrics = createMetrics({
       version: "1",
@@ -67,10 +67,10 @@ describe("the metrics of a node", () => {
     });
     expect(await metrics.text()).toContain("quorate_cluster_epoch 0");
     open = true;
-    replica.configuration = stableOf(["n1", "n2", "n3"], 5);
-    replica.collection = { waiting: 7, blockedBy: ["n3" as NodeId], collected: 12 };
+    replica.overrides.configuration = stableOf(["n1", "n2", "n3"], 5);
+    replica.overrides.collection = { waiting: 7, blockedBy: ["n3" as NodeId], collected: 12 };
     const standing = { store: "s" as StoreId, comparedMs: undefined, answers: true };
-    replica.standings = [
+    replica.overrides.standings = [
       { ...standing, node: "n1" as NodeId, isBehind: false, missing: 0 },
       { ...standing, node: "n2" as NodeId, isBehind: true, missing: 41 },
     ];
@@ -84,7 +84,7 @@ describe("the metrics of a node", () => {
     expect(lines).toContain("quorate_store_tombstones 7");
     expect(lines).toContain("quorate_gc_removed_total 12");
     expect(lines).toContain('quorate_gc_blocked{peer="n3"} 1');
-    replica.collection = { waiting: 0, blockedBy: [], collected: 19 };
+    replica.overrides.collection = { waiting: 0, blockedBy: [], collected: 19 };
     const later = (await metrics.text()).split("\n");
     expect(later).toContain("quorate_gc_removed_total 19");
     expect(later.filter((line) => line.startsWith("quorate_gc_blocked{"))).toEqual([]);

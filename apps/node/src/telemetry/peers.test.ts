@@ -1,15 +1,15 @@
 import type { TransportEvent } from "@quorate/transport-grpc";
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { FakeReplica, stableOf } from "@quorate/services/testing/fake-node.test-support";
+import { MemoryReplica, stableOf } from "@quorate/services/testing/memory-node.test-support";
 import { PeerWatch } from "./peers.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 it("a member that is lost, and back, is one line each, however its streams come and go", () => {
-  const replica = new FakeReplica();
-  replica.configuration = stableOf(["n1", "n2"]);
+  const replica = new MemoryReplica();
+  replica.overrides.configuration = stableOf(["n1", "n2"]);
   const log = pino({ level: "silent" });
   const said: unknown[] = [];
   vi.spyOn(log, "info").mockImplementation((...words) => void said.push(words[1]));
@@ -35,7 +35,7 @@ it("a member that is lost, and back, is one line each, however its streams come 
   vi.advanceTimersByTime(5_000);
   expect(said).toEqual(["member n2 is unreachable", "member n2 is reachable again"]);
   see("peer-down");
-  replica.configuration = stableOf(["n1"]);
+  replica.overrides.configuration = stableOf(["n1"]);
   vi.advanceTimersByTime(5_000);
   expect(said).toHaveLength(2);
 });

@@ -5,7 +5,7 @@ import { describe, expect, it, vi } from "vitest";
 import { runStep } from "../idempotency/idempotency.ts";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
 import { commandsOf, type RequestContext } from "../assembly/services.ts";
-import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
+import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
 import { execute, readState } from "../machines/execute.ts";
 import { transact } from "../txn/txn.ts";
 
@@ -39,15 +39,15 @@ const run = (node: RequestContext, transition: string, id = "a") =>
 /** A node whose timers never fire, with two orders that were placed at time 0. */
 async function setUp(nowMs: number) {
   let time = 0;
-  const replica = Object.assign(new FakeReplica(), { time: () => time });
-  const node = fakeNode(replica, { machines: new Map([[order.name, order]]) });
+  const replica = Object.assign(new MemoryReplica(), { time: () => time });
+  const node = memoryNode(replica, { machines: new Map([[order.name, order]]) });
   for (const id of ["a", "b"]) await run(node, "place", id);
   time = nowMs;
   return { node, replica, state: async (id = "a") => (await readState(node, "order", id, soon())).state };
 }
 
 /** Applies every command as the node to which it is forwarded would. */
-function forwarding(node: RequestContext, replica: FakeReplica): RequestContext {
+function forwarding(node: RequestContext, replica: MemoryReplica): RequestContext {
   const change: Replica["change"] = async (key, local, deadline, command) => {
     const remote = command && commandsOf(node.machines)(command.encode());
     if (command === undefined || remote === undefined) return await replica.change(key, local, deadline);
@@ -60,7 +60,7 @@ function forwarding(node: RequestContext, replica: FakeReplica): RequestContext 
   };
 }
 
-describe.each<[string, (node: RequestContext, replica: FakeReplica) => Promise<unknown>]>([
+describe.each<[string, (node: RequestContext, replica: MemoryReplica) => Promise<unknown>]>([
   ["a transition", (node) => run(node, "pay")],
   ["a forwarded transition", (node, replica) => run(forwarding(node, replica), "pay")],
   ["a transaction", (node) => transact(node, txnOf([payment("a"), payment("b")]), soon())],

@@ -2,7 +2,7 @@ import { type AnyMachine, defineMachine, reject } from "@quorate/machine";
 import { describe, expect, it } from "vitest";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
 import { alarmsIn, type NamedAlarm } from "../transitions/tag.ts";
-import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
+import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
 import { execute, pendingAlarms } from "../machines/execute.ts";
 import { fireAlarm } from "./fire.ts";
 import type { RequestContext } from "../assembly/services.ts";
@@ -21,8 +21,8 @@ const register = "machine/bell/a/b";
 const soon = () => performance.now() + 5_000;
 
 function setUp(machine: AnyMachine = bell) {
-  const replica = new FakeReplica();
-  const node = fakeNode(replica, { machines: new Map([[machine.name, machine]]) });
+  const replica = new MemoryReplica();
+  const node = memoryNode(replica, { machines: new Map([[machine.name, machine]]) });
   const run = (transition: string) =>
     execute(node, { machine: "bell", id: "a/b", transition, input: undefined }, soon());
   const state = () => Number(Buffer.from(replica.registers.get(register)?.payload ?? []).toString());

@@ -2,16 +2,16 @@ import { describe, expect, it, vi } from "vitest";
 import { withCaller } from "../auth/context.ts";
 import { nothing } from "../auth/required-permissions.ts";
 import { ByteBudget } from "../base/byte-budget.ts";
-import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
+import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
 import type { Call, Operation } from "./operation.ts";
 import { Pipeline } from "./pipeline.ts";
 
 const large = 100_000;
 
 function setUp() {
-  const { clock } = fakeNode(new FakeReplica());
+  const { clock } = memoryNode(new MemoryReplica());
   const arriving = new ByteBudget(clock, { bytesMax: large, waitingMax: 10 });
-  const node = fakeNode(new FakeReplica(), { arriving });
+  const node = memoryNode(new MemoryReplica(), { arriving });
   const run = vi.fn<Operation<object, object>["run"]>(async (_, input) => input);
   const operation: Operation<object, object> = { permission: () => nothing, run };
   const call = (more: Partial<Call> = {}): Call => ({

@@ -1,10 +1,10 @@
 import type { StoredRegister } from "@quorate/replica";
 import { type Ballot, type ProposerId, zeroBallot } from "@quorate/synod";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { Caller } from "../auth/caller.ts";
 import type { Users } from "../auth/content.ts";
 import { UserIndex } from "../auth/user-index.ts";
-import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
+import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
 import { inspectStored } from "./inspect.ts";
 
 const ballot = (counter: number): Ballot => ({ epoch: 3, counter, proposer: "p1" as ProposerId });
@@ -21,46 +21,49 @@ const nobody = { key: "", machine: "", id: "" };
 
 describe("what a node's own store holds", () => {
   it("is shown with its lease, and with its value only if that is asked for", async () => {
-    const replica = new FakeReplica();
-    replica.page = { registers: [stored("kv/a", { tag: "l1" })], last: true };
-    const { members, stage, register } = await inspectStored(fakeNode(replica), { ...nobody, key: "a" }, false);
+    const replica = new MemoryReplica();
+    vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [stored("kv/a", { tag: "l1" })], last: true });
+    const { members, stage, register } = await inspectStored(memoryNode(replica), { ...nobody, key: "a" }, false);
     expect([members, stage]).toEqual([[expect.objectContaining({ name: "n1" })], "member"]);
     expect(register).toMatchObject({ accepted: "3.7.p1", promised: "3.8.p1", revision: "3.7.p1.0", lease: "l1" });
     expect(register).not.toHaveProperty("value");
-    const asked = await inspectStored(fakeNode(replica), { ...nobody, key: "a" }, true);
+    const asked = await inspectStored(memoryNode(replica), { ...nobody, key: "a" }, true);
     expect(asked.register?.value).toEqual(Buffer.from("v"));
   });
 
   it("is nothing where only a longer key begins so", async () => {
-    const replica = new FakeReplica();
-    replica.page = { registers: [stored("kv/ab")], last: true };
-    expect((await inspectStored(fakeNode(replica), { ...nobody, key: "a" }, true)).register).toBeNull();
+    const replica = new MemoryReplica();
+    vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [stored("kv/ab")], last: true });
+    expect((await inspectStored(memoryNode(replica), { ...nobody, key: "a" }, true)).register).toBeNull();
   });
 
   it("tells the alarms of an instance without their input, its transaction, and a bare promise", async () => {
-    const replica = new FakeReplica();
+    const replica = new MemoryReplica();
     const tag = JSON.stringify({
       alarms: { due: { at: 5, transition: "expire", input: '"secret"', set: "s", code: "c" } },
     });
     const hold = { transaction: "t1", home: "kv/h" };
     const note = { transaction: "t0", keys: ["kv/x"] };
-    replica.page = { registers: [stored("machine/m/1", { tag, hold, note })], last: true };
+    vi.spyOn(replica, "inspect").mockResolvedValue({
+      registers: [stored("machine/m/1", { tag, hold, note })],
+      last: true,
+    });
     const subject = { ...nobody, machine: "m", id: "1" };
-    const { register } = await inspectStored(fakeNode(replica), subject, false);
+    const { register } = await inspectStored(memoryNode(replica), subject, false);
     expect(register).toMatchObject({ heldBy: "t1", home: "kv/h", decided: "t0", unfinished: ["kv/x"] });
     expect(register).not.toHaveProperty("lease");
     expect(register?.alarms).toEqual([{ name: "due", atMs: 5, transition: "expire", inputJson: "" }]);
     const { payload: _, ...promised } = stored("machine/m/1", { accepted: zeroBallot, content: { kind: "promise" } });
-    replica.page = { registers: [promised], last: true };
-    expect((await inspectStored(fakeNode(replica), subject, true)).register).toMatchObject({
+    vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [promised], last: true });
+    expect((await inspectStored(memoryNode(replica), subject, true)).register).toMatchObject({
       kind: "promise",
       accepted: "",
     });
   });
 
   it("tells a user of no register and no lease beyond its rights", async () => {
-    const replica = new FakeReplica();
-    const node = fakeNode(replica);
+    const replica = new MemoryReplica();
+    const node = memoryNode(replica);
     const grants = [{ right: "read", on: "kv/a", isPrefix: true }] as const;
     const users: Users = {
       isEnabled: true,
@@ -71,7 +74,7 @@ describe("what a node's own store holds", () => {
     const credentials = { authorization: undefined, certified: () => "ada", from: () => "there" };
     const own = { ...node, caller: new Caller(() => userIndex, credentials) };
     const shownOf = async (more: Partial<StoredRegister>) => {
-      replica.page = { registers: [stored("kv/a", more)], last: true };
+      vi.spyOn(replica, "inspect").mockResolvedValue({ registers: [stored("kv/a", more)], last: true });
       return (await inspectStored(own, { ...nobody, key: "a" }, false)).register;
     };
     const seen = await shownOf({
@@ -86,19 +89,19 @@ describe("what a node's own store holds", () => {
   });
 
   it("refuses what names no register, and a node without a cluster", async () => {
-    const replica = new FakeReplica();
+    const replica = new MemoryReplica();
     for (const subject of [
       nobody,
       { ...nobody, machine: "m" },
       { ...nobody, id: "1" },
       { key: "a", machine: "m", id: "1" },
     ]) {
-      await expect(inspectStored(fakeNode(replica), subject, false)).rejects.toMatchObject({
+      await expect(inspectStored(memoryNode(replica), subject, false)).rejects.toMatchObject({
         reason: "INVALID_ARGUMENT",
       });
     }
-    replica.configuration = undefined;
-    await expect(inspectStored(fakeNode(replica), { ...nobody, key: "a" }, false)).rejects.toMatchObject({
+    replica.overrides.configuration = undefined;
+    await expect(inspectStored(memoryNode(replica), { ...nobody, key: "a" }, false)).rejects.toMatchObject({
       reason: "NOT_READY",
     });
   });

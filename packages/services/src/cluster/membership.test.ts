@@ -2,7 +2,13 @@ import { type Configuration, enterJoint } from "@quorate/membership";
 import { OperationError } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
 import { changeMembers, requestOf } from "./membership.ts";
-import { FakeReplica, fakeNode, memberNamed, stableOf } from "../testing/fake-node.test-support.ts";
+import {
+  MemoryReplica,
+  memoryNode,
+  memberNamed,
+  stableOf,
+  stubReconfigure,
+} from "../testing/memory-node.test-support.ts";
 import { membershipOf } from "./header.ts";
 
 const plain = { expectedEpoch: undefined, dryRun: false };
@@ -76,13 +82,13 @@ describe("what an administrator asks for", () => {
 
 describe("a change through a node that belongs to no cluster", () => {
   it("is refused in words that send the client to another node", async () => {
-    const replica = new FakeReplica();
-    replica.configuration = undefined;
+    const replica = new MemoryReplica();
+    replica.overrides.configuration = undefined;
     for (const change of [
       { kind: "remove", name: "n1" },
       { kind: "add", name: "n2", peerUrl: "http://n2:1" },
     ] as const) {
-      const refused = changeMembers(fakeNode(replica), change, plain, () => {}, deadline);
+      const refused = changeMembers(memoryNode(replica), change, plain, () => {}, deadline);
       await expect(refused).rejects.toMatchObject({ reason: "NOT_READY", outcome: "not-applied" });
     }
   });
@@ -90,29 +96,30 @@ describe("a change through a node that belongs to no cluster", () => {
 
 describe("a change through a node that has missed one", () => {
   it("is built again from the newer set", async () => {
-    const replica = new FakeReplica();
-    replica.configuration = stableOf(["n1"], 1);
-    const reconfigure = replica.reconfigure;
+    const replica = new MemoryReplica();
+    replica.overrides.configuration = stableOf(["n1"], 1);
+    const reconfigure = stubReconfigure(replica);
     let refusals = 0;
     replica.reconfigure = async (request, onProgress, at) => {
       expect(at).toBe(deadline);
       if (refusals++ > 0) return reconfigure(request, onProgress, at);
-      replica.configuration = stableOf(["n1", "n2"], 3);
+      replica.overrides.configuration = stableOf(["n1", "n2"], 3);
       throw new OperationError("EPOCH_MISMATCH", "not-applied", "the configuration in force has epoch 3, not 1");
     };
     const change = { kind: "add", name: "n3", peerUrl: "http://n3:1" } as const;
-    await changeMembers(fakeNode(replica), change, plain, () => {}, deadline);
-    expect(replica.requests).toHaveLength(1);
-    expect(replica.requests[0]?.target.map(({ node }) => node)).toEqual(["n1", "n2", "n3"]);
-    expect(replica.requests[0]?.expectedEpoch).toBe(3);
+    await changeMembers(memoryNode(replica), change, plain, () => {}, deadline);
+    expect(reconfigure).toHaveBeenCalledOnce();
+    const [request] = reconfigure.mock.calls[0]!;
+    expect(request.target.map(({ node }) => node)).toEqual(["n1", "n2", "n3"]);
+    expect(request.expectedEpoch).toBe(3);
   });
 
   it("is refused with the epoch in force if the administrator named another", async () => {
-    const replica = new FakeReplica();
+    const replica = new MemoryReplica();
     replica.reconfigure = () => Promise.reject(new OperationError("EPOCH_MISMATCH", "not-applied", "epoch 1, not 7"));
     const options = { expectedEpoch: 7, dryRun: false };
     const change = changeMembers(
-      fakeNode(replica),
+      memoryNode(replica),
       { kind: "add", name: "n3", peerUrl: "http://n3:1" },
       options,
       () => {},

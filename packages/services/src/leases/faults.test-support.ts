@@ -1,6 +1,6 @@
 import { type Clock, type Guest, type Surroundings, runService, streamOf } from "@quorate/simulator/services";
 import { travellingMachines } from "../transitions/inline.test-support.ts";
-import type { NodeChanges } from "../testing/fake-node.test-support.ts";
+import type { NodeChanges } from "../testing/memory-node.test-support.ts";
 import { ServiceError } from "../base/error.ts";
 import { type RequestContext, createServices } from "../assembly/services.ts";
 import { silentLog } from "../testing/platform.test-support.ts";

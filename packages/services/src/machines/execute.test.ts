@@ -1,6 +1,6 @@
 import { defineMachine } from "@quorate/machine";
 import { expect, it } from "vitest";
-import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
+import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
 import { execute, readState } from "./execute.ts";
 
 const day = 1_700_000_000_000;
@@ -12,7 +12,7 @@ const noted = defineMachine({
 
 it("R24: a machine's now is the later of two clocks that differ, so that no alarm of it comes early", async () => {
   const clocks = { time: () => day, timeAtMost: () => day + 600_000.5 };
-  const node = fakeNode(Object.assign(new FakeReplica(), clocks), { machines: new Map([[noted.name, noted]]) });
+  const node = memoryNode(Object.assign(new MemoryReplica(), clocks), { machines: new Map([[noted.name, noted]]) });
   const soon = performance.now() + 5_000;
   await execute(node, { machine: "noted", id: "a", transition: "note", input: undefined }, soon);
   expect((await readState(node, "noted", "a", soon)).state).toBe(day + 600_000);
@@ -21,7 +21,7 @@ it("R24: a machine's now is the later of two clocks that differ, so that no alar
 it("R24: a node that has just started waits until it has heard of the others' clocks", async () => {
   let known: number | undefined;
   const clocks = { timeAtMost: () => known };
-  const node = fakeNode(Object.assign(new FakeReplica(), clocks), { machines: new Map([[noted.name, noted]]) });
+  const node = memoryNode(Object.assign(new MemoryReplica(), clocks), { machines: new Map([[noted.name, noted]]) });
   const soon = performance.now() + 5_000;
   const executed = execute(node, { machine: "noted", id: "a", transition: "note", input: undefined }, soon);
   setTimeout(() => (known = day), 30);
@@ -39,9 +39,9 @@ it("R30: a state that cannot be migrated is named", async () => {
     },
     transitions: { note: { apply: (state: number) => ({ state }) } },
   });
-  const replica = new FakeReplica();
-  replica.registers.set("machine/noted/x7", { payload: Buffer.from("1"), revision: "r", version: 1 });
-  const node = fakeNode(replica, { machines: new Map([[broken.name, broken]]) });
+  const replica = new MemoryReplica();
+  await replica.write("machine/noted/x7", Buffer.from("1"));
+  const node = memoryNode(replica, { machines: new Map([[broken.name, broken]]) });
   const read = readState(node, "noted", "x7", performance.now() + 5_000);
   await expect(read).rejects.toMatchObject({ message: expect.stringContaining('"x7"'), metadata: { id: "x7" } });
 });

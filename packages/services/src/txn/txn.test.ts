@@ -1,7 +1,7 @@
 import { defineMachine, reject } from "@quorate/machine";
 import { type Txn, type TxnStep, readTxnDocument } from "@quorate/protos/codecs";
 import { describe, expect, it, vi } from "vitest";
-import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
+import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
 import { getKey, putKey } from "../kv/kv.ts";
 import { transact } from "./txn.ts";
 
@@ -19,8 +19,8 @@ const stock = defineMachine({
 const take = { execute: { machine: "stock", id: "mug", transition: "take" } };
 
 function setUp() {
-  const replica = new FakeReplica();
-  const node = fakeNode(replica, { machines: new Map([[stock.name, stock]]) });
+  const replica = new MemoryReplica();
+  const node = memoryNode(replica, { machines: new Map([[stock.name, stock]]) });
   const deadline = node.clock.now() + 2_000;
   const txn = (document: object): Txn<TxnStep> => readTxnDocument(document, (input) => JSON.stringify(input) ?? "");
   const run = (document: object, preview = false) => transact(node, { ...txn(document), preview }, deadline);
@@ -68,7 +68,7 @@ describe("a transaction", () => {
     [{ key: "k", value: "b", result: "NOT_EQUAL" }, false],
     [{ key: "k", version: 1 }, true],
     [{ key: "k", version: 0, result: "GREATER" }, true],
-    [{ key: "k", revision: "r1" }, true],
+    [{ key: "k", revision: "current" }, true],
     [{ key: "k", revision: "r2", result: "NOT_EQUAL" }, true],
     [{ key: "k", absent: true }, false],
     [{ key: "k", absent: true, result: "NOT_EQUAL" }, true],
@@ -79,9 +79,16 @@ describe("a transaction", () => {
     [{ key: "none", revision: "r1", result: "NOT_EQUAL" }, true],
     [{ machine: "stock", id: "mug", absent: true }, true],
   ])("finds of %o that it is %s, and does what is written for that", async (comparison, holds) => {
-    const { run, put, get } = setUp();
+    const { run, put, get, replica } = setUp();
     await put("k", "b");
-    const all = { compare: [{ key: "k", version: 1 }, comparison] };
+    const isCurrent = "revision" in comparison && comparison.revision === "current";
+    const revision = isCurrent ? { revision: replica.registers.get("kv/k")?.revision } : {};
+    const all = {
+      compare: [
+        { key: "k", version: 1 },
+        { ...comparison, ...revision },
+      ],
+    };
     const operations = {
       then: [{ put: { key: "done", value: "then" } }],
       else: [{ put: { key: "done", value: "else" } }],
@@ -191,7 +198,7 @@ describe("a transaction", () => {
 
   it("refuses to answer more than a message can hold, with nothing changed", async () => {
     const { run, replica } = setUp();
-    replica.registers.set("kv/large", { payload: Buffer.alloc(1024 * 1024), revision: "r", version: 1 });
+    await replica.write("kv/large", Buffer.alloc(1024 * 1024));
     const reads = Array.from({ length: 4 }, () => ({ get: { key: "large" } }));
     await expect(run({ then: [put, ...reads] })).rejects.toMatchObject({
       reason: "VALUE_TOO_LARGE",

@@ -1,10 +1,10 @@
 import { expect, it, vi } from "vitest";
 import { withCaller } from "../auth/context.ts";
-import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
+import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
 import { watchFor } from "./authorized-watch.ts";
 
 it("does not start a watch that was closed while the node was refreshing its user index", async () => {
-  const node = fakeNode(new FakeReplica());
+  const node = memoryNode(new MemoryReplica());
   const refresh = Promise.withResolvers<void>();
   vi.spyOn(node.access, "isOff", "get").mockReturnValueOnce(false);
   vi.spyOn(node.access, "refreshIfStale").mockReturnValueOnce(refresh.promise);

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { FakeReplica, fakeNode } from "../testing/fake-node.test-support.ts";
+import { MemoryReplica, memoryNode } from "../testing/memory-node.test-support.ts";
 import { beginWatch } from "./watch.ts";
 
 it("a node has so many watches at a time, and room again when one has ended", () => {
-  const node = fakeNode(new FakeReplica());
+  const node = memoryNode(new MemoryReplica());
   const begin = () => beginWatch(node, { machine: undefined, name: "a", prefix: "", keysOnly: false, after: "" });
   const first = begin();
   while (node.watchers.watches < 100_000) node.watchers.begin();

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
-import { hostFacts } from "@quorate/services/testing/fake-node.test-support";
+import { hostFacts } from "@quorate/services/testing/memory-node.test-support";
 import { type Given, failure, failureThat, quorate } from "../fake-cluster.test-support.ts";
 
 /** A name server that is asked for this host says nothing. */

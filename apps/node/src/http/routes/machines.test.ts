@@ -21,12 +21,13 @@ describe("a machine over HTTP", () => {
   const execute = (body: unknown) => ({ payload: typeof body === "string" ? body : JSON.stringify(body) });
 
   it("answers a transition with output, revision and version, and its state to a read", async () => {
-    const { ask } = rest();
+    const { ask, replica } = rest();
     const first = await ask("POST", "/v1/machines/icbm/a%2Fb/execute", execute({ transition: "sign" }));
-    expect(first).toMatchObject({ status: 200, headers: { etag: '"r1"' } });
-    expect(JSON.parse(first.text)).toEqual({ output: 1, revision: "r1", version: 1 });
+    const { revision } = replica.registers.get("machine/icbm/a/b")!;
+    expect(first).toMatchObject({ status: 200, headers: { etag: `"${revision}"` } });
+    expect(JSON.parse(first.text)).toEqual({ output: 1, revision, version: 1 });
     const state = await ask("GET", "/v1/machines/icbm/a%2Fb");
-    expect(JSON.parse(state.text)).toEqual({ state: { signatures: 1 }, revision: "r1", version: 1 });
+    expect(JSON.parse(state.text)).toEqual({ state: { signatures: 1 }, revision, version: 1 });
   });
 
   it("has its initial state and no revision before the first transition", async () => {
@@ -39,11 +40,14 @@ describe("a machine over HTTP", () => {
     const { ask } = rest();
     const url = "/v1/machines/icbm/a";
     expect(await ask("DELETE", url)).toMatchObject(exact(404, "KEY_NOT_FOUND"));
-    await ask("POST", `${url}/execute`, execute({ transition: "sign" }));
+    const { revision } = JSON.parse((await ask("POST", `${url}/execute`, execute({ transition: "sign" }))).text);
     const stale = await ask("DELETE", url, { headers: { "if-match": '"r0"' } });
     expect(stale).toMatchObject(exact(412, "REVISION_MISMATCH"));
-    expect(stale.problem?.["detail"]).toBe('icbm "a" has revision r1');
-    expect(await ask("DELETE", url, { headers: { "if-match": '"r1"' } })).toMatchObject({ status: 204, text: "" });
+    expect(stale.problem?.["detail"]).toBe(`icbm "a" has revision ${revision}`);
+    expect(await ask("DELETE", url, { headers: { "if-match": `"${revision}"` } })).toMatchObject({
+      status: 204,
+      text: "",
+    });
     expect(JSON.parse((await ask("GET", url)).text)).toMatchObject({ state: { signatures: 0 }, version: 0 });
     expect(await ask("DELETE", "/v1/machines/none/a")).toMatchObject(exact(404, "UNKNOWN_MACHINE"));
   });

@@ -20,15 +20,14 @@ it("lists ten thousand single keys as fast as ten, and tells nothing of those in
       lists: lists.mock.calls.length,
     };
   };
-  const put = (key: string) =>
-    replica.change(`kv/${key}`, () => ({ kind: "write", payload: Buffer.from("x"), output: undefined }), 0);
+  const put = (key: string) => replica.write(`kv/${key}`, Buffer.from("x"));
   for (const key of ["00003", "00007", "05000"]) await put(key);
   await enable();
   const users = decodeUsers(replica.registers.get(accessRegister)?.payload);
   const roles = users.roles.map((role) => (role.name === "many" ? { ...role, grants } : role));
   const payload = encodeUsers({ ...users, roles });
-  await replica.change(accessRegister, () => ({ kind: "write", payload, output: undefined }), 0);
-  await node.access.ask(0);
+  await replica.write(accessRegister, payload);
+  await node.access.ask(node.clock.now() + 50_000);
   const few = { pages: [[["00003", "00007"], null]], lists: 1 };
   const whole = { pages: [[["00003", "00007", "05000"], null]], lists: 1 };
   expect([await pagesOf("ten", "limit=9"), await pagesOf("many", "limit=9")]).toEqual([few, whole]);

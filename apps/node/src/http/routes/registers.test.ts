@@ -1,7 +1,7 @@
 import { OperationError, type StoredRegister } from "@quorate/replica";
 import type { Ballot, ProposerId } from "@quorate/synod";
 import { zeroBallot } from "@quorate/synod";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { exact, rest } from "../rest.test-support.ts";
 
 const ballot = (counter: number): Ballot => ({ epoch: 3, counter, proposer: "p1" as ProposerId });
@@ -29,14 +29,14 @@ const nothing = { revision: null, version: null, collection: null };
 describe("GET /v1/registers", () => {
   it("tells what this node's store holds: ballots, revision, version, and what a deleted key waits for", async () => {
     const { ask, replica } = rest();
-    replica.page = { registers: stored, last: true };
+    vi.spyOn(replica, "inspect").mockResolvedValue({ registers: stored, last: true });
     const { status, type, text } = await ask("GET", "/v1/registers");
     expect({ status, type }).toEqual({ status: 200, type: "application/json; charset=utf-8" });
     const a = { key: "kv/a", kind: "value", promised: "3.8.p1", accepted: "3.7.p1", bytes: 120 };
     const b = { key: "kv/b", kind: "deleted", promised: "3.5.p1", accepted: "3.5.p1", bytes: 60 };
     const c = { key: "kv/c", kind: "promise", promised: "3.9.p1", accepted: null, bytes: 0 };
     expect(JSON.parse(text)).toEqual({
-      storeId: "store-n1",
+      storeId: replica.status().store,
       registers: [
         { ...a, ...nothing, revision: "3.7.p1.0", version: 2 },
         { ...b, ...nothing, collection: "waiting" },
@@ -48,12 +48,12 @@ describe("GET /v1/registers", () => {
 
   it("passes prefix, start and size on, and names where the next page begins", async () => {
     const { ask, replica } = rest();
-    replica.page = { registers: stored, last: false };
+    vi.spyOn(replica, "inspect").mockResolvedValue({ registers: stored, last: false });
     const { text } = await ask("GET", "/v1/registers?prefix=kv%2Fa%20b%2Bc&after=kv%2F%E2%82%AC&limit=3");
-    expect(replica.queries).toEqual([{ prefix: "kv/a b+c", after: "kv/€", entriesMax: 3 }]);
+    expect(replica.inspect).toHaveBeenCalledExactlyOnceWith({ prefix: "kv/a b+c", after: "kv/€", entriesMax: 3 });
     expect(JSON.parse(text)).toMatchObject({ next: "kv/c" });
     await ask("GET", "/v1/registers?prefix=&after=");
-    expect(replica.queries.at(-1)).toEqual({ prefix: "", after: undefined, entriesMax: 100 });
+    expect(replica.inspect).toHaveBeenLastCalledWith({ prefix: "", after: undefined, entriesMax: 100 });
   });
 
   it.each([
@@ -70,15 +70,16 @@ describe("GET /v1/registers", () => {
     "after=%ED%A0%80",
   ])("with %s is refused", async (query) => {
     const { ask, replica } = rest();
+    const inspect = vi.spyOn(replica, "inspect");
     await expect(ask("GET", `/v1/registers?${query}`)).resolves.toMatchObject(exact(400, "INVALID_ARGUMENT"));
-    expect(replica.queries).toEqual([]);
+    expect(inspect).not.toHaveBeenCalled();
   });
 
   it("answers while the node has no quorum and belongs to no cluster", async () => {
     const { ask, replica } = rest();
     replica.failure = new OperationError("NO_QUORUM", "not-applied", "no");
-    replica.configuration = undefined;
-    replica.stage = { kind: "blank" };
+    replica.overrides.configuration = undefined;
+    replica.overrides.stage = { kind: "blank" };
     expect((await ask("GET", "/v1/registers")).status).toBe(200);
   });
 

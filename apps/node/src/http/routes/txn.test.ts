@@ -13,8 +13,8 @@ function transactions() {
 describe("POST /v1/txn", () => {
   it("does what is written for the comparisons, and answers each operation as its own request would", async () => {
     const { ask, post } = transactions();
-    await ask("PUT", "/v1/kv/a", { payload: "1" });
-    await ask("PUT", "/v1/kv/bytes", { payload: Buffer.from([0xff]) });
+    const plain = await ask("PUT", "/v1/kv/a", { payload: "1" });
+    const binary = await ask("PUT", "/v1/kv/bytes", { payload: Buffer.from([0xff]) });
     const { status, text } = await post({
       compare: [{ key: "a", value: "1" }],
       then: [
@@ -31,8 +31,8 @@ describe("POST /v1/txn", () => {
     expect(JSON.parse(text)).toEqual({
       succeeded: true,
       results: [
-        { key: "a", value: "1", revision: "r1", version: 1 },
-        { key: "bytes", valueBase64: "/w==", revision: "r2", version: 1 },
+        { key: "a", value: "1", revision: plain.headers.etag?.slice(1, -1), version: 1 },
+        { key: "bytes", valueBase64: "/w==", revision: binary.headers.etag?.slice(1, -1), version: 1 },
         { key: "none", value: null, revision: null, version: 0 },
         { created: true },
         { deleted: 1 },

@@ -82,7 +82,7 @@ describe("the page of a node", () => {
     expect((await page({ replica: starting }).ask("GET", "/ui/")).status).toBe(200);
     const { ask, replica } = page();
     replica.failure = new OperationError("NO_QUORUM", "not-applied", "no");
-    replica.configuration = undefined;
+    replica.overrides.configuration = undefined;
     expect((await ask("GET", "/ui/")).status).toBe(200);
   });
 

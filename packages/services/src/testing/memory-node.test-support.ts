@@ -1,0 +1,90 @@
+import type { AnyMachine } from "@quorate/machine";
+import { type Configuration, type Link, type Member, type NodeId, formed } from "@quorate/membership";
+import type { Current, Replica } from "@quorate/replica";
+import type { StoreId } from "@quorate/synod";
+import { type Mock, vi } from "vitest";
+import { Access } from "../auth/access.ts";
+import { accessRegister } from "../auth/content.ts";
+import { travellingMachines } from "../transitions/inline.test-support.ts";
+import type { HostReport } from "../cluster/host.ts";
+import { type RequestContext, createServices } from "../assembly/services.ts";
+import { MemoryReplica, initialStatus } from "./memory-replica.test-support.ts";
+import { realClock, realRandom, silentLog } from "./platform.test-support.ts";
+
+export { MemoryReplica, initialStatus } from "./memory-replica.test-support.ts";
+
+/** A member for tests. n1 has the store of a {@link MemoryReplica}. */
+export function memberNamed(
+  name: string,
+  store: string = name === "n1" ? initialStatus.store : `store-${name}`,
+): Member {
+  return {
+    node: name as NodeId,
+    store: store as StoreId,
+    address: `http://127.0.0.1:${4000 + (name.codePointAt(1) ?? 0)}`,
+  };
+}
+
+/** The stable configuration of these members. */
+export function stableOf(names: readonly string[], epoch = 1): Configuration {
+  const first = formed(memberNamed("n1"), "c1" as Configuration["id"]);
+  const parent = epoch === 1 ? undefined : ("c0" as Configuration["id"]);
+  return { ...first, epoch, parent, members: names.map((name) => memberNamed(name)), joined: names.map(() => 1) };
+}
+
+/** Replaces `reconfigure` with a stub that reports three phases and succeeds, because the new members do not exist. */
+export function stubReconfigure(replica: MemoryReplica): Mock<Replica["reconfigure"]> {
+  const stub = vi.fn<Replica["reconfigure"]>(async (request, onProgress) => {
+    const target = request.target.map(({ node }) => node);
+    const configuration = stableOf(target, 3);
+    onProgress({ phase: "PROBING", epoch: 1, keysDone: 0, keysTotal: 0, bytesDone: 0, target });
+    onProgress({ phase: "CATCH_UP", epoch: 2, keysDone: 3, keysTotal: 5, bytesDone: 432, target });
+    replica.overrides.configuration = configuration;
+    onProgress({ phase: "DONE", epoch: 3, keysDone: 5, keysTotal: 5, bytesDone: 432, target });
+    return { configuration, ballot: { epoch: 1, counter: 1, proposer: "p" } as Link["ballot"] };
+  });
+  replica.reconfigure = stub;
+  return stub;
+}
+
+/** The report of a healthy host. */
+export const hostFacts: HostReport = {
+  directory: "/data",
+  syncUs: 800,
+  syncUsMax: 2_000,
+  problem: "",
+  freeBytes: 50 * 1024 ** 3,
+  filesOpen: 30,
+  filesMax: 4_096,
+  memoryBytes: 100 * 1024 ** 2,
+  memoryBytesMax: 2 * 1024 ** 3,
+  memoryBytesNeeded: 128 * 1024 ** 2,
+};
+
+/** The options and parts of a node that a test replaces. Its machines run in the test process. */
+export type NodeChanges = Partial<Omit<RequestContext, "machines">> & {
+  readonly machines?: ReadonlyMap<string, AnyMachine>;
+};
+
+/** The services around a replica, without background work, for a caller without credentials. */
+export function memoryNode(replica: Replica, { machines, ...changes }: NodeChanges = {}): RequestContext {
+  const services = createServices({
+    name: "n1",
+    clock: realClock,
+    random: realRandom,
+    log: silentLog,
+    machines: travellingMachines([...(machines?.values() ?? [])]),
+    requestTimeoutMs: 30_000,
+    reconfigTimeoutMs: 2_000,
+    valueBytesMax: 1024,
+    host: { host: async () => hostFacts, unreached: () => [], certificates: () => [] },
+  });
+  const { leaseExpiry, log } = services;
+  if (replica instanceof MemoryReplica) {
+    replica.attention = { prefix: "time/", stored: (key, current) => leaseExpiry.stored(key, current) };
+  }
+  const read = async (deadline: number): Promise<Current | undefined> => replica.read(accessRegister, deadline);
+  const access = changes.access ?? new Access({ clock: realClock, log, read, isMember: () => true, askMs: 2_000 });
+  if (changes.access === undefined) access.heardOf(undefined, realClock.now());
+  return { ...services, replica: () => replica, access, caller: access.anonymous, ...changes };
+}

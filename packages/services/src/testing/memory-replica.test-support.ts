@@ -1,0 +1,150 @@
+import type { NodeId } from "@quorate/membership";
+import {
+  type Applied,
+  type Attention,
+  type Change,
+  type Clock,
+  type Command,
+  type Current,
+  type Replica,
+  type ReplicaStatus,
+  type Watch,
+  type WatchQuery,
+  defaultReplicaLimits,
+  openReplica,
+} from "@quorate/replica";
+import { type MemoryDisk, createMemoryDisk, createMemoryNetwork, createMemoryStore } from "@quorate/replica/memory";
+import { onTestFinished } from "vitest";
+import { realClock, realRandom as random } from "./platform.test-support.ts";
+
+const address = "http://127.0.0.1:4049";
+
+/**
+ * Deferred work runs before the event loop continues. A transaction unlocks its keys after it has answered, and this
+ * keeps that cleanup from racing with the response on a socket.
+ */
+const clock: Clock = { ...realClock, defer: (task) => queueMicrotask(() => process.nextTick(task)) };
+
+function openOn(disk: MemoryDisk, stored: Attention["stored"]): Promise<Replica> {
+  return openReplica({
+    node: "n1" as NodeId,
+    address,
+    clock,
+    random,
+    store: createMemoryStore(disk),
+    transport: createMemoryNetwork({ clock }).transport(address),
+    limits: defaultReplicaLimits,
+    attention: { prefix: "", stored },
+    observe: (event) => {
+      if (event.kind === "fatal") throw event.error;
+    },
+    failpoint: async () => {},
+  });
+}
+
+// The cluster is bootstrapped once. Each test opens a copy of its disk, so the status is known before the copy is open.
+const bootstrappedDisk = createMemoryDisk();
+const bootstrapped = await openOn(bootstrappedDisk, () => {});
+await bootstrapped.form();
+/** The status of every new {@link MemoryReplica}. */
+export const initialStatus: ReplicaStatus = bootstrapped.status();
+await bootstrapped.close();
+
+/**
+ * A real replica on an in-memory store: n1, the only member of its cluster. This wrapper records calls and injects
+ * failures, and a test can replace any method. Create it inside a test, which closes it when it finishes.
+ */
+export class MemoryReplica implements Replica {
+  /** Fields that replace those of the real status. */
+  readonly overrides: { -readonly [Field in keyof ReplicaStatus]?: ReplicaStatus[Field] } = {};
+  /** While it is set, every read and write throws it. */
+  failure: Error | undefined;
+  /** The deadline of each read and write so far. */
+  readonly deadlines: number[] = [];
+  attention: Attention | undefined;
+  readonly #registers = new Map<string, Current>();
+  readonly #opening: Promise<Replica>;
+  #opened: Replica | undefined;
+
+  constructor() {
+    this.#opening = openOn(bootstrappedDisk.clone(), (key, current, isOwn) => {
+      if (current === undefined) this.#registers.delete(key);
+      else this.#registers.set(key, current);
+      if (this.attention !== undefined && key.startsWith(this.attention.prefix)) {
+        this.attention.stored(key, current, isOwn);
+      }
+    }).then((opened) => (this.#opened = opened));
+    onTestFinished(() => this.close());
+  }
+
+  /** The values in the store, by register key. */
+  get registers(): ReadonlyMap<string, Current> {
+    return this.#registers;
+  }
+
+  /** Writes a register directly, or deletes it if `payload` is undefined. The call is not recorded. */
+  async write(key: string, payload: Uint8Array | undefined, tag?: string): Promise<void> {
+    const change: Change<undefined> = () =>
+      payload === undefined
+        ? { kind: "delete", output: undefined }
+        : { kind: "write", payload, tag, output: undefined };
+    await (await this.#opening).change(key, change, clock.now() + 50_000);
+  }
+
+  status(): ReplicaStatus {
+    return { ...(this.#opened?.status() ?? initialStatus), ...this.overrides };
+  }
+
+  async change<Output>(
+    key: string,
+    change: Change<Output>,
+    deadline: number,
+    command?: Command<Output>,
+  ): Promise<Applied<Output>> {
+    return (await this.#admit(deadline)).change(key, change, deadline, command);
+  }
+
+  async read(key: string, deadline: number): Promise<Current | undefined> {
+    return (await this.#admit(deadline)).read(key, deadline);
+  }
+
+  list: Replica["list"] = async (query, deadline) => (await this.#admit(deadline)).list(query, deadline);
+
+  snapshot: Replica["snapshot"] = async (query, deadline) => (await this.#admit(deadline)).snapshot(query, deadline);
+
+  readTogether: Replica["readTogether"] = async (keys, bytesMax, deadline) =>
+    (await this.#admit(deadline)).readTogether(keys, bytesMax, deadline);
+
+  transact: Replica["transact"] = async (keys, transform, deadline, ...callbacks) =>
+    (await this.#admit(deadline)).transact(keys, transform, deadline, ...callbacks);
+
+  watch(query: WatchQuery): Watch {
+    const admitted = this.#admit(Number.POSITIVE_INFINITY);
+    const opened = this.#opened?.watch(query);
+    const watching = admitted.then((replica) => opened ?? replica.watch(query));
+    // A plain object, so that a test can spread it and replace one method.
+    return {
+      next: async () => (await watching).next(),
+      progress: () => void watching.then((watch) => watch.progress()),
+      close: () => void watching.then((watch) => watch.close()),
+    };
+  }
+
+  time = (): number | undefined => this.#opened?.time?.();
+  timeAtMost = (): number | undefined => this.#opened?.timeAtMost?.();
+  inspect: Replica["inspect"] = async (query) => (await this.#opening).inspect(query);
+  cut: Replica["cut"] = async (...rest) => (await this.#opening).cut(...rest);
+  form: Replica["form"] = async () => (await this.#opening).form();
+  formWith: Replica["formWith"] = async (initial) => (await this.#opening).formWith(initial);
+  reconfigure: Replica["reconfigure"] = async (...rest) => (await this.#opening).reconfigure(...rest);
+  abort: Replica["abort"] = async (deadline) => (await this.#opening).abort(deadline);
+  reformat: Replica["reformat"] = async () => (await this.#opening).reformat();
+  drain: Replica["drain"] = async (deadline) => (await this.#opening).drain(deadline);
+  close: Replica["close"] = async () => (await this.#opening).close();
+
+  #admit(deadline: number): Promise<Replica> {
+    this.deadlines.push(deadline);
+    if (this.failure !== undefined) throw this.failure;
+    return this.#opening;
+  }
+}
