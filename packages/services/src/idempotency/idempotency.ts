@@ -5,7 +5,7 @@ import { ServiceError } from "../base/error.ts";
 import { type Condition, checkText, shown, nameOfKey, conditionFailed } from "../kv/kv.ts";
 import { type Operation, type Plan, planOf, type TxnContext } from "../txn/plan.ts";
 import { type Answer, type Recorder, answerOf, runPlan } from "../txn/txn.ts";
-import { isFinal, recorderOf } from "./record.ts";
+import { isFinal, recordedError, recorderOf } from "./record.ts";
 
 const keyBytesMax = 255;
 
@@ -54,7 +54,8 @@ export async function runStep<Step extends TxnStep>(
     ? runPlan(node, await planning, undefined, deadline)
     : runOnce(node, recorder, planning, deadline));
   if (succeeded || precondition === undefined) return results[0] as AnswerTo<Step["kind"]>;
-  throw conditionFailed(nameOf(step), precondition, (results[0] as AnswerTo<"get">).revision || undefined);
+  const failure = conditionFailed(nameOf(step), precondition, (results[0] as AnswerTo<"get">).revision || undefined);
+  throw recorder === undefined ? failure : recordedError(failure);
 }
 
 function nameOf(step: TxnStep): string {

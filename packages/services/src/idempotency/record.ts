@@ -119,8 +119,12 @@ function replay(record: Stored, request: string): Answer | Refusal {
 }
 
 /** `recorded` tells the client that no earlier attempt with this key can still be applied. */
-function refusalOf({ reason, message, metadata }: Rejection): Refusal {
-  return () => new ServiceError(reason, message, { ...metadata, recorded: "true" });
+export function recordedError({ reason, message, metadata }: Rejection): ServiceError {
+  return new ServiceError(reason, message, { ...metadata, recorded: "true" });
+}
+
+function refusalOf(rejection: Rejection): Refusal {
+  return () => recordedError(rejection);
 }
 
 function keyReused(): ServiceError {

@@ -25,6 +25,8 @@ export const revoke: Operation<{ id: string }, { revoked: boolean }> = {
 
 export const timeToLive: Operation<{ id: string }, LeaseShown> = {
   permission: () => anyUser,
+  // The keys are filtered after the read, by which time authentication may be enabled.
+  needsCaller: true,
   run: (context, { id }, { deadline }) => showLease(context, id, deadline),
 };
 

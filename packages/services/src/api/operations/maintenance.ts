@@ -25,6 +25,7 @@ export const Maintenance: Service<"Maintenance"> = {
     permission: ({ key, machine, id }) =>
       key === "" ? machinePermission("read", machine, id) : keyPermission("read", key),
     isLocal: ({ withValue }) => !withValue,
+    needsCaller: true,
     run: (context, { withValue, ...subject }) => inspectStored(context, subject, withValue),
   },
   Examine: {
