@@ -27,17 +27,17 @@ describe("the arguments of a simulation", () => {
   });
 
   it.each([
-    [["--seeds", "many"], '--seeds is "many"; give an integer of at least 1'],
-    [["--seeds", "9007199254740992"], '--seeds is "9007199254740992"'],
-    [["--jobs", "0"], '--jobs is "0"; give an integer from 1 to 256'],
-    [["--jobs", "999999999999"], '--jobs is "999999999999"; give an integer from 1 to 256'],
-    [["--from", "-3"], '--from is "-3"; give an integer from 0 to'],
-    [["--seed", "-1"], '--seed is "-1"; give an integer from 0 to'],
-    [["--from", "9007199254740991", "--seeds", "3"], '--from is "9007199254740991"; give an integer from 0 to'],
+    [["--seeds", "many"], '--seeds must be an integer of at least 1, got "many"'],
+    [["--seeds", "9007199254740992"], 'got "9007199254740992"'],
+    [["--jobs", "0"], '--jobs must be an integer from 1 to 256, got "0"'],
+    [["--jobs", "999999999999"], '--jobs must be an integer from 1 to 256, got "999999999999"'],
+    [["--from", "-3"], /--from must be an integer from 0 to \d+, got "-3"/],
+    [["--seed", "-1"], /--seed must be an integer from 0 to \d+, got "-1"/],
+    [["--from", "9007199254740991", "--seeds", "3"], /--from must be an integer from 0 to \d+, got "9007199254740991"/],
     [["--from", "9007199254740990", "--seeds", "3"], "--seeds is 3 from seed 9007199254740990 on; the last seed"],
-    [["--resume", ""], "--resume is empty; give the name of a file"],
+    [["--resume", ""], "--resume must not be empty; specify the name of a file"],
     [["--trace", "t.json"], "--trace needs --seed"],
-    [["--seed", "1", "--trace", ""], "--trace is empty"],
+    [["--seed", "1", "--trace", ""], "--trace must not be empty"],
     [["--seed", "1", "--seeds", "5"], "--seeds and --seed exclude each other"],
     [["--seed", "1", "--plan", "[1]"], "--plan is [1]; give a JSON object"],
     [["--sedes", "5"], "--sedes"],
@@ -211,7 +211,7 @@ describe("npm run simulate", () => {
 
   it("exits with 64 and says what is wrong with its flags", slow, async () => {
     const { code, output } = await simulate("--seed", "3", "--plan", '{"sedes":5}');
-    expect(output).toContain('simulate: --plan: a plan has no "sedes"');
+    expect(output).toContain('simulate: --plan: plan has no field "sedes"');
     expect(output).toContain("Usage: npm run simulate");
     expect(code).toBe(64);
   });
