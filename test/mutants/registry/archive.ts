@@ -7,7 +7,7 @@ export const archive: readonly Mutant[] = [
   {
     name: "half-restored-store",
     rule: "R25",
-    breaks: "a restore that a crash ended leaves a store with a part of the registers",
+    breaks: "a crash during a restore leaves a store with only some of the registers",
     rewrites: [
       {
         file: "packages/store-level/src/write-batch.ts",
@@ -20,7 +20,7 @@ export const archive: readonly Mutant[] = [
   {
     name: "undecided-restored",
     rule: "R25",
-    breaks: "a key that a decided transaction still holds is restored as it was before",
+    breaks: "a key that a committed transaction still locks is restored with its old value",
     rewrites: [
       {
         file: `${room}settling.ts`,
@@ -46,7 +46,7 @@ export const archive: readonly Mutant[] = [
   {
     name: "old-fences-restored",
     rule: "R25",
-    breaks: "the locks of a restored cluster go on with the numbers that the backup has",
+    breaks: "the locks of a restored cluster continue from the fencing tokens in the backup",
     rewrites: [
       {
         file: "packages/services/src/leases/fencing-tokens.ts",

@@ -5,8 +5,7 @@ export const ballots: readonly Mutant[] = [
   {
     name: "flat-ballots",
     rule: "R1",
-    breaks:
-      "ballots are compared without their epoch, so that a leftover of an older configuration outranks newer writes",
+    breaks: "ballots are compared without their epoch, so a value from an older configuration outranks newer writes",
     rewrites: [
       {
         file: "packages/synod/src/ballot.ts",
@@ -22,7 +21,7 @@ export const ballots: readonly Mutant[] = [
   {
     name: "proposers-not-compared",
     rule: "R1",
-    breaks: "two proposers that draw the same counter have the same ballot",
+    breaks: "two proposers that pick the same counter get the same ballot",
     rewrites: [
       {
         file: "packages/synod/src/ballot.ts",
@@ -35,7 +34,7 @@ export const ballots: readonly Mutant[] = [
   {
     name: "constant-process-id",
     rule: "R1",
-    breaks: "a restarted process draws ballots that its earlier life has drawn",
+    breaks: "a restarted process reuses the ballots of its predecessor",
     rewrites: [
       {
         file: "packages/replica/src/core.ts",
@@ -54,7 +53,7 @@ export const ballots: readonly Mutant[] = [
     name: "ballot-epoch-unchecked",
     rule: "R1",
     breaks:
-      "an acceptor serves a ballot of another epoch than the message's, and proposers send accepts in whatever epoch is in force",
+      "an acceptor serves a ballot whose epoch differs from the message's, and proposers send accepts in the current epoch",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/vote.ts",
@@ -101,7 +100,7 @@ export const ballots: readonly Mutant[] = [
   {
     name: "accept-below-the-promise",
     rule: "Acceptor",
-    breaks: "an accept is taken although a higher ballot was promised",
+    breaks: "an accept succeeds although a higher ballot was promised",
     rewrites: [
       {
         file: "packages/synod/src/acceptor.ts",
@@ -140,7 +139,7 @@ export const ballots: readonly Mutant[] = [
   {
     name: "accepted-taken-for-promised",
     rule: "Acceptor",
-    breaks: "every acceptance claims that `next` is promised, though a higher promise stands",
+    breaks: "every acceptance claims that `next` is promised, even if a higher promise exists",
     rewrites: [
       {
         file: "packages/synod/src/acceptor.ts",
@@ -169,7 +168,7 @@ export const ballots: readonly Mutant[] = [
   {
     name: "half-is-a-majority",
     rule: "R2",
-    breaks: "half of an even set counts as its majority",
+    breaks: "half of an even number of members counts as a majority",
     rewrites: [
       {
         file: "packages/synod/src/quorum.ts",

@@ -31,7 +31,7 @@ export const collection: readonly Mutant[] = [
   {
     name: "collection-of-any-tombstone",
     rule: "R14",
-    breaks: "a later tombstone, which not every store has yet, is removed in place of the one that all accepted",
+    breaks: "a newer tombstone that some stores lack is removed instead of the one that all accepted",
     rewrites: [
       {
         file: "packages/synod/src/acceptor.ts",
@@ -49,7 +49,7 @@ export const collection: readonly Mutant[] = [
   {
     name: "collection-of-a-value",
     rule: "R14",
-    breaks: "a key that was created again is collected like a deleted one",
+    breaks: "a re-created key is garbage collected as if it were deleted",
     rewrites: [
       {
         file: "packages/replica/src/collection/tombstone-round.ts",
@@ -67,7 +67,7 @@ export const collection: readonly Mutant[] = [
   {
     name: "floor-not-raised",
     rule: "R14",
-    breaks: "a register is removed and nothing remembers its promise",
+    breaks: "a register is removed without recording its promise in the floor",
     rewrites: [
       {
         file: "packages/synod/src/acceptor.ts",
@@ -80,7 +80,7 @@ export const collection: readonly Mutant[] = [
   {
     name: "floor-replaced",
     rule: "R14",
-    breaks: "the floor is set to the ballot of the last collection, even if it was higher",
+    breaks: "the floor is set to the ballot of the last collection, even if that lowers it",
     rewrites: [
       {
         file: "packages/synod/src/acceptor.ts",
@@ -106,7 +106,7 @@ export const collection: readonly Mutant[] = [
   {
     name: "promise-dropped-without-floor",
     rule: "R14",
-    breaks: "a bare promise is dropped and forgotten",
+    breaks: "a promise without a value is dropped without raising the floor",
     rewrites: [
       {
         file: "packages/synod/src/acceptor.ts",
@@ -119,7 +119,7 @@ export const collection: readonly Mutant[] = [
   {
     name: "collection-while-joint",
     rule: "R14",
-    breaks: "keys are collected while two sets decide, by the members of both",
+    breaks: "keys are garbage collected in a joint configuration",
     rewrites: [
       {
         file: "packages/replica/src/membership/configuration-in-force.ts",
@@ -150,7 +150,7 @@ export const collection: readonly Mutant[] = [
   {
     name: "created-without-memory",
     rule: "R17",
-    breaks: "a register that is created anew knows nothing of what was collected before it",
+    breaks: "a re-created register has no record of earlier garbage collection",
     rewrites: [
       {
         file: "packages/replica/src/content/envelope.ts",
@@ -163,7 +163,7 @@ export const collection: readonly Mutant[] = [
   {
     name: "created-without-floor",
     rule: "R17",
-    breaks: "a register that is created anew forgets the floor that its quorum showed",
+    breaks: "a re-created register ignores the floor that its quorum reported",
     rewrites: [
       {
         file: "packages/replica/src/content/envelope.ts",
@@ -176,7 +176,7 @@ export const collection: readonly Mutant[] = [
   {
     name: "created-without-epoch",
     rule: "R17",
-    breaks: "a register that is created anew takes operations of any older epoch for new ones",
+    breaks: "a re-created register treats operations from any older epoch as new",
     rewrites: [
       {
         file: "packages/replica/src/content/envelope.ts",
@@ -220,7 +220,7 @@ export const collection: readonly Mutant[] = [
   {
     name: "collection-keeps-the-key",
     rule: "R14",
-    breaks: "operations that arrive during a try to collect wait until its slowest member answers",
+    breaks: "operations that arrive during a collection attempt wait for its slowest member",
     rewrites: [
       {
         file: "packages/replica/src/rounds/rounds.ts",
@@ -233,7 +233,7 @@ export const collection: readonly Mutant[] = [
   {
     name: "collectors-in-step",
     rule: "R14",
-    breaks: "all members collect the same key at the same time, and each spoils the others' tries",
+    breaks: "all members collect the same key concurrently and preempt each other",
     rewrites: [{ file: "packages/replica/src/collection/tombstones.ts", from: " + rank * this.#turnMs;", to: ";" }],
     killer: simulated(100),
   },

@@ -5,7 +5,7 @@ export const configurations: readonly Mutant[] = [
   {
     name: "no-fence",
     rule: "R2",
-    breaks: "questions of every epoch are stepped",
+    breaks: "requests are processed regardless of their epoch",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/fence.ts",
@@ -77,7 +77,7 @@ export const configurations: readonly Mutant[] = [
   {
     name: "page-bound-ignored",
     rule: "R5",
-    breaks: "keys beyond the end of the shortest page are taken for listed by a majority",
+    breaks: "keys beyond the end of the shortest page count as listed by a majority",
     rewrites: [
       {
         file: "packages/membership/src/coordinator/catch-up.ts",
@@ -106,7 +106,7 @@ export const configurations: readonly Mutant[] = [
   {
     name: "resume-without-catch-up",
     rule: "R9",
-    breaks: "whoever takes a change over commits it without copying anything",
+    breaks: "a coordinator that takes over a change commits it without copying anything",
     rewrites: [
       {
         file: "packages/membership/src/coordinator/in-joint.ts",
@@ -132,7 +132,7 @@ export const configurations: readonly Mutant[] = [
   {
     name: "unchosen-configuration-adopted",
     rule: "R3",
-    breaks: "a configuration that was merely proposed is taken for chosen",
+    breaks: "a configuration that was only proposed is treated as chosen",
     rewrites: [
       {
         file: "packages/replica/src/membership/register.ts",
@@ -158,7 +158,7 @@ export const configurations: readonly Mutant[] = [
   {
     name: "configuration-compared-by-epoch",
     rule: "R9",
-    breaks: "a configuration replaces whatever the register holds",
+    breaks: "a configuration overwrites the register regardless of its current value",
     rewrites: [
       {
         file: "packages/replica/src/membership/register.ts",
@@ -174,7 +174,8 @@ export const configurations: readonly Mutant[] = [
   {
     name: "joint-decided-by-both-sets",
     rule: "R10",
-    breaks: "the configuration register needs both majorities while joint, so that a dead new set cannot be abandoned",
+    breaks:
+      "the configuration register needs both majorities while joint, so a change cannot be aborted if the new members are down",
     rewrites: [
       {
         file: "packages/membership/src/configuration.ts",
@@ -213,7 +214,7 @@ export const configurations: readonly Mutant[] = [
   {
     name: "commit-not-installed",
     rule: "R10",
-    breaks: "a new configuration is put in force before a majority of the new set holds it",
+    breaks: "a new configuration is adopted before a majority of the new set has stored it",
     rewrites: [
       {
         file: "packages/membership/src/coordinator/leaving.ts",
@@ -226,7 +227,8 @@ export const configurations: readonly Mutant[] = [
   {
     name: "leavers-told-first",
     rule: "R11",
-    breaks: "success is reported, and leaving members are told, before a majority of the new set adopted",
+    breaks:
+      "success is reported and leaving members are notified before a majority of the new set has adopted the configuration",
     rewrites: [
       {
         file: "packages/membership/src/coordinator/leaving.ts",
@@ -239,7 +241,7 @@ export const configurations: readonly Mutant[] = [
   {
     name: "in-force-reported-at-once",
     rule: "R11",
-    breaks: "what is in force already is reported as done before a majority adopted it",
+    breaks: "a request for the current members succeeds before a majority has adopted the configuration",
     rewrites: [
       {
         file: "packages/membership/src/coordinator/coordinator.ts",
@@ -255,7 +257,7 @@ export const configurations: readonly Mutant[] = [
   {
     name: "other-stores-answers",
     rule: "R12",
-    breaks: "a store answers questions that were meant for another store",
+    breaks: "a store answers requests addressed to another store",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/fence.ts",
@@ -268,7 +270,7 @@ export const configurations: readonly Mutant[] = [
   {
     name: "retired-store-votes",
     rule: "R12",
-    breaks: "a store that a chosen configuration left out goes on voting",
+    breaks: "a removed store continues to vote",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/fence.ts",
@@ -294,7 +296,7 @@ export const configurations: readonly Mutant[] = [
   {
     name: "aborted-change-retires",
     rule: "R12",
-    breaks: "a blank store takes an aborted change, which it never heard of, for its own past and retires",
+    breaks: "a blank store treats an aborted change that it never took part in as its own history, and retires",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/adoption.ts",
@@ -307,7 +309,7 @@ export const configurations: readonly Mutant[] = [
   {
     name: "install-unchecked",
     rule: "R10",
-    breaks: "a configuration that does not follow the one in force is written into the configuration register",
+    breaks: "a configuration that does not follow the current one is written to the configuration register",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/vote.ts",

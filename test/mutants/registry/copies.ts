@@ -5,7 +5,7 @@ export const copies: readonly Mutant[] = [
   {
     name: "copy-past-a-promise",
     rule: "R7",
-    breaks: "a copy of the joint epoch goes in past a promise for a round that never saw it",
+    breaks: "a copy from the joint epoch bypasses a promise made to a round that never saw it",
     rewrites: [
       {
         file: "packages/synod/src/acceptor.ts",
@@ -47,7 +47,7 @@ export const copies: readonly Mutant[] = [
   {
     name: "kept-members-skipped",
     rule: "R6",
-    breaks: "a member of both sets counts as caught up, whatever its page showed",
+    breaks: "a member of both sets counts as caught up regardless of its page",
     rewrites: [
       {
         file: "packages/membership/src/coordinator/filling.ts",
@@ -60,7 +60,7 @@ export const copies: readonly Mutant[] = [
   {
     name: "digests-ignored",
     rule: "R6",
-    breaks: "what the store with the values holds is copied, though another one showed a higher ballot",
+    breaks: "the value from the store that sent values is copied although another store reported a higher ballot",
     rewrites: [
       {
         file: "packages/membership/src/coordinator/merge.ts",
@@ -122,7 +122,7 @@ export const copies: readonly Mutant[] = [
   {
     name: "scan-bound-ignored",
     rule: "R5",
-    breaks: "keys beyond the end of the shortest page are taken for shown by a majority",
+    breaks: "keys beyond the end of the shortest page count as scanned by a majority",
     rewrites: [
       {
         file: "packages/membership/src/coordinator/merge.ts",
@@ -135,7 +135,7 @@ export const copies: readonly Mutant[] = [
   {
     name: "batch-not-awaited",
     rule: "R6, R9",
-    breaks: "a change is committed while its last copies are on their way",
+    breaks: "a change is committed while its last copies are in flight",
     rewrites: [
       {
         file: "packages/membership/src/coordinator/filling.ts",
@@ -148,7 +148,7 @@ export const copies: readonly Mutant[] = [
   {
     name: "batches-numbered-anew",
     rule: "R6, R9",
-    breaks: "a catch-up that begins anew takes late acknowledgements of the one before for its own",
+    breaks: "a restarted catch-up counts late acknowledgements from the previous one",
     rewrites: [
       {
         file: "packages/membership/src/coordinator/filling.ts",
@@ -164,7 +164,7 @@ export const copies: readonly Mutant[] = [
   {
     name: "copy-acknowledged-by-nobody",
     rule: "R6",
-    breaks: "copies count as taken over though no majority of the new set acknowledged them",
+    breaks: "copies count as stored although no majority of the new set acknowledged them",
     rewrites: [
       {
         file: "packages/membership/src/coordinator/filling.ts",
@@ -177,7 +177,7 @@ export const copies: readonly Mutant[] = [
   {
     name: "rounds-in-any-epoch",
     rule: "R2, R9",
-    breaks: "identity rounds of a catch-up run in whatever epoch is in force",
+    breaks: "the identity rounds of a catch-up run in the current epoch instead of the catch-up's epoch",
     rewrites: [
       {
         file: "packages/replica/src/membership/running-reconfiguration.ts",
@@ -206,7 +206,7 @@ export const copies: readonly Mutant[] = [
   {
     name: "copy-outside-of-a-change",
     rule: "R14",
-    breaks: "a store takes copies over in a stable configuration",
+    breaks: "a store accepts catch-up copies in a stable configuration",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/copies.ts",

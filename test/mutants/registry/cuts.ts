@@ -9,7 +9,7 @@ export const cuts: readonly Mutant[] = [
   {
     name: "rounds-before-all-are-there",
     rule: "R25",
-    breaks: "rounds begin in the epoch of a cut while a store that it names is still in the one before",
+    breaks: "rounds start in the epoch of a cut before all snapshotting stores have adopted it",
     rewrites: [
       { file: rules, from: "return cutOf(configuration).every((store) => adopted.has(store));", to: "return true;" },
     ],
@@ -18,7 +18,7 @@ export const cuts: readonly Mutant[] = [
   {
     name: "rounds-begin-by-hearsay",
     rule: "R25",
-    breaks: "a store that has gone on to a later epoch says that rounds may begin in the epoch of the cut",
+    breaks: "a store in a later epoch reports that rounds may start in the epoch of the cut",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/kept-cuts.ts",
@@ -31,7 +31,7 @@ export const cuts: readonly Mutant[] = [
   {
     name: "cut-not-confirmed",
     rule: "R25",
-    breaks: "a cut counts though the members may have gone on before all that it names were there",
+    breaks: "a cut counts as valid although members may have left its epoch before all snapshots were taken",
     rewrites: [
       { file: rules, from: 'return configuration.kind === "stable" && isQuorum(', to: "return true || isQuorum(" },
     ],
@@ -40,7 +40,7 @@ export const cuts: readonly Mutant[] = [
   {
     name: "snapshot-of-another-moment",
     rule: "R25",
-    breaks: "a store shows what it holds when it is asked, and not what it held when it adopted the cut",
+    breaks: "a store returns its current data instead of its snapshot of the cut",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/kept-cuts.ts",
@@ -53,7 +53,7 @@ export const cuts: readonly Mutant[] = [
   {
     name: "cut-of-one-store",
     rule: "R25",
-    breaks: "a backup has what one member kept, and the others are not looked at",
+    breaks: "a backup reads the snapshot of only one member",
     rewrites: [
       {
         file: "packages/replica/src/cuts/readable-cut.ts",
@@ -66,7 +66,7 @@ export const cuts: readonly Mutant[] = [
   {
     name: "silent-member-waited-for",
     rule: "R25",
-    breaks: "rounds wait for a store that a cut names for as long as it is silent",
+    breaks: "rounds wait indefinitely for an unresponsive snapshotting store",
     rewrites: [
       {
         file: "packages/replica/src/cuts/gatekeeper.ts",
@@ -79,7 +79,7 @@ export const cuts: readonly Mutant[] = [
   {
     name: "change-lost-to-a-cut",
     rule: "R25",
-    breaks: "a change of members is refused because a cut was decided first",
+    breaks: "a membership change is rejected because a cut was chosen first",
     rewrites: [
       {
         file: "packages/replica/src/membership/reconfigurations.ts",
@@ -124,7 +124,7 @@ export const cuts: readonly Mutant[] = [
   {
     name: "chosen-by-other-members",
     rule: "R8",
-    breaks: "a value counts as chosen that other members accepted, before the last change of them",
+    breaks: "a value accepted before the last membership change counts as chosen by the current members",
     rewrites: [
       {
         file: rules,

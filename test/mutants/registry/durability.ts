@@ -5,7 +5,7 @@ export const durability: readonly Mutant[] = [
   {
     name: "answer-before-sync",
     rule: "R18",
-    breaks: "answers leave before the batch that they stand on is durable",
+    breaks: "responses are sent before the batch they depend on is durable",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/acceptor-host.ts",
@@ -31,7 +31,7 @@ export const durability: readonly Mutant[] = [
   {
     name: "packed-register-comes-back",
     rule: "R18",
-    breaks: "a register that was removed is there again, with the promises of before",
+    breaks: "a removed register reappears with its old promises",
     rewrites: [
       {
         file: "packages/replica/src/cache/register-cache.ts",
@@ -44,7 +44,7 @@ export const durability: readonly Mutant[] = [
   {
     name: "storage-error-survived",
     rule: "R18",
-    breaks: "a batch that could not be written is answered all the same",
+    breaks: "a batch is acknowledged although its write failed",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/acceptor-host.ts",
@@ -57,7 +57,7 @@ export const durability: readonly Mutant[] = [
   {
     name: "older-disk-votes",
     rule: "R19",
-    breaks: "a store that lost batches which a peer saw goes on voting",
+    breaks: "a store continues to vote after losing batches that a peer has seen",
     rewrites: [
       {
         file: "packages/replica/src/frame-dispatch.ts",
@@ -71,7 +71,7 @@ export const durability: readonly Mutant[] = [
     name: "lost-tail-written-over",
     rule: "R19",
     breaks:
-      "what a peer saw is compared with what the store holds by now, so that new batches hide the loss of old ones",
+      "a peer's last seen batch is compared with the store's current one, so new batches hide the loss of old ones",
     rewrites: [
       {
         file: "packages/replica/src/frame-dispatch.ts",
@@ -84,7 +84,7 @@ export const durability: readonly Mutant[] = [
   {
     name: "vote-before-witnesses",
     rule: "R19",
-    breaks: "a member that was just opened votes before those who may have seen more of it are heard",
+    breaks: "a restarted member votes before hearing from peers that may have seen later batches from it",
     rewrites: [
       {
         file: "packages/replica/src/membership/restart-check.ts",
@@ -100,7 +100,7 @@ export const durability: readonly Mutant[] = [
   {
     name: "seen-not-remembered",
     rule: "R19",
-    breaks: "nobody remembers how far the stores of others were",
+    breaks: "stores do not record the batch numbers of their peers",
     rewrites: [
       {
         file: "packages/replica/src/frame-dispatch.ts",
@@ -113,7 +113,7 @@ export const durability: readonly Mutant[] = [
   {
     name: "poisoned-counter",
     rule: "R20",
-    breaks: "an absurdly high counter is followed",
+    breaks: "an implausibly high ballot counter is adopted",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/ballots.ts",
@@ -126,7 +126,8 @@ export const durability: readonly Mutant[] = [
   {
     name: "opening-forgotten",
     rule: "R19",
-    breaks: "a process that finds more on the disk than a peer saw is believed, though its predecessor had found less",
+    breaks:
+      "a process is trusted because its disk has more batches than a peer saw, although its predecessor found fewer",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/start-history.ts",
@@ -139,7 +140,7 @@ export const durability: readonly Mutant[] = [
   {
     name: "shown-bytes-shared",
     rule: "R15",
-    breaks: "a change is shown the very bytes that the next round goes on from",
+    breaks: "a change function receives the same buffer that the next round reuses",
     rewrites: [
       {
         file: "packages/replica/src/operations/bounded-change.ts",
@@ -152,7 +153,7 @@ export const durability: readonly Mutant[] = [
   {
     name: "displaced-store-acknowledges",
     rule: "R18",
-    breaks: "a batch is acknowledged that lies in files which nobody will find again",
+    breaks: "a batch is acknowledged although it was written to deleted or moved files",
     rewrites: [
       {
         file: "packages/store-level/src/engine.ts",
@@ -165,7 +166,7 @@ export const durability: readonly Mutant[] = [
   {
     name: "page-with-gaps",
     rule: "R5",
-    breaks: "a page of a listing is believed though a table could not be opened",
+    breaks: "a listing page is trusted although a table could not be opened",
     rewrites: [
       {
         file: "packages/store-level/src/records/page.ts",
@@ -178,7 +179,7 @@ export const durability: readonly Mutant[] = [
   {
     name: "damage-unread",
     rule: "R19",
-    breaks: "a table that is damaged while the store is open is noticed only when somebody needs it",
+    breaks: "a table corrupted while the store is open is detected only when it is read",
     rewrites: [
       {
         file: "packages/store-level/src/files/scrubber.ts",
@@ -191,7 +192,7 @@ export const durability: readonly Mutant[] = [
   {
     name: "full-disk-copies",
     rule: "R29",
-    breaks: "a store without room copies what it missed all the same",
+    breaks: "a store that is low on disk space still copies the values it missed",
     rewrites: [
       {
         file: "packages/replica/src/repair/jobs.ts",
@@ -204,7 +205,7 @@ export const durability: readonly Mutant[] = [
   {
     name: "full-disk-grows",
     rule: "R18",
-    breaks: "a store without room takes what grows it, until LevelDB fails",
+    breaks: "a store that is low on disk space accepts new data until LevelDB fails",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/disk-space.ts",
@@ -217,7 +218,7 @@ export const durability: readonly Mutant[] = [
   {
     name: "no-space-unsettled",
     rule: "R16",
-    breaks: "a write that stores without room refused is tried until its outcome is unknown",
+    breaks: "a write rejected for lack of disk space is retried until its outcome is unknown",
     rewrites: [
       {
         file: "packages/replica/src/operations/bounded-change.ts",
@@ -230,7 +231,7 @@ export const durability: readonly Mutant[] = [
   {
     name: "uncounted-failure",
     rule: "R19",
-    breaks: "a store is taken for damaged because LevelDB counted a batch that failed",
+    breaks: "a store is reported as corrupt because LevelDB counted a failed batch",
     rewrites: [
       {
         file: "packages/store-level/src/files/check.ts",
@@ -243,7 +244,7 @@ export const durability: readonly Mutant[] = [
   {
     name: "damage-survived",
     rule: "R29",
-    breaks: "a damaged store is started again as it is",
+    breaks: "a corrupt store is restarted unchanged",
     rewrites: [
       {
         file: "apps/node/src/start/recovery/recovery.ts",
@@ -256,7 +257,7 @@ export const durability: readonly Mutant[] = [
   {
     name: "endless-replacements",
     rule: "R29",
-    breaks: "a disk that damages every store gets one after the other",
+    breaks: "stores are recreated without limit on a disk that corrupts each of them",
     rewrites: [
       {
         file: "apps/node/src/start/recovery/recovery.ts",

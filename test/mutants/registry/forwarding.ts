@@ -5,8 +5,7 @@ export const forwarding: readonly Mutant[] = [
   {
     name: "takeover-without-test",
     rule: "R17, Forwarding",
-    breaks:
-      "a takeover applies its operations without looking whether the node they were forwarded to has applied them",
+    breaks: "a takeover applies forwarded operations without checking whether the owner already applied them",
     rewrites: [
       {
         file: "packages/replica/src/operations/operation.ts",
@@ -19,8 +18,7 @@ export const forwarding: readonly Mutant[] = [
   {
     name: "takeover-leaves-no-trace",
     rule: "R17, Forwarding",
-    breaks:
-      "a takeover that changes nothing does not record the number, so that a late copy of the operation may still write",
+    breaks: "a takeover that changes nothing does not record the batch number, so a late duplicate can still write",
     rewrites: [
       {
         file: "packages/replica/src/operations/operation.ts",
@@ -36,7 +34,7 @@ export const forwarding: readonly Mutant[] = [
   {
     name: "batch-leaves-no-trace",
     rule: "R17, Forwarding",
-    breaks: "a forwarded batch that changes nothing is not recorded, so that a late copy of it may still write",
+    breaks: "a forwarded batch that changes nothing is not recorded, so a late duplicate can still write",
     rewrites: [
       {
         file: "packages/replica/src/operations/batch.ts",
@@ -65,7 +63,7 @@ export const forwarding: readonly Mutant[] = [
   {
     name: "covered-batch-applied",
     rule: "R17, Forwarding",
-    breaks: "a copy of a forwarded batch is applied again, though the register says that it is in",
+    breaks: "a duplicate of a forwarded batch is applied although the register records it as applied",
     rewrites: [
       {
         file: "packages/replica/src/operations/batch.ts",
@@ -96,7 +94,7 @@ export const forwarding: readonly Mutant[] = [
   {
     name: "batch-partly-covered",
     rule: "R17, Forwarding",
-    breaks: "a batch of which some is in is applied as a whole",
+    breaks: "a partly applied batch is applied again in full",
     rewrites: [
       {
         file: "packages/replica/src/operations/batch.ts",
@@ -109,7 +107,7 @@ export const forwarding: readonly Mutant[] = [
   {
     name: "batch-recorded-under-the-owner",
     rule: "R17, Forwarding",
-    breaks: "whoever applies a forwarded batch records it under its own name",
+    breaks: "the owner records a forwarded batch under its own ID instead of the origin's",
     rewrites: [
       {
         file: "packages/replica/src/operations/batch.ts",
@@ -122,7 +120,7 @@ export const forwarding: readonly Mutant[] = [
   {
     name: "newer-before-forwarded",
     rule: "R17, Forwarding",
-    breaks: "the origin runs newer operations of a key while a batch of it is with another node",
+    breaks: "the origin runs newer operations on a key while a forwarded batch for it is pending",
     rewrites: [
       {
         file: "packages/replica/src/proposer/proposer.ts",
@@ -138,7 +136,7 @@ export const forwarding: readonly Mutant[] = [
   {
     name: "settled-by-an-attempt",
     rule: "R16, Forwarding",
-    breaks: "the origin answers its clients once it hears of an attempt, though that ballot may never be chosen",
+    breaks: "the origin responds to clients when an attempt is reported, although its ballot may never be chosen",
     rewrites: [
       {
         file: "packages/replica/src/forwarding/forwarder.ts",
@@ -151,7 +149,7 @@ export const forwarding: readonly Mutant[] = [
   {
     name: "forwarded-called-not-applied",
     rule: "R16, Forwarding",
-    breaks: "an operation that is with another node is called not applied when its time is over",
+    breaks: "a forwarded operation is reported as not applied when it times out",
     rewrites: [
       {
         file: "packages/replica/src/operations/key-queue.ts",
@@ -164,7 +162,7 @@ export const forwarding: readonly Mutant[] = [
   {
     name: "answer-of-another-attempt-told",
     rule: "R17, Forwarding",
-    breaks: "the origin takes the answers of the last attempt it was told of for those of the ballot that is chosen",
+    breaks: "the origin returns the results of the last reported attempt instead of those of the chosen ballot",
     rewrites: [
       {
         file: "packages/replica/src/forwarding/forwarder.ts",
@@ -180,7 +178,7 @@ export const forwarding: readonly Mutant[] = [
   {
     name: "forwarded-in-any-epoch",
     rule: "R2, Forwarding",
-    breaks: "operations are taken that were forwarded in another configuration",
+    breaks: "operations forwarded in another configuration are accepted",
     rewrites: [
       {
         file: "packages/replica/src/forward-receiver.ts",

@@ -5,7 +5,7 @@ export const levels: readonly Mutant[] = [
   {
     name: "level-before-all-noted",
     rule: "R26",
-    breaks: "an epoch with new formats is decided once a single member has noted their level",
+    breaks: "a format level upgrade is chosen after only one member has recorded the level",
     rewrites: [
       {
         file: "packages/membership/src/coordinator/upgrading.ts",
@@ -23,7 +23,7 @@ export const levels: readonly Mutant[] = [
   {
     name: "level-not-stored",
     rule: "R26",
-    breaks: "a store answers that it has noted a level, and an older build still opens it",
+    breaks: "a store acknowledges a format level although an older release can still open it",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/adoption.ts",
@@ -36,7 +36,7 @@ export const levels: readonly Mutant[] = [
   {
     name: "outdated-newcomer",
     rule: "R26",
-    breaks: "a node becomes a member of a cluster whose formats it cannot read",
+    breaks: "a node joins a cluster whose format level it does not support",
     rewrites: [
       {
         file: "packages/membership/src/plan.ts",

@@ -8,7 +8,7 @@ export const listing: readonly Mutant[] = [
   {
     name: "list-of-one-store",
     rule: "R21",
-    breaks: "a list believes what the own store holds, whatever the others hold",
+    breaks: "a listing trusts the local store regardless of the other stores",
     rewrites: [
       { file, from: "compareBallots(ballotOf(each), ballot) > 0", to: "each === undefined" },
       {
@@ -22,7 +22,7 @@ export const listing: readonly Mutant[] = [
   {
     name: "list-past-a-page",
     rule: "R21",
-    breaks: "a list takes a key for missing at a store whose page ended before it",
+    breaks: "a listing treats a key as missing from a store whose page ended before it",
     rewrites: [
       {
         file,
@@ -35,7 +35,7 @@ export const listing: readonly Mutant[] = [
   {
     name: "any-sum-will-do",
     rule: "R21",
-    breaks: "a member that holds something else is taken for one that holds the same",
+    breaks: "a member with different data is treated as identical",
     rewrites: [
       {
         file: "packages/replica/src/listing/page-requests.ts",
@@ -48,7 +48,7 @@ export const listing: readonly Mutant[] = [
   {
     name: "range-read-before-a-write",
     rule: "R21",
-    breaks: "what was written while a range was read from the disk is missing in what is kept of it",
+    breaks: "writes made while a range is read from disk are missing from the cached range",
     rewrites: [
       {
         file: "packages/replica/src/ranges/range-cache.ts",
@@ -61,7 +61,7 @@ export const listing: readonly Mutant[] = [
   {
     name: "snapshot-of-one-pass",
     rule: "R21",
-    breaks: "a snapshot is what one pass shows, whose keys were looked at one after the other",
+    breaks: "a snapshot uses a single pass, which does not read its keys atomically",
     rewrites: [{ file: snapshots, from: "second.sum === sent && ", to: "" }],
     killer: scripted("packages/replica/src/listing/snapshots.test.ts", "is what two passes show alike"),
   },
@@ -81,7 +81,7 @@ export const listing: readonly Mutant[] = [
   {
     name: "collected-key-unseen",
     rule: "R21",
-    breaks: "a key that was created, deleted and collected between two passes was never there",
+    breaks: "a key that was created, deleted and collected between two passes goes undetected",
     rewrites: [{ file: snapshots, from: "deletions.count === since || ", to: "true || " }],
     killer: scripted(
       "packages/replica/src/listing/snapshots.test.ts",
@@ -91,7 +91,7 @@ export const listing: readonly Mutant[] = [
   {
     name: "snapshot-across-epochs",
     rule: "R21",
-    breaks: "the passes of a snapshot may be of two epochs, in one of which others collect",
+    breaks: "the passes of a snapshot may span two epochs, in one of which other members collect keys",
     rewrites: [{ file: snapshots, from: "context.epoch !== epoch", to: "context.epoch < 0" }],
     killer: scripted("packages/replica/src/listing/snapshots.test.ts", "is of one epoch"),
   },

@@ -8,7 +8,7 @@ export const machines: readonly Mutant[] = [
   {
     name: "other-code-applies",
     rule: "R30",
-    breaks: "a forwarded transition is applied by whatever code the node has for a machine of that name",
+    breaks: "a forwarded transition runs on any local machine of the same name, even if its code differs",
     rewrites: [
       {
         file: "packages/services/src/transitions/commands.ts",
@@ -24,21 +24,21 @@ export const machines: readonly Mutant[] = [
   {
     name: "first-one-is-guilty",
     rule: "R30",
-    breaks: "when a process has to be stopped, the first job that was sent to it is blamed",
+    breaks: "when a machine process is killed, the first job sent to it is blamed",
     rewrites: [{ file: "apps/node/src/sandbox/job-queue.ts", from: ": all[index];", to: ": all[0];" }],
     killer: scripted(runnerTest, "finds what never ends among others"),
   },
   {
     name: "unproven-code-travels",
     rule: "R30",
-    breaks: "other nodes are asked to run a transition that has never ended here",
+    breaks: "a transition that has never finished locally is forwarded to other nodes",
     rewrites: [{ file: suspects, from: "return this.#proven.has(`${machine}/${transition}`) &&", to: "return" }],
     killer: scripted(runnerTest, "asks other nodes only for what has ended here"),
   },
   {
     name: "endless-again-and-again",
     rule: "R30",
-    breaks: "every call of a transition without an end is tried until it has to be stopped",
+    breaks: "every call of a non-terminating transition runs until it is killed",
     rewrites: [
       {
         file: suspects,
@@ -51,7 +51,7 @@ export const machines: readonly Mutant[] = [
   {
     name: "one-bad-input-bars-all",
     rule: "R30",
-    breaks: "a transition that ends for others is refused to everybody after one input for which it did not",
+    breaks: "a transition is rejected for all inputs after failing to terminate on one",
     rewrites: [
       { file: suspects, from: "if (!this.#proven.has(name)) return name;", to: 'if (name !== "") return name;' },
     ],
@@ -60,7 +60,7 @@ export const machines: readonly Mutant[] = [
   {
     name: "made-for-another-state",
     rule: "R30",
-    breaks: "what a transition made of one state is written over another",
+    breaks: "a transition's result for one state overwrites a different state",
     rewrites: [
       {
         file: "packages/services/src/transitions/evaluation.ts",
@@ -73,7 +73,7 @@ export const machines: readonly Mutant[] = [
   {
     name: "held-up-round-goes-on",
     rule: "R30",
-    breaks: "a round that waited long for a transition goes on with the promises that it had",
+    breaks: "a round that waited long for a transition reuses its old promises",
     rewrites: [
       {
         file: "packages/replica/src/proposer/key-rounds.ts",
@@ -89,7 +89,7 @@ export const machines: readonly Mutant[] = [
   {
     name: "any-length-is-told",
     rule: "R30",
-    breaks: "the thread that votes gets texts of any length from the process of machines",
+    breaks: "the voting thread accepts strings of any length from the machine process",
     rewrites: [
       {
         file: "apps/node/src/sandbox/child.ts",
@@ -102,7 +102,7 @@ export const machines: readonly Mutant[] = [
   {
     name: "mistake-taken-for-a-refusal",
     rule: "R30",
-    breaks: "what the language throws in a transition is answered as if the machine had said no",
+    breaks: "a runtime error in a transition is reported as a rejection by the machine",
     rewrites: [
       {
         file: "packages/machine/src/refusal.ts",

@@ -5,7 +5,7 @@ export const newcomers: readonly Mutant[] = [
   {
     name: "majority-of-newcomers",
     rule: "R31",
-    breaks: "a change goes on without a newcomer that is lost, though nobody asked for that",
+    breaks: "a change continues without a lost new member although `allowDegraded` is not set",
     rewrites: [
       {
         file: "packages/membership/src/coordinator/coordinator.ts",
@@ -18,7 +18,7 @@ export const newcomers: readonly Mutant[] = [
   {
     name: "newcomer-left-behind",
     rule: "R31",
-    breaks: "a change is committed once a majority of the new set holds everything, whatever the newcomers hold",
+    breaks: "a change is committed once a majority of the new set has all data, even if new members do not",
     rewrites: [
       {
         file: "packages/membership/src/coordinator/change-state.ts",
@@ -31,7 +31,7 @@ export const newcomers: readonly Mutant[] = [
   {
     name: "commit-on-old-news",
     rule: "R31",
-    breaks: "a newcomer that answered during the catch-up counts as alive when the new set is decided",
+    breaks: "a new member that responded during the catch-up still counts as alive at the commit",
     rewrites: [
       {
         file: "packages/membership/src/coordinator/in-joint.ts",
@@ -44,7 +44,7 @@ export const newcomers: readonly Mutant[] = [
   {
     name: "silent-newcomer-kept",
     rule: "R31",
-    breaks: "a change goes on for ever though a newcomer is silent",
+    breaks: "a change waits indefinitely for an unresponsive new member",
     rewrites: [
       {
         file: "packages/membership/src/coordinator/failure-detector.ts",
@@ -57,7 +57,7 @@ export const newcomers: readonly Mutant[] = [
   {
     name: "last-spare-taken",
     rule: "R31",
-    breaks: "a living member is taken away though another one is down and the next failure stops the rest",
+    breaks: "a healthy member is removed although another is down and one more failure would cost the quorum",
     rewrites: [
       {
         file: "packages/membership/src/commit-rule.ts",
@@ -70,7 +70,7 @@ export const newcomers: readonly Mutant[] = [
   {
     name: "round-passes-newcomers-by",
     rule: "R31",
-    breaks: "an identity round counts as a copy though it reached a majority and not the newcomer",
+    breaks: "an identity round counts as a copy although it did not reach the new member",
     rewrites: [
       {
         file: "packages/replica/src/membership/copy-rounds.ts",

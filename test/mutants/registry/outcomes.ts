@@ -18,7 +18,7 @@ export const outcomes: readonly Mutant[] = [
   {
     name: "conflict-proves-not-applied",
     rule: "R16",
-    breaks: "an accept that met a conflict is taken for one that had no effect",
+    breaks: "an accept that got a conflict is assumed to have had no effect",
     rewrites: [
       {
         file: "packages/replica/src/proposer/key-rounds.ts",
@@ -31,7 +31,7 @@ export const outcomes: readonly Mutant[] = [
   {
     name: "retry-without-test",
     rule: "R17",
-    breaks: "a retry applies its operation again without looking whether an earlier attempt was applied",
+    breaks: "a retry applies its operation again without checking whether an earlier attempt was applied",
     rewrites: [
       {
         file: "packages/replica/src/operations/operation.ts",
@@ -70,7 +70,7 @@ export const outcomes: readonly Mutant[] = [
   {
     name: "result-of-another-attempt",
     rule: "R17",
-    breaks: "an operation that is in is answered with the result of its last attempt, not of the one that was applied",
+    breaks: "an applied operation returns the result of its last attempt instead of the attempt that was applied",
     rewrites: [
       {
         file: "packages/replica/src/operations/operation.ts",
@@ -86,7 +86,7 @@ export const outcomes: readonly Mutant[] = [
   {
     name: "doubt-overtaken",
     rule: "R17",
-    breaks: "newer operations run before those in doubt",
+    breaks: "newer operations run before those whose outcome is unknown",
     rewrites: [
       {
         file: "packages/replica/src/operations/key-queue.ts",
@@ -99,7 +99,7 @@ export const outcomes: readonly Mutant[] = [
   {
     name: "birth-not-kept",
     rule: "R17",
-    breaks: "an operation is born again at each attempt",
+    breaks: "an operation gets a new birth ballot on each attempt",
     rewrites: [
       {
         file: "packages/replica/src/operations/operation.ts",

@@ -8,7 +8,7 @@ export const repair: readonly Mutant[] = [
   {
     name: "repair-past-a-promise",
     rule: "R29",
-    breaks: "what a store missed is copied although it has promised a higher ballot",
+    breaks: "repair copies a value to a store that has promised a higher ballot",
     rewrites: [
       {
         file: mending,
@@ -24,29 +24,28 @@ export const repair: readonly Mutant[] = [
   {
     name: "repair-past-the-floor",
     rule: "R29",
-    breaks: "what a store missed is copied although its key was deleted and collected meanwhile",
+    breaks: "repair copies a value whose key has since been deleted and collected",
     rewrites: [{ file: mending, from: accepting, to: accepting.replace("(slot,", "({ ...slot, floor: zeroBallot },") }],
     killer: simulated(1000),
   },
   {
     name: "repair-of-what-is-to-come",
     rule: "R29, R1",
-    breaks: "what another member accepted in an epoch that this store has not adopted is copied",
+    breaks: "repair copies a value from an epoch that this store has not adopted",
     rewrites: [{ file: mending, from: "ballot.epoch > epoch || ", to: "" }],
     killer: scripted("packages/replica/src/acceptor/copies.test.ts", "of an epoch to come"),
   },
   {
     name: "repair-of-the-configuration",
     rule: "R29, R3",
-    breaks: "the configuration's own register is copied like data",
+    breaks: "repair copies the configuration register like a data register",
     rewrites: [{ file: mending, from: "isReserved(key) || ", to: "" }],
     killer: scripted("packages/replica/src/acceptor/copies.test.ts", "of the cluster's own keys"),
   },
   {
     name: "younger-question-repeated",
     rule: "R26, R29",
-    breaks:
-      "a member that went back to an earlier release is asked again what that does not know, and drops accepts with it",
+    breaks: "a downgraded member is sent requests that it does not support, and drops the accepts in the same frames",
     rewrites: [
       {
         file: "packages/replica/src/repair/requests.ts",
@@ -59,7 +58,7 @@ export const repair: readonly Mutant[] = [
   {
     name: "refused-repair-forgotten",
     rule: "R29",
-    breaks: "what a promise keeps out of a store stays missing there",
+    breaks: "a value that repair cannot copy because of a promise stays missing",
     rewrites: [
       {
         file: "packages/replica/src/repair/jobs.ts",
@@ -72,7 +71,8 @@ export const repair: readonly Mutant[] = [
   {
     name: "repair-by-a-majority",
     rule: "R29",
-    breaks: "the round that stands in for a copy ends with a majority that holds nothing, without the one that does",
+    breaks:
+      "the identity round that replaces a copy ends with a majority that lacks the value, without the store that has it",
     rewrites: [
       {
         file: "packages/replica/src/repair/jobs.ts",
@@ -85,7 +85,7 @@ export const repair: readonly Mutant[] = [
   {
     name: "repair-after-starts-only",
     rule: "R29",
-    breaks: "a store that did not start again is never compared",
+    breaks: "a store is compared with its peers only after a restart",
     rewrites: [
       {
         file: "packages/replica/src/repair/repair.ts",
@@ -98,7 +98,7 @@ export const repair: readonly Mutant[] = [
   {
     name: "digest-of-keys-alone",
     rule: "R29",
-    breaks: "stores that hold the same keys count as equal, whatever they accepted",
+    breaks: "stores with the same keys count as equal regardless of their accepted ballots",
     rewrites: [
       {
         file: "packages/replica/src/content/digest.ts",
@@ -111,7 +111,7 @@ export const repair: readonly Mutant[] = [
   {
     name: "whole-by-itself",
     rule: "R29",
-    breaks: "a member that was away says that it has caught up before a majority was compared",
+    breaks: "a returning member reports that it has caught up before comparing with a majority",
     rewrites: [
       {
         file: "packages/replica/src/repair/repair.ts",
@@ -124,7 +124,7 @@ export const repair: readonly Mutant[] = [
   {
     name: "slow-is-silent",
     rule: "R29",
-    breaks: "a member that answers late is compared with from the beginning, again and again",
+    breaks: "the comparison with a slow member keeps restarting from the beginning",
     rewrites: [
       {
         file: "packages/replica/src/repair/requests.ts",

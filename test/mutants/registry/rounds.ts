@@ -5,7 +5,7 @@ export const rounds: readonly Mutant[] = [
   {
     name: "first-promise-wins",
     rule: "Acceptor",
-    breaks: "a round goes on from the first promise with a value instead of the highest",
+    breaks: "a round uses the first value among the promises instead of the one with the highest ballot",
     rewrites: [
       {
         file: "packages/synod/src/round.ts",
@@ -18,7 +18,7 @@ export const rounds: readonly Mutant[] = [
   {
     name: "lowest-promise-wins",
     rule: "Acceptor",
-    breaks: "a round goes on from the lowest value among the promises",
+    breaks: "a round uses the value with the lowest ballot among the promises",
     rewrites: [
       {
         file: "packages/synod/src/round.ts",
@@ -44,7 +44,7 @@ export const rounds: readonly Mutant[] = [
   {
     name: "failed-round-remembered",
     rule: "R15",
-    breaks: "a round that failed keeps its promise and goes on from the value it had proposed",
+    breaks: "a failed round keeps its promise and continues from the value it proposed",
     rewrites: [
       {
         file: "packages/replica/src/proposer/key-rounds.ts",
@@ -57,7 +57,7 @@ export const rounds: readonly Mutant[] = [
   {
     name: "unsettled-key-recalled",
     rule: "R15",
-    breaks: "a promise is recalled from the own store though the last round of its key failed, or left that store out",
+    breaks: "a promise is recalled from the local store although the key's last round failed or excluded that store",
     rewrites: [
       {
         file: "packages/replica/src/proposer/promise-cache.ts",
@@ -70,7 +70,7 @@ export const rounds: readonly Mutant[] = [
   {
     name: "any-promise-settles-a-key",
     rule: "R15",
-    breaks: "a key is settled by an older promise of the own store than the one that the last round came with",
+    breaks: "a key is marked as settled by a local promise older than that of its last round",
     rewrites: [
       {
         file: "packages/replica/src/proposer/promise-cache.ts",
@@ -86,7 +86,7 @@ export const rounds: readonly Mutant[] = [
   {
     name: "unsettled-key-overflows-itself",
     rule: "R15",
-    breaks: "the key that begins something is forgotten with the unsettled ones that there is no room for",
+    breaks: "the key of a starting round is forgotten when the set of unsettled keys overflows",
     rewrites: [
       {
         file: "packages/replica/src/proposer/promise-cache.ts",
@@ -104,7 +104,7 @@ export const rounds: readonly Mutant[] = [
   {
     name: "recall-forgets-the-epoch",
     rule: "R1",
-    breaks: "a promise of an earlier epoch is recalled from the own store",
+    breaks: "a promise from an earlier epoch is recalled from the local store",
     rewrites: [
       {
         file: "packages/replica/src/proposer/promise-cache.ts",
@@ -130,7 +130,7 @@ export const rounds: readonly Mutant[] = [
   {
     name: "answers-of-earlier-attempts",
     rule: "attempts",
-    breaks: "an answer counts for whatever attempt is waiting for that store",
+    breaks: "a response is counted for any attempt that is waiting for that store",
     rewrites: [
       {
         file: "packages/replica/src/rounds/exchange.ts",
@@ -143,7 +143,7 @@ export const rounds: readonly Mutant[] = [
   {
     name: "unconfirmed-answers",
     rule: "R16",
-    breaks: "a chain that changes nothing is answered before its round's quorum",
+    breaks: "operations that change nothing are acknowledged before their round has a quorum",
     rewrites: [
       {
         file: "packages/replica/src/proposer/key-rounds.ts",
@@ -156,7 +156,7 @@ export const rounds: readonly Mutant[] = [
   {
     name: "late-arrivals-answered",
     rule: "R16",
-    breaks: "promises answer operations that arrived after they were asked for",
+    breaks: "promises are used to answer operations that arrived after the prepare was sent",
     rewrites: [
       {
         file: "packages/replica/src/proposer/key-rounds.ts",
@@ -198,7 +198,7 @@ export const rounds: readonly Mutant[] = [
   {
     name: "read-confirmed-by-others",
     rule: "R8",
-    breaks: "a store confirms what its asker holds, though it has accepted something else since",
+    breaks: "a store confirms the requester's ballot although it has since accepted another",
     rewrites: [
       {
         file: "packages/replica/src/acceptor/vote.ts",
@@ -211,7 +211,7 @@ export const rounds: readonly Mutant[] = [
   {
     name: "read-of-the-majority",
     rule: "R8",
-    breaks: "a quorum read returns absence as soon as one store knows nothing",
+    breaks: "a quorum read reports a key as absent as soon as one store lacks it",
     rewrites: [
       {
         file: "packages/synod/src/round.ts",

@@ -7,7 +7,7 @@ export const transactions: readonly Mutant[] = [
   {
     name: "held-register-shown",
     rule: "R23",
-    breaks: "other operations see and change what a transaction holds",
+    breaks: "other operations read and modify keys locked by a transaction",
     rewrites: [
       {
         file: "packages/replica/src/operations/operation.ts",
@@ -25,7 +25,7 @@ export const transactions: readonly Mutant[] = [
   {
     name: "held-key-taken",
     rule: "R23",
-    breaks: "a transaction holds a key that another one holds",
+    breaks: "a transaction locks a key that another transaction has locked",
     rewrites: [
       {
         file: `${room}interventions.ts`,
@@ -43,7 +43,7 @@ export const transactions: readonly Mutant[] = [
   {
     name: "noted-home-taken",
     rule: "R23",
-    breaks: "a transaction makes a home of a key that still has the note of another one",
+    breaks: "a transaction uses a primary key that still has another transaction's commit record",
     rewrites: [
       {
         file: `${room}interventions.ts`,
@@ -56,7 +56,7 @@ export const transactions: readonly Mutant[] = [
   {
     name: "decided-unheld",
     rule: "R23",
-    breaks: "a transaction is decided though somebody took its home away",
+    breaks: "a transaction commits although the lock on its primary key was released",
     rewrites: [
       {
         file: `${room}interventions.ts`,
@@ -69,7 +69,7 @@ export const transactions: readonly Mutant[] = [
   {
     name: "note-dropped-early",
     rule: "R23",
-    breaks: "the note of a decided transaction goes before its other keys are finished",
+    breaks: "a commit record is removed before the transaction's other keys are updated",
     rewrites: [
       {
         file: `${room}settler.ts`,
@@ -87,7 +87,7 @@ export const transactions: readonly Mutant[] = [
   {
     name: "released-without-asking",
     rule: "R23",
-    breaks: "whoever meets a hold releases the key without the write of a decided transaction",
+    breaks: "an operation that finds a lock releases it without applying the committed write",
     rewrites: [
       {
         file: `${room}settler.ts`,
@@ -100,7 +100,7 @@ export const transactions: readonly Mutant[] = [
   {
     name: "unknown-decision-repeated",
     rule: "R23",
-    breaks: "a transaction of which nobody knows whether it was decided runs again",
+    breaks: "a transaction with an unknown outcome is run again",
     rewrites: [
       {
         file: `${room}attempt.ts`,
@@ -113,7 +113,7 @@ export const transactions: readonly Mutant[] = [
   {
     name: "marked-register-collected",
     rule: "R23",
-    breaks: "a deleted key is collected with the hold or the note that is on it",
+    breaks: "a deleted key is garbage collected although it has a lock or commit record",
     rewrites: [
       {
         file: "packages/replica/src/content/envelope.ts",
@@ -126,7 +126,7 @@ export const transactions: readonly Mutant[] = [
   {
     name: "marked-deletion-left-out",
     rule: "R23, R31",
-    breaks: "a newcomer counts as whole without the note on a key that is deleted",
+    breaks: "a new member counts as caught up without the commit record of a deleted key",
     rewrites: [
       {
         file: "packages/replica/src/membership/copy-rounds.ts",
@@ -152,7 +152,7 @@ export const transactions: readonly Mutant[] = [
   {
     name: "list-shows-held",
     rule: "R23",
-    breaks: "a list shows what a key held before a transaction that is decided",
+    breaks: "a listing returns a key's value from before a committed transaction",
     rewrites: [
       {
         file: "packages/replica/src/listing/lister.ts",
