@@ -80,7 +80,7 @@ export const backupReasons: Readonly<Record<BackupReason, string>> = {
   DAMAGED: "The file is corrupt. Use another copy",
   PASSPHRASE_MISSING: "The backup is encrypted. Pass `--passphrase-file`",
   PASSPHRASE_WRONG: "The passphrase does not decrypt the backup",
-  BACKUPS_APART: "The files or data directories do not belong together, or an incremental backup lacks its full backup",
+  BACKUPS_APART: "The files or data directories do not belong together, or a differential backup lacks its full backup",
   FILE_EXISTS: "The output file exists. Choose another name, or pass `--overwrite`",
   INTERRUPTED: "A signal interrupted the command. An existing output file is unchanged",
   FILE_FAILED: "A file could not be read or written; the message gives the cause",

@@ -16,7 +16,7 @@ export async function checkFiles({ files, passphraseFile }: BackupFiles): Promis
   if (found.length === files.length) orderOf(found, files);
 }
 
-/** The combined contents of a full backup and its incremental backup. */
+/** The combined contents of a full backup and its differential backup. */
 export interface Together {
   /** The metadata of the later backup. */
   readonly about: About;
@@ -55,14 +55,14 @@ export async function differencesFrom(
   const { about, entries } = await openBackup(bytesOf(file), passphrase);
   const next = "pass the latest full backup of this cluster";
   if (about.since !== undefined)
-    throw new BackupError("BACKUPS_APART", `${file} is an incremental backup, not a full one`, next);
+    throw new BackupError("BACKUPS_APART", `${file} is a differential backup, not a full one`, next);
   if (about.cluster !== cluster) {
     throw new BackupError("BACKUPS_APART", `${file} is a backup of cluster ${about.cluster}, not of ${cluster}`, next);
   }
   return { since: { id: about.id, takenAt: about.takenAt }, entries: differences(entries, present) };
 }
 
-/** The indexes of the full backup and the incremental one. Throws if they do not belong together. */
+/** The indexes of the full backup and the differential one. Throws if they do not belong together. */
 function orderOf(found: readonly About[], files: readonly string[]): readonly number[] {
   const wholes = found.flatMap(({ since }, index) => (since === undefined ? [index] : []));
   const [whole = -1] = wholes;
@@ -72,14 +72,14 @@ function orderOf(found: readonly About[], files: readonly string[]): readonly nu
   const { since } = found[later ?? -1] ?? {};
   const from = since && `backup ${since.id} taken at ${since.takenAt}`;
   if (wholes.length === 0) {
-    const what = `${files[later ?? 0]} is an incremental backup and requires ${from}`;
+    const what = `${files[later ?? 0]} is a differential backup and requires ${from}`;
     throw new BackupError("BACKUPS_APART", what, "pass both files, separated by a comma");
   }
   if (wholes.length === 1 && others.length === 1 && found[whole]?.id === since?.id) return [whole, later ?? -1];
   const what =
     others.length === 1 && wholes.length === 1
       ? `${files[later ?? 0]} is based on ${from}, but ${files[whole]} is a different backup`
-      : "the files must be one full backup and at most one incremental backup";
+      : "the files must be one full backup and at most one differential backup";
   throw new BackupError(
     "BACKUPS_APART",
     what,

@@ -42,7 +42,7 @@ class Cursor {
   }
 }
 
-/** Applies an incremental backup to a full one. Both are sorted by key. */
+/** Applies a differential backup to a full one. Both are sorted by key. */
 export async function* merged(whole: Pages, later: Pages): AsyncGenerator<readonly Entry[], void, void> {
   const changes = new Cursor(later);
   for await (const page of whole) {

@@ -2,7 +2,7 @@ import { createReadStream } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { BackupError } from "./format/problem.ts";
 
-/** The files of one backup: a full backup, and optionally an incremental one. */
+/** The files of one backup: a full backup, and optionally a differential one. */
 export interface BackupFiles {
   readonly files: readonly string[];
   readonly passphraseFile: string | undefined;

@@ -21,7 +21,7 @@ export interface About extends Named {
   readonly members: readonly string[];
   /** The release that wrote it. */
   readonly writtenBy: string;
-  /** The full backup that this incremental one is based on; absent in a full backup. */
+  /** The full backup that this differential one is based on; absent in a full backup. */
   readonly since?: Named | undefined;
   /** Present if `rescue` built it from surviving stores instead of a consistent cut; lists what may be missing. */
   readonly rescued?: readonly string[] | undefined;

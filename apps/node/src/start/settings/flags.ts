@@ -81,7 +81,7 @@ export const flags: readonly Flag[] = [
   {
     name: "restore",
     value: "<files>",
-    description: "with --form, restore a backup into the new cluster (FILE, or FULL,INCREMENTAL)",
+    description: "with --form, restore a backup into the new cluster (FILE, or FULL,DIFFERENTIAL)",
   },
   {
     name: "passphrase-file",
