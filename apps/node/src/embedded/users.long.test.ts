@@ -59,7 +59,7 @@ it("does all that notes in its directory ask for, and says so if it cannot read 
 
     await mkdir(notes);
     db = await start();
-    await vi.waitFor(() => expect(said.join()).toContain(`queued in ${dir}: EISDIR`), 5_000);
+    await vi.waitFor(() => expect(said.join()).toContain(`requests in ${dir}: EISDIR`), 5_000);
   } finally {
     await db.close();
     await rm(dir, { recursive: true, force: true });

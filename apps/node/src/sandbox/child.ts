@@ -160,7 +160,7 @@ function guard(): void {
   // Terminals and service managers signal the whole process group; only the node may stop this process.
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => undefined);
   process.exit = process.abort = () => {
-    throw new TypeError("machine code must not exit the process");
+    throw new TypeError("state machine code must not exit the process");
   };
   const guarded = Object.fromEntries(
     (["setTimeout", "setInterval", "setImmediate"] as const).map((name) => [name, onlyWhileLoading(name)]),

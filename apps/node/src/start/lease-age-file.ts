@@ -19,7 +19,7 @@ export async function keepAgesIn(directory: string, ages: LeaseAges, log: Logger
       await writing;
       isFailing = false;
     } catch (error) {
-      if (!isFailing) log.warn({ err: error }, "cannot save the ages of leases; a restart will extend their TTLs");
+      if (!isFailing) log.warn({ err: error }, "cannot save the remaining TTLs of leases; a restart will extend them");
       isFailing = true;
       throw error;
     }

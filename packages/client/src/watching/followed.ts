@@ -133,7 +133,7 @@ function report(listener: (change: Change) => void, change: Change): void {
 }
 
 function closedEarly(): QuorateError {
-  return new QuorateError("the map was closed before its initial contents were loaded", {
+  return new QuorateError("the map returned by follow() was closed before its initial contents were loaded", {
     reason: "CANCELLED",
     outcome: "not-applied",
     retryable: false,

@@ -37,7 +37,7 @@ export function targetOf(what: Watchable, options: WatchOptions): Target {
     return id === undefined && prefix === undefined ? { key: requireText("key", what) } : machine(what, id, prefix);
   }
   if (typeof what !== "object" || what === null)
-    throw invalid(`watch target must be a key, { prefix } or a machine, got ${typeName(what)}`);
+    throw invalid(`watch target must be a key, { prefix } or a state machine, got ${typeName(what)}`);
   if ("transitions" in what) return machine(what.name, id, prefix);
   const unknown = Object.keys(what).find((name) => !["key", "prefix", "machine", "id"].includes(name));
   if (unknown !== undefined)

@@ -80,5 +80,8 @@ function fire(node: MachineContext, register: string, alarm: NamedAlarm): Promis
 }
 
 function tooLate(): ServiceError {
-  return new ServiceError("OVERLOADED", "a due alarm of the instance must fire first, and did not finish in time");
+  return new ServiceError(
+    "OVERLOADED",
+    "timed out waiting for a due alarm (a scheduled transition) of this state machine instance; retry later",
+  );
 }

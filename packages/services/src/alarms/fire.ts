@@ -91,7 +91,7 @@ async function callOf(
   const now = agreedTime(node);
   const given = input === undefined ? undefined : (JSON.parse(input) as unknown);
   const tooBusy = (): ServiceError =>
-    new ServiceError("OVERLOADED", "the machine runner was too busy to fire an alarm in time");
+    new ServiceError("OVERLOADED", "the state machine process was too busy to run a scheduled transition in time");
   const check = await node.deadlines.within(deadline, machine.check(id, transition, given), tooBusy);
   if (check.kind === "ok") {
     return machine.change(id, stepOf(transition, check.input, await momentAt(node, deadline), by));
@@ -102,7 +102,7 @@ async function callOf(
   const why = check.kind === "invalid-input" ? check.message : "the machine has no such transition";
   node.log.error(
     { machine: machine.name, id, transition, alarm: name },
-    `dropped an alarm that its machine cannot run: ${why}`,
+    `dropped a scheduled transition (alarm) that its state machine cannot run: ${why}`,
   );
   return undefined;
 }

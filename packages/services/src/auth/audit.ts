@@ -45,7 +45,7 @@ export class Audit {
     if (this.#more > 0)
       this.#log.warn(
         { audit: "refused", more: this.#more },
-        "more requests were denied in the last second than were logged",
+        "audit log rate limit reached; some denied requests of the last second were not logged",
       );
     this.#lines = 0;
     this.#more = 0;

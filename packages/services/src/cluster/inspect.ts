@@ -70,7 +70,7 @@ function seenBy(caller: Caller, register: StoredRegister): StoredRegister {
 function registerNamed({ key, machine, id }: Subject): string {
   if (machine === "" && id === "") return registerOfKey(key);
   if (key !== "")
-    throw new ServiceError("INVALID_ARGUMENT", "specify either a key or a machine, not both", { field: "key" });
+    throw new ServiceError("INVALID_ARGUMENT", "specify either a key or a state machine, not both", { field: "key" });
   checkText("machine", machine, keyBytesMax);
   checkText("id", id, keyBytesMax);
   return `machine/${machine}/${id}`;

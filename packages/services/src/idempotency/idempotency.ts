@@ -25,7 +25,9 @@ export async function transactOnce(
   deadline: number,
 ): Promise<Answer> {
   if (txn.preview) {
-    throw new ServiceError("INVALID_ARGUMENT", "a preview cannot have an idempotency key", { field: "preview" });
+    throw new ServiceError("INVALID_ARGUMENT", "a transaction preview (dry run) cannot have an idempotency key", {
+      field: "preview",
+    });
   }
   const recorder = recorderFor(node, idempotencyKey, contentOf(txn));
   return await runOnce(node, recorder, planOf(node, txn, deadline), deadline);

@@ -64,7 +64,7 @@ export async function readKeys(
 ): Promise<Page<ListedKey>> {
   const { prefix, after, limit, reverse, mark } = others;
   if (prefix !== "" || after !== "" || limit !== 0 || reverse || mark !== "") {
-    throw invalid("keys", "keys cannot be combined with prefix, after, limit, reverse or mark");
+    throw invalid("keys", "`keys` cannot be combined with `prefix`, `after`, `limit`, `reverse` or `mark`");
   }
   for (const key of keys) checkText("key", key, keyBytesMax);
   const wanted = [...new Set(keys)];
@@ -119,7 +119,7 @@ function checkPart({ prefix, after, limit, snapshot, mark }: PageQuery): void {
   if (!Number.isInteger(limit) || limit < 0 || limit > entriesMax) {
     throw invalid("limit", `limit must be between 1 and ${entriesMax}, got ${limit}`);
   }
-  if (mark !== "" && !snapshot) throw invalid("mark", "mark requires snapshot");
+  if (mark !== "" && !snapshot) throw invalid("mark", "`mark` is valid only when `snapshot` is true");
   if (snapshot && (mark === "") !== (after === "")) {
     throw invalid(
       "after",

@@ -135,7 +135,7 @@ export function rejected(
 function tooBusy(): ServiceError {
   return new ServiceError(
     "OVERLOADED",
-    "the machine runner of this node was too busy to run the transition before the deadline; retry later",
+    "the state machine process of this node was too busy to run the transition before the deadline; retry later",
   );
 }
 

@@ -44,7 +44,7 @@ function checkTag(tag: string): void {
   } catch {
     throw new ServiceError(
       "INVALID_ARGUMENT",
-      "tag must be the JSON tag of a machine instance, as stored in a backup",
+      "`tag` must be the state machine instance's JSON metadata, exactly as stored in the backup",
       { field: "tag" },
     );
   }

@@ -84,7 +84,7 @@ async function pruneLeases(node: TxnContext, operations: readonly Operation[], d
 
 function comparisonOf(node: TxnContext, { key, machine, id, result, target }: TxnComparison): Comparison {
   if ((key === "") === (machine === "" && id === "")) {
-    throw invalid("compare", "a comparison must name either a key, or a machine and an id");
+    throw invalid("compare", "a comparison must name either a key, or a state machine and an instance id");
   }
   const register = key === "" ? registerOf(machineNamed(node, machine), id) : registerOfKey(key);
   if (result === undefined || target === undefined) {
@@ -100,7 +100,7 @@ function comparisonOf(node: TxnContext, { key, machine, id, result, target }: Tx
     return { register, holds: (current) => isSo(current) === (result === "EQUAL") };
   }
   if (kind === "value" && key === "") {
-    throw invalid("compare", "a machine instance cannot be compared by value; compare its revision or version");
+    throw invalid("compare", "a state machine instance cannot be compared by value; compare its revision or version");
   }
   const stands = relations[result];
   if (kind === "version") return { register, holds: (current) => stands((current?.version ?? 0) - target.version) };
@@ -203,7 +203,8 @@ function textOf({ now, seed }: Moment): string {
 
 function momentIn(text: string): Moment {
   const [, now, seed] = /^(\d{1,15})\.(\d{1,10})$/.exec(text) ?? [];
-  if (now === undefined) throw invalid("moment", "moment must be a value that a transaction preview returned");
+  if (now === undefined)
+    throw invalid("moment", "`moment` must be the value returned by an earlier preview of this transaction");
   return { now: Number(now), seed: Number(seed) };
 }
 

@@ -83,10 +83,9 @@ export async function readAuthority({ cert, key }: Issued): Promise<Authority> {
   const signingKey = await crypto.subtle
     .importKey("pkcs8", bytes, algorithm, true, ["sign"])
     .catch((cause: unknown) => {
-      throw new Error(
-        "ca.key must be an ECDSA P-256 key, as `quorate cert` creates; sign with the tool that created this CA",
-        { cause },
-      );
+      throw new Error("ca.key must be an ECDSA P-256 key; issue the certificate with the tool that created this CA", {
+        cause,
+      });
     });
   return { certificate: new X509Certificate(own.certificate.toString()), signingKey, cert, key };
 }

@@ -19,7 +19,8 @@ async function obeyNotes(node: Services, directory: string): Promise<void> {
   const { clock, leaseExpiry, log } = node;
   try {
     const { changes, tooOld } = await notesIn(directory);
-    if (tooOld > 0) log.warn(`ignoring user changes queued in ${directory}, because they are more than a day old`);
+    if (tooOld > 0)
+      log.warn(`ignoring the token recovery requests in ${directory}, because they are more than a day old`);
     // Sequentially, in the order of the file.
     for (const change of changes) {
       if (leaseExpiry.isStopped) return;
@@ -30,7 +31,7 @@ async function obeyNotes(node: Services, directory: string): Promise<void> {
     }
     if (changes.length + tooOld > 0) await removeNotes(directory);
   } catch (error) {
-    log.error(`failed to apply the user changes queued in ${directory}: ${(error as Error).message}`);
+    log.error(`failed to apply the token recovery requests in ${directory}: ${(error as Error).message}`);
   }
 }
 
@@ -43,10 +44,10 @@ async function obey(node: Services, directory: string, change: UsersChange): Pro
     access.audit.allowed({ user: undefined, from: directory, call: change.kind, on });
   } catch (error) {
     if (!(error instanceof ServiceError)) {
-      log.warn(`cannot apply a user change queued in ${directory} yet, retrying: ${(error as Error).message}`);
+      log.warn(`cannot apply a token recovery request in ${directory} yet, retrying: ${(error as Error).message}`);
       return false;
     }
-    log.error(`failed to apply a user change queued in ${directory}: ${error.message}`);
+    log.error(`failed to apply a token recovery request in ${directory}: ${error.message}`);
   }
   return true;
 }

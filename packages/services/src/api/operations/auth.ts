@@ -83,7 +83,7 @@ function changeIn({ clock, random }: RequestContext, request: AuthChangeRequestR
   if (deleteRole !== undefined) return { kind: "deleteRole", role: deleteRole };
   if (grant) return { kind: "grant", role: grant.role, grant: grantIn(grant.permission) };
   if (revoke) return { kind: "revoke", role: revoke.role, grant: grantIn(revoke.permission) };
-  throw invalid("change", "the request has no change that this node supports");
+  throw invalid("change", "the requested user or role change is empty or unsupported by this node");
 }
 
 function grantIn(permission: PermissionReceived | null): Grant {

@@ -40,7 +40,7 @@ export const compareAndSet: Operation<InputOf<"compareAndSet">, AnswerOf<"compar
   permission: ({ key }) => keyPermission("write", key),
   async run(context, { key, expected, value }, { deadline }) {
     if (expected === undefined || (expected.kind === "revision" && expected.revision === "")) {
-      throw invalid("expected", "compare-and-set requires a non-empty revision or absent");
+      throw invalid("expected", "compare-and-set requires either a non-empty `revision` or `absent`");
     }
     const { revision, version } = await writes.put(context, { key, value, condition: expected }, deadline);
     return { kind: "compareAndSet", revision, version };

@@ -85,7 +85,7 @@ export class WatchStream {
     if (this.#watches.has(id))
       throw new ServiceError("INVALID_ARGUMENT", `watch id ${id} is already in use on this stream`);
     try {
-      if (target === undefined) throw invalid("target", "a watch requires a key, a prefix or a machine");
+      if (target === undefined) throw invalid("target", "a watch requires a key, a prefix or a state machine name");
       const range = machine ? { name: machine.id, prefix: machine.prefix } : { name: key, prefix: prefix ?? "" };
       const watch = watchFor(this.#context, { ...range, machine: machine?.name, keysOnly, after });
       this.#watches.set(id, watch);

@@ -21,7 +21,10 @@ interface PutFlags extends WhichFlags {
 
 function withWhich(command: Command): Command {
   return withPassphrase(command)
-    .argument("<file>", "the backup file; for a differential backup (--since), both files as FILE,FILE")
+    .argument(
+      "<file>",
+      "the backup file; for a differential backup (--since), the full and the differential file as FULL,DIFFERENTIAL",
+    )
     .argument("<key>", "the key, or with --machine an instance ID")
     .option("--machine <name>", "use an instance of this state machine instead of a key");
 }

@@ -39,7 +39,10 @@ export function importCommand(shell: Shell): Command {
     .option("--prefix <prefix>", "import only keys with this prefix")
     .option("--dest-prefix <prefix>", 'replace --prefix with this in each key, or prepend it; "" strips --prefix')
     .addOption(
-      new Option("--if-exists <policy>", "what to do with an existing key; fail accepts an identical value")
+      new Option(
+        "--if-exists <policy>",
+        "what to do if a key already exists; `fail` does not fail if the value is the same",
+      )
         .choices(["fail", "skip", "overwrite"])
         .default("fail"),
     )
