@@ -47,6 +47,16 @@ describe("a bounded change", () => {
     expect(() => answerOf(result)).toThrow(/at most 4 bytes, got 6/);
   });
 
+  it.each<[string, () => unknown, RegExp]>([
+    ["a promise", async () => ({ kind: "write", payload: new Uint8Array(1) }), /synchronous/],
+    ["an unknown kind", () => ({ kind: "set", payload: new Uint8Array(1) }), /"keep", "write" or "delete", got set/],
+    ["a string as the payload", () => ({ kind: "write", payload: "hi" }), /Uint8Array, got string/],
+  ])("keeps the value if untyped code returns %s", (_, change, message) => {
+    const result = run({ change: boundChange(change as Change<number>, bounds), doubt: undefined }, holding(3, 1), 5);
+    expect(result.changed).toBe(false);
+    expect(() => answerOf(result)).toThrow(message);
+  });
+
   it("keeps what is there where it throws", () => {
     const broken: Pending = {
       change: boundChange(() => {

@@ -1,4 +1,4 @@
-import type { Applied, Change, Current } from "../api/change.ts";
+import type { Applied, Change, Current, Decision } from "../api/change.ts";
 import { OperationError } from "../api/error.ts";
 import { Unready } from "../api/unready.ts";
 
@@ -34,6 +34,7 @@ export function boundChange<Output>(
     try {
       const decision = change(current instanceof Unready ? current : current && new Shown(current));
       if (decision instanceof Unready) return decision as Unready<Bounded<Output>>;
+      checkDecision(decision);
       const output = { kind: "output", output: decision.output } as const;
       if (decision.kind !== "write") return { kind: decision.kind, output };
       const bytes = decision.payload.length;
@@ -45,6 +46,22 @@ export function boundChange<Output>(
       return { kind: "keep", output: { kind: "threw", error } };
     }
   };
+}
+
+/** Callers may run without type checks, and anything that is not a write or a keep would delete the key. */
+function checkDecision(decision: Decision<unknown>): void {
+  const { kind } = decision;
+  if (kind === "keep" || kind === "delete") return;
+  if (kind === "write") return checkPayload(decision.payload);
+  if ((decision as unknown) instanceof Promise)
+    throw new TypeError("a change must be synchronous, but it returned a promise");
+  throw new TypeError(`kind must be "keep", "write" or "delete", got ${String(kind)}`);
+}
+
+/** Throws for a payload that is not bytes, such as a string, which would be stored as zeros. */
+export function checkPayload(payload: unknown): void {
+  if (ArrayBuffer.isView(payload) && (payload as Uint8Array).BYTES_PER_ELEMENT === 1) return;
+  throw new OperationError("INVALID_ARGUMENT", "not-applied", `payload must be a Uint8Array, got ${typeof payload}`);
 }
 
 /** The content as the caller sees it. The payload is copied only when it is read: many changes never look at it. */
@@ -96,7 +113,7 @@ export function unbounded<Output>(applied: Applied<Bounded<Output>>, payloadByte
       throw new OperationError("MEMBER_OUTDATED", "not-applied", outdatedDetail);
     case "threw": {
       const { error } = output;
-      const detail = `the change function threw, so nothing was changed: ${error instanceof Error ? error.message : String(error)}`;
+      const detail = `the change function failed, so nothing was changed: ${error instanceof Error ? error.message : String(error)}`;
       throw new OperationError("INTERNAL", "not-applied", detail);
     }
   }

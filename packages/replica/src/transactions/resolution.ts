@@ -1,6 +1,6 @@
 import { OperationError } from "../api/error.ts";
 import type { Resolution } from "../api/transaction.ts";
-import type { Bounds } from "../operations/bounded-change.ts";
+import { type Bounds, checkPayload } from "../operations/bounded-change.ts";
 
 export interface ResolutionBounds {
   readonly bounds: Bounds;
@@ -27,6 +27,7 @@ export function checked<Output>(
   const together = Math.min(payloadBytesMax, frameBytesMax - payloadBytesMax - envelopeBytes - released);
   let bytes = 0;
   for (const [key, payload] of resolution.writes) {
+    if (payload !== undefined) checkPayload(payload);
     const length = (payload?.length ?? 0) + 3 * (resolution.tags?.get(key)?.length ?? 0);
     if (length > payloadBytesMax) throw tooLarge("each value in a transaction", length, payloadBytesMax);
     bytes += writeBytes + 3 * key.length + length;
