@@ -5,10 +5,11 @@ const rules = [
   "## Ballots",
   "### R1 Ballots",
   "",
-  "Watched by `flat-ballots`, and",
-  "`one-more`.",
-  "",
+  "`not-a-mutant` is outside the table.",
   "## R2 Frames",
+  "## Tests for each rule",
+  "",
+  "| R1 | `flat-ballots`, `one-more` |",
 ].join("\n");
 const mutants = 'name: "flat-ballots", name: "one-more"';
 

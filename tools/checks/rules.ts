@@ -7,8 +7,8 @@ export const mutantsFolder = "test/mutants/registry";
 /** Numbers begin with R1: tests of reports make up R0. */
 const citation = /\b(?:R[1-9]\d?|T[1-9])\b/g;
 const heading = /^#+ ([RT]\d+) /gm;
-/** What follows "Watched by", up to the end of the paragraph. */
-const watchers = /^.*Watched by[^]*?(?=\n\n|$(?![^]))/gm;
+/** The last section of the page, which lists the mutants of each rule. */
+const watchers = /^## Tests for each rule$[^]*/gm;
 const mutantName = /`([a-z]+(?:-[a-z]+)+)`/g;
 
 /**
