@@ -1,25 +1,13 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import type { Encrypt } from "@quorate/transport-grpc";
 import { ExitCode } from "../../base/exit-code.ts";
 import type { Logger } from "../../base/log.ts";
 import { type Self, standingIn, storeMismatch } from "./identity.ts";
 import { PeerRequestError, type PeerClient, peerClientAt } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
+import { backoff } from "./backoff.ts";
+import { type Bootstrap, selfOf } from "./context.ts";
 
-const retryMinMs = 250;
 const retryMaxMs = 2_000;
-
-/** The node that joins, and the members that it contacts. */
-export interface Admission {
-  readonly urls: readonly string[];
-  /** Called for each attempt, because an aborted join gives the node a new store. */
-  readonly self: () => Self;
-  readonly options: StartOptions;
-  readonly signal: AbortSignal;
-  readonly encrypt: Encrypt | undefined;
-  readonly log: Logger;
-}
 
 /** Reasons that no retry can fix. */
 const hopeless: ReadonlySet<string> = new Set(["INVALID_ARGUMENT", "CLUSTER_ID_MISMATCH", "NOT_GRPC"]);
@@ -28,22 +16,23 @@ const hopeless: ReadonlySet<string> = new Set(["INVALID_ARGUMENT", "CLUSTER_ID_M
  * Asks the given nodes in turn to add this one, retrying until one succeeds. Rejects with a StartRefusal on a permanent
  * error.
  */
-export async function seekAdmission({ urls, self, options, signal, encrypt, log }: Admission): Promise<void> {
+export async function seekAdmission(bootstrap: Bootstrap, urls: readonly string[]): Promise<void> {
+  const { options, signal, encrypt, log } = bootstrap;
   const peers = urls.map((url) => peerClientAt(url, signal, encrypt, options.token));
+  const pause = backoff(retryMaxMs, signal);
   let said: string | undefined;
   try {
-    await refuseItself(peers, urls, self(), options);
-    for (let attempt = 0; ; attempt++) {
+    await refuseItself(peers, urls, selfOf(bootstrap), options);
+    for (;;) {
       for (const peer of peers) {
-        const answer = await askOnce(peer, self(), options, log);
+        const answer = await askOnce(peer, selfOf(bootstrap), options, log);
         if (answer === "admitted") return;
         signal.throwIfAborted();
         // Log each distinct error once, not on every attempt.
         if (answer !== said) log.info(`cannot join the cluster yet, retrying: ${answer}`);
         said = answer;
       }
-      const delayMs = Math.min(retryMaxMs, retryMinMs * 2 ** Math.min(attempt, 8));
-      await sleep(delayMs * (0.75 + Math.random() / 2), undefined, { signal });
+      await pause();
     }
   } finally {
     for (const peer of peers) peer.close();

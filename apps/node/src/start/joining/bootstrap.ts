@@ -1,37 +1,23 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { memberWith } from "@quorate/membership";
-import { OperationError, type Replica } from "@quorate/replica";
+import { OperationError } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
-import type { Encrypt } from "@quorate/transport-grpc";
 import { ExitCode } from "../../base/exit-code.ts";
-import type { Logger } from "../../base/log.ts";
 import { tellAbsent } from "./absent.ts";
 import { seekAdmission } from "./admission.ts";
-import { type Self, foreignDirectory, standingIn, storeMismatch } from "./identity.ts";
+import { foreignDirectory, standingIn, storeMismatch } from "./identity.ts";
 import { formatUrl, isWildcard } from "@quorate/services/base/url";
 import { LogThrottle } from "../../base/log-throttle.ts";
 import { type PeerClient, peerClientAt } from "./peer-client.ts";
-import type { StartOptions } from "../settings/options.ts";
 import { seekReplacement } from "./replacement.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import { type BootstrapMode, requireBootstrapMode } from "../settings/bootstrap-mode.ts";
+import { type Bootstrap, selfOf } from "./context.ts";
 
 /** How often a node that waits to become a member checks its own stage. */
 const stageMs = 50;
 /** How often it checks whether other nodes have its name registered with another store. */
 const standingMs = 1_000;
-
-/** The parts of the running node that bootstrap uses. */
-export interface Bootstrap {
-  readonly replica: Replica;
-  /** The options, with the ports that were actually bound. */
-  readonly options: StartOptions;
-  readonly address: string;
-  /** Aborted when the node stops. */
-  readonly signal: AbortSignal;
-  readonly encrypt: Encrypt | undefined;
-  readonly log: Logger;
-}
 
 /**
  * Throws a {@link StartRefusal} or UsageError if the state of the data directory forbids starting with these options.
@@ -102,9 +88,9 @@ async function act(bootstrap: Bootstrap): Promise<void> {
       if (stage.kind === "blank") await replica.form();
       return;
     case "join":
-      return seekAdmission({ ...bootstrap, urls: word.urls, self: () => selfOf(bootstrap) });
+      return seekAdmission(bootstrap, word.urls);
     case "replacement":
-      return seekReplacement({ ...bootstrap, lost: word.lost, self: () => selfOf(bootstrap) });
+      return seekReplacement(bootstrap, word.lost);
     case "initial-cluster":
       return formTogether(bootstrap, word);
     default:
@@ -178,8 +164,4 @@ async function refuseOtherStore(bootstrap: Bootstrap, peers: readonly PeerClient
     const standing = standingIn(list.value, self);
     if (standing.kind === "other-store") throw storeMismatch(list.value, standing.member, self, bootstrap.options);
   }
-}
-
-function selfOf({ replica, options, address }: Bootstrap): Self {
-  return { name: options.name, store: replica.status().store, address };
 }

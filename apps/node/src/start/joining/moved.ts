@@ -1,46 +1,34 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { memberWith } from "@quorate/membership";
 import { OperationError, type Replica } from "@quorate/replica";
-import type { Encrypt } from "@quorate/transport-grpc";
 import { passIn } from "../security/member-token.ts";
-import type { Logger } from "../../base/log.ts";
 import { standingIn } from "./identity.ts";
 import { PeerRequestError, type PeerClient, peerClientAt } from "./peer-client.ts";
-import type { StartOptions } from "../settings/options.ts";
 import type { BootstrapMode } from "../settings/bootstrap-mode.ts";
+import { backoff } from "./backoff.ts";
+import type { Bootstrap } from "./context.ts";
 
-const retryMinMs = 250;
 const retryMaxMs = 5_000;
 /** The timeout of the change in a single-member cluster, which waits for no peer. */
 const aloneMs = 10_000;
-
-export interface Moved {
-  readonly replica: Replica;
-  readonly options: StartOptions;
-  /** The advertised URL of this node. */
-  readonly address: string;
-  readonly signal: AbortSignal;
-  readonly encrypt: Encrypt | undefined;
-  readonly log: Logger;
-}
 
 /**
  * Updates the configuration after a member was started at a new address. Another member coordinates the change, which
  * verifies that this store is reachable there. Resolves when the configuration is up to date.
  */
-export async function followAddress(moved: Moved): Promise<void> {
-  const { replica, options, address, signal, log } = moved;
+export async function followAddress(bootstrap: Bootstrap): Promise<void> {
+  const { replica, options, address, signal, log } = bootstrap;
   const known = knownAddress(replica);
-  if (known === undefined || known === address || (await leadsHere(known, moved))) return;
+  if (known === undefined || known === address || (await leadsHere(known, bootstrap))) return;
   log.info(
     { from: known, to: address },
     `the peer URL of ${options.name} has changed; updating the cluster membership`,
   );
   const peers = new Map<string, PeerClient>();
+  const pause = backoff(retryMaxMs, signal);
   let said: string | undefined;
   try {
-    for (let attempt = 0; ; attempt++) {
-      const obstacle = await askAll(moved, peers);
+    for (;;) {
+      const obstacle = await askAll(bootstrap, peers);
       signal.throwIfAborted();
       if (obstacle === undefined) {
         log.info({ address }, `updated the peer URL of ${options.name} in the cluster membership`);
@@ -50,8 +38,7 @@ export async function followAddress(moved: Moved): Promise<void> {
       if (obstacle !== said)
         log.warn(`cannot update the peer URL of ${options.name} yet (still ${known}), retrying: ${obstacle}`);
       said = obstacle;
-      const delayMs = Math.min(retryMaxMs, retryMinMs * 2 ** Math.min(attempt, 8));
-      await sleep(delayMs * (0.75 + Math.random() / 2), undefined, { signal });
+      await pause();
     }
   } finally {
     for (const peer of peers.values()) peer.close();
@@ -61,7 +48,7 @@ export async function followAddress(moved: Moved): Promise<void> {
 /**
  * Whether the configured address still reaches this node, for example through a proxy that the flags do not mention.
  */
-async function leadsHere(known: string, { replica, options, signal, encrypt }: Moved): Promise<boolean> {
+async function leadsHere(known: string, { replica, options, signal, encrypt }: Bootstrap): Promise<boolean> {
   if (options.advertiseUrl !== undefined) return false;
   // Dial with the configured scheme only: an `http://` address is stale if this node now requires TLS there.
   const peer = peerClientAt(
@@ -87,21 +74,21 @@ function knownAddress(replica: Replica): string | undefined {
 }
 
 /** Returns undefined once the configuration has the new address or no longer has this store, otherwise the error. */
-async function askAll(moved: Moved, peers: Map<string, PeerClient>): Promise<string | undefined> {
-  const { replica, options, address, signal, encrypt } = moved;
+async function askAll(bootstrap: Bootstrap, peers: Map<string, PeerClient>): Promise<string | undefined> {
+  const { replica, options, address, signal, encrypt } = bootstrap;
   const { configuration, store } = replica.status();
   const known = knownAddress(replica);
   if (configuration === undefined || known === undefined || known === address) return undefined;
   if (configuration.kind === "joint") return "a membership change is in progress";
   const others = configuration.members.filter((member) => member.store !== store);
-  if (others.length === 0) return await moveAlone(moved);
+  if (others.length === 0) return await moveAlone(bootstrap);
   const obstacles: string[] = [];
   // If all members have moved, only the URLs on the command line are reachable.
   for (const url of new Set([...others.map((member) => member.address), ...urlsIn(options.word)])) {
     if (url === address) continue;
     const peer = peers.get(url) ?? peerClientAt(url, signal, encrypt, await passIn(options.dataDirectory));
     peers.set(url, peer);
-    const obstacle = await askOnce(peer, moved);
+    const obstacle = await askOnce(peer, bootstrap);
     signal.throwIfAborted();
     if (obstacle === undefined) return undefined;
     obstacles.push(obstacle);
@@ -109,7 +96,7 @@ async function askAll(moved: Moved, peers: Map<string, PeerClient>): Promise<str
   return obstacles.join("; ");
 }
 
-async function askOnce(peer: PeerClient, { replica, options, address }: Moved): Promise<string | undefined> {
+async function askOnce(peer: PeerClient, { replica, options, address }: Bootstrap): Promise<string | undefined> {
   const { store, cluster } = replica.status();
   const self = { name: options.name, store, address };
   try {
@@ -131,7 +118,7 @@ async function askOnce(peer: PeerClient, { replica, options, address }: Moved): 
 }
 
 /** The only member of a cluster makes the change itself. */
-async function moveAlone({ replica, options, address }: Moved): Promise<string | undefined> {
+async function moveAlone({ replica, options, address }: Bootstrap): Promise<string | undefined> {
   const target = [{ node: replica.status().node, address }];
   const request = { target, replace: [], expectedEpoch: undefined, dryRun: false };
   try {

@@ -1,5 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import type { Encrypt } from "@quorate/transport-grpc";
 import { ExitCode } from "../../base/exit-code.ts";
 import { passIn } from "../security/member-token.ts";
 import type { Logger } from "../../base/log.ts";
@@ -9,44 +7,29 @@ import type { StartOptions } from "../settings/options.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import type { Membership } from "../member-note.ts";
 import { noteSuccessor } from "../recovery/recovery.ts";
+import { backoff } from "./backoff.ts";
+import { type Bootstrap, selfOf } from "./context.ts";
 
-const retryMinMs = 250;
 const retryMaxMs = 5_000;
-
-export interface ReplacementOptions {
-  /** The member whose store is damaged. */
-  readonly lost: Membership;
-  /** Called for each attempt, because an aborted change gives the node a new store. */
-  readonly self: () => Self;
-  readonly options: StartOptions;
-  readonly signal: AbortSignal;
-  readonly encrypt: Encrypt | undefined;
-  readonly log: Logger;
-}
 
 type Answer = "replaced" | "unknown" | { readonly obstacle: string };
 
 /**
- * Asks the other members to replace the damaged store with the new one, and retries, because they may have no quorum
- * yet (R29). Rejects with a StartRefusal if the member was removed or has another store.
+ * Asks the other members to replace the damaged store of `lost` with the new one, and retries, because they may have no
+ * quorum yet (R29). Rejects with a StartRefusal if the member was removed or has another store.
  */
-export async function seekReplacement({
-  lost,
-  self,
-  options,
-  signal,
-  encrypt,
-  log,
-}: ReplacementOptions): Promise<void> {
+export async function seekReplacement(bootstrap: Bootstrap, lost: Membership): Promise<void> {
+  const { options, signal, encrypt, log } = bootstrap;
   // A member that was down when authentication was enabled has no token of its own.
   const pass = (await passIn(options.dataDirectory)) ?? options.token;
   const peers = lost.others.map((address) => peerClientAt(address, signal, encrypt, pass));
+  const pause = backoff(retryMaxMs, signal);
   let said: string | undefined;
   try {
-    for (let attempt = 0; ; attempt++) {
+    for (;;) {
       const answers: Answer[] = [];
       for (const peer of peers) {
-        const answer = await askOnce(peer, lost, self(), options, log);
+        const answer = await askOnce(peer, lost, selfOf(bootstrap), options, log);
         if (answer === "replaced") return;
         signal.throwIfAborted();
         answers.push(answer);
@@ -58,8 +41,7 @@ export async function seekReplacement({
       // Log each distinct error once, not on every attempt.
       if (why !== said) log.warn(`cannot replace the damaged store yet, retrying: ${why}`);
       said = why;
-      const delayMs = Math.min(retryMaxMs, retryMinMs * 2 ** Math.min(attempt, 8));
-      await sleep(delayMs * (0.75 + Math.random() / 2), undefined, { signal });
+      await pause();
     }
   } finally {
     for (const peer of peers) peer.close();

@@ -1,0 +1,23 @@
+import type { Replica } from "@quorate/replica";
+import type { Encrypt } from "@quorate/transport-grpc";
+import type { Logger } from "../../base/log.ts";
+import type { StartOptions } from "../settings/options.ts";
+import type { Self } from "./identity.ts";
+
+/** The parts of the running node that bootstrap uses. */
+export interface Bootstrap {
+  readonly replica: Replica;
+  /** The options, with the ports that were actually bound. */
+  readonly options: StartOptions;
+  /** The advertised URL of this node. */
+  readonly address: string;
+  /** Aborted when the node stops. */
+  readonly signal: AbortSignal;
+  readonly encrypt: Encrypt | undefined;
+  readonly log: Logger;
+}
+
+/** The current identity of this node. Call it for each attempt: an aborted change gives the node a new store. */
+export function selfOf({ replica, options, address }: Bootstrap): Self {
+  return { name: options.name, store: replica.status().store, address };
+}
