@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { type ChangeProgress, progressLine } from "./progress.ts";
+import type { Progress } from "@quorate/client";
+import { progressLine } from "./progress.ts";
 
-const progress = (phase: string, keysDone = 0): ChangeProgress => ({
+const progress = (phase: Progress["phase"], keysDone = 0): Progress => ({
   phase,
   keysDone,
   keysTotal: 10,

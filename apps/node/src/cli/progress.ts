@@ -1,21 +1,9 @@
+import type { Progress } from "@quorate/client";
 import type { Sink } from "./shell.ts";
-
-/** The progress of a membership change, as the cluster reports it. */
-export interface ChangeProgress {
-  readonly phase: string;
-  readonly keysDone: number;
-  readonly keysTotal: number;
-  readonly bytesDone: number;
-  readonly epoch: number;
-  /** After completion: the new members that have not yet confirmed the change. */
-  readonly silent?: readonly string[];
-  /** After completion: the cluster's format level. */
-  readonly level?: number;
-}
 
 /** Shows the progress of one change. */
 export interface ProgressLine {
-  show(progress: ChangeProgress): void;
+  show(progress: Progress): void;
   /** Leaves the terminal's cursor at the start of an empty line. */
   finish(): void;
 }
@@ -60,7 +48,7 @@ export function progressLine(sink: Sink, now: () => number, words: PhaseDescript
 
 /** Formats progress as one line, without a newline. */
 export function describeProgress(
-  { phase, keysDone, keysTotal, bytesDone, epoch }: ChangeProgress,
+  { phase, keysDone, keysTotal, bytesDone, epoch }: Progress,
   words: PhaseDescriptions = {},
 ): string {
   const keys =

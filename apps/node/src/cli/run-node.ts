@@ -1,10 +1,10 @@
 import { stepNames, upgradeStepNames } from "@quorate/membership";
 import { repairFailpoint, transactionFailpoints } from "@quorate/replica";
+import { systemClock } from "@quorate/transport-grpc/system";
 import { ExitCode } from "../base/exit-code.ts";
 import { tokenFor } from "./token.ts";
 import { type ProcessLogger, createLogger, logSettled } from "../base/log.ts";
 import { openTracing } from "../telemetry/tracing.ts";
-import { processClock } from "../base/clock.ts";
 import { affectsOneRequest } from "../grpc/error-boundary.ts";
 import { daemonHost, stopOnSignals } from "../start/daemon.ts";
 import { readFailpoint } from "../start/failpoints.ts";
@@ -57,11 +57,11 @@ export async function start(commandLine: CommandLine, environment: Environment):
     const parts = await assemble(options, {
       host: daemonHost(log, tracing),
       log,
-      clock: processClock,
+      clock: systemClock,
       definitions: [],
       tracing,
     });
-    stopOnSignals(parts.exits, processClock, log);
+    stopOnSignals(parts.exits, systemClock, log);
     const node = await openNode(parts, options, failpoint);
     if (unreadToken !== undefined) {
       if (mustJoin(node)) throw unreadToken;

@@ -2,7 +2,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { CallOptions, Client, Health, NodeStatus } from "@quorate/client";
 import { connectLocally } from "@quorate/client/local";
 import type { Logger } from "../base/log.ts";
-import { processClock } from "../base/clock.ts";
 import { guardedClock } from "../base/guarded-clock.ts";
 import { checkReady, readyMsMax } from "@quorate/services/cluster/status";
 import type { Parts } from "../start/compose.ts";
@@ -17,6 +16,7 @@ import { openErrorOf } from "./open-error.ts";
 import { embeddedTransport } from "./transport.ts";
 import { withCaller } from "@quorate/services/auth/context";
 import { system } from "@quorate/services/auth/caller";
+import { systemClock } from "@quorate/transport-grpc/system";
 
 /** Why an embedded node stopped: it was closed, it was removed from its cluster, or it failed with `error`. */
 export type End = { readonly reason: "closed" | "removed" } | { readonly reason: "failed"; readonly error: unknown };
@@ -58,7 +58,7 @@ export async function open(options: OpenOptions = {}): Promise<OpenNode> {
   const { wanted, definitions, signal } = opening;
   const log = embeddedLogger(wanted.name, opening);
   const ending = new Ending();
-  const clock = guardedClock(processClock, (error) => parts.exits.fail(error));
+  const clock = guardedClock(systemClock, (error) => parts.exits.fail(error));
   const parts: Parts = await assemble(wanted, { host: ending, log, clock, definitions }).catch((error: unknown) => {
     throw openErrorOf(error);
   });

@@ -6,12 +6,12 @@ import { OperationError } from "@quorate/replica";
 import { expect, it, vi } from "vitest";
 import { beginAccess } from "../start/security/start-auth.ts";
 import { newToken, storedToken } from "@quorate/services/auth/caller";
-import { systemRandom } from "../base/random.ts";
 import { operator } from "@quorate/services/auth/change";
 import { accessRegister, decodeUsers } from "@quorate/services/auth/content";
 import { updateUsers } from "@quorate/services/auth/update-users";
 import { leaveNote } from "../start/security/auth-recovery-file.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
+import { systemRandom } from "@quorate/transport-grpc/system";
 import { open } from "./open.ts";
 
 it("lets the program around a node do everything, whoever else has to say who he is", async () => {

@@ -3,15 +3,15 @@ import { setImmediate as turn } from "node:timers/promises";
 import { Metadata, type Server } from "@grpc/grpc-js";
 import { WireWriter, operatePath, writeRequest } from "@quorate/protos/contract";
 import { expect, it } from "vitest";
-import { processClock } from "../base/clock.ts";
 import { ByteBudget } from "@quorate/services/base/byte-budget";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { RpcServer } from "@quorate/services/api/rpc/server";
+import { systemClock } from "@quorate/transport-grpc/system";
 import { addMethods } from "./adapter.ts";
 
 it("a session whose value waits for memory leaves the next ones with their sender", async () => {
   const bytesMax = 100_000;
-  const arriving = new ByteBudget(processClock, { bytesMax, waitingMax: 10 });
+  const arriving = new ByteBudget(systemClock, { bytesMax, waitingMax: 10 });
   void arriving.take(bytesMax, 0);
   const node = memoryNode(new MemoryReplica(), { arriving, valueBytesMax: bytesMax });
   let taken = 0;

@@ -7,10 +7,10 @@ import { afterEach, describe, expect, it } from "vitest";
 import { createHttpServer } from "../http/server.ts";
 import { Crowd } from "../net/connection-limiter.ts";
 import { createMetrics } from "../telemetry/metrics.ts";
-import { processClock } from "../base/clock.ts";
 import { createGrpcServer } from "../grpc/server.ts";
 import { ByteBudget } from "@quorate/services/base/byte-budget";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
+import { systemClock } from "@quorate/transport-grpc/system";
 
 type Bytes = Uint8Array<ArrayBuffer>;
 const value: Bytes = new Uint8Array(200_000).fill(1);
@@ -49,7 +49,7 @@ afterEach(async () => {
 /** One node, and a way to use it by each of its edges. */
 async function serve(requestTimeoutMs = 10_000) {
   const replica = new SlowReplica();
-  const budget = () => new ByteBudget(processClock, { bytesMax, waitingMax: 1_000 });
+  const budget = () => new ByteBudget(systemClock, { bytesMax, waitingMax: 1_000 });
   const changes = { valueBytesMax: value.length, requestTimeoutMs, arriving: budget(), answering: budget() };
   const node = memoryNode(replica, changes);
   const crowd = new Crowd({ clients: 100, spare: 10 }, node.log);

@@ -17,7 +17,6 @@ import { type Metrics, createMetrics } from "../telemetry/metrics.ts";
 import { PeerWatch } from "../telemetry/peers.ts";
 import { SlowLog } from "../telemetry/slow-log.ts";
 import type { ProcessLogger } from "../base/log.ts";
-import { systemRandom } from "../base/random.ts";
 import { type GrpcServer, createGrpcServer } from "../grpc/server.ts";
 import { packageVersion } from "../base/version.ts";
 import type { Certificates } from "../net/tls/certificates.ts";
@@ -30,6 +29,7 @@ import { damagedIn } from "./recovery/recovery.ts";
 import { budget, byteBudgets, crowdLimits, transportLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { type Services, createServices, type ServicesOptions } from "@quorate/services/assembly/services";
+import { systemRandom } from "@quorate/transport-grpc/system";
 
 /** The parts of a node around its replica. Until one is attached they answer NOT_READY. */
 export interface Parts {

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Failpoint, type Replica, type ReplicaEvent, openReplica } from "@quorate/replica";
 import { StoreError, openLevelStore } from "@quorate/store-level";
+import { systemRandom } from "@quorate/transport-grpc/system";
 import { ExitCode } from "../base/exit-code.ts";
 import { keepAgesIn } from "./lease-age-file.ts";
 import { namesIn } from "../telemetry/slow-log.ts";
 import { bothHear } from "../telemetry/tracing.ts";
 import { tell, tellRoom } from "../telemetry/event-log.ts";
-import { systemRandom } from "../base/random.ts";
 import { initialAddress, addressOfMember } from "./joining/address.ts";
 import { restoreIfAsked } from "./joining/restoring.ts";
 import { encryptWith } from "../net/tls/dial.ts";

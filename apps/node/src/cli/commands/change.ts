@@ -1,8 +1,8 @@
-import type { ChangeOptions } from "@quorate/client";
+import { type ChangeOptions, type Progress } from "@quorate/client";
 import { type Command, Option } from "commander";
 import { epochArgument } from "../arguments.ts";
 import { writeRows } from "../output.ts";
-import { type ChangeProgress, type PhaseDescriptions, progressLine } from "../progress.ts";
+import { type PhaseDescriptions, progressLine } from "../progress.ts";
 import type { Shell } from "../shell.ts";
 import { CHANGE, run, type Session } from "../command.ts";
 
@@ -38,7 +38,7 @@ export function withCommonFlags(command: Command): Command {
 /** The messages for a change. `done` receives the phases that the change went through. */
 interface ChangeMessages {
   readonly subject: string;
-  readonly done: string | ((last: ChangeProgress, phases: ReadonlySet<string>) => string);
+  readonly done: string | ((last: Progress, phases: ReadonlySet<string>) => string);
   /** Overrides the default descriptions of the phases. */
   readonly phases?: PhaseDescriptions;
 }
@@ -49,14 +49,14 @@ export async function runChange(
   shell: Shell,
   flags: ChangeFlags,
   change: ChangeMessages,
-  act: (session: Session, options: ChangeOptions) => Promise<ChangeProgress>,
+  act: (session: Session, options: ChangeOptions) => Promise<Progress>,
 ): Promise<void> {
   await run(command, shell, CHANGE, change.subject, async (session) => {
     const line = progressLine(shell.stderr, shell.now, change.phases);
     const phases = new Set<string>();
     const options: ChangeOptions = {
       timeoutMs: session.timeoutMs,
-      onProgress: (progress: ChangeProgress) => {
+      onProgress: (progress: Progress) => {
         phases.add(progress.phase);
         line.show(progress);
       },
@@ -64,7 +64,7 @@ export async function runChange(
       ...(flags.dryRun === undefined ? {} : { dryRun: true }),
       ...(flags.allowDegraded === undefined ? {} : { allowDegraded: true }),
     };
-    let last: ChangeProgress;
+    let last: Progress;
     try {
       last = await act(session, options);
     } finally {
@@ -75,7 +75,7 @@ export async function runChange(
   });
 }
 
-function writeResult({ shell, writeOut }: Session, dryRun: boolean, done: string, last: ChangeProgress): void {
+function writeResult({ shell, writeOut }: Session, dryRun: boolean, done: string, last: Progress): void {
   const { phase, epoch, keysDone, keysTotal, bytesDone, silent = [], level } = last;
   if (writeOut === undefined || writeOut === "simple") {
     const sentence = dryRun

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import type { ChangeProgress } from "../progress.ts";
+import type { Progress } from "@quorate/client";
 import type { Shell } from "../shell.ts";
 import { defineCommand } from "../command.ts";
 import { type ChangeFlags, runChange, withCommonFlags } from "./change.ts";
@@ -23,7 +23,7 @@ export function upgradeCommand(shell: Shell): Command {
 }
 
 /** The ADOPTING phase occurs only if this call raised the level. */
-function describeResult({ level }: ChangeProgress, phases: ReadonlySet<string>): string {
+function describeResult({ level }: Progress, phases: ReadonlySet<string>): string {
   return phases.has("ADOPTING")
     ? `the cluster now uses format level ${level}`
     : `the cluster already uses the latest format level, ${level}`;

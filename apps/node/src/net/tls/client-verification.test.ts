@@ -7,7 +7,7 @@ import type { TLSSocket } from "node:tls";
 import { readCredentials, secure } from "@quorate/client/tls";
 import { pino } from "pino";
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from "vitest";
-import { processClock } from "../../base/clock.ts";
+import { systemClock } from "@quorate/transport-grpc/system";
 import { Certificates } from "./certificates.ts";
 import { encryptWith } from "./dial.ts";
 import { entryOf } from "./http2-listener.ts";
@@ -113,7 +113,7 @@ it("a changed certificate is shown from then on, and half of one is not", async 
     socket.destroy();
     return shown;
   };
-  const stop = certificates.watch(processClock);
+  const stop = certificates.watch(systemClock);
   const before = await serial();
   const whole = readFileSync(file("n1.pem"), "utf8");
   writeFileSync(file("n1.pem"), whole.slice(0, 300));

@@ -1,7 +1,6 @@
 import type { Current, ReplicaStatus } from "@quorate/replica";
 import { pino } from "pino";
 import { expect, it } from "vitest";
-import { processClock } from "../../base/clock.ts";
 import { Access } from "@quorate/services/auth/access";
 import {
   type PeerKeys,
@@ -13,6 +12,7 @@ import {
 } from "@quorate/services/auth/content";
 import { PeerAuthenticator } from "./peer-authenticator.ts";
 import { credentialOf, keysIn, withPeerKeys, withoutPeerKeys } from "@quorate/services/auth/peer-keys";
+import { systemClock } from "@quorate/transport-grpc/system";
 
 const enabled: Users = { ...nobody, isEnabled: true };
 const facts = { cluster: "ours", level: 4 };
@@ -20,7 +20,7 @@ const facts = { cluster: "ours", level: 4 };
 function authenticatorOf(stage: string, cluster: string | undefined, saved?: PeerKeys) {
   const log = pino({ level: "silent" });
   const read = () => Promise.resolve(undefined);
-  const access = new Access({ clock: processClock, log, read, isMember: () => false, askMs: 1 });
+  const access = new Access({ clock: systemClock, log, read, isMember: () => false, askMs: 1 });
   const status = { cluster, stage: { kind: stage } as ReplicaStatus["stage"], configuration: undefined };
   const authenticator = new PeerAuthenticator({
     access,
@@ -76,7 +76,7 @@ it("requires a key only once a quorum has confirmed it", () => {
   const current = { payload: encodeUsers(withPeerKeys(enabled, facts, "a")), version: 1 } as Current;
   access.stored(current);
   expect(accepts()).toBe(true);
-  access.heardOf(current, processClock.now());
+  access.heardOf(current, systemClock.now());
   expect([accepts(), accepts("a")]).toEqual([false, true]);
 });
 

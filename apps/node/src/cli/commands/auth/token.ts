@@ -55,7 +55,7 @@ function add(shell: Shell): Command {
 async function addOffline(shell: Shell, user: string, directory: string, out: string | undefined): Promise<void> {
   // Imported lazily, because they load the replica and the storage engine.
   const { newToken, storedToken } = await import("@quorate/services/auth/caller");
-  const { systemRandom } = await import("../../../base/random.ts");
+  const { systemRandom } = await import("@quorate/transport-grpc/system");
   const { leaveNote } = await import("../../../start/security/auth-recovery-file.ts");
   const token = newToken(systemRandom);
   await runOffline(shell, directory, async () => {

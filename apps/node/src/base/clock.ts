@@ -1,1 +1,0 @@
-export { systemClock as processClock } from "@quorate/transport-grpc/system";

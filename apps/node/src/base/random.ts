@@ -1,1 +1,0 @@
-export { systemRandom } from "@quorate/transport-grpc/system";
