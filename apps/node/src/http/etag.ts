@@ -1,4 +1,4 @@
-import { ServiceError } from "@quorate/services/base/error";
+import { invalid } from "@quorate/services/base/error";
 import type { Precondition } from "@quorate/services/idempotency/idempotency";
 
 /** The conditional headers of a request. */
@@ -63,7 +63,7 @@ function parseTags(header: string, text: string): Tags {
   if (wrong !== undefined || !text.includes('"')) {
     const shown = (wrong ?? text.trim()).replaceAll("\0", '"…"') || "nothing";
     const problem = `${header} must be * or entity tags in double quotes, as in the ETag header, got ${shown}`;
-    throw new ServiceError("INVALID_ARGUMENT", problem, { field: header });
+    throw invalid(header, problem);
   }
   return [...text.matchAll(tag)].map(([, weak, value = ""]) => ({ weak: weak !== undefined, value }));
 }

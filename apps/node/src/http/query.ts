@@ -1,5 +1,4 @@
-import { invalid } from "@quorate/services/api/failure";
-import { ServiceError } from "@quorate/services/base/error";
+import { ServiceError, invalid } from "@quorate/services/base/error";
 import { UnitError, parseDurationMs } from "@quorate/services/base/units";
 import type { FastifyRequest } from "fastify";
 

@@ -1,6 +1,6 @@
 import { cutText } from "@quorate/protos/contract";
-import { invalid } from "@quorate/services/api/failure";
 import { parseJson } from "@quorate/services/machines/execute";
+import { invalid } from "@quorate/services/base/error";
 import * as v from "valibot";
 
 /** A request body: its entry in the OpenAPI document, and its parser. */

@@ -15,11 +15,6 @@ export function failureOf(services: Reporter, method: string, thrown: unknown): 
   return { kind: "error", code: wireStatus[reason].code, message, reason, outcome, metadata };
 }
 
-/** Creates an INVALID_ARGUMENT error about one field of a request. */
-export function invalid(field: string, message: string): ServiceError {
-  return new ServiceError("INVALID_ARGUMENT", message, { field });
-}
-
 /** Creates the error for a request message that cannot be decoded. */
 export function malformedError({ message }: Error): ServiceError {
   return new ServiceError("INVALID_ARGUMENT", `the request message cannot be decoded: ${message}`);

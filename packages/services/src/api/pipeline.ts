@@ -4,8 +4,8 @@ import { type Credentials, system } from "../auth/caller.ts";
 import { anyUser } from "../auth/required-permissions.ts";
 import { smallBytes } from "../base/byte-budget.ts";
 import { graceMs, overdueError } from "../base/deadline.ts";
-import type { ServiceError } from "../base/error.ts";
-import { clientErrorOf, invalid } from "./failure.ts";
+import { type ServiceError, invalid } from "../base/error.ts";
+import { clientErrorOf } from "./failure.ts";
 import type { AccessRule, Call, Operation } from "./operation.ts";
 
 /** How often the pipeline looks for overdue calls. */

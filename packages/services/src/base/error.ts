@@ -46,6 +46,11 @@ function escaped(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }
 
+/** Creates an INVALID_ARGUMENT error about one field of a request. */
+export function invalid(field: string, message: string, facts: Readonly<Record<string, string>> = {}): ServiceError {
+  return new ServiceError("INVALID_ARGUMENT", message, { field, ...facts });
+}
+
 /** The status codes of an error reason. */
 export interface WireStatus {
   /** The gRPC status code. */

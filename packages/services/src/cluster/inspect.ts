@@ -4,7 +4,7 @@ import { formatBallot, isZeroBallot } from "@quorate/synod";
 import type { Caller } from "../auth/caller.ts";
 import { alarmsIn } from "../transitions/tag.ts";
 import { wireMember, knownMembership } from "./header.ts";
-import { ServiceError } from "../base/error.ts";
+import { invalid } from "../base/error.ts";
 import { checkText, registerOfKey } from "../kv/kv.ts";
 import { keyBytesMax, type BaseContext } from "../base/context.ts";
 import type { AuthContext } from "../auth/context.ts";
@@ -69,8 +69,7 @@ function seenBy(caller: Caller, register: StoredRegister): StoredRegister {
 
 function registerNamed({ key, machine, id }: Subject): string {
   if (machine === "" && id === "") return registerOfKey(key);
-  if (key !== "")
-    throw new ServiceError("INVALID_ARGUMENT", "specify either a key or a state machine, not both", { field: "key" });
+  if (key !== "") throw invalid("key", "specify either a key or a state machine, not both");
   checkText("machine", machine, keyBytesMax);
   checkText("id", id, keyBytesMax);
   return `machine/${machine}/${id}`;

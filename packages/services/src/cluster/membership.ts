@@ -1,7 +1,7 @@
 import type { Link, Member, NodeId, Progress, Target } from "@quorate/membership";
 import { OperationError, type ReconfigureRequest, type Replica } from "@quorate/replica";
 import { UrlError, parsePeerUrl } from "../base/url.ts";
-import { ServiceError } from "../base/error.ts";
+import { ServiceError, invalid } from "../base/error.ts";
 import { checkText } from "../kv/kv.ts";
 import { type Membership, knownMembership, membershipOf } from "./header.ts";
 import type { BaseContext } from "../base/context.ts";
@@ -132,16 +132,9 @@ function memberNamed(name: string, members: readonly Member[]): Member {
 }
 
 function wholeSet(entries: readonly { readonly name: string; readonly peerUrl: string }[]): readonly Target[] {
-  if (entries.length === 0)
-    throw new ServiceError("INVALID_ARGUMENT", "members must not be empty", { field: "members" });
+  if (entries.length === 0) throw invalid("members", "members must not be empty");
   if (entries.length > membersMax) {
-    throw new ServiceError(
-      "INVALID_ARGUMENT",
-      `a cluster can have at most ${membersMax} members, got ${entries.length}`,
-      {
-        field: "members",
-      },
-    );
+    throw invalid("members", `a cluster can have at most ${membersMax} members, got ${entries.length}`);
   }
   return entries.map(({ name, peerUrl }) => ({ node: nodeName(name), address: peerAddress(peerUrl) }));
 }
@@ -149,10 +142,9 @@ function wholeSet(entries: readonly { readonly name: string; readonly peerUrl: s
 function nodeName(name: string): NodeId {
   checkText("name", name, nameBytesMax);
   if (!/^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(name)) {
-    throw new ServiceError(
-      "INVALID_ARGUMENT",
+    throw invalid(
+      "name",
       `node name must be letters, digits, dots, dashes or underscores and start with a letter or digit, got ${JSON.stringify(name)}`,
-      { field: "name" },
     );
   }
   return name as NodeId;
@@ -163,7 +155,7 @@ function peerAddress(text: string): string {
     return parsePeerUrl(text);
   } catch (error) {
     if (!(error instanceof UrlError)) throw error;
-    throw new ServiceError("INVALID_ARGUMENT", error.message, { field: "peer_url" });
+    throw invalid("peer_url", error.message);
   }
 }
 

@@ -1,7 +1,7 @@
 import { levelOf } from "@quorate/membership";
 import { txnRequestOf } from "@quorate/protos/calls";
 import { type Txn, type TxnStep, type TxnStepAnswer, services } from "@quorate/protos/codecs";
-import { ServiceError } from "../base/error.ts";
+import { invalid } from "../base/error.ts";
 import { type Condition, checkText, shown, nameOfKey, conditionFailed } from "../kv/kv.ts";
 import { type Operation, type Plan, planOf, type TxnContext } from "../txn/plan.ts";
 import { type Answer, type Recorder, answerOf, runPlan } from "../txn/txn.ts";
@@ -25,9 +25,7 @@ export async function transactOnce(
   deadline: number,
 ): Promise<Answer> {
   if (txn.preview) {
-    throw new ServiceError("INVALID_ARGUMENT", "a transaction preview (dry run) cannot have an idempotency key", {
-      field: "preview",
-    });
+    throw invalid("preview", "a transaction preview (dry run) cannot have an idempotency key");
   }
   const recorder = recorderFor(node, idempotencyKey, contentOf(txn));
   return await runOnce(node, recorder, planOf(node, txn, deadline), deadline);

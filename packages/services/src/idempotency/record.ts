@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { txnAnswerOf } from "@quorate/protos/calls";
 import { services, txnResponseOf } from "@quorate/protos/codecs";
 import type { Contents, Current, Resolution, Transform } from "@quorate/replica";
-import { ServiceError, type ErrorReason } from "../base/error.ts";
+import { ServiceError, type ErrorReason, invalid } from "../base/error.ts";
 import type { Refusal } from "../txn/plan.ts";
 import type { Answer, Recorder } from "../txn/txn.ts";
 import { type Lease, encoded, leasePrefix } from "../leases/content.ts";
@@ -129,7 +129,7 @@ function refusalOf(rejection: Rejection): Refusal {
 
 function keyReused(): ServiceError {
   const detail = "the idempotency key was already used for a different request; use a new key for each request";
-  return new ServiceError("INVALID_ARGUMENT", detail, { field: "idempotency_key" });
+  return invalid("idempotency_key", detail);
 }
 
 function serialized(answer: Answer): string {

@@ -3,7 +3,7 @@ import { type Applied, type Change, type Current, copyBriefly } from "@quorate/r
 import { cutText } from "@quorate/protos/codecs";
 import { smallBytes, type ByteBudget } from "../base/byte-budget.ts";
 import { compareAndSetCommand, deleteCommand, putCommand } from "./commands.ts";
-import { ServiceError } from "../base/error.ts";
+import { ServiceError, invalid } from "../base/error.ts";
 import { keyBytesMax, type BaseContext } from "../base/context.ts";
 
 /** The dependencies of reads and writes of keys. */
@@ -121,9 +121,8 @@ export function registerOfKey(key: string): string {
 
 /** Throws INVALID_ARGUMENT unless the text is 1 to `bytesMax` bytes of UTF-8. */
 export function checkText(what: string, text: string, bytesMax: number): void {
-  if (text === "") throw new ServiceError("INVALID_ARGUMENT", `${what} must not be empty`, { field: what });
-  if (!text.isWellFormed())
-    throw new ServiceError("INVALID_ARGUMENT", `${what} must be valid Unicode, got a lone surrogate`, { field: what });
+  if (text === "") throw invalid(what, `${what} must not be empty`);
+  if (!text.isWellFormed()) throw invalid(what, `${what} must be valid Unicode, got a lone surrogate`);
   const bytes = Buffer.byteLength(text);
   if (bytes > bytesMax) {
     const facts = { field: what, limit: String(bytesMax), actual: String(bytes) };

@@ -10,7 +10,7 @@ import {
   withPrefix,
 } from "@quorate/replica";
 import { type RangePart, listReadable } from "../auth/readable-ranges.ts";
-import { ServiceError } from "../base/error.ts";
+import { invalid } from "../base/error.ts";
 import { checkText, type KvContext } from "./kv.ts";
 import { keyBytesMax } from "../base/context.ts";
 import type { AuthContext } from "../auth/context.ts";
@@ -156,10 +156,6 @@ async function answering<Result>(node: KvContext, deadline: number, run: () => P
   } finally {
     node.answering.give(pageBytesMax);
   }
-}
-
-function invalid(field: string, detail: string): ServiceError {
-  return new ServiceError("INVALID_ARGUMENT", detail, { field });
 }
 
 function highest(one: string, other: string): string {

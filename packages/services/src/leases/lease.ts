@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { levelOf, membersOf } from "@quorate/membership";
 import { type Contents, type Current, type Resolution, keyAfter, withPrefix } from "@quorate/replica";
 import { allow } from "../auth/context.ts";
-import { ServiceError } from "../base/error.ts";
+import { ServiceError, invalid } from "../base/error.ts";
 import { type Lease, encoded, leaseIn, leasePrefix, renewalOf } from "./content.ts";
 import { checkLocks, checkOwner, isRestricted, ownerFor, type LeaseContext } from "./permissions.ts";
 import { randomId, randomUuid } from "../base/random.ts";
@@ -220,7 +220,7 @@ export async function listLeases(
 export function registerOfLease(id: string): string {
   if (/^[A-Za-z0-9._-]{1,64}$/.test(id)) return leasePrefix + id;
   const form = "lease id must be 1 to 64 letters, digits, dots, dashes or underscores";
-  throw new ServiceError("INVALID_ARGUMENT", `${form}, got ${JSON.stringify(id.slice(0, 80))}`, { field: "lease" });
+  throw invalid("lease", `${form}, got ${JSON.stringify(id.slice(0, 80))}`);
 }
 
 export function noSuchLease(id: string): ServiceError {
@@ -229,7 +229,7 @@ export function noSuchLease(id: string): ServiceError {
 
 export function checkTtl(ttlMs: number): void {
   if (Number.isSafeInteger(ttlMs) && ttlMs >= ttlMsMin && ttlMs <= ttlMsMax) return;
-  throw new ServiceError("INVALID_ARGUMENT", `ttl must be between 1s and 24h, got ${ttlMs}ms`, { field: "ttl" });
+  throw invalid("ttl", `ttl must be between 1s and 24h, got ${ttlMs}ms`);
 }
 
 /** This node's rank among the members that run the scheduled task of a register; undefined if it is not a member. */

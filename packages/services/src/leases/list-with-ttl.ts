@@ -1,5 +1,5 @@
 import type { ListedKey } from "@quorate/protos/codecs";
-import { ServiceError } from "../base/error.ts";
+import { invalid } from "../base/error.ts";
 import { type Page, type PageQuery, keyEntry, keyPrefix, listPage } from "../kv/list.ts";
 import { leaseIn, leasePrefix, renewalOf } from "./content.ts";
 import type { LeaseContext } from "./permissions.ts";
@@ -14,9 +14,7 @@ export async function listKeysWithTtl(
   deadline: number,
 ): Promise<Page<ListedKey>> {
   if (query.keysOnly || query.keys.length > 0) {
-    throw new ServiceError("INVALID_ARGUMENT", "with_ttl cannot be combined with keys or keys_only", {
-      field: "withTtl",
-    });
+    throw invalid("withTtl", "with_ttl cannot be combined with keys or keys_only");
   }
   return await listPage(node, { ...query, room: keyPrefix }, deadline, async (entries) => {
     const ids = [...new Set(entries.flatMap(({ current }) => current.tag ?? []))];

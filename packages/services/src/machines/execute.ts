@@ -10,7 +10,7 @@ import { type Place, failureOf } from "../transitions/failure-log.ts";
 import { type Step, stepOf } from "../transitions/job.ts";
 import type { HostedMachine } from "../transitions/hosted-machine.ts";
 import { transitionCommand } from "../transitions/commands.ts";
-import { ServiceError } from "../base/error.ts";
+import { ServiceError, invalid } from "../base/error.ts";
 import { lossyPart } from "../base/json-text.ts";
 import { type DeleteCondition, checkSize, checkText, deleteRegister, readRegister, shown } from "../kv/kv.ts";
 import { momentAt } from "../base/agreed-time.ts";
@@ -93,9 +93,7 @@ export async function prepare(
         known: check.known.join(","),
       });
     case "invalid-input":
-      throw new ServiceError("INVALID_ARGUMENT", `invalid input for ${name}.${transition}: ${check.message}`, {
-        field: "input",
-      });
+      throw invalid("input", `invalid input for ${name}.${transition}: ${check.message}`);
     case "rejected":
       throw rejected(node, place, check);
     case "ok":
@@ -197,18 +195,16 @@ export function parseJson(what: string, text: string): unknown {
   try {
     value = JSON.parse(text);
   } catch (error) {
-    throw new ServiceError("INVALID_ARGUMENT", `the ${what} is not valid JSON: ${(error as SyntaxError).message}`, {
-      field: what,
-    });
+    throw invalid(what, `the ${what} is not valid JSON: ${(error as SyntaxError).message}`);
   }
   const lossy = lossyPart(text);
   if (lossy !== undefined) {
-    throw new ServiceError("INVALID_ARGUMENT", `the ${what} ${cutText(lossy, 200)}`, { field: what });
+    throw invalid(what, `the ${what} ${cutText(lossy, 200)}`);
   }
   const inexact = inexactNumber(text);
   if (inexact === undefined) return value;
   const problem = `the ${what} contains the number ${cutText(inexact, 100)}, which would be rounded to ${Number(inexact)}`;
-  throw new ServiceError("INVALID_ARGUMENT", `${problem}; send it as a string`, { field: what });
+  throw invalid(what, `${problem}; send it as a string`);
 }
 
 /** Looks up a machine. Throws UNKNOWN_MACHINE with the names of the available ones. */

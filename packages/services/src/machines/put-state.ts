@@ -1,7 +1,7 @@
 import type { PutStateRequestReceived } from "@quorate/protos/codecs";
 import type { Change } from "@quorate/replica";
 import { alarmsIn, setBy } from "../transitions/tag.ts";
-import { ServiceError } from "../base/error.ts";
+import { ServiceError, invalid } from "../base/error.ts";
 import { checkText, checkedValue } from "../kv/kv.ts";
 import { parseJson } from "./execute.ts";
 import { keyBytesMax } from "../base/context.ts";
@@ -42,10 +42,6 @@ function checkTag(tag: string): void {
   try {
     alarmsIn(tag);
   } catch {
-    throw new ServiceError(
-      "INVALID_ARGUMENT",
-      "`tag` must be the state machine instance's JSON metadata, exactly as stored in the backup",
-      { field: "tag" },
-    );
+    throw invalid("tag", "`tag` must be the state machine instance's JSON metadata, exactly as stored in the backup");
   }
 }

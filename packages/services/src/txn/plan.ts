@@ -4,7 +4,7 @@ import { type Current, type Decision, Unready } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { momentOf } from "../transitions/job.ts";
 import type { Ran } from "../transitions/transition-result.ts";
-import { ServiceError } from "../base/error.ts";
+import { ServiceError, invalid } from "../base/error.ts";
 import { checkedValue, registerOfKey } from "../kv/kv.ts";
 import {
   type Prepared,
@@ -245,8 +245,4 @@ function got(current: Current | undefined): TxnStepAnswer {
 
 function placeOf(current: Current | undefined): { readonly revision: string; readonly version: number } {
   return { revision: current?.revision ?? "", version: current?.version ?? 0 };
-}
-
-function invalid(field: string, message: string, facts: Readonly<Record<string, string>> = {}): ServiceError {
-  return new ServiceError("INVALID_ARGUMENT", message, { field, ...facts });
 }

@@ -1,6 +1,5 @@
-import { invalid } from "@quorate/services/api/failure";
 import { get, list, put, remove } from "@quorate/services/api/operations/kv";
-import { ServiceError } from "@quorate/services/base/error";
+import { ServiceError, invalid } from "@quorate/services/base/error";
 import * as v from "valibot";
 import { valueInJson } from "../../base/json-value.ts";
 import { conditionOf, deleteConditionOf, entityTag } from "../etag.ts";

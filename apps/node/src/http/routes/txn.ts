@@ -1,7 +1,7 @@
 import { type Txn, TxnError, type TxnStep, readTxnDocument, txnOutcomes } from "@quorate/protos/contract";
-import { invalid } from "@quorate/services/api/failure";
 import { txn } from "@quorate/services/api/operations/kv";
 import { anyUser } from "@quorate/services/auth/required-permissions";
+import { invalid } from "@quorate/services/base/error";
 import * as v from "valibot";
 import { txnResultInJson } from "../../base/txn-json.ts";
 import { jsonIn } from "../request-body.ts";

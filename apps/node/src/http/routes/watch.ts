@@ -1,10 +1,9 @@
 import { Readable } from "node:stream";
 import type { FastifyReply } from "fastify";
 import { valueInJson } from "../../base/json-value.ts";
-import { invalid } from "@quorate/services/api/failure";
 import { anyUser } from "@quorate/services/auth/required-permissions";
 import { watchFor } from "@quorate/services/watch/authorized-watch";
-import type { ErrorReason, ServiceError } from "@quorate/services/base/error";
+import { type ErrorReason, type ServiceError, invalid } from "@quorate/services/base/error";
 import type { WatchNotification, WatchRequest, Subscription } from "@quorate/services/watch/watch";
 import { sendThrown } from "../adapter.ts";
 import { flag, text } from "../query.ts";

@@ -6,9 +6,8 @@ import { accessRegister, adminRole, decodeUsers } from "../../auth/content.ts";
 import { administrator, anyUser, nothing } from "../../auth/required-permissions.ts";
 import type { Grant, Right } from "../../auth/rights.ts";
 import { updateUsers } from "../../auth/update-users.ts";
-import { ServiceError } from "../../base/error.ts";
+import { ServiceError, invalid } from "../../base/error.ts";
 import { randomUuid } from "../../base/random.ts";
-import { invalid } from "../failure.ts";
 import type { Service } from "../operation.ts";
 
 export const Auth: Service<"Auth"> = {

@@ -1,6 +1,6 @@
 import { type SessionAnswer, type SessionOperation, safeInteger } from "@quorate/protos/codecs";
 import type { Put, WriteOptions } from "../../writes/write.ts";
-import { invalid } from "../failure.ts";
+import { invalid } from "../../base/error.ts";
 
 /** The input of an operation that sessions carry too. */
 export type InputOf<Kind extends SessionOperation["kind"]> = Omit<Extract<SessionOperation, { kind: Kind }>, "kind">;

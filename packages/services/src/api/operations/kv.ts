@@ -5,10 +5,10 @@ import { getKey } from "../../kv/kv.ts";
 import { listKeys, readKeys } from "../../kv/list.ts";
 import { listKeysWithTtl } from "../../leases/list-with-ttl.ts";
 import * as writes from "../../writes/write.ts";
-import { invalid } from "../failure.ts";
 import type { Operation, Service } from "../operation.ts";
 import { type AnswerOf, type DeleteOptions, type InputOf, expiryOf, withCondition } from "./fields.ts";
 import { deleteState, execute, readState } from "./machines.ts";
+import { invalid } from "../../base/error.ts";
 
 export const get: Operation<InputOf<"get">, AnswerOf<"get">> = {
   permission: ({ key }) => keyPermission("read", key),

@@ -2,10 +2,10 @@ import type { LeasePutRequestReceived } from "@quorate/protos/codecs";
 import { administrator, anyUser, anyWriter } from "../../auth/required-permissions.ts";
 import { type LeaseShown, grantLease, listLeases, renewLease, revokeLease, showLease } from "../../leases/lease.ts";
 import type { Put } from "../../writes/write.ts";
-import { invalid } from "../failure.ts";
 import type { Operation, Service } from "../operation.ts";
 import { expiryOf, type Uint64, integer } from "./fields.ts";
 import { put } from "./kv.ts";
+import { invalid } from "../../base/error.ts";
 
 export const grant: Operation<{ id: string; ttlMs: Uint64 }, { id: string; ttlMs: number }> = {
   permission: () => anyWriter,

@@ -4,9 +4,9 @@ import { keyPermission } from "../../auth/required-permissions.ts";
 import { grantLease, readLease, revokeLease } from "../../leases/lease.ts";
 import { type Holder, acquireLock, acquireOrLeave, checkLock, holderOf, releaseLock } from "../../leases/lock.ts";
 import { isRestricted } from "../../leases/permissions.ts";
-import { invalid } from "../failure.ts";
 import type { AccessRule, Operation, Service } from "../operation.ts";
 import { type Uint64, integer } from "./fields.ts";
+import { invalid } from "../../base/error.ts";
 
 /** The longest that one RPC waits for a lock. A client that wants to wait longer calls again. */
 const pollMsMax = 30_000;

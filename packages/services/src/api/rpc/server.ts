@@ -4,7 +4,7 @@ import type { Credentials } from "../../auth/caller.ts";
 import { anyUser } from "../../auth/required-permissions.ts";
 import { deadlineOf } from "../../base/deadline.ts";
 import { headerOf } from "../../cluster/header.ts";
-import { invalid, malformedError } from "../failure.ts";
+import { malformedError } from "../failure.ts";
 import type { AccessRule, Call, Operation, Stream, StreamOperation } from "../operation.ts";
 import { Auth } from "../operations/auth.ts";
 import { Cluster } from "../operations/cluster.ts";
@@ -16,6 +16,7 @@ import { Maintenance } from "../operations/maintenance.ts";
 import { Pipeline, authorize, rejection } from "../pipeline.ts";
 import { Session } from "./session.ts";
 import { WatchStream } from "./watch-stream.ts";
+import { invalid } from "../../base/error.ts";
 
 /** An RPC: its definition in the form that grpc-js uses, and its operation. */
 export interface Method extends Definition {

@@ -8,10 +8,10 @@ import {
 } from "@quorate/protos/codecs";
 import type { RequestContext } from "../../assembly/services.ts";
 import { smallBytes } from "../../base/byte-budget.ts";
-import { ServiceError } from "../../base/error.ts";
+import { ServiceError, invalid } from "../../base/error.ts";
 import { watchFor } from "../../watch/authorized-watch.ts";
 import type { Subscription, WatchNotification } from "../../watch/watch.ts";
-import { failureOf, invalid, malformedError } from "../failure.ts";
+import { failureOf, malformedError } from "../failure.ts";
 import type { Stream } from "../operation.ts";
 import { knownHeader } from "./header.ts";
 
