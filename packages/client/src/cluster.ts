@@ -1,7 +1,7 @@
 import type { ChangeProgressReceived, MemberReceived, ResponseHeaderReceived } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import type { Method } from "./connection/method.ts";
-import { QuorateError } from "./error.ts";
+import { QuorateError, withMessage } from "./error.ts";
 import { integer } from "./input/integer.ts";
 import { requireEndpoint } from "./input/url.ts";
 import { describeValue, invalid, requireEpoch, requireFlags, requireOptions, requireText } from "./input/validate.ts";
@@ -217,15 +217,7 @@ function report(onProgress: (progress: Progress) => void, progress: Progress): v
 
 /** A change that has started continues after its caller disconnects. */
 function withAdvice(error: QuorateError): QuorateError {
-  const { message, reason, outcome, retryable, code, metadata, cause } = error;
-  return new QuorateError(`${message}; the membership change may still be in progress`, {
-    reason,
-    outcome,
-    retryable,
-    code,
-    metadata,
-    cause,
-  });
+  return withMessage(error, `${error.message}; the membership change may still be in progress`);
 }
 
 function unfinished(last: ChangeProgressReceived | undefined): QuorateError {

@@ -1,5 +1,6 @@
 import type { Json } from "@quorate/machine";
 import { brandError } from "@quorate/protos/calls";
+import { status } from "./status.ts";
 
 /**
  * Whether a failed operation took effect. `applied` and `not-applied` are guarantees. `unknown` means that a write may
@@ -67,4 +68,32 @@ export class QuorateError extends Error {
     this.metadata = facts.metadata ?? {};
     this.refusal = facts.refusal;
   }
+}
+
+/** Whether the error is a {@link QuorateError} that is safe to retry. */
+export function isTransient(error: unknown): boolean {
+  return error instanceof QuorateError && error.retryable;
+}
+
+/** Copies an error with another message. */
+export function withMessage(error: QuorateError, message: string): QuorateError {
+  const { reason, outcome, retryable, code, metadata, cause } = error;
+  return new QuorateError(message, { reason, outcome, retryable, code, metadata, cause });
+}
+
+/** Creates the error for a timeout that expired before anything was applied. */
+export function deadlineError(message: string): QuorateError {
+  const code = status.DEADLINE_EXCEEDED;
+  return new QuorateError(message, { reason: "DEADLINE", outcome: "not-applied", retryable: true, code });
+}
+
+/** Creates the error for a cancelled read. */
+export function cancelledError(message: string, cause?: unknown): QuorateError {
+  const code = status.CANCELLED;
+  return new QuorateError(message, { reason: "CANCELLED", outcome: "not-applied", retryable: false, code, cause });
+}
+
+/** Creates the error for a response that the client cannot interpret. */
+export function badResponseError(message: string, outcome: Outcome, cause?: unknown): QuorateError {
+  return new QuorateError(message, { reason: "INTERNAL", outcome, retryable: false, code: status.INTERNAL, cause });
 }

@@ -5,7 +5,7 @@ import { type Call, failure } from "../connection/call.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { Answer } from "../connection/method.ts";
 import { headerOf } from "../connection/unary-call.ts";
-import { QuorateError } from "../error.ts";
+import { QuorateError, cancelledError } from "../error.ts";
 import { integer } from "../input/integer.ts";
 import { invalid, requireOptions } from "../input/validate.ts";
 import { type ExpectedEntry, type Written, requireExpected } from "../kv.ts";
@@ -221,13 +221,7 @@ class Stream {
   }
 
   private readonly stop = (): void => {
-    this.stopped = new QuorateError("the backup was cancelled by its AbortSignal", {
-      reason: "CANCELLED",
-      outcome: "not-applied",
-      retryable: false,
-      code: status.CANCELLED,
-      cause: this.signal?.reason,
-    });
+    this.stopped = cancelledError("the backup was cancelled by its AbortSignal", this.signal?.reason);
     this.leave();
     this.wake();
   };

@@ -1,6 +1,5 @@
 import { cutText } from "@quorate/protos/calls";
-import { QuorateError } from "../error.ts";
-import { status } from "../status.ts";
+import { QuorateError, badResponseError } from "../error.ts";
 import { invalid, requireSize } from "./validate.ts";
 
 /**
@@ -28,13 +27,7 @@ export function decodeJson(text: string, outcome: "applied" | "not-applied"): un
   try {
     return JSON.parse(text);
   } catch (cause) {
-    throw new QuorateError(`the node returned invalid JSON: ${cutText(text, 100)}`, {
-      reason: "INTERNAL",
-      outcome,
-      retryable: false,
-      code: status.INTERNAL,
-      cause,
-    });
+    throw badResponseError(`the node returned invalid JSON: ${cutText(text, 100)}`, outcome, cause);
   }
 }
 

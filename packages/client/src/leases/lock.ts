@@ -1,5 +1,5 @@
 import { services } from "@quorate/protos/calls";
-import { QuorateError } from "../error.ts";
+import { QuorateError, isTransient } from "../error.ts";
 import { integer } from "../input/integer.ts";
 import { invalid, requireOnly, requireOptions, requireText, typeName } from "../input/validate.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
@@ -117,10 +117,6 @@ async function turnOf(place: Place, name: string, { value, timeoutMs, endsAt, ca
     if (turn.acquired) return integer(turn.fence);
     if (leftMs <= 0) throw taken(name, turn.ahead, timeoutMs);
   }
-}
-
-function isTransient(error: unknown): boolean {
-  return error instanceof QuorateError && error.retryable;
 }
 
 function isLoss(error: unknown): boolean {

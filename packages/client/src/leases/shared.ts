@@ -1,6 +1,5 @@
-import { QuorateError } from "../error.ts";
+import { QuorateError, deadlineError } from "../error.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
-import { status } from "../status.ts";
 import { within } from "../wait.ts";
 import { type RenewedLease, beginLease } from "./lease.ts";
 
@@ -107,10 +106,5 @@ function whenBegun({ lease }: Shared, use: (lease: RenewedLease) => Promise<void
 }
 
 function late(timeoutMs: number): QuorateError {
-  return new QuorateError(`could not obtain a lease for the lock within ${Math.round(timeoutMs)} ms`, {
-    reason: "DEADLINE",
-    outcome: "not-applied",
-    retryable: true,
-    code: status.DEADLINE_EXCEEDED,
-  });
+  return deadlineError(`could not obtain a lease for the lock within ${Math.round(timeoutMs)} ms`);
 }

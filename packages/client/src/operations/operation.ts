@@ -1,7 +1,7 @@
 import type { SessionHeader } from "@quorate/protos/contract";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { Answer } from "../connection/method.ts";
-import { QuorateError } from "../error.ts";
+import { QuorateError, withMessage } from "../error.ts";
 import { type Judgement, type Kind, judge } from "../failure.ts";
 import { parseMembers } from "../input/url.ts";
 import { connectMs, pauseMsMax, pauseMsMin, readAttemptMs, silenceMs, trustMs, writeReserveMs } from "../limits.ts";
@@ -267,15 +267,7 @@ function outOfTime(
   const effort = `${attempts} attempts in ${Math.round(elapsedMs)} ms`;
   if (refusal !== undefined) {
     const { error } = refusal;
-    const { reason, outcome, retryable, code, metadata, cause } = error;
-    return new QuorateError(`${error.message}; gave up after ${effort}`, {
-      reason,
-      outcome,
-      retryable,
-      code,
-      metadata,
-      cause,
-    });
+    return withMessage(error, `${error.message}; gave up after ${effort}`);
   }
   const unreachable = onlyUnreachable && attempts > 0;
   const why = unreachable ? "no endpoint accepts connections" : "no endpoint responded before the timeout";

@@ -12,7 +12,7 @@ import type { Answer, Method } from "../connection/method.ts";
 import { sizeOf } from "../connection/session-call.ts";
 import type { Transport } from "../connection/transport.ts";
 import { type Answered, headerOf } from "../connection/unary-call.ts";
-import { QuorateError } from "../error.ts";
+import { QuorateError, badResponseError } from "../error.ts";
 import { type Judgement, type Kind, judge } from "../failure.ts";
 import { requireSignal, requireTimeout } from "../input/validate.ts";
 import { changeTimeoutMsDefault, operationBytesMax, operationsMax, readAttemptMs } from "../limits.ts";
@@ -378,10 +378,8 @@ function overloaded(): QuorateError {
 
 /** Creates the error for a response whose kind does not match its request. */
 export function misanswered(operation: SessionOperation, kind: Kind, answer: SessionAnswer): QuorateError {
-  return new QuorateError(`expected a ${operation.kind} response from the node, got ${answer.kind}`, {
-    reason: "INTERNAL",
-    outcome: kind === "read" ? "not-applied" : "unknown",
-    retryable: false,
-    code: status.INTERNAL,
-  });
+  return badResponseError(
+    `expected a ${operation.kind} response from the node, got ${answer.kind}`,
+    kind === "read" ? "not-applied" : "unknown",
+  );
 }

@@ -1,9 +1,8 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { QuorateError } from "../error.ts";
+import { QuorateError, deadlineError } from "../error.ts";
 import { invalid, requireOptions } from "../input/validate.ts";
 import { reserveMs } from "../operations/operation.ts";
 import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
-import { status } from "../status.ts";
 import { now, pause, within } from "../wait.ts";
 import type { OnceOptions } from "../operations/idempotency.ts";
 
@@ -82,10 +81,5 @@ export async function repeat<Result>(
 }
 
 function outOfTime(name: string, timeoutMs: number, why: string): QuorateError {
-  return new QuorateError(`the ${name} timed out after ${timeoutMs} ms: ${why}; nothing was applied`, {
-    reason: "DEADLINE",
-    outcome: "not-applied",
-    retryable: true,
-    code: status.DEADLINE_EXCEEDED,
-  });
+  return deadlineError(`the ${name} timed out after ${timeoutMs} ms: ${why}; nothing was applied`);
 }

@@ -1,6 +1,6 @@
 import type { AnyMachine, InputOf, Json, OutputOf, StateOf, TransitionName } from "@quorate/machine";
 import type { TxnComparison, TxnStep, TxnStepAnswer } from "@quorate/protos/contract";
-import { QuorateError } from "../error.ts";
+import { QuorateError, badResponseError } from "../error.ts";
 import { decodeJson, encodeInput } from "../input/json.ts";
 import { invalid, requireOnly, requireText, requireValue } from "../input/validate.ts";
 import type { Entry } from "../kv.ts";
@@ -288,10 +288,5 @@ function changed(): QuorateError {
 }
 
 function misanswered(): QuorateError {
-  return new QuorateError("the node's response does not match the transaction's request", {
-    reason: "INTERNAL",
-    outcome: "not-applied",
-    retryable: false,
-    code: status.INTERNAL,
-  });
+  return badResponseError("the node's response does not match the transaction's request", "not-applied");
 }

@@ -1,5 +1,5 @@
 import type { Txn, TxnStep } from "@quorate/protos/contract";
-import { QuorateError } from "../error.ts";
+import { QuorateError, isTransient } from "../error.ts";
 import { invalid, typeName } from "../input/validate.ts";
 import type { AnswerTo, CallOptions, Operator, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
@@ -81,8 +81,4 @@ async function isCurrent({ compare, failure }: Run, ask: Ask): Promise<boolean> 
     // For example too many reads for one transaction: a rerun would fail in the same way.
     return true;
   }
-}
-
-function isTransient(error: unknown): boolean {
-  return error instanceof QuorateError && error.retryable;
 }

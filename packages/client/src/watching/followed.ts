@@ -1,9 +1,8 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
-import { QuorateError } from "../error.ts";
+import { QuorateError, cancelledError } from "../error.ts";
 import type { Entry } from "../kv.ts";
 import type { ListedState } from "../lists.ts";
 import type { CallOptions } from "../operations/runner.ts";
-import { status } from "../status.ts";
 import type { KeyEvent, StateEvent } from "./events.ts";
 import { Watcher, type Watching } from "./watcher.ts";
 import type { Watch } from "./watches.ts";
@@ -133,10 +132,5 @@ function report(listener: (change: Change) => void, change: Change): void {
 }
 
 function closedEarly(): QuorateError {
-  return new QuorateError("the map returned by follow() was closed before its initial contents were loaded", {
-    reason: "CANCELLED",
-    outcome: "not-applied",
-    retryable: false,
-    code: status.CANCELLED,
-  });
+  return cancelledError("the map returned by follow() was closed before its initial contents were loaded");
 }

@@ -1,7 +1,6 @@
 import { offAbort, onAbort } from "../abort.ts";
-import { QuorateError } from "../error.ts";
+import { QuorateError, cancelledError, deadlineError } from "../error.ts";
 import { queuedBytesMax } from "../limits.ts";
-import { status } from "../status.ts";
 import { now } from "../wait.ts";
 import { Memory, type News } from "./deduplication.ts";
 import { Queue } from "./queue.ts";
@@ -156,15 +155,7 @@ export class Watcher<Event> implements Watching<Event>, Listener {
 
   private readonly abort = (): void => {
     this.queue.clear();
-    this.end(
-      new QuorateError("the watch was cancelled by its AbortSignal", {
-        reason: "CANCELLED",
-        outcome: "not-applied",
-        retryable: false,
-        code: status.CANCELLED,
-        cause: this.options.signal?.reason,
-      }),
-    );
+    this.end(cancelledError("the watch was cancelled by its AbortSignal", this.options.signal?.reason));
   };
 }
 
@@ -190,10 +181,5 @@ export function refused(error: unknown): Watching<never> {
 }
 
 function lateError(timeoutMs: number): QuorateError {
-  return new QuorateError(`the watch did not start within ${timeoutMs} ms; the cluster may have lost its quorum`, {
-    reason: "DEADLINE",
-    outcome: "not-applied",
-    retryable: true,
-    code: status.DEADLINE_EXCEEDED,
-  });
+  return deadlineError(`the watch did not start within ${timeoutMs} ms; the cluster may have lost its quorum`);
 }
