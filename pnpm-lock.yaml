@@ -328,9 +328,6 @@ importers:
         specifier: 'catalog:'
         version: 1.5.0(typescript@7.0.2)
     devDependencies:
-      '@quorate/simulator':
-        specifier: workspace:*
-        version: link:../../packages/simulator
       '@seriousme/openapi-schema-validator':
         specifier: 'catalog:'
         version: 2.11.0
