@@ -5,7 +5,7 @@ import { type Call, failure } from "../connection/call.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { Answer } from "../connection/method.ts";
 import { headerOf } from "../connection/unary-call.ts";
-import { QuorateError, cancelledError } from "../error.ts";
+import { type QuorateError, cancelledError } from "../error.ts";
 import { integer } from "../input/integer.ts";
 import { invalid, requireOptions } from "../input/validate.ts";
 import { type ExpectedEntry, type Written, requireExpected } from "../kv.ts";

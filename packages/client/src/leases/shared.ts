@@ -1,4 +1,4 @@
-import { QuorateError, deadlineError } from "../error.ts";
+import { type QuorateError, deadlineError } from "../error.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { within } from "../wait.ts";
 import { type RenewedLease, beginLease } from "./lease.ts";

@@ -1,5 +1,5 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
-import { QuorateError, cancelledError } from "../error.ts";
+import { type QuorateError, cancelledError } from "../error.ts";
 import type { Entry } from "../kv.ts";
 import type { ListedState } from "../lists.ts";
 import type { CallOptions } from "../operations/runner.ts";

@@ -1,5 +1,5 @@
 import { offAbort, onAbort } from "../abort.ts";
-import { QuorateError, cancelledError, deadlineError } from "../error.ts";
+import { type QuorateError, cancelledError, deadlineError } from "../error.ts";
 import { queuedBytesMax } from "../limits.ts";
 import { now } from "../wait.ts";
 import { Memory, type News } from "./deduplication.ts";

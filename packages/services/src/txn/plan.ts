@@ -4,7 +4,7 @@ import { type Current, type Decision, Unready } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { momentOf } from "../transitions/job.ts";
 import type { Ran } from "../transitions/transition-result.ts";
-import { ServiceError, invalid } from "../base/error.ts";
+import { type ServiceError, invalid } from "../base/error.ts";
 import { checkedValue, registerOfKey } from "../kv/kv.ts";
 import {
   type Prepared,

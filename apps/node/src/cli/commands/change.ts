@@ -1,4 +1,4 @@
-import { type ChangeOptions, type Progress } from "@quorate/client";
+import type { ChangeOptions, Progress } from "@quorate/client";
 import { type Command, Option } from "commander";
 import { epochArgument } from "../arguments.ts";
 import { writeRows } from "../output.ts";
