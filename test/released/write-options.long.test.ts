@@ -53,7 +53,9 @@ it("a node of release 0.2.0 rejects the write options that it lacks, and expires
       await cluster.node("n3").stop();
       await eventually("the expiry", 30_000, async () => (await old.get("short")) === undefined || undefined);
       await old.leases.revoke(lease);
-      expect(await Array.fromAsync(old.listKeys())).toEqual(["conditionAndTtl", "plain", "ttl", "txnOnce"]);
+      const keys: string[] = [];
+      for await (const key of old.listKeys()) keys.push(key);
+      expect(keys).toEqual(["conditionAndTtl", "plain", "ttl", "txnOnce"]);
     });
   } finally {
     for (const client of clients) client.close();
