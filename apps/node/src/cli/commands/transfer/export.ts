@@ -3,7 +3,7 @@ import { ExitCode } from "../../../base/exit-code.ts";
 import { valueInJson } from "../../../base/json-value.ts";
 import { type Session, type CommandKind, checkPrefix, run, defineCommand } from "../../command.ts";
 import { isQuorateError } from "../../../diagnostics/client-errors.ts";
-import { CommandError } from "../../failure.ts";
+import { CommandError, InvalidInput } from "../../failure.ts";
 import { writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import { countLine } from "../../count-line.ts";
@@ -42,15 +42,26 @@ export function exportCommand(shell: Shell): Command {
     .action(async (file: string, flags: ExportFlags) => {
       checkPrefix(command, shell, flags.prefix);
       await run(command, shell, EXPORT, `prefix "${flags.prefix ?? ""}"`, async (session) => {
+        // `consul kv export` takes a prefix as its argument.
+        if (file.endsWith("/")) {
+          const next = `to export the keys with that prefix, pass --prefix ${JSON.stringify(file)}`;
+          throw new InvalidInput(`the argument must be the file to write, got ${JSON.stringify(file)}`, next);
+        }
         const output = (await isStandardOutput(shell, file)) ? "-" : file;
         const exported = await exportTo(session, output, flags);
         if (exported === undefined) return;
         const sink = output === "-" ? shell.stderr : shell.stdout;
         const { writeOut = "simple" } = session;
-        if (writeOut === "simple") sink.write(`export complete: ${exported} ${exported === 1 ? "key" : "keys"}\n`);
+        if (writeOut === "simple") sink.write(summary(exported, output, flags));
         else writeRows(sink, writeOut, { columns: ["EXPORTED"], rows: [[String(exported)]] }, { exported });
       });
     });
+}
+
+/** Names the range and the file, which reveals a prefix that was passed as the file by mistake. */
+function summary(count: number, output: string, { prefix }: ExportFlags): string {
+  const range = prefix ? `prefix ${JSON.stringify(prefix)}` : "all keys";
+  return `export complete: ${count} ${count === 1 ? "key" : "keys"} (${range})${output === "-" ? "" : ` to ${output}`}\n`;
 }
 
 /** Resolves with the number of keys, or with undefined if the reader of a pipe has exited, as `head` does. */

@@ -49,6 +49,10 @@ export class EntryReader {
     if (incompleteField in fields) {
       throw new BadRecord(position, "the export failed here, so the input is incomplete", "run the export again");
     }
+    if ("Key" in fields && "ModifyIndex" in fields) {
+      const message = "the input is a response of Consul's HTTP API, which is not supported";
+      throw new BadRecord(position, message, "create the input with `consul kv export`");
+    }
     const format = (this.format ??= detect(record, fields));
     const isEnvelope = format === "etcd" && container === "top" && isEtcdResponse(fields);
     const known = isEnvelope ? ["header", "kvs", "more", "count"] : fieldNames[format];

@@ -45,6 +45,8 @@ class Importer {
   };
   /** Writes that were sent and may or may not have been applied. */
   #uncertain = 0;
+  /** The unchanged keys that have a TTL only in the cluster or only in the input, by the effect of leaving them. */
+  readonly #expiryMismatches = new Map<"will expire" | "will not expire", { readonly key: string; count: number }>();
   #interruption: AbortSignal | undefined;
 
   constructor(session: Session, input: Input, flags: ImportFlags) {
@@ -61,9 +63,10 @@ class Importer {
       const onProgress = (count: number): void => line.show(count, undefined);
       const plan = await validate(client, this.#input, this.#flags, onProgress).finally(() => line.finish());
       for (const warning of plan.warnings) shell.stderr.write(`warning: ${warning}\n`);
-      if (dryRun) await this.#pass("compared", plan, (write) => this.#preview(write));
-      else {
-        if (ifExists === "fail" && (await this.#mayConflict(plan))) await this.#checkConflicts(plan);
+      if (dryRun) await this.#pass("compared", plan, (write) => this.#compare(write));
+      else if (ifExists === "fail" && (await this.#mayConflict(plan))) await this.#checkConflicts(plan);
+      this.#warnOfExpiry();
+      if (!dryRun) {
         // Until here nothing has changed, so a signal may simply end the process.
         this.#interruption = shell.interruption();
         await this.#pass("imported", plan, (write) => this.#store(write));
@@ -101,9 +104,42 @@ class Importer {
     const line = countLine(this.#session.shell, "compared", "keys");
     let done = 0;
     await concurrently(plan.writes(), async (write) => {
-      await this.#preview(write);
+      await this.#compare(write);
       line.show(++done, plan.total);
     }).finally(() => line.finish());
+  }
+
+  /** Predicts the result of a write, and records whether an unchanged key differs from the input in having a TTL. */
+  async #compare(write: Write): Promise<keyof Counts> {
+    const result = await this.#preview(write);
+    const expires = result === "unchanged" ? await this.#expires(write.key) : undefined;
+    if (expires === undefined || expires === (write.ttlMs !== undefined)) return result;
+    const effect = expires ? "will expire" : "will not expire";
+    const mismatch = this.#expiryMismatches.get(effect) ?? { key: write.key, count: 0 };
+    mismatch.count++;
+    this.#expiryMismatches.set(effect, mismatch);
+    return result;
+  }
+
+  /** Returns undefined if the key no longer exists, or if the node cannot list TTLs. */
+  async #expires(key: string): Promise<boolean | undefined> {
+    const { client, timeoutMs } = this.#session;
+    try {
+      for await (const entry of client.list({ prefix: key, limit: 1, withTtl: true, timeoutMs })) {
+        if (entry.key === key) return entry.ttlMs !== undefined;
+      }
+    } catch (error) {
+      if (!isQuorateError(error) || error.reason !== "UNIMPLEMENTED") throw error;
+    }
+    return undefined;
+  }
+
+  #warnOfExpiry(): void {
+    for (const [effect, { key, count }] of this.#expiryMismatches) {
+      const keys = `existing key ${quoted(key)}${count > 1 ? ` and ${count - 1} more` : ""}`;
+      const next = "pass --if-exists overwrite to apply the TTLs of the input";
+      this.#session.shell.stderr.write(`warning: ${keys} ${effect}, unlike in the input; ${next}\n`);
+    }
   }
 
   /** Predicts the result of a write. */

@@ -24,6 +24,10 @@ export async function openInput(file: string, stdin: Shell["stdin"]): Promise<In
     const isFile = (await handle.stat()).isFile();
     return await inputOf(file, isFile ? handle : await spool(handle.createReadStream()));
   } catch (error) {
+    // `consul kv import` takes @FILE.
+    if (file.startsWith("@") && (error as NodeJS.ErrnoException).code === "ENOENT") {
+      throw new InvalidInput(`cannot read ${file}: no such file or directory`, 'pass the file name without "@"');
+    }
     throw fileError("read", file, error);
   }
 }

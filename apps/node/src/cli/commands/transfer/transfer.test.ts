@@ -77,6 +77,14 @@ describe("quorate export", () => {
     expect(permanent.stdout).toBe(jsonl({ key: "a/timed", value: "x" }));
   });
 
+  it("names the file and the keys, and suggests --prefix for an argument that looks like a prefix", async () => {
+    await client.put("app/a", "1");
+    expect((await run(["export", file])).stdout).toContain(`1 key (all keys) to ${file}`);
+    expect((await run(["export", "--prefix", "b/"])).stderr).toContain('0 keys (prefix "b/")');
+    const { code, stderr } = await run(["export", "app/"]);
+    expect([code, stderr]).toEqual([3, expect.stringContaining('--prefix "app/"')]);
+  });
+
   it("replaces a file only with --overwrite", async () => {
     writeFileSync(file, "old");
     expect([(await run(["export", file])).code, readFileSync(file, "utf8")]).toEqual([4, "old"]);
@@ -128,6 +136,32 @@ describe("quorate import", () => {
     expect(await importJson(input, "--if-exists", "overwrite")).toMatchObject({ written: 3 });
     expect(await stored()).toEqual({ new: "1", same: "1", taken: "1 1h" });
     expect(await importJson(input)).toMatchObject({ written: 0, unchanged: 3 });
+  });
+
+  it("warns of identical keys that expire although the input has no TTL, or the reverse", async () => {
+    await client.put("a", "1");
+    await client.put("a/expiring", "1", { ttlMs: hour });
+    await client.put("b/expiring", "1", { ttlMs: hour });
+    await client.put("permanent", "1");
+    const matching = jsonl({ key: "a", value: "1" }, { key: "a/expiring", value: "1", ttlMs: 2 * hour });
+    expect(await run(["import", "-"], matching)).toMatchObject({ code: 0, stderr: "" });
+    const input = matching + jsonl({ key: "b/expiring", value: "1" }, { key: "permanent", value: "1", ttlMs: hour });
+    for (const flags of [[], ["--dry-run"]]) {
+      const { code, stderr } = await run(["import", "-", ...flags], input);
+      expect(code).toBe(0);
+      expect(stderr).toMatch(/"b\/expiring".* will expire.*--if-exists overwrite/);
+      expect(stderr).toMatch(/"permanent".* will not expire.*--if-exists overwrite/);
+    }
+    expect(await stored()).toEqual({ a: "1", "a/expiring": "1 1h", "b/expiring": "1 1h", permanent: "1" });
+  });
+
+  it("explains Consul's @FILE syntax, the output of its HTTP API, and a prefix that matches nothing", async () => {
+    writeFileSync(file, numbered(1));
+    const at = await run(["import", `@${file}`]);
+    expect([at.code, at.stderr]).toEqual([3, expect.stringContaining('without "@"')]);
+    const api = await run(["import", "-"], '[{"LockIndex":0,"Key":"a","Flags":0,"Value":"MQ==","ModifyIndex":1}]');
+    expect([api.code, api.stderr]).toEqual([3, expect.stringMatching(/HTTP API.*consul kv export/s)]);
+    expect((await run(["import", file, "--prefix", "/k"])).stderr).toContain('with prefix "/k"');
   });
 
   it("needs a decision for etcd leases and for keys that are not UTF-8", async () => {

@@ -70,7 +70,7 @@ export async function validate(
   // Sorted keys are distinct. With a lower limit, this pass also finds the first value that exceeds it.
   if (!survey.isSorted || limit !== undefined) await checkDistinct(writes(), survey.isSorted);
   const warnings = [
-    count === 0 && `${input.name} has no keys to import`,
+    count === 0 && `${input.name} has no keys to import${flags.prefix ? ` with prefix ${quoted(flags.prefix)}` : ""}`,
     reader.isPartial && "etcd's output is partial: it was created with --limit, and the range has more keys",
     reader.format === "etcd" &&
       largest?.value.length === 0 &&
