@@ -81,7 +81,8 @@ const NEXT_BY_REASON: Readonly<Record<string, string>> = {
   CLUSTER_ID_MISMATCH: "check --endpoints: they belong to different clusters",
   MEMBER_EXISTS: "choose another name, or use `quorate member replace`",
   MEMBER_NOT_FOUND: "run `quorate member list` to see the member names",
-  MEMBER_UNREACHABLE: "check that the node is running and that the members can reach its URL",
+  MEMBER_UNREACHABLE:
+    "start the new node with --standby before adding it, and check that the members can reach its URL",
   UNIMPLEMENTED: "this node runs an older release; upgrade it, or use another endpoint",
   MEMBER_OUTDATED: "upgrade the named nodes to the release that the others run, then retry",
   LAST_MEMBER: "a cluster must have at least one member; add another one first",

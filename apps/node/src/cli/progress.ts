@@ -17,7 +17,7 @@ const MEBIBYTE = 1024 * 1024;
 export type PhaseDescriptions = Readonly<Record<string, string>>;
 
 const DESCRIPTIONS: PhaseDescriptions = {
-  PROBING: "checking that the new members are ready",
+  PROBING: "checking that every member of the resulting cluster is reachable",
   JOINT: "writes need a majority of both the old and the new members",
   CATCH_UP: "copying data to the new members",
   COMMITTING: "committing the new membership",

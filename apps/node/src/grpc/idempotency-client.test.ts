@@ -21,7 +21,7 @@ async function setUp() {
     return client;
   };
   const records = () =>
-    [...edges.replica.registers.keys()].filter((key) => key.includes("~done")).toSorted((a, b) => a.localeCompare(b));
+    [...edges.replica.registers.keys()].filter((key) => key.includes("~done")).toSorted((a, b) => (a < b ? -1 : 1));
   return { ...edges, ada: clientOf("ada"), bob: clientOf("bob"), records };
 }
 

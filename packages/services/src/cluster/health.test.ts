@@ -4,12 +4,12 @@ import { silentLog } from "../testing/platform.test-support.ts";
 import type { RequestContext } from "../assembly/services.ts";
 
 /** A watch over a node that reaches a quorum or not, and what it said; `look` waits until it has looked once more. */
-function watched(kind: string) {
+function watched(...stages: string[]) {
   const said: { level: string; msg: string }[] = [];
   const at = (level: string) => (msg: string) => void said.push({ level, msg });
   const log = { ...silentLog, info: at("info"), warn: at("warn") };
   let [reaches, next] = [true, (): void => undefined];
-  const replica = { status: () => ({ stage: { kind } }) };
+  const replica = { status: () => ({ stage: { kind: stages.length > 1 ? stages.shift() : stages[0] } }) };
   const access = { ask: () => (reaches ? Promise.resolve() : Promise.reject(new Error("no quorum"))) };
   const clock = { now: () => 0, after: (_: number, callback: () => void) => ((next = callback), () => undefined) };
   const node = {
@@ -41,6 +41,12 @@ describe("the health watch", () => {
       { level: "warn", msg: expect.stringContaining("cannot reach a quorum") },
       { level: "info", msg: expect.stringContaining("can reach a quorum again") },
     ]);
+  });
+
+  it("logs nothing if the node became a member during a failed check", async () => {
+    const { look, lines } = watched("forming", "member");
+    for (const quorum of [false, true]) await look(quorum);
+    expect(lines()).toEqual([]);
   });
 
   it("says nothing of a node that is no member", async () => {

@@ -34,18 +34,19 @@ export class HealthMonitor {
   }
 
   async #look(): Promise<void> {
+    // A node that is not yet a member has no quorum to lose. It may become one while the check runs.
+    const isMember = this.#node.replica().status().stage.kind === "member";
     const serving = await this.#isReady();
     if (this.#stopped) return;
     this.#setServing(serving);
-    this.#tell(serving);
+    if (serving || (isMember && this.#node.replica().status().stage.kind === "member")) this.#tell(serving);
     this.#cancel = this.#node.clock.after(serving ? intervalMs : soonMs, () => void this.#look());
   }
 
-  /** Logs each change once. A node that is not yet a member has no quorum to lose. */
+  /** Logs each change once. */
   #tell(serving: boolean): void {
     const { name, log } = this.#node;
     if (serving === this.#hasQuorum) return;
-    if (!serving && this.#node.replica().status().stage.kind !== "member") return;
     this.#hasQuorum = serving;
     if (serving) log.info(`${name} can reach a quorum again`);
     else log.warn(`${name} cannot reach a quorum; requests fail until a majority of the members is available`);

@@ -155,8 +155,9 @@ export function conditionFailed(
   { refusal, never = "" }: Pick<Condition, "refusal" | "never">,
   current: string | undefined,
 ): ServiceError {
-  if (current === undefined) return new ServiceError(refusal, `${name} is missing${never}`);
-  return new ServiceError(refusal, `${name} has revision ${current}${never}`, { currentRevision: current });
+  if (current === undefined) return new ServiceError(refusal, `${name} does not exist${never}`);
+  const state = refusal === "KEY_EXISTS" ? "already exists, with revision" : "has revision";
+  return new ServiceError(refusal, `${name} ${state} ${current}${never}`, { currentRevision: current });
 }
 
 /** Names a key in a message. */
