@@ -2,6 +2,7 @@ import { type ErrorReason, wireStatus } from "@quorate/services/base/error";
 import { toJsonSchema } from "@valibot/to-json-schema";
 import type { GenericSchema } from "valibot";
 import { problemSchema, problemType } from "./problem.ts";
+import type { Body } from "./request-body.ts";
 import { type Route, everyone, pathParameters, ruleOf } from "./route.ts";
 
 const requestHeaders = {
@@ -66,9 +67,19 @@ function operationOf(route: Route, path: string): object {
     summary,
     parameters,
     ...(isPublic && { security: [] }),
-    ...(body && { requestBody: { content } }),
+    ...(body && { requestBody: { required: !acceptsEmpty(body), content } }),
     responses: { ...successesOf(route), ...errorsOf(route, isPublic) },
   };
+}
+
+/** Asks the parser itself, so that the document cannot disagree with it. */
+function acceptsEmpty(body: Body<unknown>): boolean {
+  try {
+    body.read(new Uint8Array());
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 function successesOf({ statuses, result, hasEtag }: Route): object {
@@ -90,7 +101,10 @@ function errorsOf(route: Route, isPublic: boolean): object {
   ]);
   const responses = [...Map.groupBy(reasons, (reason) => wireStatus[reason].http)].map(([status, some]) => {
     const mayRetry = some.some((reason) => wireStatus[reason].retryAfterSeconds !== undefined);
-    const headers = mayRetry ? { "Retry-After": responseHeaders["Retry-After"] } : undefined;
+    const headers = {
+      ...(mayRetry && { "Retry-After": responseHeaders["Retry-After"] }),
+      ...(some.includes("REVISION_MISMATCH") && { ETag: responseHeaders.ETag }),
+    };
     return [status, { description: some.join(", "), headers, content: problem }] as const;
   });
   return { ...Object.fromEntries(responses), default: { description: "Any other error.", content: problem } };

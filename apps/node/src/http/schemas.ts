@@ -1,3 +1,4 @@
+import { ttlMsMax, ttlMsMin } from "@quorate/services/leases/lease";
 import * as v from "valibot";
 
 // Shorthands for the JSON schemas of the routes. The descriptions go to the OpenAPI document.
@@ -18,6 +19,11 @@ export function boolean(description?: string): Schema<boolean> {
 
 export function integer(description?: string, least = 0, most: number = Number.MAX_SAFE_INTEGER): Schema<number> {
   return described(v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most)), description);
+}
+
+/** A TTL in milliseconds, in the range that the lease service accepts. */
+export function ttl(description: string): Schema<number> {
+  return integer(description, ttlMsMin, ttlMsMax);
 }
 
 export function arrayOf<Item>(item: Schema<Item>, description?: string): Schema<readonly Item[]> {

@@ -7,8 +7,9 @@ import { type Lease, encoded, leaseIn, leasePrefix, renewalOf } from "./content.
 import { checkLocks, checkOwner, isRestricted, ownerFor, type LeaseContext } from "./permissions.ts";
 import { randomId, randomUuid } from "../base/random.ts";
 
-const ttlMsMin = 1_000;
-const ttlMsMax = 24 * 60 * 60 * 1_000;
+/** The range of the TTL of a lease or key, in milliseconds. */
+export const ttlMsMin = 1_000;
+export const ttlMsMax: number = 24 * 60 * 60 * 1_000;
 
 /** The default and maximum page sizes. */
 const defaultIds = 1_000;

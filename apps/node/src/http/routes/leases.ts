@@ -4,10 +4,10 @@ import * as v from "valibot";
 import { text } from "../query.ts";
 import { jsonBody } from "../request-body.ts";
 import { type Route, route } from "../route.ts";
-import { arrayOf, boolean, integer, next, string } from "../schemas.ts";
+import { arrayOf, boolean, integer, next, string, ttl } from "../schemas.ts";
 
 const bodyLimit = 64 * 1024;
-const ttlMs = integer("The TTL of the lease in milliseconds, between 1 second and 24 hours.", 1, 2 ** 31);
+const ttlMs = ttl("The TTL of the lease in milliseconds, between 1 second and 24 hours.");
 const lease = string("The id of the lease.");
 const fence = integer("The fencing token, which increases with every acquisition.", 1);
 const value = string("A description of the holder.");

@@ -6,7 +6,7 @@ import * as v from "valibot";
 import { txnResultInJson } from "../../base/txn-json.ts";
 import { jsonIn } from "../request-body.ts";
 import { type Route, route } from "../route.ts";
-import { arrayOf, boolean, described, integer, revision, string, valueFields, version } from "../schemas.ts";
+import { arrayOf, boolean, described, integer, revision, string, ttl, valueFields, version } from "../schemas.ts";
 
 const key = { key: string() };
 const instance = { machine: string(), id: string() };
@@ -25,7 +25,10 @@ const comparison = described(
   ),
   "Compares one of `revision`, `version`, the value or `absent`, of either `key` or `machine` and `id`.",
 );
-const expiry = { ttlMs: v.optional(integer("Delete the key after this time.")), lease: v.optional(string()) };
+const expiry = {
+  ttlMs: v.optional(ttl("Delete the key after this many milliseconds. Cannot be combined with `lease`.")),
+  lease: v.optional(string()),
+};
 const step = v.union([
   v.strictObject({ get: subject }),
   v.strictObject({ put: v.strictObject({ ...key, ...valueFields, ...expiry }) }),
