@@ -8,6 +8,22 @@ afterEach(() => {
 });
 
 describe("txn", () => {
+  it("accepts a lease object in either branch, as put does", async () => {
+    const [node] = await nodes(1);
+    const requests: unknown[] = [];
+    node.on["Txn"] = (received: never) => {
+      requests.push(received);
+      return { succeeded: true, results: [{ kind: "put", created: true, revision: "", version: 1 }] };
+    };
+    const client = clientOf([node]);
+    for (const lease of ["lease-7", { id: "lease-7" }]) {
+      const branch = [{ put: { key: "a", value: "1", lease } }];
+      await client.txn({ then: branch, else: branch });
+    }
+    expect(JSON.stringify(requests[0])).toContain("lease-7");
+    expect(requests[1]).toEqual(requests[0]);
+  });
+
   it("sends comparisons and operations whole, and says what each answered", async () => {
     const [node] = await nodes(1);
     const bytes = Uint8Array.of(0, 255);

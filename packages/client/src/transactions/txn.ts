@@ -32,8 +32,8 @@ export type TxnOperation =
         readonly value: string | Uint8Array;
         /** Deletes the key this many milliseconds after the transaction, unless it has been overwritten. */
         readonly ttlMs?: number | undefined;
-        /** Attaches the key to the lease with this ID. Cannot be combined with `ttlMs`. */
-        readonly lease?: string | undefined;
+        /** Attaches the key to this lease, or to the lease with this ID. Cannot be combined with `ttlMs`. */
+        readonly lease?: string | { readonly id: string } | undefined;
       };
     }
   | { readonly delete: TxnSubject }
@@ -107,13 +107,30 @@ export function kindOf({ success, failure, preview }: Txn<TxnStep>): Kind {
 
 function txnOf(request: TxnRequest): Txn<TxnStep> {
   try {
-    const txn = readTxnDocument(request, encodeInput);
+    const txn = readTxnDocument(withLeaseIds(request), encodeInput);
     const steps = [...txn.success, ...txn.failure];
     for (const step of steps) if (step !== undefined && "value" in step) requireSize("value", step.value.length);
     return txn;
   } catch (error) {
     throw error instanceof TxnError ? invalid(error.message) : error;
   }
+}
+
+/** Replaces lease objects with their IDs. The request is not validated yet, so anything malformed is left as it is. */
+function withLeaseIds(request: TxnRequest): unknown {
+  let converted = request;
+  for (const branch of ["then", "else"] as const) {
+    const operations = request?.[branch];
+    if (Array.isArray(operations)) converted = { ...converted, [branch]: operations.map(withLeaseId) };
+  }
+  return converted;
+}
+
+function withLeaseId(
+  operation: { readonly put?: { readonly lease?: { readonly id?: unknown } } } | undefined,
+): unknown {
+  const id = operation?.put?.lease?.id;
+  return id === undefined ? operation : { ...operation, put: { ...operation?.put, lease: id } };
 }
 
 function resultOf({ outputJson, stateJson, ...result }: TxnOutcome): TxnResult {
