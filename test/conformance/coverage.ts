@@ -1,0 +1,75 @@
+import { existsSync } from "node:fs";
+import { services } from "@quorate/protos/contract";
+import { expect, it } from "vitest";
+import { allRoutes } from "../../apps/node/src/http/routes/all.ts";
+import { cases, casesByUser } from "./cases.ts";
+import { drivers, whyUnsupported } from "./suite.ts";
+
+/** The endpoints that have no conformance case, by the file that tests them instead. */
+const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
+  // They change the membership of the cluster that all cases share.
+  "test/cluster/resize.test.ts": [
+    "Cluster/MemberAdd",
+    "Cluster/MemberRemove",
+    "Cluster/MemberReplace",
+    "Cluster/Reconfigure",
+    "Cluster/ReconfigurationStatus",
+    "Cluster/Abort",
+  ],
+  "test/released/upgrade.long.test.ts": ["Cluster/Upgrade"],
+  // They stream their responses.
+  "test/cluster/watches.test.ts": ["Watch/Watch"],
+  "apps/node/src/http/routes/watch.long.test.ts": ["GET /v1/watch"],
+  "apps/node/src/grpc/backup.test.ts": ["Maintenance/Backup", "Maintenance/PutState"],
+  // They administer or describe a node and do not touch keys.
+  "test/cluster/access.test.ts": ["Auth/Change", "Auth/List", "Auth/Status", "Auth/WhoAmI"],
+  "apps/node/src/integration/table.test.ts": [
+    "Maintenance/Status",
+    "Maintenance/Examine",
+    "Maintenance/Inspect",
+    "GET /v1/openapi.json",
+  ],
+  "apps/node/src/http/server.long.test.ts": [
+    "GET /livez",
+    "GET /readyz",
+    "GET /healthz",
+    "GET /metrics",
+    "GET /v1/status",
+  ],
+  "apps/node/src/http/routes/registers.test.ts": ["GET /v1/registers"],
+};
+
+const allCases = [cases, casesByUser].flatMap((groups) => Object.values(groups).flat());
+const shortName = (endpoint: string): string => endpoint.replace("/quorate.v1.", "");
+
+/** Declares the tests that keep the suite complete. */
+export function coverageSuite(): void {
+  it("has a case for every RPC and route, or names the file that tests it", () => {
+    // Peer is internal, and Session carries the operations of the client driver.
+    const { Peer: _peer, Session: _session, ...clientServices } = services;
+    const rpcs = Object.values(clientServices).flatMap((service) =>
+      Object.values<{ path: string }>({ ...service }).map(({ path }) => path),
+    );
+    const routes = allRoutes({} as never).map(({ method, path }) => `${method} ${path}`);
+    const called = drivers.flatMap((driver) =>
+      allCases
+        .filter((one) => whyUnsupported(driver, one) === undefined)
+        .flatMap(({ requests }) => requests.map((request) => driver.prepare(request)))
+        .flatMap((call) => (typeof call === "string" ? [] : (call.endpoints ?? []))),
+    );
+    const covered = [...new Set(called.map(shortName)), ...Object.values(testedElsewhere).flat()];
+    expect(covered.toSorted()).toEqual([...rpcs, ...routes].map(shortName).toSorted());
+    expect(
+      Object.keys(testedElsewhere).filter((file) => !existsSync(new URL(`../../${file}`, import.meta.url))),
+    ).toEqual([]);
+  });
+
+  it("lists the cases that each interface cannot express", async () => {
+    const lines = drivers.flatMap((driver) =>
+      [...Map.groupBy(allCases, (one) => whyUnsupported(driver, one))].map(
+        ([why, { length }]) => `${driver.name}: ${length} ${why === undefined ? "supported" : `unsupported: ${why}`}\n`,
+      ),
+    );
+    await expect(lines.join("")).toMatchFileSnapshot("./supported.txt");
+  });
+}

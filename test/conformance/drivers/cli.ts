@@ -1,0 +1,90 @@
+import { connect } from "@quorate/client";
+import { quorate } from "../../../apps/node/src/cli/fake-cluster.test-support.ts";
+import { type Call, type Calls, type Driver, type Result, type Target, callFor, stepResult } from "../request.ts";
+
+type Output = Result & Readonly<Record<"entries" | "machines" | "members" | "results", readonly Result[]>>;
+
+/** Converts `{ ifRevision: "r", ifAbsent: true }` to `--if-revision r --if-absent`. */
+function flags(options: object): readonly string[] {
+  return Object.entries(options).flatMap(([name, value]: [string, string | true | undefined]) => {
+    const flag = `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+    return value === undefined ? [] : value === true ? [flag] : [flag, value];
+  });
+}
+
+function command(
+  argv: readonly string[],
+  read: (output: Output) => Result,
+  { omits = [], stdin = "" }: { readonly omits?: readonly string[]; readonly stdin?: string } = {},
+): Call<Target> {
+  return {
+    omits,
+    async send({ url, token, ca }) {
+      const { stdout, stderr } = await quorate(
+        [...argv, ...flags({ endpoints: url, token, timeout: "60s", writeOut: "json" })],
+        {
+          stdin: [Buffer.from(stdin)],
+          connect: (options) => connect(ca === undefined ? options : { ...options, tls: { ca } }),
+        },
+      );
+      if (!stderr.startsWith('{"error"')) return read(JSON.parse(stdout || "{}") as Output);
+      const { reason, outcome } = (JSON.parse(stderr) as { error: Result }).error;
+      // Invalid input that the argument parser already detects is a usage error.
+      return { reason: reason === "USAGE" ? "INVALID_ARGUMENT" : reason, outcome };
+    },
+  };
+}
+
+const asPrinted = (output: Output): Result => output;
+const lifetime = ({ ttlMs }: Output): Result => ({ ttlMs });
+
+const calls: Calls<Target> = {
+  put: ({ key, value, ttlMs, ...options }) =>
+    command(["put", key, value, ...flags({ ttl: ttlMs && `${ttlMs}ms`, ...options })], asPrinted, {
+      omits: ["created"],
+    }),
+  delete: ({ key, ...options }) => command(["del", key, ...flags(options)], asPrinted),
+  execute: ({ machine, id, transition, input, ...options }) =>
+    command(
+      ["execute", machine, id, transition, ...(input === undefined ? [] : [String(input)]), ...flags(options)],
+      asPrinted,
+    ),
+  deleteState: ({ machine, id, ...options }) =>
+    command(["state", machine, id, "--delete", ...flags(options)], asPrinted),
+  txn: ({ idempotencyKey, ...txn }) =>
+    command(
+      ["txn", "-", ...flags({ idempotencyKey })],
+      ({ succeeded, results }) => ({ succeeded, results: results.map(stepResult) }),
+      {
+        stdin: JSON.stringify(txn),
+      },
+    ),
+  get: ({ key }) => command(["get", key], ({ value, revision, version = 0 }) => ({ value, revision, version })),
+  list: ({ reverse, ...options }) =>
+    command(["get", ...flags({ ...options, order: reverse && "descend" })], ({ entries }) => ({
+      entries: entries.map(({ key, value, version }) => ({ key, value, version })),
+    })),
+  readState: ({ machine, id }) => command(["state", machine, id], asPrinted),
+  listStates: ({ machine, prefix }) =>
+    command(["state", machine, "--prefix", prefix], ({ machines }) => ({
+      states: machines.map(({ id, state }) => ({ id, state })),
+    })),
+  alarms: ({ machine, id }) => command(["state", machine, id], ({ alarms = [] }) => ({ alarms })),
+  grantLease: ({ ttlMs }) => command(["lease", "grant", `${ttlMs}ms`], lifetime),
+  keepAlive: ({ lease }) => command(["lease", "keep-alive", lease, "--once"], lifetime),
+  revokeLease: ({ lease }) => command(["lease", "revoke", lease], ({ revoked }) => ({ revoked })),
+  showLease: ({ lease }) => command(["lease", "timetolive", lease], ({ ttlMs, keys }) => ({ ttlMs, keys })),
+  listLeases: ({ lease }) =>
+    command(["lease", "list"], ({ leases }) => ({ isListed: (leases as readonly string[]).includes(lease) })),
+  lock: () => "quorate lock holds a lock only while a child process runs",
+  members: () =>
+    command(["member", "list"], ({ members }) => ({ hasFirst: members.some(({ name }) => name === "n1") })),
+};
+
+/** The CLI, run in this process with the real client. */
+export const cliDriver: Driver<Target> = {
+  name: "CLI",
+  connect: (target) => target,
+  close() {},
+  prepare: (request) => callFor(calls, request),
+};

@@ -1,0 +1,208 @@
+import { Client, Metadata, type MethodDefinition, type ServiceError, credentials } from "@grpc/grpc-js";
+import { services } from "@quorate/protos/contract";
+import {
+  type Call,
+  type Calls,
+  type Driver,
+  type Inputs,
+  type Result,
+  type Step,
+  type Transition,
+  type Txn,
+  callFor,
+} from "../request.ts";
+
+interface Connection {
+  readonly client: Client;
+  readonly metadata: Metadata;
+}
+
+/** The fields that this driver reads, of any response. */
+interface Response {
+  readonly [field: string]: unknown;
+  readonly entries: readonly Response[];
+  readonly states: readonly Response[];
+  readonly members: readonly Response[];
+  readonly results: readonly Readonly<Record<string, Response | undefined>>[];
+  readonly ids: readonly string[];
+}
+
+const { KV, Machine, Lease, Lock, Cluster } = services;
+
+type Method = Pick<MethodDefinition<never, unknown>, "path" | "requestSerialize" | "responseDeserialize">;
+
+function invoke({ client, metadata }: Connection, method: Method, request: object): Promise<Response> {
+  const { path, requestSerialize, responseDeserialize } = method;
+  return new Promise((resolve, reject) => {
+    const options = { deadline: Date.now() + 60_000 };
+    client.makeUnaryRequest(
+      path,
+      requestSerialize,
+      responseDeserialize,
+      request as never,
+      metadata,
+      options,
+      (error, response) => (error === null ? resolve(response as Response) : reject(error)),
+    );
+  });
+}
+
+function failureOf(error: ServiceError): Result {
+  const [reason, outcome] = ["quorate-reason", "quorate-outcome"].map((key) => error.metadata?.get(key)[0]);
+  if (reason === undefined) throw error;
+  return { reason, outcome };
+}
+
+function rpc(
+  method: Method,
+  request: object,
+  read: (response: Response) => Result,
+  omits: readonly string[] = [],
+): Call<Connection> {
+  return {
+    endpoints: [method.path],
+    omits,
+    send: (connection) => invoke(connection, method, request).then(read, failureOf),
+  };
+}
+
+const text = (bytes: unknown): string | undefined =>
+  bytes instanceof Uint8Array ? Buffer.from(bytes).toString() : undefined;
+const json = (field: unknown): unknown => JSON.parse(String(field));
+const stamp = ({ revision, version }: Response): Result => ({ revision, version: Number(version) });
+const written = (response: Response): Result => ({ ...stamp(response), created: response["created"] });
+const deleted = (response: Response): Result => ({ deleted: Number(response["deleted"]) });
+const lifetime = (response: Response): Result => ({ ttlMs: Number(response["ttlMs"]) });
+const executeRequest = ({ input, ...rest }: Transition): object => ({
+  ...rest,
+  inputJson: JSON.stringify(input) ?? "",
+});
+
+const oneExpiry = "ttl_ms and lease are a oneof";
+const hasTwoExpiries = ({ ttlMs, lease }: Inputs["put"]): boolean => ttlMs !== undefined && lease !== undefined;
+const onlyInTransaction = "the RPC has no field for this option; a transaction expresses it";
+
+function stepOf(step: Step): object {
+  if ("put" in step) {
+    const hasExpiry = (step.put.ttlMs ?? step.put.lease) !== undefined;
+    return { [hasExpiry ? "expiringPut" : "put"]: { ...step.put, value: Buffer.from(step.put.value) } };
+  }
+  if ("execute" in step) return { execute: executeRequest(step.execute) };
+  return "delete" in step && "machine" in step.delete ? { deleteState: step.delete } : step;
+}
+
+function txnRequest(txn: Txn): object {
+  const compare = txn.compare.map((one) => ("absent" in one ? Object.assign({}, one, { absent: {} }) : one));
+  return { compare, success: txn.then.map(stepOf), failure: txn.else.map(stepOf) };
+}
+
+function txnResult({ succeeded, results }: Response): Result {
+  return {
+    succeeded,
+    results: results.map(({ get, put, execute, delete: key, deleteState }) => {
+      if (get) return { value: text(get["value"]) };
+      if (put) return { created: put["created"] };
+      return execute ? { output: json(execute["outputJson"]) } : deleted((key ?? deleteState) as Response);
+    }),
+  };
+}
+
+function putRequest({ value, ifAbsent, ifRevision, ...rest }: Inputs["put"]): object {
+  return { ...rest, value: Buffer.from(value), revision: ifRevision, absent: ifAbsent && {} };
+}
+
+const calls: Calls<Connection> = {
+  put: (input) => (hasTwoExpiries(input) ? oneExpiry : rpc(KV.Write, putRequest(input), written)),
+  delete: (input) => (input.idempotencyKey === undefined ? rpc(KV.Delete, input, deleted) : onlyInTransaction),
+  deleteState: (input) =>
+    input.idempotencyKey === undefined ? rpc(Machine.Delete, input, deleted) : onlyInTransaction,
+  execute: (input) =>
+    (input.idempotencyKey ?? input.ifRevision) === undefined
+      ? rpc(Machine.Execute, executeRequest(input), (response) => ({
+          ...stamp(response),
+          output: json(response["outputJson"]),
+        }))
+      : onlyInTransaction,
+  txn({ idempotencyKey, ...txn }) {
+    if (txn.then.some((step) => "put" in step && hasTwoExpiries(step.put))) return oneExpiry;
+    if (idempotencyKey === undefined) return rpc(KV.Txn, txnRequest(txn), txnResult);
+    return rpc(KV.TxnOnce, { idempotencyKey, txn: txnRequest(txn) }, txnResult);
+  },
+  get: (input) => rpc(KV.Get, input, (response) => ({ ...stamp(response), value: text(response["value"]) })),
+  list: (input) =>
+    rpc(KV.List, input, ({ entries }) => ({
+      entries: entries.map(({ key, value, version }) => ({ key, value: text(value), version: Number(version) })),
+    })),
+  readState: (input) =>
+    rpc(Machine.Get, input, (response) => ({ ...stamp(response), state: json(response["stateJson"]) })),
+  listStates: (input) =>
+    rpc(Machine.List, input, ({ states }) => ({
+      states: states.map(({ id, stateJson }) => ({ id, state: json(stateJson) })),
+    })),
+  alarms: (input) => rpc(Machine.Alarms, input, ({ alarms }) => ({ alarms })),
+  grantLease: (input) => rpc(Lease.Grant, input, lifetime),
+  keepAlive: ({ lease: id }) => rpc(Lease.KeepAlive, { id }, lifetime),
+  revokeLease: ({ lease: id }) => rpc(Lease.Revoke, { id }, ({ revoked }) => ({ revoked })),
+  showLease: ({ lease: id }) =>
+    rpc(Lease.TimeToLive, { id }, (response) => ({ ...lifetime(response), keys: response["keys"] })),
+  listLeases: ({ lease }) => ({
+    endpoints: [Lease.List.path],
+    async send(connection) {
+      for (let after: unknown = ""; ; ) {
+        const page = await invoke(connection, Lease.List, { after }).catch(failureOf);
+        if ("reason" in page) return page;
+        const isListed = (page as Response).ids.includes(lease);
+        after = page["next"];
+        if (isListed || after === "") return { isListed };
+      }
+    },
+  }),
+  lock: ({ name, value, lease }) => ({
+    endpoints: [Lock.Acquire.path, Lock.Holder.path, Lock.Release.path],
+    send: (connection) =>
+      invoke(connection, Lock.Acquire, { name, value, lease }).then(async () => {
+        const { value: holder } = await invoke(connection, Lock.Holder, { name });
+        const { released } = await invoke(connection, Lock.Release, { name, lease });
+        return { holder, released };
+      }, failureOf),
+  }),
+  members: () =>
+    rpc(Cluster.MemberList, {}, ({ members }) => ({ hasFirst: members.some(({ name }) => name === "n1") })),
+};
+
+/** Unary RPCs, as a generated client in another language calls them. */
+export const grpcDriver: Driver<Connection> = {
+  name: "gRPC",
+  connect({ url, token, ca }) {
+    const metadata = new Metadata();
+    if (token !== undefined) metadata.set("authorization", `Bearer ${token}`);
+    const security = ca === undefined ? credentials.createInsecure() : credentials.createSsl(Buffer.from(ca));
+    return {
+      client: new Client(new URL(url).host.replace("127.0.0.1", ca === undefined ? "$&" : "localhost"), security),
+      metadata,
+    };
+  },
+  close: ({ client }) => client.close(),
+  prepare: (request) => callFor(calls, request),
+};
+
+/** The RPCs that wrote keys before `KV.Write`, each for its own set of options. */
+export const grpcAliasDriver: Driver<Connection> = {
+  ...grpcDriver,
+  name: "gRPC aliases",
+  prepare(request) {
+    if (request.kind !== "put") return "only puts have alias RPCs";
+    if (hasTwoExpiries(request)) return oneExpiry;
+    const { idempotencyKey } = request;
+    const put = putRequest(request);
+    const hasExpiry = (request.ttlMs ?? request.lease) !== undefined;
+    const hasCondition = (request.ifAbsent ?? request.ifRevision) !== undefined;
+    if (hasExpiry && !hasCondition) {
+      return idempotencyKey === undefined
+        ? rpc(Lease.Put, put, written)
+        : rpc(Lease.PutOnce, { idempotencyKey, put }, written);
+    }
+    if (hasExpiry || idempotencyKey !== undefined) return "only KV.Write combines these options";
+    return hasCondition ? rpc(KV.CompareAndSet, put, stamp, ["created"]) : rpc(KV.Put, put, written);
+  },
+};

@@ -1,0 +1,185 @@
+import * as http from "node:http";
+import * as https from "node:https";
+import { text } from "node:stream/consumers";
+import { valueBytesMax } from "../model.ts";
+import {
+  type Call,
+  type Calls,
+  type Driver,
+  type Instance,
+  type Result,
+  type Target,
+  callFor,
+  stepResult,
+} from "../request.ts";
+
+interface Connection extends Target {
+  readonly agent: http.Agent;
+}
+
+interface Message {
+  /** The values of the route's parameters, in order. */
+  readonly params?: readonly string[];
+  readonly query?: Readonly<Record<string, string | number | true | undefined>>;
+  readonly body?: string | object;
+  readonly options?: {
+    readonly ifAbsent?: true;
+    readonly ifRevision?: string;
+    readonly idempotencyKey?: string | undefined;
+  };
+}
+
+interface Response {
+  readonly status: number;
+  readonly body: string;
+  readonly revision: string;
+  /** Empty unless the body is JSON. */
+  readonly json: Result & Readonly<Record<"entries" | "machines" | "members" | "results", readonly Result[]>>;
+}
+
+function defined<Value>(fields: Readonly<Record<string, Value | undefined>>): [string, string][] {
+  return Object.entries(fields).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
+}
+
+async function exchange({ httpUrl, token, agent }: Connection, route: string, message: Message): Promise<Response> {
+  const { query = {}, body, options = {} } = message;
+  const [method, pattern = ""] = route.split(" ");
+  const params = [...(message.params ?? [])];
+  const path = pattern.replaceAll(/:\w+|\*/g, () => encodeURIComponent(params.shift() ?? ""));
+  const headers = Object.fromEntries(
+    defined({
+      authorization: token && `Bearer ${token}`,
+      "if-none-match": options.ifAbsent && "*",
+      "if-match": options.ifRevision && `"${options.ifRevision}"`,
+      "idempotency-key": options.idempotencyKey,
+    }),
+  );
+  const url = new URL(path, httpUrl);
+  url.search = new URLSearchParams(defined(query)).toString();
+  const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
+    const request = (url.protocol === "https:" ? https : http).request(url, { method, headers, agent }, resolve);
+    request.on("error", reject).end(typeof body === "object" ? JSON.stringify(body) : body);
+  });
+  const received = await text(response);
+  const json = JSON.parse(
+    response.headers["content-type"]?.includes("json") === true ? received : "{}",
+  ) as Response["json"];
+  return {
+    status: response.statusCode ?? 0,
+    body: received,
+    json,
+    revision: response.headers.etag?.slice(1, -1) ?? "",
+  };
+}
+
+const failureOf = ({ json: { reason, outcome } }: Response): Result => ({ reason, outcome });
+
+/** `missing` is the result that the 404 KEY_NOT_FOUND of this route stands for. */
+function call(
+  route: string,
+  message: Message,
+  read: (response: Response) => Result,
+  { omits = [], missing }: { readonly omits?: readonly string[]; readonly missing?: Result } = {},
+): Call<Connection> {
+  return {
+    endpoints: [route],
+    omits,
+    async send(connection) {
+      const response = await exchange(connection, route, message);
+      if (response.status < 300) return read(response);
+      return (response.json["reason"] === "KEY_NOT_FOUND" ? missing : undefined) ?? failureOf(response);
+    },
+  };
+}
+
+const instance = ({ machine, id }: Instance): Message => ({ params: [machine, id] });
+const asJson = ({ json }: Response): Result => json;
+const lockRoutes = ["POST /v1/locks/:name/acquire", "GET /v1/locks/:name", "POST /v1/locks/:name/release"] as const;
+
+const calls: Calls<Connection> = {
+  put: ({ key, value, ttlMs, lease, ...options }) =>
+    call(
+      "PUT /v1/kv/*",
+      { params: [key], query: { ttl: ttlMs && `${ttlMs}ms`, lease }, body: value, options },
+      ({ status, revision }) => ({ created: status === 201, revision }),
+      { omits: ["version"] },
+    ),
+  delete: ({ key, ...options }) =>
+    call("DELETE /v1/kv/*", { params: [key], options }, () => ({ deleted: 1 }), { missing: { deleted: 0 } }),
+  deleteState: (input) =>
+    call("DELETE /v1/machines/:machine/:id", { ...instance(input), options: input }, () => ({ deleted: 1 }), {
+      missing: { deleted: 0 },
+    }),
+  execute: ({ transition, input, ...options }) =>
+    call(
+      "POST /v1/machines/:machine/:id/execute",
+      { ...instance(options), body: { transition, input }, options },
+      asJson,
+    ),
+  txn: ({ idempotencyKey, ...body }) =>
+    JSON.stringify(body).length > valueBytesMax
+      ? "--max-value-bytes limits the whole body of a transaction"
+      : call("POST /v1/txn", { body, options: { idempotencyKey } }, ({ json }) => ({
+          succeeded: json["succeeded"],
+          results: json.results.map(stepResult),
+        })),
+  get: ({ key }) =>
+    call("GET /v1/kv/*", { params: [key] }, ({ body, revision }) => ({ value: body, revision }), {
+      omits: ["version"],
+      missing: { revision: "" },
+    }),
+  list: (query) =>
+    call("GET /v1/kv", { query }, ({ json }) => ({
+      entries: json.entries.map(({ key, value, version }) => ({ key, value, version })),
+    })),
+  readState: (input) => call("GET /v1/machines/:machine/:id", instance(input), asJson),
+  listStates: ({ machine, prefix }) =>
+    call("GET /v1/machines/:machine", { params: [machine], query: { prefix } }, ({ json }) => ({
+      states: json.machines.map(({ id, state }) => ({ id, state })),
+    })),
+  alarms: (input) => call("GET /v1/machines/:machine/:id/alarms", instance(input), asJson),
+  grantLease: (body) => call("POST /v1/leases", { body }, ({ json }) => ({ ttlMs: json["ttlMs"] })),
+  keepAlive: ({ lease }) => call("POST /v1/leases/:name/keep-alive", { params: [lease] }, asJson),
+  revokeLease: ({ lease }) => call("DELETE /v1/leases/:name", { params: [lease] }, () => ({}), { omits: ["revoked"] }),
+  showLease: ({ lease }) =>
+    call("GET /v1/leases/:name", { params: [lease] }, ({ json: { ttlMs, keys } }) => ({ ttlMs, keys })),
+  listLeases: ({ lease }) => ({
+    endpoints: ["GET /v1/leases"],
+    async send(connection) {
+      for (let after: string | undefined; ; ) {
+        const page = await exchange(connection, "GET /v1/leases", { query: { after } });
+        if (page.status !== 200) return failureOf(page);
+        const isListed = (page.json["leases"] as readonly string[]).includes(lease);
+        if (isListed || page.json["next"] === null) return { isListed };
+        after = page.json["next"] as string;
+      }
+    },
+  }),
+  lock: ({ name, value, lease }) => ({
+    endpoints: lockRoutes,
+    async send(connection) {
+      const [acquire, show, release] = lockRoutes;
+      const acquired = await exchange(connection, acquire, { params: [name], body: { lease, value } });
+      if (acquired.status !== 200) return failureOf(acquired);
+      const holder = (await exchange(connection, show, { params: [name] })).json["value"];
+      return { holder, ...(await exchange(connection, release, { params: [name], body: { lease } })).json };
+    },
+  }),
+  members: () =>
+    call("GET /v1/members", {}, ({ json }) => ({ hasFirst: json.members.some(({ name }) => name === "n1") })),
+};
+
+/** The HTTP API. */
+export const restDriver: Driver<Connection> = {
+  name: "REST",
+  ignoresConditionIfMissing: true,
+  connect: (target) => ({
+    ...target,
+    agent:
+      target.ca === undefined
+        ? new http.Agent({ keepAlive: true })
+        : new https.Agent({ keepAlive: true, ca: target.ca }),
+  }),
+  close: ({ agent }) => agent.destroy(),
+  prepare: (request) => callFor(calls, request),
+};

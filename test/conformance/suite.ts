@@ -1,0 +1,173 @@
+import { randomUUID } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
+import { QuorateError } from "@quorate/client";
+import type { OpenNode } from "@quorate/node";
+import { beforeAll, describe, expect, it } from "vitest";
+import { type Case, cases, casesByUser } from "./cases.ts";
+import { cliDriver } from "./drivers/cli.ts";
+import { clientDriver, embeddedDriver } from "./drivers/client.ts";
+import { grpcAliasDriver, grpcDriver } from "./drivers/grpc.ts";
+import { restDriver } from "./drivers/rest.ts";
+import { Model, type User, counter, leaseTtlMs } from "./model.ts";
+import { type Call, type Driver, type Request, type Result, collect } from "./request.ts";
+
+export const drivers: readonly Driver[] = [
+  clientDriver,
+  embeddedDriver,
+  grpcDriver,
+  grpcAliasDriver,
+  restDriver,
+  cliDriver,
+];
+
+/** The cluster under test. */
+export interface Cluster {
+  /** The node that receives the requests of the cases. */
+  readonly node: OpenNode;
+  /** The node that prepares each case and reads the state afterwards. */
+  readonly observer: OpenNode;
+  readonly ca?: string;
+}
+
+/** Enough concurrent cases to share disk syncs. */
+const concurrency = 16;
+
+/** Returns the reason why a driver cannot run a case, if there is one. */
+export function whyUnsupported(driver: Driver, { user, requests }: Case): string | undefined {
+  if (user !== undefined && user !== "root" && driver.withoutUsers !== undefined) return driver.withoutUsers;
+  return requests.map((request) => driver.prepare(request)).find((call) => typeof call === "string");
+}
+
+/**
+ * Declares one test for each interface and group of cases. With a `stride` of n, each interface runs every nth case,
+ * starting at a different one.
+ */
+export function conformanceSuite(cluster: () => Cluster, stride = 1): void {
+  const tokens = new Map<User | undefined, string>();
+  const declare = (groups: typeof cases): void => {
+    for (const [offset, driver] of drivers.entries()) {
+      for (const [group, all] of Object.entries(groups)) {
+        const supported = all
+          .filter((one) => whyUnsupported(driver, one) === undefined)
+          .filter((_, index) => index % stride === offset % stride);
+        if (supported.length === 0) continue;
+        it(`${driver.name}: ${group} (${supported.length} cases)`, async () => {
+          expect(await differences(cluster(), driver, supported, tokens.get(supported[0]?.user))).toEqual([]);
+        });
+      }
+    }
+  };
+  describe("without authentication", () => {
+    declare(cases);
+  });
+  describe("with authentication", () => {
+    beforeAll(() => enableAuthentication(cluster().node, tokens));
+    declare(casesByUser);
+  });
+}
+
+async function enableAuthentication({ auth }: OpenNode, tokens: Map<User | undefined, string>): Promise<void> {
+  for (const user of ["guest", "reader", "root"] as const) {
+    await auth.change({ addUser: user });
+    tokens.set(user, (await auth.change({ addToken: user })).token ?? "");
+  }
+  await auth.change({ addRole: "readers" });
+  await auth.change({ grant: { role: "readers", permission: { right: "read", on: "", prefix: true } } });
+  await auth.change({ giveRole: { user: "reader", role: "readers" } });
+  await auth.change({ giveRole: { user: "root", role: "admin" } });
+  await auth.change({ enabled: true });
+}
+
+/** Runs the cases and describes each one whose results or final state differ from the model's. */
+async function differences(cluster: Cluster, driver: Driver, all: readonly Case[], token?: string): Promise<string[]> {
+  const { node, observer, ca } = cluster;
+  const connection = driver.connect({ url: node.url, httpUrl: node.httpUrl ?? "", token, ca }, node);
+  const found: string[] = [];
+  const queue = all.values();
+  const work = async (): Promise<void> => {
+    for (const one of queue) {
+      const [expected, actual] = [predict(driver, one), await run(observer, driver, connection, one)];
+      if (isDeepStrictEqual(actual, expected)) continue;
+      found.push(
+        Object.entries({ case: one, expected, actual })
+          .map(([name, value]) => `${name}: ${abridged(value)}`)
+          .join("\n"),
+      );
+    }
+  };
+  try {
+    await Promise.all(Array.from({ length: concurrency }, work));
+  } finally {
+    driver.close(connection);
+  }
+  return found;
+}
+
+function abridged(value: unknown): string {
+  return JSON.stringify(value).replaceAll(
+    /(.)\1{20,}/g,
+    (repeated, letter: string) => `${letter} x ${repeated.length}`,
+  );
+}
+
+function predict(driver: Driver, { exists, user = "root", requests }: Case): unknown {
+  const model = new Model(exists, user, driver);
+  const results = requests.map((request) => {
+    const { omits = [] } = driver.prepare(request) as Call<unknown>;
+    return Object.fromEntries(Object.entries(model.apply(request)).filter(([field]) => !omits.includes(field)));
+  });
+  // The round trip drops undefined fields, as it does for the actual results.
+  return JSON.parse(JSON.stringify({ results, state: model.state() }));
+}
+
+async function run(
+  observer: OpenNode,
+  driver: Driver,
+  connection: unknown,
+  { exists, requests }: Case,
+): Promise<unknown> {
+  const prefix = `${randomUUID()}-`;
+  const [lease, key, state] = await Promise.all([
+    JSON.stringify(requests).includes("$lease") ? observer.leases.grant(leaseTtlMs) : undefined,
+    exists ? observer.put(`${prefix}a`, "old") : undefined,
+    exists ? observer.machine(counter.name, `${prefix}a`).execute("add", 10) : undefined,
+  ]);
+  const values: Result = { $lease: lease?.id, $keyRevision: key?.revision, $stateRevision: state?.revision, $: prefix };
+  const results: Result[] = [];
+  for (const symbolic of requests) {
+    const text = JSON.stringify(symbolic).replaceAll(/\$(lease|\w+Revision)?/g, (name) => String(values[name]));
+    const request = JSON.parse(text) as Request;
+    const result = await (driver.prepare(request) as Call<unknown>).send(connection);
+    results.push("revision" in result ? { ...result, revision: await revisionOf(observer, request, result) } : result);
+  }
+  const transcript = { results, state: await stateOf(observer, prefix, lease?.id) };
+  return JSON.parse(JSON.stringify(transcript).replaceAll(prefix, () => "$"));
+}
+
+/** Returns "stored" if the result has the revision that is stored now, and "" if it has none. */
+async function revisionOf(observer: OpenNode, request: Request, { revision }: Result): Promise<unknown> {
+  if ((revision ?? "") === "") return "";
+  const stored =
+    "key" in request
+      ? observer.get(request.key)
+      : "id" in request
+        ? observer.machine(request.machine, request.id).get()
+        : undefined;
+  return (await stored)?.revision === revision ? "stored" : revision;
+}
+
+async function stateOf(observer: OpenNode, prefix: string, lease: string | undefined): Promise<Result> {
+  const [keys, instances, leased] = await Promise.all([
+    collect(observer.list({ prefix, withTtl: true }), ({ key, value, version, ttlMs }) => {
+      return { key, value: Buffer.from(value).toString(), version, expires: ttlMs !== undefined };
+    }),
+    collect(observer.list(counter.name, { prefix }), ({ id, state, version }) => ({ id, state, version })),
+    lease === undefined ? [] : observer.leases.status(lease).then((status) => status.keys, revoked),
+  ]);
+  return { keys, instances, leased };
+}
+
+function revoked(error: unknown): null {
+  if (error instanceof QuorateError && error.reason === "LEASE_NOT_FOUND") return null;
+  throw error;
+}
