@@ -226,7 +226,7 @@ describe("a peer that is slow, silent or gone", () => {
     for (const address of ["", "nonsense", "ftp://127.0.0.1:1", "http://127.0.0.1:1/path"]) {
       a.transport.connect(address).send(question(1));
       expect(await a.event((event) => event.kind === "peer-down" && event.address === address)).toMatchObject({
-        reason: expect.stringContaining("a URL like"),
+        reason: expect.stringContaining("must be a URL"),
       });
     }
   });

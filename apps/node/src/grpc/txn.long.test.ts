@@ -168,13 +168,13 @@ describe.each([
     const { client, value } = await setUp();
     await expect(client.transaction(() => client.transaction(() => undefined))).rejects.toMatchObject({
       reason: "INVALID_ARGUMENT",
-      message: expect.stringContaining("runs again"),
+      message: expect.stringContaining("cannot be called inside"),
     });
     await expect(client.transaction(() => client.update("a", () => ({})))).rejects.toMatchObject({
       outcome: "not-applied",
     });
     const left = await client.transaction((tx) => ({ tx }));
-    await expect(left.tx.put("a", "1")).rejects.toThrow("is over");
+    await expect(left.tx.put("a", "1")).rejects.toThrow("already ended");
     expect(await value("a")).toBeUndefined();
     await expect(client.transaction(() => "another may begin then")).resolves.toBeTypeOf("string");
   });

@@ -232,7 +232,7 @@ describe("a data directory", () => {
   it("with machines that cannot be loaded is not even opened", slow, async () => {
     const one = node("n1", ["--form", "--machines", join(folder, "none.ts")]);
     expect(await one.ended()).toBe(1);
-    expect(one.stderr()).toContain("none.ts: there is no such file");
+    expect(one.stderr()).toContain("none.ts: no such file");
     expect(existsSync(join(folder, "n1"))).toBe(false);
   });
 
