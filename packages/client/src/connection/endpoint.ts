@@ -188,6 +188,9 @@ export class Endpoint {
     this.opening = this.transport.connect(this.url);
     void this.opening.ready.then((connection) => {
       this.opening = undefined;
+      // A replacement for the previous connection may have been established meanwhile.
+      this.calm?.();
+      this.connection?.retire();
       this.connection = connection;
       if (connection === undefined) this.connectAt = now() + reconnectMs;
       if (this.retired) connection?.retire();
