@@ -50,7 +50,7 @@ export class Batches<Item extends Weighed, Result> {
           try {
             resolve(answer());
           } catch (error) {
-            reject(error as Error);
+            reject(error);
           }
         },
       };
