@@ -41,15 +41,15 @@ it("closes every connection when a reconnect overlaps the replacement of a silen
   const { signal } = new AbortController();
 
   const connecting = endpoint.connected(1_000, signal);
-  attempts[0]!(first);
+  attempts.at(0)!(first);
   await connecting;
   void endpoint.operate({ kind: "get", key: "k" }, "read", 10_000, signal);
   await vi.advanceTimersByTimeAsync(doubtMs + signMs);
   first.destroy();
-  first.calls[0]!.ended(failure(14, "Connection dropped"));
+  first.calls.at(0)!.ended(failure(14, "Connection dropped"));
   const reconnecting = endpoint.connected(1_000, signal);
-  attempts[1]!(replacement);
-  attempts[2]!(reconnect);
+  attempts.at(1)!(replacement);
+  attempts.at(2)!(reconnect);
   await reconnecting;
   endpoint.stop();
 
