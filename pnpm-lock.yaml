@@ -584,6 +584,9 @@ importers:
       '@quorate/replica':
         specifier: workspace:*
         version: link:../packages/replica
+      '@quorate/services':
+        specifier: workspace:*
+        version: link:../packages/services
       '@quorate/simulator':
         specifier: workspace:*
         version: link:../packages/simulator

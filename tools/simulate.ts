@@ -1,5 +1,6 @@
 import { runCommand } from "./arguments.ts";
 import { readArguments, usage } from "./simulate/arguments.ts";
+import { simulateClients } from "./simulate/clients.ts";
 import { runOne } from "./simulate/one.ts";
 import { runRange } from "./simulate/range.ts";
 
@@ -7,5 +8,6 @@ import { runRange } from "./simulate/range.ts";
 
 await runCommand("simulate", usage, async (args) => {
   const wanted = readArguments(args);
+  if (wanted.clients) return simulateClients(wanted);
   return wanted.seed === undefined ? runRange(wanted) : runOne(wanted.seed, wanted);
 });

@@ -1,8 +1,8 @@
 import { runSeed } from "@quorate/simulator";
 import { explore, scopes, shippedCore } from "@quorate/simulator/explorer";
 
-// One hunt, in a process that may have loaded a mutant: `hunt.ts simulator FROM TO` or `hunt.ts explorer SCOPE STATES`.
-// Prints a {@link Hunted} as JSON.
+// One hunt, in a process that may have loaded a mutant: `hunt.ts simulator FROM TO`,
+// `hunt.ts client-simulation FROM TO` or `hunt.ts explorer SCOPE STATES`. Prints a {@link Hunted} as JSON.
 
 /** What a hunt came to. */
 export interface Hunted {
@@ -16,9 +16,10 @@ export interface Hunted {
 /** Far more steps than any of the scopes takes. */
 const depthMax = 10_000;
 
-async function simulated(from: number, to: number): Promise<Hunted> {
+async function simulated(by: string | undefined, from: number, to: number): Promise<Hunted> {
+  const run = by === "simulator" ? runSeed : (await import("../simulation/run.ts")).runSeed;
   for (let seed = from; seed <= to; seed++) {
-    const { violation } = await runSeed(seed);
+    const { violation } = await run(seed);
     if (violation !== undefined) return { killed: true, effort: seed, what: violation.invariant };
   }
   return { killed: false, effort: to, what: "" };
@@ -32,5 +33,5 @@ function explored(name: string, statesMax: number): Hunted {
 }
 
 const [by, first = "", last] = process.argv.slice(2);
-const hunted = by === "simulator" ? await simulated(Number(first), Number(last)) : explored(first, Number(last));
+const hunted = by === "explorer" ? explored(first, Number(last)) : await simulated(by, Number(first), Number(last));
 console.log(JSON.stringify(hunted));

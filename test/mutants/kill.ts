@@ -24,10 +24,11 @@ interface Ended {
 export async function kill(mutant: Mutant): Promise<Hunted> {
   const { killer } = mutant;
   switch (killer.by) {
-    case "simulator": {
-      const end = await hunted(mutant, ["simulator", "1", String(killer.seeds)]);
+    case "simulator":
+    case "client-simulation": {
+      const end = await hunted(mutant, [killer.by, "1", String(killer.seeds)]);
       const seed = String(end.effort);
-      return end.killed ? unlessShipped(end, ["simulator", seed, seed]) : end;
+      return end.killed ? unlessShipped(end, [killer.by, seed, seed]) : end;
     }
     case "explorer": {
       const end = await hunted(mutant, ["explorer", killer.scope, String(killer.states)]);

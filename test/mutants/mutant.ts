@@ -10,6 +10,8 @@ export interface Rewrite {
 export type Killer =
   /** The simulator finds a violation within this many seeds, from 1 on. */
   | { readonly by: "simulator"; readonly seeds: number }
+  /** The simulation of clients, services and replicas finds a violation within this many seeds, from 1 on. */
+  | { readonly by: "client-simulation"; readonly seeds: number }
   /** The explorer finds a violation in this scope within this many states. */
   | { readonly by: "explorer"; readonly scope: string; readonly states: number }
   /** Tests of this file fail; `test` narrows them by name. */

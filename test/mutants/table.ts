@@ -34,6 +34,8 @@ function placeOf(killer: Killer): string {
   switch (killer.by) {
     case "simulator":
       return "simulator";
+    case "client-simulation":
+      return "simulator with clients";
     case "explorer":
       return `explorer, ${killer.scope}`;
     case "scenario":
@@ -44,6 +46,7 @@ function placeOf(killer: Killer): string {
 function budgetOf(killer: Killer): string {
   switch (killer.by) {
     case "simulator":
+    case "client-simulation":
       return `${killer.seeds.toLocaleString("en")} seeds`;
     case "explorer":
       return `${killer.states.toLocaleString("en")} states`;

@@ -2,6 +2,8 @@ import { integer, jobsOf, parsed, text, UsageError } from "../arguments.ts";
 
 /** What `npm run simulate` was asked for. */
 export interface SimulateArguments {
+  /** Whether to simulate clients, services and replicas instead of replicas alone. */
+  readonly clients: boolean;
   readonly from: number;
   readonly seeds: number;
   readonly jobs: number;
@@ -15,6 +17,7 @@ export interface SimulateArguments {
 
 /** How it is called, for whoever asks or called it wrong. */
 export const usage = `Usage: npm run simulate -- [options]
+  --clients       simulate the client, the log and the services on top of the replicas
   --seeds N       run that many seeds (1000)
   --from N        start with this seed (1)
   --jobs N        on that many threads (2)
@@ -32,6 +35,7 @@ const lastSeed = Number.MAX_SAFE_INTEGER - 1;
 /** Reads the command line. Throws a {@link UsageError} that says what is wrong and with which value. */
 export function readArguments(args: readonly string[]): SimulateArguments {
   const values = parsed(args, {
+    clients: { type: "boolean" },
     seeds: { type: "string" },
     from: { type: "string" },
     jobs: { type: "string" },
@@ -48,12 +52,17 @@ export function readArguments(args: readonly string[]): SimulateArguments {
     if (values[name] !== undefined && seed !== undefined)
       throw new UsageError(`--${name} and --seed exclude each other`);
   }
+  const clients = values.clients === true;
+  for (const name of ["resume", "plan"] as const) {
+    if (clients && values[name] !== undefined) throw new UsageError(`--${name} cannot be combined with --clients`);
+  }
   const from = integer("--from", values.from ?? "1", 0, lastSeed);
   const seeds = integer("--seeds", values.seeds ?? "1000", 1);
   if (seeds > lastSeed - from + 1) {
     throw new UsageError(`--seeds is ${seeds} from seed ${from} on; the last seed there is is ${lastSeed}`);
   }
   return {
+    clients,
     from,
     seeds,
     jobs: jobsOf(values.jobs),

@@ -43,7 +43,8 @@ function changedPlan(seed: number, difference: SimulateArguments["plan"]): SeedR
   }
 }
 
-function written(file: string, write: () => void): void {
+/** Runs `write`, and turns its failure into a {@link FileError} for `--trace`. */
+export function written(file: string, write: () => void): void {
   try {
     write();
   } catch (error) {

@@ -1,4 +1,3 @@
-import { Worker } from "node:worker_threads";
 import { type Summary, runSeed, runTwice, sameTrace, shrink } from "@quorate/simulator";
 import { FileError } from "../arguments.ts";
 import type { SimulateArguments } from "./arguments.ts";
@@ -13,14 +12,13 @@ import {
   slicesOf,
   withRange,
 } from "./state.ts";
+import { inWorkers } from "./threads.ts";
 
 const sliceSeeds = 25;
 const progressMs = 5_000;
 /** After so many violations there is enough to look at. */
 const findingsMax = 10;
 const shrinkRunsMax = 400;
-/** Runs make much garbage that dies young. */
-const resourceLimits = { maxYoungGenerationSizeMb: 64 };
 
 /** Runs many seeds on several threads, and says what they came to. Resolves to the exit code. */
 export async function runRange({ from, seeds, jobs, resume }: SimulateArguments): Promise<number> {
@@ -47,7 +45,7 @@ export async function runRange({ from, seeds, jobs, resume }: SimulateArguments)
   if (before.summary.findings.length >= findingsMax) {
     console.log(`no seed is run: ${resume} holds ${findingsMax} violations or more already; begin with another file`);
   }
-  await inWorkers(jobs, next, (done, summary) => {
+  await inWorkers<Summary>(new URL("worker.ts", import.meta.url), jobs, next, (done, summary) => {
     progress = withRange(progress, done, summary);
   }).finally(() => clearInterval(timer));
   say();
@@ -82,36 +80,4 @@ function failureOf(save: () => void): FileError | undefined {
     if (error instanceof FileError) return error;
     throw error;
   }
-}
-
-/** Gives ranges to worker threads until there are none left; rejects when one of them fails. */
-async function inWorkers(
-  count: number,
-  next: () => Range | undefined,
-  onDone: (range: Range, summary: Summary) => void,
-): Promise<void> {
-  const worker = async (): Promise<void> => {
-    let range = next();
-    if (range === undefined) return;
-    const thread = new Worker(new URL("worker.ts", import.meta.url), { resourceLimits });
-    try {
-      for (; range !== undefined; range = next()) onDone(range, await answerOf(thread, range));
-    } finally {
-      await thread.terminate();
-    }
-  };
-  await Promise.all(Array.from({ length: count }, worker));
-}
-
-function answerOf(thread: Worker, range: Range): Promise<Summary> {
-  return new Promise((resolve, reject) => {
-    const onExit = (code: number) => reject(new Error(`a worker ended with ${code} in seeds ${range.join(" to ")}`));
-    thread.once("error", reject).once("exit", onExit);
-    thread.once("message", (summary: Summary) => {
-      thread.off("error", reject).off("exit", onExit);
-      resolve(summary);
-    });
-    // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread has no origin
-    thread.postMessage(range);
-  });
 }

@@ -2,6 +2,7 @@ import type { Mutant } from "../mutant.ts";
 import { access } from "./access.ts";
 import { archive } from "./archive.ts";
 import { ballots } from "./ballots.ts";
+import { clients } from "./clients.ts";
 import { collection } from "./collection.ts";
 import { configurations } from "./configurations.ts";
 import { copies } from "./copies.ts";
@@ -46,6 +47,7 @@ export const mutants: readonly Mutant[] = [
   ...cuts,
   ...access,
   ...tls,
+  ...clients,
 ];
 
 /** The mutant of that name. Throws on a name that is not in the registry. */

@@ -1,0 +1,92 @@
+import type { Killer, Mutant } from "../mutant.ts";
+
+/** Any seed up to this one may find a mutant, so a change to the workload or the product needs no new seed here. */
+const killer: Killer = { by: "client-simulation", seeds: 2_000 };
+
+/** Defects of release 0.2.0 that callers could observe. The general workload must find each without a scripted scenario. */
+export const clients: readonly Mutant[] = [
+  {
+    name: "acknowledged-write-overwritten",
+    rule: "R15",
+    breaks:
+      "a single-key transaction caches its decision by a tentative revision, and overwrites another write with it",
+    rewrites: [
+      {
+        file: "packages/replica/src/transactions/one-key.ts",
+        from: " && a.version === b.version && a.tag === b.tag && isSameBytes(a.payload, b.payload)",
+        to: "",
+      },
+    ],
+    killer,
+  },
+  {
+    name: "trimmed-append-repeated",
+    rule: "R16",
+    breaks: "a producer whose batch was read and trimmed before it was confirmed appends the batch again",
+    rewrites: [
+      {
+        file: "packages/log/src/journal.ts",
+        from: "const trimmedId = trimmedIds?.[at];",
+        to: 'const trimmedId = doubt === undefined ? "" : undefined;',
+      },
+    ],
+    killer,
+  },
+  {
+    name: "rejected-request-applied-later",
+    rule: "R16",
+    breaks: "a rejection is not recorded under its idempotency key, so another attempt may still be applied",
+    rewrites: [
+      {
+        file: "packages/services/src/idempotency/record.ts",
+        from: "writes: recording(contents, { rejection })",
+        to: "writes: new Map()",
+      },
+    ],
+    killer,
+  },
+  {
+    name: "sent-write-called-unreachable",
+    rule: "R16",
+    breaks: "an idempotent write that one node refused and another did not answer is reported as not applied",
+    rewrites: [
+      {
+        file: "packages/client/src/operations/operation.ts",
+        from: 'kind === "read" ? { kind: "late" }',
+        to: 'kind === "read" ? { kind: "cut-off" }',
+      },
+      {
+        file: "packages/client/src/operations/sent-attempts.ts",
+        from: 'error.metadata["recorded"] === "true"',
+        to: 'error.metadata["recorded"] === "true" || error.reason === "UNREACHABLE"',
+      },
+    ],
+    killer,
+  },
+  {
+    name: "stale-rejection-thrown",
+    rule: "R23",
+    breaks: "a transaction function that failed after a single read is not rerun although that read is stale",
+    rewrites: [
+      {
+        file: "packages/client/src/transactions/transaction.ts",
+        from: "if (compare.length === 0 ||",
+        to: "if (compare.length <= 1 ||",
+      },
+    ],
+    killer,
+  },
+  {
+    name: "dead-waiter-releases-lock",
+    rule: "R24",
+    breaks: "the cleanup of a failed REST lock request releases the lock that its retry holds",
+    rewrites: [
+      {
+        file: "packages/services/src/leases/lock.ts",
+        from: "await withdraw(node, claim, !ended.aborted);",
+        to: "await releaseLock(node, claim).catch(() => undefined);",
+      },
+    ],
+    killer,
+  },
+];

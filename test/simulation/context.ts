@@ -1,0 +1,102 @@
+import { type CallOptions, type Client, QuorateError } from "@quorate/client";
+import { type Transport, connectWith } from "@quorate/client/local";
+import { Owner, type Simulation, type Stream } from "@quorate/simulator/services";
+import { inProcess } from "./globals.ts";
+import type { History } from "./history.ts";
+import type { ClientNetwork } from "./network.ts";
+import type { Plan } from "./plan.ts";
+
+/** What the workloads of a run share. */
+export interface Context {
+  readonly plan: Plan;
+  readonly simulation: Simulation;
+  readonly history: History;
+  /** Whether the workloads should start no more calls. */
+  readonly isOver: () => boolean;
+  /** Counts an event for the summary, which shows what the seeds have exercised. */
+  readonly count: (event: string) => void;
+}
+
+/** The timeout of a call that has no short one. It allows the client to retry on another node. */
+export const longTimeoutMs = 3_000;
+
+/** A simulated program that uses the real client. */
+export class ClientProcess extends Owner {
+  readonly endpoints: readonly string[];
+  readonly transport: Transport;
+  client: Client;
+  /** The total time for which the process has been frozen. */
+  frozenMs = 0;
+  /** The number of `Lease.Grant` attempts that the process has sent. */
+  grants = 0;
+
+  constructor(name: string, network: ClientNetwork, endpoints: readonly string[]) {
+    super(name);
+    this.endpoints = endpoints;
+    this.transport = network.transportOf(this, (path) => path.endsWith("Lease/Grant") && this.grants++);
+    this.client = this.#connect();
+  }
+
+  /** Runs a task in this process. */
+  spawn<Result>(task: () => Result): Result {
+    return inProcess(this, task);
+  }
+
+  /** Closes the client, which abandons its calls, locks and leases, and creates a new one. */
+  reconnect(): void {
+    const old = this.client;
+    this.client = this.#connect();
+    this.spawn(() => old.close());
+  }
+
+  #connect(): Client {
+    return connectWith(this.transport, { endpoints: this.endpoints, timeoutMs: longTimeoutMs }).client;
+  }
+}
+
+/** Draws the timeout and the cancellation of one call. */
+export function drawOptions(
+  { plan, simulation }: Context,
+  stream: Stream,
+  process: Owner,
+): CallOptions & { timeoutMs: number } {
+  const timeoutMs = stream.chance(plan.shortTimeouts) ? stream.between(1, plan.shortTimeoutMsMax) : longTimeoutMs;
+  if (!stream.chance(plan.cancellations)) return { timeoutMs };
+  const controller = new AbortController();
+  const abort = (): void => inProcess(process, () => controller.abort());
+  simulation.time.after(stream.between(0, plan.shortTimeoutMsMax), abort, process);
+  return { timeoutMs, signal: controller.signal };
+}
+
+/** The reasons that faults and contention explain. Any other is a defect in the product or the workload. */
+const expectedReasons: ReadonlySet<string> = new Set([
+  "BALLOT_CONFLICT",
+  "CANCELLED",
+  "CLIENT_CLOSED",
+  "DEADLINE",
+  "DRAINING",
+  "LEASE_LOST",
+  "LEASE_NOT_FOUND",
+  "LOCKED",
+  "LOG_TRIMMED",
+  "NOT_A_MEMBER",
+  "NOT_READY",
+  "NO_QUORUM",
+  "OUTCOME_UNKNOWN",
+  "OVERLOADED",
+  "RANGE_CHANGED",
+  "STALE_EPOCH",
+  "UNAVAILABLE",
+  "UNREACHABLE",
+]);
+
+/** Returns the outcome of a failed call, and reports a violation if the error is not one that faults explain. */
+export function outcomeOf({ simulation, count }: Context, error: unknown): "not-applied" | "unknown" {
+  if (!(error instanceof QuorateError) || !expectedReasons.has(error.reason)) {
+    const detail = error instanceof QuorateError ? `${error.reason}: ${error.message}` : String((error as Error).stack);
+    simulation.watch.accuse("calls fail only for documented reasons", "R16", detail);
+    return "unknown";
+  }
+  count(`error ${error.reason}`);
+  return error.outcome === "not-applied" ? "not-applied" : "unknown";
+}

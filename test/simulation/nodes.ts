@@ -1,0 +1,121 @@
+import { inspect } from "node:util";
+import type { Call, CallEvents } from "@quorate/client/local";
+import { withPrefix } from "@quorate/replica";
+import { type Services, createServices, inlineMachines, withCaller } from "@quorate/services";
+import { acquireWithKeepAlive } from "@quorate/services/api/operations/locks";
+import { inProcessConnection } from "@quorate/services/api/rpc/in-process";
+import { RpcServer } from "@quorate/services/api/rpc/server";
+import { registerOfKey } from "@quorate/services/kv/kv";
+import { leasePrefix } from "@quorate/services/leases/content";
+import type { Clock, Guest, Simulation } from "@quorate/simulator/services";
+import { account } from "./account.ts";
+import { epochMs } from "./globals.ts";
+import type { Server } from "./network.ts";
+import type { Plan } from "./plan.ts";
+import { sandboxed } from "./sandbox.ts";
+
+/** Stands for `POST /v1/locks/NAME`. HTTP is not simulated, but the route's operation is. */
+export const restLockPath = "/rest/lock";
+
+/** The JSON request of {@link restLockPath}. The response is the fencing token. */
+export interface RestLockRequest {
+  readonly name: string;
+  readonly lease: string;
+  readonly waitMs: number;
+}
+
+export function urlOf(node: string): string {
+  return `http://${node}:2380`;
+}
+
+/** Runs the real services and request pipeline in every node process. */
+export class Nodes {
+  readonly #simulation: Simulation;
+  readonly #plan: Plan;
+  /** The latest process of each node, by URL. */
+  readonly #processes = new Map<string, Server & { readonly services: Services }>();
+
+  constructor(simulation: Simulation, plan: Plan) {
+    this.#simulation = simulation;
+    this.#plan = plan;
+  }
+
+  /** Creates the services of a new process. They accept connections at once, and serve when the replica is open. */
+  start(name: string, steady: Clock): Guest {
+    const { cluster, time, watch } = this.#simulation;
+    const process = cluster.node(name).owner;
+    const stream = this.#simulation.stream.fork(`services ${process.name}`);
+    const clock: Clock = { ...steady, wall: () => epochMs + time.nowMs };
+    const { sandboxMs, requestTimeoutMs } = this.#plan;
+    const delay = () => new Promise<void>((resolve) => clock.after(stream.between(0, sandboxMs), resolve));
+    const ignore = (): void => {};
+    const error = (...args: readonly unknown[]): void => {
+      if (process.alive) watch.accuse("no node logs an error", "R18", `${name}: ${inspect(args)}`);
+    };
+    const services = createServices({
+      name,
+      clock,
+      random: stream.fork("random"),
+      log: { debug: ignore, info: ignore, warn: ignore, error },
+      machines: sandboxMs === 0 ? inlineMachines([account]) : sandboxed(account, delay),
+      requestTimeoutMs,
+    });
+    const server = new RpcServer(services);
+    const connection = inProcessConnection(server);
+    const call: Server["call"] = (path, timeoutMs, events) =>
+      path === restLockPath ? restLockCall(server, events) : connection.call(path, timeoutMs, events);
+    this.#processes.set(urlOf(name), { process, services, call });
+    return { clock, ...services.replicaOptions, opened: (replica) => services.start(replica) };
+  }
+
+  serverAt(url: string): Server | undefined {
+    return this.#processes.get(url);
+  }
+
+  /** Describes a resource that a node still holds although all clients are gone; undefined if there is none. */
+  async leak(member: string): Promise<string | undefined> {
+    for (const { process, services } of this.#processes.values()) {
+      if (!process.alive) continue;
+      const { inFlight, watchers } = services;
+      if (inFlight.count > 0) return `${process.name} has ${inFlight.count} requests in flight`;
+      if (watchers.streams > 0 || watchers.watches !== 0)
+        return `${process.name} has ${watchers.streams} watch streams and ${watchers.watches} watches`;
+    }
+    const { replica, clock } = this.#processes.get(urlOf(member))!.services;
+    const deadline = clock.now() + 5_000;
+    const query = { ...withPrefix(leasePrefix), entriesMax: 1_000, bytesMax: 1_000_000, keysOnly: true };
+    const { entries } = await replica().list(query, deadline);
+    // The record of an idempotency key is a lease of ten minutes, which is longer than a run.
+    const lease = entries.find(({ key }) => !key.includes("~done."));
+    if (lease !== undefined) return `${lease.key} has not expired`;
+    for (const key of this.#plan.keys) {
+      const tag = (await replica().read(registerOfKey(key), deadline))?.tag;
+      if (tag !== undefined) return `${key} has outlived its lease ${tag}`;
+    }
+    return undefined;
+  }
+}
+
+function restLockCall({ services, pipeline }: RpcServer, events: CallEvents): Call {
+  const closed = new AbortController();
+  const { signal } = closed;
+  const serve = async (request: RestLockRequest): Promise<void> => {
+    const context = withCaller(services, services.access.anonymous);
+    const deadline = services.clock.now() + request.waitMs + 2 * services.requestTimeoutMs;
+    const call = { name: restLockPath, deadline, signal, isClosed: () => signal.aborted };
+    const { fence } = await pipeline.invoke(context, acquireWithKeepAlive, { ...request, value: "" }, call);
+    events.message(Buffer.from(String(fence)));
+  };
+  return {
+    write: (message) => {
+      // The caller treats every error response alike, so none needs a status.
+      const end = (): void => events.ended({ kind: "ok" });
+      serve(JSON.parse(Buffer.from(message).toString()) as RestLockRequest).then(end, end);
+      return true;
+    },
+    cancel: () => closed.abort(),
+    end: () => {},
+    pause: () => {},
+    resume: () => {},
+  };
+}

@@ -1,0 +1,203 @@
+import { Simulation, type TraceEvent, type Violation } from "@quorate/simulator/services";
+import { ClientProcess, type Context } from "./context.ts";
+import { ClientFaults } from "./faults.ts";
+import { VirtualGlobals, drainMicrotasks } from "./globals.ts";
+import { History } from "./history.ts";
+import { absent } from "./model.ts";
+import { ClientNetwork } from "./network.ts";
+import { Nodes, urlOf } from "./nodes.ts";
+import { type Plan, planOf } from "./plan.ts";
+import { LockWorkload } from "./workloads/locks.ts";
+import { LogWorkload } from "./workloads/log.ts";
+import { StoreWorkload } from "./workloads/store.ts";
+import { WatchWorkload } from "./workloads/watch.ts";
+
+/** The result of one seed. Plain data. */
+export interface RunResult {
+  readonly seed: number;
+  readonly violation: Violation | undefined;
+  /** A hash of all events, equal for two runs of a seed. */
+  readonly hash: string;
+  readonly virtualMs: number;
+  /** How often each operation, outcome, error and fault occurred. */
+  readonly counts: Readonly<Record<string, number>>;
+  /** The most recent events, if `traceEvents` was given. */
+  readonly trace: readonly TraceEvent[];
+}
+
+/** The workloads and the faults stop after this long, even if operations are left. */
+const workloadMsMax = 2_500;
+/** Lock users and log producers keep going for at least this long. */
+const workloadMsMin = 1_500;
+/** How long the cluster may take to reach each expected state once the faults have stopped. */
+const recoveryMsMax = 30_000;
+/** Membership changes create nodes up to this one. */
+const nodesMax = 11;
+
+/** Runs one seed: the real client, services and replicas in virtual time. Runs in one thread must not overlap. */
+export async function runSeed(seed: number, traceEvents = 0): Promise<RunResult> {
+  const run = new Run(seed, traceEvents);
+  const onRejection = (error: unknown): void => run.fail(error);
+  // From here on the run continues in microtasks, as `drainMicrotasks` requires.
+  await new Promise(setImmediate);
+  process.on("unhandledRejection", onRejection);
+  await run.play();
+  // Node.js reports unhandled rejections only before the next turn of the event loop.
+  await new Promise(setImmediate);
+  process.off("unhandledRejection", onRejection);
+  return run.result();
+}
+
+/** Runs a seed twice, and reports a difference between the runs as a violation. */
+export async function runTwice(seed: number, traceEvents = 0): Promise<RunResult> {
+  const [first, second] = [await runSeed(seed, traceEvents), await runSeed(seed)];
+  if (first.violation !== undefined || first.hash === second.hash) return first;
+  const detail = `the trace hashes are ${first.hash} and ${second.hash}`;
+  return {
+    ...first,
+    violation: { invariant: "a seed is reproducible", rule: "simulator", detail, atMs: first.virtualMs },
+  };
+}
+
+class Run {
+  readonly #seed: number;
+  readonly #plan: Plan;
+  readonly #simulation: Simulation;
+  readonly #nodes: Nodes;
+  readonly #network: ClientNetwork;
+  readonly #context: Context;
+  readonly #counts: Record<string, number> = {};
+  #isOver = false;
+
+  constructor(seed: number, traceEvents: number) {
+    const plan = planOf(seed);
+    const simulation = new Simulation(seed, {
+      plan: plan.cluster,
+      guestOf: (name, clock) => this.#nodes.start(name, clock),
+      addressOf: urlOf,
+      settle: drainMicrotasks,
+      traceEvents,
+    });
+    this.#seed = seed;
+    this.#plan = plan;
+    this.#simulation = simulation;
+    this.#nodes = new Nodes(simulation, plan);
+    this.#network = new ClientNetwork(simulation, plan, (url) => this.#nodes.serverAt(url));
+    const count = (event: string): void => void (this.#counts[event] = (this.#counts[event] ?? 0) + 1);
+    this.#context = { plan, simulation, history: new History(simulation), isOver: () => this.#isOver, count };
+  }
+
+  async play(): Promise<void> {
+    const simulation = this.#simulation;
+    const globals = new VirtualGlobals(simulation.time, simulation.stream.fork("globals"));
+    try {
+      const isFormed = await simulation.bootstrap();
+      if (!isFormed || !(await simulation.run("workload", 10 * recoveryMsMax, () => this.#script(globals)))) return;
+      this.#context.count(this.#context.history.check() ? "history decided" : "history undecided");
+    } catch (error) {
+      this.fail(error);
+    } finally {
+      globals.restore();
+    }
+  }
+
+  fail(error: unknown): void {
+    this.#simulation.watch.accuse("no exception is uncaught", "liveness", String((error as Error).stack ?? error));
+  }
+
+  result(): RunResult {
+    const { watch, trace, time } = this.#simulation;
+    const counts = { ...this.#counts };
+    for (const [outcome, count] of Object.entries(this.#context.history.counts())) counts[`outcome ${outcome}`] = count;
+    for (const [fault, count] of watch.faults) counts[`fault ${fault}`] = count;
+    const { violation } = watch;
+    return { seed: this.#seed, violation, hash: trace.hash, virtualMs: time.nowMs, counts, trace: trace.events };
+  }
+
+  async #script(globals: VirtualGlobals): Promise<void> {
+    const [plan, simulation, context] = [this.#plan, this.#simulation, this.#context];
+    const { time, stream } = simulation;
+    const processes = Array.from({ length: plan.clients }, (_, index) => this.#process(`c${index + 1}`));
+    const spawn = (count: number, first: number, work: (process: ClientProcess) => Promise<void>): Promise<void>[] =>
+      Array.from({ length: count }, (_, index) => {
+        const process = processes.at((first + index) % processes.length)!;
+        return process.spawn(() => work(process));
+      });
+    const [store, locks, log] = [new StoreWorkload(context), new LockWorkload(context), new LogWorkload(context)];
+    const watcher = new WatchWorkload(context);
+    const faults = new ClientFaults(context, this.#network, processes);
+
+    simulation.startFaults();
+    faults.resetDeadConnections();
+    const watching = spawn(plan.watchers, stream.below(plan.clients), (process) => watcher.work(process));
+    const storing = Promise.all(spawn(plan.clients * plan.workers, 0, (process) => store.work(process)));
+    const others = Promise.all([
+      ...spawn(plan.lockers, 0, (process) => locks.work(process)),
+      ...spawn(plan.producers, 1, (process) => log.produce(process)),
+      ...spawn(Math.min(1, plan.producers), 0, (process) => log.consume(process)),
+      simulation.changeMembers(),
+      faults.inject(),
+    ]);
+    const minimum = time.sleep(plan.lockers + plan.producers > 0 ? workloadMsMin : 0);
+    await Promise.race([Promise.all([storing, minimum]), time.sleep(workloadMsMax)]);
+    this.#isOver = true;
+    simulation.stopFaults();
+    simulation.trace.note("calm", "faults", 0, () => "the faults stop");
+    await Promise.all([storing, others]);
+    // Delayed requests arrive before the final reads, so that a wrong `not-applied` shows.
+    await time.sleep(faults.endsAtMs - time.nowMs);
+    store.allowExpiry();
+    context.count(
+      `members ${(await simulation.stableMembers()).length === simulation.cluster.nodes.length ? "kept" : "changed"}`,
+    );
+
+    const auditor = this.#process("auditor");
+    await auditor.spawn(async () => {
+      await store.readAll(auditor);
+      await store.checkUnusedKeys(auditor);
+      if (plan.producers > 0) await log.check(auditor);
+      if (plan.lockers > 0) await locks.checkFree(auditor);
+      if (plan.watchers === 0) return;
+      await this.#eventually("a watch delivers the last value of every key", async () => {
+        const values = await store.readAll(auditor);
+        const key = plan.keys.find((each) => values.get(each) !== (watcher.values.get(each) ?? absent));
+        return key && `${key} is ${values.get(key)}, but the watch shows ${watcher.values.get(key)}`;
+      });
+    });
+    watcher.stop();
+    await Promise.all(watching);
+    await this.#checkResources([...processes, auditor], globals);
+  }
+
+  /** Closes the clients, and checks that neither they nor the nodes keep anything. */
+  async #checkResources(processes: readonly ClientProcess[], globals: VirtualGlobals): Promise<void> {
+    for (const process of processes) process.spawn(() => process.client.close());
+    await this.#eventually("no resource is left behind", async () => {
+      const [timer] = processes.flatMap((each) =>
+        globals.timersOf(each).map((text) => `${each.name} has a timer: ${text}`),
+      );
+      const [connection] = this.#network.connections;
+      const member = (await this.#simulation.stableMembers()).at(0)!;
+      return timer ?? (connection && `${connection.client.name} has a connection`) ?? this.#nodes.leak(member.name);
+    });
+    await this.#simulation.checkCleanup();
+  }
+
+  /** Polls until `problem` finds none, and reports a violation if that takes too long. */
+  async #eventually(invariant: string, problem: () => Promise<string | undefined>): Promise<void> {
+    const { time, watch } = this.#simulation;
+    for (const untilMs = time.nowMs + recoveryMsMax; ; await time.sleep(200)) {
+      const found = await problem();
+      if (found === undefined) return;
+      if (time.nowMs > untilMs) return watch.accuse(invariant, "liveness", found);
+    }
+  }
+
+  #process(name: string): ClientProcess {
+    const { cluster, stream, plan } = this.#simulation;
+    const present = stream.shuffled(cluster.nodes.map((node) => node.name));
+    // A client must still find the cluster when every node that it knew has been replaced.
+    const future = Array.from({ length: plan.changes > 0 ? nodesMax : 0 }, (_, index) => `n${index + 1}`);
+    return new ClientProcess(name, this.#network, [...new Set([...present, ...future])].map(urlOf));
+  }
+}

@@ -1,0 +1,30 @@
+import { type AnyMachine, type TransitionRun, runTransition } from "@quorate/machine";
+import { type HostedMachine, type Machines, inlineMachines } from "@quorate/services";
+import { type Run, remoteChange } from "@quorate/services/transitions/evaluation";
+import { momentOf } from "@quorate/services/transitions/job";
+
+/**
+ * Hosts a machine as the sandbox of a node does: transitions run asynchronously, in batches, and may be forwarded to other
+ * nodes. `delay` stands for the round trip to the sandbox process.
+ */
+export function sandboxed(machine: AnyMachine, delay: () => Promise<void>): Machines {
+  const inline = inlineMachines([machine]).get(machine.name)!;
+  const run: Run = async (start, steps) => {
+    await delay();
+    let { state, version } = start;
+    return steps.map((step): TransitionRun => {
+      const result = runTransition(machine, step[0], state, step[1] ?? undefined, momentOf(step), version);
+      if (result.kind === "applied" && result.state !== undefined) [state, version] = [result.state, inline.version];
+      return result;
+    });
+  };
+  const { version, fingerprint } = inline;
+  const hosted: HostedMachine = {
+    ...inline,
+    check: (...args) => delay().then(() => inline.check(...args)),
+    change: (_, step) => remoteChange({ run, isForwarded: false, version, fingerprint }, step),
+    mayTravel: () => true,
+    forwardedChange: (_, step) => remoteChange({ run, isForwarded: true, version, fingerprint }, step),
+  };
+  return new Map([[machine.name, hosted]]);
+}

@@ -1,0 +1,41 @@
+import { execFile } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { expect, it } from "vitest";
+
+const script = fileURLToPath(new URL("../../tools/simulate.ts", import.meta.url));
+
+/** Runs the command in its own process, where the simulation is faster than under vitest's module loader. */
+async function simulate(...args: readonly string[]): Promise<string> {
+  const command = ["--conditions=@quorate/source", script, "--clients", ...args];
+  const { stdout } = await promisify(execFile)(process.execPath, command).catch((error: Error & { stdout: string }) => {
+    throw new Error(`${error.message}\n${error.stdout}`);
+  });
+  return stdout;
+}
+
+it("finds no violation in 200 seeds, which exercise every workload", { timeout: 900_000 }, async () => {
+  const output = await simulate("--from", process.env["SEED"] ?? "1", "--seeds", "200", "--jobs", "1");
+  expect(output).toMatch(/^200 of 200 seeds in .*, 0 violations$/m);
+  for (const expected of [
+    /^outcome: applied [1-9]\d*, not-applied [1-9]\d*, unknown [1-9]/m,
+    /^idempotent: call repeated/m,
+    /^lock: acquired/m,
+    /^log: append/m,
+    /^watch: event/m,
+    /^members: changed/m,
+  ]) {
+    expect(output).toMatch(expected);
+  }
+  // A history that the checker cannot decide proves nothing, so that must stay rare.
+  expect(Number(/^history: decided (\d+)/m.exec(output)?.[1])).toBeGreaterThanOrEqual(190);
+});
+
+it("replays one seed", async () => {
+  expect(await simulate("--seed", "1")).toMatch(/^trace [0-9a-f]{16}, \d+ ms of virtual time$/m);
+});
+
+it.each(["--resume", "--plan"])("rejects %s", async (flag) => {
+  const args = flag === "--plan" ? ["--seed", "1", flag, "{}"] : [flag, "progress.json"];
+  await expect(simulate(...args)).rejects.toThrow(`${flag} cannot be combined with --clients`);
+});

@@ -1,0 +1,18 @@
+import { expect, it } from "vitest";
+import { runTwice } from "./run.ts";
+import { runSeeds, violationText } from "./summary.ts";
+
+const firstSeed = Number(process.env["SEED"]);
+
+it("finds no violation in a few seeds", async () => {
+  const { violations, counts } = await runSeeds(firstSeed + 1, firstSeed + 3);
+  expect(violations.map(violationText)).toEqual([]);
+  expect(counts["outcome applied"]).toBeGreaterThan(0);
+});
+
+it("reproduces a seed exactly, and restores the timers, clocks and randomness", async () => {
+  const globals = () => [setTimeout, setImmediate, Date.now, Math.random, Reflect.get(performance, "now") as unknown];
+  const before = globals();
+  expect((await runTwice(firstSeed)).violation).toBeUndefined();
+  expect(globals()).toEqual(before);
+});

@@ -1,0 +1,121 @@
+import type { Lease } from "@quorate/client";
+import type { Stream } from "@quorate/simulator/services";
+import { type ClientProcess, type Context, drawOptions, outcomeOf } from "../context.ts";
+import { sleep } from "../globals.ts";
+import { type RestLockRequest, restLockPath } from "../nodes.ts";
+
+const name = "lock";
+const ttlMs = 2_000;
+
+/** A caller that was told that it holds the lock. */
+interface Holder {
+  readonly name: string;
+  readonly fence: number;
+  /** Whether the caller may still rely on the lock. */
+  readonly isValid: () => boolean;
+  readonly release: () => Promise<void>;
+}
+
+/** Contends for one lock, through `client.lock` and as REST callers do, and checks mutual exclusion and fencing tokens. */
+export class LockWorkload {
+  readonly #context: Context;
+  readonly #stream: Stream;
+  #last: Holder | undefined;
+
+  constructor(context: Context) {
+    this.#context = context;
+    this.#stream = context.simulation.stream.fork("lock workload");
+  }
+
+  async work(process: ClientProcess): Promise<void> {
+    const stream = this.#stream;
+    while (!this.#context.isOver()) {
+      await sleep(stream.between(0, 100));
+      try {
+        await (stream.chance(0.5) ? this.#useClient(process) : this.#useRest(process));
+      } catch (error) {
+        outcomeOf(this.#context, error);
+      }
+    }
+  }
+
+  /** Takes the lock once more while all clients are still open. This fails if a live lease keeps an abandoned place. */
+  async checkFree(process: ClientProcess): Promise<void> {
+    const lock = await process.client.lock(name, { ttlMs, timeoutMs: 20_000 }).catch((error: unknown) => {
+      this.#context.simulation.watch.accuse("an abandoned lock becomes free", "R24, liveness", String(error));
+    });
+    if (lock === undefined) return;
+    await this.#hold({
+      name: process.name,
+      fence: lock.fence,
+      isValid: () => !lock.signal.aborted,
+      release: () => lock.release(),
+    });
+  }
+
+  async #useClient(process: ClientProcess): Promise<void> {
+    const lock = await process.client.lock(name, { ttlMs, ...drawOptions(this.#context, this.#stream, process) });
+    await this.#hold({
+      name: process.name,
+      fence: lock.fence,
+      isValid: () => !lock.signal.aborted,
+      release: () => lock.release(),
+    });
+  }
+
+  /** A REST caller brings its own lease, waits in a single request, and retries with that lease if the request fails. */
+  async #useRest(process: ClientProcess): Promise<void> {
+    const lease = await process.client.lease({ ttlMs });
+    try {
+      for (let attempt = 0; attempt < 4 && !lease.signal.aborted; attempt++) {
+        const fence = await this.#post(process, lease);
+        if (fence === undefined) continue;
+        const isValid = (): boolean => !lease.signal.aborted;
+        return await this.#hold({ name: `${process.name} (REST)`, fence, isValid, release: () => lease.end() });
+      }
+    } finally {
+      await lease.end();
+    }
+  }
+
+  /** Sends one request on a new connection. Resolves with the fencing token, or with undefined if there is none. */
+  async #post(process: ClientProcess, lease: Lease): Promise<number | undefined> {
+    const { timeoutMs, signal } = drawOptions(this.#context, this.#stream, process);
+    const connection = await process.transport.connect(this.#stream.pick(process.client.endpoints)).ready;
+    if (connection === undefined) return undefined;
+    const { promise, resolve } = Promise.withResolvers<number | undefined>();
+    const giveUp = (): void => resolve(undefined);
+    const timer = setTimeout(giveUp, timeoutMs);
+    signal?.addEventListener("abort", giveUp);
+    const request: RestLockRequest = { name, lease: lease.id, waitMs: this.#stream.pick([0, 100, 1_000, 1_000]) };
+    const events = { message: (bytes: Buffer) => resolve(Number(bytes.toString())), ended: giveUp };
+    connection.call(restLockPath, undefined, events).write(Buffer.from(JSON.stringify(request)));
+    const fence = await promise;
+    clearTimeout(timer);
+    connection.destroy();
+    return fence;
+  }
+
+  async #hold(holder: Holder): Promise<void> {
+    const { simulation, count } = this.#context;
+    const { name: who, fence } = holder;
+    // A caller that was frozen may read its response after its lease has run out.
+    if (holder.isValid()) {
+      count("lock acquired");
+      simulation.trace.note("locked", who, fence, () => `with fencing token ${fence}`);
+      const last = this.#last;
+      if (last?.isValid() === true) {
+        simulation.watch.accuse("a lock has one holder", "R24", `${who} acquired the lock while ${last.name} held it`);
+      } else if (last !== undefined && fence <= last.fence) {
+        simulation.watch.accuse(
+          "fencing tokens increase",
+          "R24",
+          `${who} got ${fence} after ${last.name} got ${last.fence}`,
+        );
+      }
+      this.#last = holder;
+      await sleep(this.#stream.pick([5, 50, 300]));
+    }
+    await holder.release();
+  }
+}

@@ -1,0 +1,111 @@
+import type { Client } from "@quorate/client";
+import { type Log, openLog } from "@quorate/log";
+import type { Stream } from "@quorate/simulator/services";
+import { type ClientProcess, type Context, drawOptions, outcomeOf } from "../context.ts";
+import { sleep } from "../globals.ts";
+
+/** Appends unique events to one log, while a consumer reads them and trims what it has read. */
+export class LogWorkload {
+  readonly #context: Context;
+  readonly #stream: Stream;
+  readonly #logs = new WeakMap<Client, Log<number>>();
+  /** Where each event is, and which event each position has, by what producers and the consumer were told. */
+  readonly #positions = new Map<number, number>();
+  readonly #events = new Map<number, number>();
+  readonly #acknowledged = new Set<number>();
+  readonly #notApplied = new Set<number>();
+  readonly #consumed = new Set<number>();
+  #lastEvent = 0;
+  #highestAcknowledged = -1;
+  /** The consumer has read every event before this position. */
+  #next = 0;
+
+  constructor(context: Context) {
+    this.#context = context;
+    this.#stream = context.simulation.stream.fork("log workload");
+  }
+
+  async produce(process: ClientProcess): Promise<void> {
+    const { isOver, count } = this.#context;
+    while (!isOver()) {
+      await sleep(this.#stream.between(0, 40));
+      const [event, floor] = [++this.#lastEvent, this.#highestAcknowledged];
+      try {
+        const { position } = await this.#logOf(process).append(
+          [event],
+          drawOptions(this.#context, this.#stream, process),
+        );
+        count("log append");
+        this.#acknowledged.add(event);
+        this.#highestAcknowledged = Math.max(this.#highestAcknowledged, position);
+        this.#place(event, position);
+        if (position <= floor)
+          this.#fail("appends are ordered", `event ${event} got position ${position} after ${floor} was acknowledged`);
+      } catch (error) {
+        if (outcomeOf(this.#context, error) === "not-applied") this.#notApplied.add(event);
+      }
+    }
+  }
+
+  async consume(process: ClientProcess): Promise<void> {
+    while (!this.#context.isOver()) {
+      await sleep(this.#stream.between(0, 40));
+      if (!(await this.#read(process)) || !this.#stream.chance(0.7)) continue;
+      await this.#logOf(process)
+        .trim(this.#next, drawOptions(this.#context, this.#stream, process))
+        .catch((error: unknown) => outcomeOf(this.#context, error));
+    }
+  }
+
+  /** Reads the rest of the log, and compares what the consumer saw with what the producers were told. */
+  async check(process: ClientProcess): Promise<void> {
+    while (!(await this.#read(process))) await sleep(100);
+    for (const event of this.#acknowledged) {
+      if (!this.#consumed.has(event)) this.#fail("no acknowledged append is lost", `event ${event} was never read`);
+    }
+    for (const event of this.#notApplied) {
+      if (this.#consumed.has(event))
+        this.#fail("a call reported as not applied has no effect", `event ${event} is in the log`);
+    }
+  }
+
+  /** Reads to the end of the log. Resolves with false if the read failed. */
+  async #read(process: ClientProcess): Promise<boolean> {
+    try {
+      const log = this.#logOf(process);
+      const { end } = await log.bounds();
+      for await (const { event, position } of log.read({ from: this.#next })) {
+        this.#place(event, position);
+        this.#consumed.add(event);
+        this.#next = position + 1;
+      }
+      // Only a trim at the end of the log deletes the last batch.
+      this.#next = Math.max(this.#next, end);
+      return true;
+    } catch (error) {
+      outcomeOf(this.#context, error);
+      return false;
+    }
+  }
+
+  #place(event: number, position: number): void {
+    const [knownPosition = position, knownEvent = event] = [this.#positions.get(event), this.#events.get(position)];
+    if (knownPosition !== position) {
+      this.#fail("an append happens at most once", `event ${event} is at positions ${knownPosition} and ${position}`);
+    } else if (knownEvent !== event) {
+      this.#fail("a log position has one event", `position ${position} has events ${knownEvent} and ${event}`);
+    }
+    this.#positions.set(event, position);
+    this.#events.set(position, event);
+  }
+
+  #logOf({ client }: ClientProcess): Log<number> {
+    const log = this.#logs.get(client) ?? openLog<number>(client, "events");
+    this.#logs.set(client, log);
+    return log;
+  }
+
+  #fail(invariant: string, detail: string): void {
+    this.#context.simulation.watch.accuse(invariant, "R16", detail);
+  }
+}
