@@ -303,7 +303,7 @@ function listOf(operator: Operator): Client["list"] {
   function list(what?: AnyMachine | string | ListOptions, options?: ListOptions): AsyncIterableIterator<unknown> {
     const isMachine = typeof what === "string" || (what !== undefined && "transitions" in what);
     if (!isMachine && options !== undefined)
-      throw invalid("list takes a single options object: use list(options) or list(machine, options)");
+      throw invalid("list() takes a single options object: use list(options) or list(machine, options)");
     return isMachine ? listStates(operator, what, options) : listEntries(operator, what);
   }
   return list;
@@ -346,7 +346,7 @@ function checkOptions(options: ConnectOptions): {
 
 function checkDiscovery(discovery: unknown = true): boolean {
   if (typeof discovery === "boolean") return discovery;
-  throw new TypeError(`discovery must be true or false, got ${discovery === null ? "null" : typeof discovery}`);
+  throw new TypeError(`\`discovery\` must be true or false, got ${discovery === null ? "null" : typeof discovery}`);
 }
 
 function checkTls(tls: TlsOptions | undefined, token: string | undefined): Renewal {

@@ -141,7 +141,7 @@ export class KeyValue {
 function conditionOf({ ifAbsent, ifRevision }: PutOptions): ExpectedContent | undefined {
   if (ifAbsent !== undefined) requireFlags({ ifAbsent });
   if (ifAbsent !== true) return revisionCondition(ifRevision);
-  if (ifRevision !== undefined) throw invalid("ifAbsent and ifRevision cannot be combined");
+  if (ifRevision !== undefined) throw invalid("`ifAbsent` and `ifRevision` cannot be combined");
   return { kind: "absent" };
 }
 
@@ -161,5 +161,5 @@ export function requireExpected(expected: ExpectedEntry): ExpectedContent {
   if (absent === true && revision === undefined) return { kind: "absent" };
   if (absent === undefined && revision !== undefined)
     return { kind: "revision", revision: requireText("revision", revision) };
-  throw invalid("expected must be either { revision } or { absent: true }");
+  throw invalid("`expected` must be either { revision } or { absent: true }");
 }

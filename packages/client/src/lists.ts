@@ -157,7 +157,8 @@ async function* pagesOf<Listed>(
     throw invalid(`limit must be a non-negative integer, got ${describeValue(limit)}`);
   }
   if (snapshot) {
-    if (after !== "" || options.limit !== undefined) throw invalid("snapshot cannot be combined with after or limit");
+    if (after !== "" || options.limit !== undefined)
+      throw invalid("`snapshot` cannot be combined with `after` or `limit`");
     return yield await wholeOf(ask, { ...wholeList, prefix, reverse, snapshot });
   }
   let left = limit;

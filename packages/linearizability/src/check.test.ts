@@ -136,7 +136,7 @@ describe("a check", () => {
     expect(checkHistory(machine, history.slice(1), { statesMax: 1000 }).kind).toBe("violation");
     const strange = [{ ...call("toString", undefined, 0), output: items }];
     expect(() => checkHistory(machine, strange, { statesMax: 9 })).toThrow(
-      'machine "list" has no transition "toString"; it has read, append',
+      'state machine "list" has no transition "toString"; it has read, append',
     );
   });
 
@@ -184,7 +184,7 @@ describe("a check", () => {
       [cas, { ...at, input: { kind: "compare-and-set", value: 1 } }, "expected value must be a string"],
       [counterModel(), { ...at, input: { kind: "increment" } }, 'input.kind must be "read" or "add"'],
       [counterModel(), { ...at, input: { kind: "add", amount: "1" } }, 'amount must be an integer, got "1"'],
-      [machine, { ...at, input: null }, 'machine "list" has no transition undefined; it has read, append'],
+      [machine, { ...at, input: null }, 'state machine "list" has no transition undefined; it has read, append'],
       [machine, { ...at, input: { transition: "read" }, output: 1 }, '"rejected", got the output 1'],
     ] as never;
     for (const [of, operation, message] of cases) {

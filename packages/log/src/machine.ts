@@ -96,7 +96,7 @@ function commandOf(definition: AnyMachine, transition: string, input: unknown): 
   const checked = checkTransition(definition, transition, input);
   switch (checked.kind) {
     case "unknown-transition":
-      throw failure("UNKNOWN_TRANSITION", `machine ${name} has no transition ${JSON.stringify(transition)}`, {
+      throw failure("UNKNOWN_TRANSITION", `state machine ${name} has no transition ${JSON.stringify(transition)}`, {
         metadata: { known: checked.known.join() },
       });
     case "invalid-input":

@@ -44,6 +44,6 @@ const timeless: TransitionContext = {
 
 function noMoment(): TypeError {
   return new TypeError(
-    "now, random and afterMs are unavailable, because the caller supplied no timestamp and random seed (`moment`) for this transition",
+    "`now`, `random` and `afterMs` are unavailable, because the caller supplied no timestamp and random seed (`moment`) for this transition",
   );
 }

@@ -163,7 +163,9 @@ export function findTransition(machine: AnyMachine, name: string): AnyTransition
 
 function checkVersion(version: unknown, migrate: unknown, owner: string): Pick<AnyMachine, "version" | "migrate"> {
   if (migrate !== undefined && typeof migrate !== "function") {
-    throw new TypeError(`migrate of ${owner} must be a function (state, version) => state, got ${typeof migrate}`);
+    throw new TypeError(
+      `the \`migrate\` option of ${owner} must be a function (state, version) => state, got ${typeof migrate}`,
+    );
   }
   const given = migrate === undefined ? {} : { migrate: migrate as Migrate };
   if (version === undefined) return given;

@@ -280,7 +280,7 @@ describe("transitionChange", () => {
 
   it("is misused with an unknown transition or an input that is not JSON", () => {
     expect(() => transitionChange(icbm, "constructor", {})).toThrow(
-      new TypeError('machine "icbm" has no transition "constructor"'),
+      new TypeError('state machine "icbm" has no transition "constructor"'),
     );
     expect(() => transitionChange(icbm, "sign", { general: 1n })).toThrow(
       new TypeError("a bigint at input.general is not JSON"),

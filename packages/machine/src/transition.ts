@@ -173,7 +173,7 @@ export function decodeState<State>(
 function transitionOf(machine: AnyMachine, name: string): Found {
   const transition = findTransition(machine, name);
   if (transition !== undefined) return { machine, name, transition };
-  throw new TypeError(`machine ${JSON.stringify(machine.name)} has no transition ${JSON.stringify(name)}`);
+  throw new TypeError(`state machine ${JSON.stringify(machine.name)} has no transition ${JSON.stringify(name)}`);
 }
 
 function decide(make: () => TransitionRun): Decision<TransitionResult> {

@@ -145,18 +145,20 @@ export async function serveReplica(options: ServeReplicaOptions): Promise<Served
 
 function checkOptions({ node, address, tls, insecure }: ServeReplicaOptions): void {
   if (typeof node !== "string" || node === "") {
-    throw new TypeError(`node must be a non-empty string, got ${JSON.stringify(node)}`);
+    throw new TypeError(`\`node\` must be a non-empty string, got ${JSON.stringify(node)}`);
   }
   const { host, secure } = placeOf(address);
   if (host === "0.0.0.0" || host === "::") {
     throw new TypeError(`address must name a host that peers can connect to, got ${address}`);
   }
   if (secure !== (tls !== undefined)) {
-    throw new TypeError(`address must be an https:// URL if tls is set, and an http:// URL otherwise, got ${address}`);
+    throw new TypeError(
+      `address must be an https:// URL if \`tls\` is set, and an http:// URL otherwise, got ${address}`,
+    );
   }
   const isLoopback = host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
   if (!secure && !isLoopback && insecure !== true) {
-    throw new TypeError(`address must be a loopback address unless tls or insecure is set, got ${address}`);
+    throw new TypeError(`address must be a loopback address unless \`tls\` or \`insecure\` is set, got ${address}`);
   }
 }
 

@@ -13,7 +13,7 @@ const placeholders: ReadonlySet<string> = new Set(["", "(anonymous)", "entry", "
 /** The error for a feature that needs a running actor. */
 export function unsupported(feature: string): TypeError {
   return new TypeError(
-    `${feature} is not supported, because no actors run in a transition; use raise, or do the work outside and send its result as an event`,
+    `${feature} is not supported, because no actors run in a transition; use raise(), or do the work outside and send its result as an event`,
   );
 }
 

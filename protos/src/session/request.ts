@@ -70,7 +70,7 @@ export function readRequests(message: Buffer): readonly ReceivedRequest[] {
     count++;
     if (operation?.kind === "txn")
       count += operation.compare.length + operation.success.length + operation.failure.length;
-    if (count > requestsMax) throw new DecodeError(`a message must have at most ${requestsMax} requests`);
+    if (count > requestsMax) throw new DecodeError(`a session message must have at most ${requestsMax} requests`);
   }
   return requests;
 }

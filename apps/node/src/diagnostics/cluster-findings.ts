@@ -213,7 +213,7 @@ function nodeFindings(report: NodeReport, newest: NodeReport, own: readonly Node
       "do not stop another member until this one has caught up; if it makes no progress, check its disk and network";
     findings.must(
       "behind",
-      `the node is catching up${standing.missing > 0 ? `, with at least ${standing.missing} registers remaining` : ""}`,
+      `the node is catching up${standing.missing > 0 ? `, with at least ${standing.missing} keys remaining` : ""}`,
       todo,
     );
   }

@@ -152,7 +152,7 @@ describe("a node in a program", () => {
       /^listening on a non-loopback address requires TLS .* or insecure/,
     );
     await expect(openIn("b", { nam: "b" } as object)).rejects.toThrow(/^unknown option nam;/);
-    await expect(openIn("b", { signal: {} as AbortSignal })).rejects.toThrow(/signal must be an AbortSignal/);
+    await expect(openIn("b", { signal: {} as AbortSignal })).rejects.toThrow(/`signal` must be an AbortSignal/);
     await expect(openIn("b", { join: [node.url], standby: true })).rejects.toThrow(
       "join and standby cannot be combined",
     );

@@ -114,9 +114,9 @@ export function readOpenOptions(options: OpenOptions): Opening {
   for (const [flag, value, origin] of tlsGiven(options.tls)) given.set(flag, { value, origin });
   if (bootstrap.length === 0) given.set("form", { value: true, origin: "peers" });
   if (log !== undefined && typeof log !== "function")
-    throw new UsageError(`log must be a function, got ${typeOf(log)}`);
+    throw new UsageError(`\`log\` must be a function, got ${typeOf(log)}`);
   if (signal !== undefined && !(signal instanceof AbortSignal))
-    throw new UsageError(`signal must be an AbortSignal, got ${typeOf(signal)}`);
+    throw new UsageError(`\`signal\` must be an AbortSignal, got ${typeOf(signal)}`);
   const read = readOptions(given);
   // An empty token usually comes from an unset environment variable.
   const wanted = {
@@ -131,7 +131,7 @@ export function readOpenOptions(options: OpenOptions): Opening {
 function listOf(peers: unknown): readonly string[] {
   if (typeof peers !== "object" || peers === null || Array.isArray(peers)) {
     throw new UsageError(
-      `peers must be an object of URLs by node name, such as { a: "http://10.0.0.1:4270" }, got ${typeOf(peers)}`,
+      `\`peers\` must be an object that maps node names to URLs, such as { a: "http://10.0.0.1:4270" }, got ${typeOf(peers)}`,
     );
   }
   return Object.entries(peers).map(([name, url]) => `${name}=${String(url)}`);
@@ -139,11 +139,11 @@ function listOf(peers: unknown): readonly string[] {
 
 function machinesIn({ machines = [] }: OpenOptions): readonly AnyMachine[] {
   if (!Array.isArray(machines) || !machines.every(isMachineDefinition)) {
-    throw new UsageError("machines must be an array of definitions created by defineMachine()");
+    throw new UsageError("`machines` must be an array of state machines created by defineMachine()");
   }
   const names = machines.map(({ name }) => name);
   const twice = names.find((name, index) => names.indexOf(name) !== index);
-  if (twice !== undefined) throw new UsageError(`machines must have unique names, got ${twice} twice`);
+  if (twice !== undefined) throw new UsageError(`state machines must have unique names, got ${twice} twice`);
   return machines;
 }
 

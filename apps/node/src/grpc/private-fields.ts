@@ -9,5 +9,7 @@ const reported = new Set<string>();
 export function warnOfMissingField({ log }: Pick<Services, "log">, field: string): void {
   if (reported.has(field)) return;
   reported.add(field);
-  log.warn(`cannot access ${field} in this version, so the memory limit for large gRPC messages is not enforced`);
+  log.warn(
+    `cannot access ${field} in the installed version of Node.js or grpc-js, so the memory limit for large gRPC messages is not enforced`,
+  );
 }

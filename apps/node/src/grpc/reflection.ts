@@ -32,7 +32,7 @@ export function addReflection(server: Pick<Server, "addService">, guard: Guard):
 function lazily(path: string, guard: Guard): Parameters<Server["addService"]> {
   let method: Reflect | undefined;
   const known = (): Reflect => {
-    if (method === undefined) throw new Error("a reflection message was read before its handler was loaded");
+    if (method === undefined) throw new Error("a gRPC reflection message was read before its handler was loaded");
     return method;
   };
   const definition: Reflect = {

@@ -97,7 +97,7 @@ function goOn(): void {
 
 function work(loaded: ReadonlyMap<string, AnyMachine>, job: Job): Done {
   const machine = loaded.get(job.machine);
-  if (machine === undefined) throw new Error(`machine ${job.machine} is not loaded`);
+  if (machine === undefined) throw new Error(`state machine ${job.machine} is not loaded`);
   const endBy = performance.now() + runMsMax;
   if (job.kind === "check") {
     const checks: Checked[] = [];

@@ -135,7 +135,7 @@ describe("the machines of a node", () => {
   it("that never finish loading are given up by name", async () => {
     const endless = file("endless.ts", "await new Promise(() => {}); export default 1;");
     const { error } = (await load(endless)) ?? {};
-    expect(error).toContain(`--machines ${endless}: cannot be loaded: loading timed out after 300ms`);
+    expect(error).toContain(`--machines ${endless}: cannot be loaded: importing the module timed out after 300ms`);
   });
 
   it("an export under two names is one machine", async () => {
@@ -185,7 +185,7 @@ describe("the machines of a node", () => {
       `import { defineMachine } from "@quorate/machine"; export default ${counter("same")};`,
       '"same" was already loaded',
     ],
-    ["missing from the file", "export const answer = 42;", "exports no machine (it exports answer)"],
+    ["missing from the file", "export const answer = 42;", "exports no state machine (it exports answer)"],
     ["in a file that does not parse", "\nexport default {;", "refused.ts:2"],
     ["in a file that imports a missing one", 'import "./absent";', "Cannot find module"],
     ["in a file that throws", 'throw new Error("no luck");', "cannot be loaded: no luck"],

@@ -24,7 +24,9 @@ export async function loadMachines(
     for (const file of new Set(files)) {
       for (const machine of await machinesIn(file, timeoutMs)) {
         if (machines.has(machine.name)) {
-          throw refusal(`--machines ${file}: machine names must be unique, but "${machine.name}" is already loaded`);
+          throw refusal(
+            `--machines ${file}: state machine names must be unique, but "${machine.name}" is already loaded`,
+          );
         }
         machines.set(machine.name, machine);
         // Node identifies a module by its real path.
@@ -49,7 +51,7 @@ async function machinesIn(file: string, timeoutMs: number): Promise<readonly Any
   if (machines.size === 0) {
     const names = Object.keys(exported).join(", ") || "nothing";
     throw refusal(
-      `--machines ${file}: exports no machine (it exports ${names}); add export default defineMachine({ … })`,
+      `--machines ${file}: exports no state machine (it exports ${names}); add export default defineMachine({ … })`,
     );
   }
   return [...machines];
@@ -59,7 +61,7 @@ async function importWithin(file: string, timeoutMs: number): Promise<Record<str
   const timeout = new AbortController();
   const late = sleep(timeoutMs, undefined, { signal: timeout.signal }).then(() => {
     throw new Error(
-      `loading timed out after ${formatDurationMs(timeoutMs)}; check for a top-level await that never resolves`,
+      `importing the module timed out after ${formatDurationMs(timeoutMs)}; check for a top-level await that never resolves`,
     );
   });
   late.catch(() => undefined);

@@ -50,7 +50,7 @@ export function requireTimeout(timeoutMs: unknown): number {
 /** Validates an optional AbortSignal. */
 export function requireSignal(signal: unknown): AbortSignal | undefined {
   if (signal === undefined || signal instanceof AbortSignal) return signal;
-  throw invalid(`signal must be an AbortSignal, got ${typeName(signal)}`);
+  throw invalid(`\`signal\` must be an AbortSignal, got ${typeName(signal)}`);
 }
 
 /**

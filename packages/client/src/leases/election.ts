@@ -39,7 +39,7 @@ export function electionOf(runner: Runner, locks: Locks, name: string): Election
     async campaign(proposal, options = {}) {
       requireOptions(options, "ttlMs");
       if (proposal !== undefined && typeof proposal !== "string") {
-        throw invalid(`proposal must be a string, got ${typeof proposal}`);
+        throw invalid(`\`proposal\` must be a string, got ${typeof proposal}`);
       }
       const lock = await locks.acquire(name, { ...options, value: proposal }, true);
       return {

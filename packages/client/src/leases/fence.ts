@@ -12,7 +12,7 @@ export class Fence {
 
   /** Returns true and records the token, unless a higher token has already been accepted. */
   admits(fence: number): boolean {
-    if (!Number.isSafeInteger(fence)) throw new TypeError(`fence must be an integer, got ${String(fence)}`);
+    if (!Number.isSafeInteger(fence)) throw new TypeError(`\`fence\` must be an integer, got ${String(fence)}`);
     if (fence < this.last) return false;
     this.last = fence;
     return true;

@@ -86,6 +86,6 @@ export function leasesOf(runner: Runner): Leases {
 /** Validates the options that make a key expire. Returns undefined if neither is set. */
 export function requireExpiry({ lease, ttlMs }: Life): Extract<TxnStep, { readonly kind: "expiringPut" }>["expiry"] {
   if (lease === undefined) return ttlMs === undefined ? undefined : { kind: "ttlMs", ttlMs: requireTtl(ttlMs) };
-  if (ttlMs !== undefined) throw invalid("lease and ttlMs cannot be combined");
+  if (ttlMs !== undefined) throw invalid("`lease` and `ttlMs` cannot be combined");
   return { kind: "lease", lease: requireText("lease", typeof lease === "object" && lease !== null ? lease.id : lease) };
 }

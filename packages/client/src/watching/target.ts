@@ -47,20 +47,21 @@ export function targetOf(what: Watchable, options: WatchOptions): Target {
     const twice = (["id", "prefix"] as const).find(
       (name) => what[name] !== undefined && (options[name] ?? what[name]) !== what[name],
     );
-    if (twice !== undefined) throw invalid(`${twice} must be given only once`);
+    if (twice !== undefined)
+      throw invalid(`\`${twice}\` must be given only once, in the watch target or in the options`);
     return machine(what.machine, what.id ?? id, what.prefix ?? prefix);
   }
   requireOnly(what, ["key", "prefix"]);
   if (id !== undefined || prefix !== undefined)
-    throw invalid("the id and prefix options apply only to state machine watches");
+    throw invalid("the `id` and `prefix` options apply only to state machine watches");
   if ((what.key === undefined) === (what.prefix === undefined))
-    throw invalid("watch target must have exactly one of key and prefix");
+    throw invalid("watch target must have exactly one of `key` and `prefix`");
   if (what.key !== undefined) return { key: requireText("key", what.key) };
   return { prefix: requirePrefix(what.prefix) };
 }
 
 function machine(name: string, id: string | undefined, prefix: string | undefined): Target {
-  if (id !== undefined && prefix !== undefined) throw invalid("id and prefix cannot be combined in a watch");
+  if (id !== undefined && prefix !== undefined) throw invalid("`id` and `prefix` cannot be combined in a watch");
   return {
     machine: {
       name: requireText("machine name", name),

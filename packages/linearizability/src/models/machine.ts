@@ -95,7 +95,7 @@ function run(machine: MachineLike, state: string, { transition, input }: Machine
 }
 
 function unknownTransition({ name, transitions }: MachineLike, transition: unknown): string {
-  return `machine ${textOf(name)} has no transition ${textOf(transition)}; it has ${Object.keys(transitions).join(", ")}`;
+  return `state machine ${textOf(name)} has no transition ${textOf(transition)}; it has ${Object.keys(transitions).join(", ")}`;
 }
 
 function copyOf(value: unknown): unknown {

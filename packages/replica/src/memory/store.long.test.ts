@@ -23,8 +23,8 @@ describe("a memory store", () => {
     await killed.write(batch);
     const restarted = createMemoryStore(disk);
     expect((await restarted.open()).sequence).toBe(1);
-    await expect(killed.write(batch)).rejects.toThrow("another store was opened");
-    await expect(killed.get(["key"])).rejects.toThrow("another store was opened");
+    await expect(killed.write(batch)).rejects.toThrow("another instance was opened");
+    await expect(killed.get(["key"])).rejects.toThrow("another instance was opened");
     expect(await restarted.write(batch)).toBe(2);
   });
 

@@ -21,7 +21,7 @@ export function createMemoryDisk(): MemoryDisk {
  * rejects all further calls, as if its process had been killed.
  */
 export function createMemoryStore(disk: MemoryDisk): AcceptorStore {
-  if (!(disk instanceof Disk)) throw new TypeError("disk must be a value returned by createMemoryDisk()");
+  if (!(disk instanceof Disk)) throw new TypeError("`disk` must be a value returned by createMemoryDisk()");
   return new MemoryStore(disk);
 }
 
@@ -83,7 +83,8 @@ class MemoryStore implements AcceptorStore {
   }
 
   async open(): Promise<StoreHead> {
-    if (this.#state !== "new") throw new Error("a store can be opened only once; create a new store on the same disk");
+    if (this.#state !== "new")
+      throw new Error("a store instance can be opened only once; create a new instance on the same disk");
     this.#state = "open";
     const disk = this.#disk;
     disk.owner = this;
@@ -160,9 +161,9 @@ class MemoryStore implements AcceptorStore {
 
   #use(): Disk {
     if (this.#state === "new") throw new Error("the store is not open yet: await open() first");
-    if (this.#state === "closed") throw new Error("the store is closed; create a new store on the same disk");
+    if (this.#state === "closed") throw new Error("the store is closed; create a new store instance on the same disk");
     if (this.#disk.owner !== this)
-      throw new Error("this store is no longer usable because another store was opened on its disk");
+      throw new Error("this store instance is no longer usable because another instance was opened on its disk");
     return this.#disk;
   }
 }

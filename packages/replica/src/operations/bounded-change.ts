@@ -54,8 +54,10 @@ function checkDecision(decision: Decision<unknown>): void {
   if (kind === "keep" || kind === "delete") return;
   if (kind === "write") return checkPayload(decision.payload);
   if ((decision as unknown) instanceof Promise)
-    throw new TypeError("a change must be synchronous, but it returned a promise");
-  throw new TypeError(`kind must be "keep", "write" or "delete", got ${String(kind)}`);
+    throw new TypeError("a change function must be synchronous, but it returned a promise");
+  throw new TypeError(
+    `the \`kind\` returned by a change function must be "keep", "write" or "delete", got ${String(kind)}`,
+  );
 }
 
 /** Throws for a payload that is not bytes, such as a string, which would be stored as zeros. */

@@ -99,7 +99,7 @@ async function callOf(
   if (check.kind === "rejected") return check.isUntried ? untriedMs : undefined;
   // During a rolling update, only some nodes have the code that set the alarm.
   if (code !== machine.fingerprint && now < at + updateMsMax) return elsewhereMs;
-  const why = check.kind === "invalid-input" ? check.message : "the machine has no such transition";
+  const why = check.kind === "invalid-input" ? check.message : "the state machine has no such transition";
   node.log.error(
     { machine: machine.name, id, transition, alarm: name },
     `dropped a scheduled transition (alarm) that its state machine cannot run: ${why}`,

@@ -132,7 +132,7 @@ function memberNamed(name: string, members: readonly Member[]): Member {
 }
 
 function wholeSet(entries: readonly { readonly name: string; readonly peerUrl: string }[]): readonly Target[] {
-  if (entries.length === 0) throw invalid("members", "members must not be empty");
+  if (entries.length === 0) throw invalid("members", "`members` must not be empty");
   if (entries.length > membersMax) {
     throw invalid("members", `a cluster can have at most ${membersMax} members, got ${entries.length}`);
   }

@@ -135,7 +135,7 @@ export async function checkWhole(node: HealthContext, deadline: number): Promise
   const { standings, store } = node.replica().status();
   const own = standings.find((standing) => standing.store === store);
   if (own === undefined || !own.answers || !own.isBehind) return;
-  const known = own.missing === 0 ? "" : `; ${own.missing} registers remain`;
+  const known = own.missing === 0 ? "" : `; ${own.missing} keys remain`;
   throw new ServiceError("NOT_READY", `${node.name} is serving, but still catching up with the other members${known}`);
 }
 

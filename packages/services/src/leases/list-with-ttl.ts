@@ -14,7 +14,7 @@ export async function listKeysWithTtl(
   deadline: number,
 ): Promise<Page<ListedKey>> {
   if (query.keysOnly || query.keys.length > 0) {
-    throw invalid("withTtl", "with_ttl cannot be combined with keys or keys_only");
+    throw invalid("withTtl", "`with_ttl` cannot be combined with `keys` or `keys_only`");
   }
   return await listPage(node, { ...query, room: keyPrefix }, deadline, async (entries) => {
     const ids = [...new Set(entries.flatMap(({ current }) => current.tag ?? []))];

@@ -89,9 +89,13 @@ export async function prepare(
   const check = await node.deadlines.within(deadline, machine.check(id, transition, input), tooBusy);
   switch (check.kind) {
     case "unknown-transition":
-      throw new ServiceError("UNKNOWN_TRANSITION", `machine ${name} has no transition ${JSON.stringify(transition)}`, {
-        known: check.known.join(","),
-      });
+      throw new ServiceError(
+        "UNKNOWN_TRANSITION",
+        `state machine ${name} has no transition ${JSON.stringify(transition)}`,
+        {
+          known: check.known.join(","),
+        },
+      );
     case "invalid-input":
       throw invalid("input", `invalid input for ${name}.${transition}: ${check.message}`);
     case "rejected":
@@ -213,7 +217,7 @@ export function machineNamed(node: MachineContext, name: string): HostedMachine 
   const machine = node.machines.get(name);
   if (machine !== undefined) return machine;
   const known = [...node.machines.keys()].join(",");
-  throw new ServiceError("UNKNOWN_MACHINE", `machine ${JSON.stringify(name)} is not loaded on this node`, {
+  throw new ServiceError("UNKNOWN_MACHINE", `state machine ${JSON.stringify(name)} is not loaded on this node`, {
     known,
   });
 }

@@ -133,14 +133,14 @@ async function operationOf(
     case "put":
       return putOf(node, step.key, step.value, undefined);
     case "expiringPut":
-      if (step.expiry === undefined) throw invalid("expiry", "expiring_put must have a lease or a ttl_ms");
+      if (step.expiry === undefined) throw invalid("expiry", "`expiring_put` must set `lease` or `ttl_ms`");
       return putOf(node, step.key, step.value, step.expiry);
     case "delete":
     case "deleteState": {
       if (step.ifRevision !== undefined) {
         throw invalid(
           "ifRevision",
-          "a delete in a transaction cannot have if_revision; add a comparison of the revision instead",
+          "a delete in a transaction cannot have `if_revision`; add a comparison of the revision instead",
         );
       }
       const { kind } = step;

@@ -103,7 +103,7 @@ export function decodeFormat(record: Buffer): FormatRecord {
   const isLeveled = record[0] === leveledVersion;
   const reader = unseal(record, crc32(formatKey), isLeveled ? leveledVersion : version);
   const state = reader.byte();
-  if (state > 1) throw new DecodeError(`invalid state byte ${state}`);
+  if (state > 1) throw new DecodeError(`invalid state byte ${state} in the format record`);
   const binding = Buffer.from(reader.take(bindingBytes));
   const level = isLeveled ? reader.varint() : 1;
   reader.end();
@@ -165,7 +165,7 @@ export class RecordCodec {
   decodeRegister(name: string, record: Buffer): Register {
     const reader = unseal(record, crc32(name, this.#registerSeed));
     const flags = reader.byte();
-    if (flags > (hasValue | sameProposer)) throw new DecodeError(`invalid flags ${flags}`);
+    if (flags > (hasValue | sameProposer)) throw new DecodeError(`invalid record flags ${flags}`);
     const promised = readBallot(reader, undefined);
     const accepted = readBallot(reader, (flags & sameProposer) === 0 ? undefined : promised);
     const value = (flags & hasValue) === 0 ? undefined : plain(reader.rest());

@@ -83,7 +83,8 @@ export function readPage(reader: WireReader, processes: Processes): ScanPage {
   }
   reader.leave(outer);
   const { keys, ballots, values } = columns;
-  if (isDigest && values.length > 0) throw new DecodeError("a digest must not contain values");
+  if (isDigest && values.length > 0)
+    throw new DecodeError("a digest page must contain only keys and ballots, not values");
   if (!isDigest) checkLength(values, keys);
   return { keys, ballots, values: isDigest ? undefined : values, end, total, ...(sum === 0 ? {} : { sum }) };
 }

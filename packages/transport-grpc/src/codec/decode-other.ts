@@ -27,7 +27,7 @@ export function readOtherBody(reader: WireReader, processes: Processes): Questio
   others.fields(whole);
   others.end();
   const [message] = services.Peer.Exchange.requestDeserialize(others.finish()).messages;
-  if (message === undefined) throw new Error("a message has no body");
+  if (message === undefined) throw new Error("a peer message has no body");
   return questionFrom(message, processes) ?? answerFrom(message, processes);
 }
 
@@ -125,7 +125,7 @@ function scanFrom({ after, values, entriesMax, end, sum, passing }: wire.ScanRec
 
 function progressFrom(received: wire.AnnouncementReceived): Progress {
   const { phase, target } = received;
-  if (!isPhase(phase)) throw new Error(`unknown phase ${phase} in a progress announcement`);
+  if (!isPhase(phase)) throw new Error(`unknown phase ${phase} in a peer's membership change progress message`);
   return {
     phase,
     epoch: count(received.epoch, "epoch"),
@@ -193,7 +193,7 @@ function refusalFrom({ why, links, epoch, detail }: wire.RefusedReceived, proces
       return { kind: "refused", why: "unknown-message", detail };
     case "WHY_UNSPECIFIED":
     default:
-      throw new Error(`unknown rejection reason ${why}`);
+      throw new Error(`unknown rejection reason ${why} in a peer message`);
   }
 }
 

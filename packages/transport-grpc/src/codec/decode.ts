@@ -85,7 +85,7 @@ function readMessages(reader: WireReader, processes: Processes, messages: Messag
       isKnown = bodies !== undefined;
     }
     // One run can expand to thousands of messages.
-    else throw new DecodeError("a message has two bodies");
+    else throw new DecodeError("a peer message has two bodies");
   }
   reader.leave(outer);
   const process = processAt(position, processes);
@@ -94,7 +94,7 @@ function readMessages(reader: WireReader, processes: Processes, messages: Messag
     throw new DecodeError(`a frame has more than ${messagesMax} messages`);
   }
   if (bodies === undefined) {
-    if (isKnown) throw new DecodeError("a message has no body");
+    if (isKnown) throw new DecodeError("a peer message has no body");
     if (position === 0) unread.push(attempt);
     return;
   }

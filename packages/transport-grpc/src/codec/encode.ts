@@ -244,5 +244,5 @@ function ballotOf({ epoch, counter, proposer }: Ballot, processes: ProcessTable)
 
 function count(value: number): number {
   if (Number.isSafeInteger(value) && value >= 0) return value;
-  throw new Error(`a number in a frame must be an integer from 0 to 2^53 - 1, got ${value}`);
+  throw new Error(`a number in an outgoing peer message must be an integer from 0 to 2^53 - 1, got ${value}`);
 }

@@ -112,5 +112,5 @@ export function isNobodys({ epoch, counter, proposer }: Ballot): boolean {
 /** Returns a required field. Throws if it is missing. */
 export function there<Part>(part: Part | null | undefined, name: string): Part {
   if (part !== null && part !== undefined) return part;
-  throw new DecodeError(`a message has no ${name}`);
+  throw new DecodeError(`a peer message is missing the required field "${name}"`);
 }

@@ -253,7 +253,9 @@ function readObserved(reader: WireReader, processes: Processes): readonly RunBod
 
 function counted(count: number): number {
   if (count <= messagesMax) return count;
-  throw new DecodeError(`a batch must answer at most ${messagesMax} rounds, got ${count}`);
+  throw new DecodeError(
+    `a message batch must contain responses to at most ${messagesMax} consensus rounds, got ${count}`,
+  );
 }
 
 function checkRows(rows: number, expected: number): void {

@@ -246,7 +246,7 @@ describe("endpoint health", () => {
     const answers = { health: "serving", status: { storeId: "s1", standings: [behind("s1", 7)] } };
     const { code, stdout } = await quorate(["endpoint", "health"], { answers });
     expect(code).toBe(5);
-    expect(stdout).toContain("7 registers remaining [CATCHING_UP]");
+    expect(stdout).toContain("7 keys remaining [CATCHING_UP]");
   });
 
   it("names each endpoint and exits 5 if any is not healthy", async () => {

@@ -147,7 +147,7 @@ function isBehind({ state }: MemberStanding): boolean {
 
 /** A lagging node serves clients normally, but the data that it lacks has one replica fewer (R29). */
 function whyBehind({ missing }: MemberStanding): string {
-  const known = missing === 0 ? "" : `, ${missing} ${missing === 1 ? "register" : "registers"} remaining`;
+  const known = missing === 0 ? "" : `, ${missing} ${missing === 1 ? "key" : "keys"} remaining`;
   return `the node is serving, but is still catching up with the other members${known} [CATCHING_UP]`;
 }
 

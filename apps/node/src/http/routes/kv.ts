@@ -79,7 +79,7 @@ export const kvRoutes: readonly Route[] = [
     errors: ["REVISION_MISMATCH", "KEY_EXISTS", "LEASE_NOT_FOUND"],
     operation: put,
     input({ params: { key }, query: { ttl, lease }, body: value, headers }) {
-      if (ttl !== undefined && lease !== undefined) throw invalid("ttl", "ttl and lease cannot be combined");
+      if (ttl !== undefined && lease !== undefined) throw invalid("ttl", "`ttl` and `lease` cannot be combined");
       const expiry = ttl === undefined ? (lease === undefined ? undefined : { lease }) : { ttlMs: ttl };
       return { key, value, condition: conditionOf(headers), expiry };
     },

@@ -56,6 +56,6 @@ export const Lease: Service<"Lease"> = {
 
 function leasedPutOf({ key, value, ...request }: LeasePutRequestReceived): Put {
   const expiry = expiryOf(request);
-  if (expiry === undefined) throw invalid("life", "either lease or ttl_ms is required");
+  if (expiry === undefined) throw invalid("life", "either `lease` or `ttl_ms` is required");
   return { key, value, expiry };
 }

@@ -143,5 +143,5 @@ function requestError(request: unknown, rpc: RpcCall): Error | undefined {
   if (isMalformed(request)) return malformedError(request.malformed);
   // Older nodes ignore this metadata, so honouring it would be unsafe in a mixed cluster.
   if (rpc.metadata("idempotency-key").length === 0) return undefined;
-  return invalid("idempotency_key", "idempotency-key is not supported as metadata; call KV.Write or KV.TxnOnce");
+  return invalid("idempotency_key", "idempotency-key is not supported as gRPC metadata; call KV.Write or KV.TxnOnce");
 }

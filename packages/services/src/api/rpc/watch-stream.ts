@@ -74,7 +74,7 @@ export class WatchStream {
       if (create) this.#create(create);
       else if (cancel !== undefined) this.#cancel(cancel);
       else if (progress !== undefined) this.#requestProgress(progress);
-      else throw new ServiceError("INVALID_ARGUMENT", "a watch request must set create, cancel or progress");
+      else throw new ServiceError("INVALID_ARGUMENT", "a watch request must set `create`, `cancel` or `progress`");
     } catch (error) {
       this.#flush();
       this.#end(error as Error);

@@ -45,7 +45,7 @@ export function exportCommand(shell: Shell): Command {
         // `consul kv export` takes a prefix as its argument.
         if (file.endsWith("/")) {
           const next = `to export the keys with that prefix, pass --prefix ${JSON.stringify(file)}`;
-          throw new InvalidInput(`the argument must be the file to write, got ${JSON.stringify(file)}`, next);
+          throw new InvalidInput(`the export destination must be a file name, got ${JSON.stringify(file)}`, next);
         }
         const output = (await isStandardOutput(shell, file)) ? "-" : file;
         const exported = await exportTo(session, output, flags);

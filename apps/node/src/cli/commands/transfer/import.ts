@@ -41,7 +41,7 @@ export function importCommand(shell: Shell): Command {
     .addOption(
       new Option(
         "--if-exists <policy>",
-        "what to do if a key already exists; `fail` does not fail if the value is the same",
+        "what to do if a key already exists; `fail` reports an error only if the stored value differs",
       )
         .choices(["fail", "skip", "overwrite"])
         .default("fail"),

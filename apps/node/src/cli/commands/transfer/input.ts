@@ -43,7 +43,7 @@ async function inputOf(name: string, handle: FileHandle): Promise<Input> {
         if (size !== opened.size || mtimeMs !== opened.mtimeMs) {
           throw new InvalidInput(
             `${name} changed during the import`,
-            "wait until it is complete, then import it again",
+            "wait until the file is completely written, then import it again",
           );
         }
         if (bytesRead === 0) return;
