@@ -29,7 +29,7 @@ export const nodeReasons: Readonly<Record<ErrorReason, string>> = {
   REJECTED_BY_TRANSITION: "The machine rejected the input; see `detail` and `refusal`",
   TRANSITION_FAILED: "The machine has a bug or exceeded its limits; see the node's log",
   UNKNOWN_MACHINE: "Start every node with the same `--machines`",
-  UNKNOWN_TRANSITION: "The machine on this node has no such transition",
+  UNKNOWN_TRANSITION: "The state machine on this node has no such transition",
   MACHINE_OUTDATED: "A newer machine version wrote this state. Update the node's file",
   NOT_A_MEMBER: "The node has left the cluster. Correct the endpoints",
   CLUSTER_ID_MISMATCH: "The node belongs to another cluster. Correct the endpoints",

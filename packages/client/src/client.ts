@@ -352,7 +352,7 @@ function checkDiscovery(discovery: unknown = true): boolean {
 function checkTls(tls: TlsOptions | undefined, token: string | undefined): Renewal {
   if (tls !== undefined && (typeof tls !== "object" || tls === null || Array.isArray(tls))) {
     throw new TypeError(
-      `tls must be an object such as { ca: "ca.pem" }, got ${typeName(tls)}; omit it to use the default CAs of Node.js`,
+      `\`tls\` must be an object such as { ca: "ca.pem" }, got ${typeName(tls)}; omit it to use the default CAs of Node.js`,
     );
   }
   const problem = optionsProblem(tls ?? {}, tlsOptions);

@@ -159,7 +159,7 @@ export class Cluster {
     options: ChangeOptions = {},
   ): Promise<Progress> {
     if (!Array.isArray(members) || members.length === 0)
-      throw invalid(`members must be a non-empty array, got ${describeValue(members)}`);
+      throw invalid(`\`members\` must be a non-empty array, got ${describeValue(members)}`);
     const request = {
       members: members.map(({ name, peerUrl }) => ({
         name: requireText("name", name),

@@ -118,7 +118,7 @@ describe("an argument that no node would take", () => {
       (client) => client.removeMember("n2", { expectedEpoch: 1.5 }),
       "expectedEpoch must be a non-negative integer, got 1.5",
     ],
-    ["an empty set of members", (client) => client.reconfigure([]), "members must be a non-empty array"],
+    ["an empty set of members", (client) => client.reconfigure([]), "`members` must be a non-empty array"],
   ])("is refused before anything is sent: %s", async (_name, call, message) => {
     const [node] = await nodes(1);
     const error = await failureOf(call(clientOf([node])));

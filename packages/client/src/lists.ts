@@ -101,7 +101,7 @@ export async function readTogether(
   options: CallOptions = {},
 ): Promise<readonly (Entry | undefined)[]> {
   requireOptions(options);
-  if (!Array.isArray(keys)) throw invalid(`keys must be an array of strings, got ${typeName(keys)}`);
+  if (!Array.isArray(keys)) throw invalid(`\`keys\` must be an array of strings, got ${typeName(keys)}`);
   for (const key of keys) requireText("key", key);
   if (keys.length === 0) return [];
   const operation = { kind: "list", ...wholeList, keysOnly: false, keys } as const;

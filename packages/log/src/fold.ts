@@ -155,7 +155,7 @@ export class Fold {
     const isKnown = Object.hasOwn(transitions, event.transition);
     const made = isKnown ? this.make(state, event, replayTransition) : undefined;
     if (made?.kind === "applied") return made.state ?? state;
-    const what = `machine ${name} cannot replay event ${version} of its log (transition ${event.transition})`;
+    const what = `state machine ${name} cannot replay event ${version} of its log (transition ${event.transition})`;
     throw failure("TRANSITION_FAILED", `${what}: ${made?.message ?? "the transition is no longer defined"}`);
   }
 

@@ -138,13 +138,13 @@ export function defineMachine<State, Schemas, Transitions>(
   const name = checkName("a machine name", given["name"]);
   // A definition may be spread into the options of another, which brings its `kind` along.
   const fields = given["kind"] === "quorate-machine" ? { ...given, kind: undefined } : given;
-  checkOptions(fields, optionNames, `machine ${JSON.stringify(name)}`);
+  checkOptions(fields, optionNames, `state machine ${JSON.stringify(name)}`);
   const machine: AnyMachine = {
     kind: "quorate-machine",
     name,
-    initial: frozenCopy(given["initial"], `machine ${JSON.stringify(name)}`),
-    transitions: checkTransitions(given["transitions"], `machine ${JSON.stringify(name)}`),
-    ...checkVersion(given["version"], given["migrate"], `machine ${JSON.stringify(name)}`),
+    initial: frozenCopy(given["initial"], `state machine ${JSON.stringify(name)}`),
+    transitions: checkTransitions(given["transitions"], `state machine ${JSON.stringify(name)}`),
+    ...checkVersion(given["version"], given["migrate"], `state machine ${JSON.stringify(name)}`),
   };
   return Object.freeze(machine) as ReturnType<typeof defineMachine<State, Schemas, Transitions>>;
 }

@@ -255,7 +255,7 @@ function parsed(machine: Stateful, state: string): unknown {
 
 /** The error for a stored value that this machine did not write. */
 function notAState({ name }: Stateful, cause: unknown): TypeError {
-  const what = `the value stored for machine ${JSON.stringify(name)} is not a valid state`;
+  const what = `the value stored for state machine ${JSON.stringify(name)} is not a valid state`;
   return new TypeError(`${what}: ${describeThrown(cause)}`, { cause });
 }
 

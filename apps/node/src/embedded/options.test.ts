@@ -5,7 +5,7 @@ import { inOptions, type OpenOptions } from "./options.ts";
 import { open } from "./open.ts";
 
 const dir = join(tmpdir(), "quorate-never-opened");
-const anObject = /^tls must be an object/;
+const anObject = /^`tls` must be an object/;
 
 it.each([
   [{ tls: true }, anObject],

@@ -36,7 +36,9 @@ export interface OpenTls {
 export function tlsGiven(tls: OpenTls = {}): readonly (readonly [flag: TlsFlagName, value: unknown, origin: string])[] {
   // A malformed value must not silently disable TLS.
   if (!isObject(tls))
-    throw new UsageError(`tls must be an object such as { certFile: "a.pem", keyFile: "a.key" }, got ${typeOf(tls)}`);
+    throw new UsageError(
+      `\`tls\` must be an object such as { certFile: "a.pem", keyFile: "a.key" }, got ${typeOf(tls)}`,
+    );
   return Object.entries(tls).flatMap(([option, value]) => {
     const flag = tlsFlags.find(({ name }) => camelCase(name) === option);
     if (flag === undefined) {

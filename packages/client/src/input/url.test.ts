@@ -37,9 +37,9 @@ describe("connect", () => {
     [{ endpoints: ["h"] }, /got "h"/],
     [{ endpoints: ["h:1"], timeoutMs: 0 }, /timeoutMs .*got 0/],
     [{ endpoints: ["h:1"], clusterId: "" }, /clusterId/],
-    [{ endpoints: ["h:1"], tls: true }, /^tls must be an object/],
-    [{ endpoints: ["h:1"], tls: null }, /^tls must be an object/],
-    [{ endpoints: ["h:1"], tls: ["ca.pem"] }, /^tls must be an object/],
+    [{ endpoints: ["h:1"], tls: true }, /^`tls` must be an object/],
+    [{ endpoints: ["h:1"], tls: null }, /^`tls` must be an object/],
+    [{ endpoints: ["h:1"], tls: ["ca.pem"] }, /^`tls` must be an object/],
     [{ endpoints: ["h:1"], token: null }, /^token must be/],
   ])("refuses %j with a TypeError", (options, message) => {
     expect(() => connect(options as never)).toThrow(TypeError);

@@ -15,7 +15,11 @@ export function failureOf(result: Exclude<ChangeResult, { readonly kind: "done" 
     case "aborted":
       return new OperationError("RECONFIG_ABORTED", "not-applied", result.detail);
     case "unknown":
-      return new OperationError("OUTCOME_UNKNOWN", "unknown", `${result.detail}; check the reconfiguration status`);
+      return new OperationError(
+        "OUTCOME_UNKNOWN",
+        "unknown",
+        `${result.detail}; check the status of the membership change`,
+      );
   }
 }
 
@@ -64,7 +68,7 @@ function namesIn({ configuration }: Link): string {
 /** The error for a change that continues after the caller's deadline (R9, R16). */
 export function goesOn(): OperationError {
   const detail =
-    "the membership change did not finish before the deadline and continues in the background; check the reconfiguration status";
+    "the membership change did not finish before the deadline and continues in the background; check the status of the membership change";
   return new OperationError("OUTCOME_UNKNOWN", "unknown", detail);
 }
 
