@@ -23,7 +23,7 @@ describe("what an administrator asks for", () => {
   it("an addition is the present set and the newcomer, right only for the present epoch", () => {
     const request = requestOf({ kind: "add", name: "n4", peerUrl: "HTTP://n4.example:1/" }, plain, three);
     expect(namesIn(request)).toEqual(["n1", "n2", "n3", "n4"]);
-    expect(request.target.at(-1)?.address).toBe("http://n4.example:1");
+    expect(request?.target.at(-1)?.address).toBe("http://n4.example:1");
     expect(request).toMatchObject({ replace: [], expectedEpoch: 5, dryRun: false });
   });
 
@@ -109,9 +109,9 @@ describe("a change through a node that has missed one", () => {
     const change = { kind: "add", name: "n3", peerUrl: "http://n3:1" } as const;
     await changeMembers(memoryNode(replica), change, plain, () => {}, deadline);
     expect(reconfigure).toHaveBeenCalledOnce();
-    const [request] = reconfigure.mock.calls[0]!;
-    expect(request.target.map(({ node }) => node)).toEqual(["n1", "n2", "n3"]);
-    expect(request.expectedEpoch).toBe(3);
+    const [request] = reconfigure.mock.calls[0] ?? [];
+    expect(request?.target.map(({ node }) => node)).toEqual(["n1", "n2", "n3"]);
+    expect(request?.expectedEpoch).toBe(3);
   });
 
   it("is refused with the epoch in force if the administrator named another", async () => {
