@@ -35,7 +35,10 @@ export function jsonBody<Fields extends v.ObjectEntries>(
   const read = (bytes: Uint8Array): v.InferOutput<typeof schema> => {
     const parsed = v.safeParse(schema, bytes.length === 0 ? {} : jsonIn(bytes));
     if (parsed.success) return parsed.output;
-    throw invalid("body", `${describe(parsed.issues[0])}; example: ${JSON.stringify(example)}`);
+    const [issue] = parsed.issues;
+    // Every interface reports a TTL that is out of range under the field `ttl`.
+    const field = issue.path?.[0].key === "ttlMs" && issue.type.endsWith("_value") ? "ttl" : "body";
+    throw invalid(field, `${describe(issue)}; example: ${JSON.stringify(example)}`);
   };
   return { json: { schema, example }, read };
 }
