@@ -39,7 +39,8 @@ export class Batches<Item extends Weighed, Result> {
   async ask(item: Item, options: CallOptions): Promise<Result> {
     const { signal } = options;
     const timeoutMs = timeoutOf(options);
-    return await new Promise((resolve, reject) => {
+    return await new Promise((resolve) => {
+      let hasEnded = false;
       const asked: Asked<Item, Result> = {
         item,
         endBy: performance.now() + timeoutMs,
@@ -47,11 +48,8 @@ export class Batches<Item extends Weighed, Result> {
           clearTimeout(timer);
           signal?.removeEventListener("abort", abort);
           // A second answer, after a timeout or cancellation, must not create a rejected promise that nobody handles.
-          try {
-            resolve(answer());
-          } catch (error) {
-            reject(error);
-          }
+          if (!hasEnded) resolve((async () => answer())());
+          hasEnded = true;
         },
       };
       const giveUp = (reason: "CANCELLED" | "DEADLINE", message: string): void => {
