@@ -146,7 +146,7 @@ describe("a log", () => {
     const refusals: readonly [Promise<unknown>, string][] = [
       [log.append([]), "1 to 1000 events"],
       [log.append(notes(1_001)), "1 to 1000 events"],
-      [log.append([{ at: Number.NaN }]), "NaN at events[0].at is not JSON"],
+      [log.append([{ at: Number.NaN }]), "NaN at events[0].at is not JSON-serializable"],
       [log.append(["a"], { timeoutMs: 0 }), "timeoutMs must be"],
       [readAll(log, { from: -1 }), "from must be"],
       [log.trim(0.5), "before must be"],

@@ -45,20 +45,24 @@ describe(`encodeJson (seed ${seed})`, () => {
   });
 
   it.each([
-    ["undefined in an array", { a: [1, undefined] }, "undefined at state.a[1] is not JSON"],
-    ["undefined itself", undefined, "undefined at state is not JSON"],
-    ["a hole in an array", Object.assign([], { 0: 1, 2: 3 }), "undefined at state[1] is not JSON"],
-    ["NaN", { count: Number.NaN }, "NaN at state.count is not JSON"],
-    ["Infinity", [Number.NEGATIVE_INFINITY], "-Infinity at state[0] is not JSON"],
-    ["a bigint", { big: 1n }, "a bigint at state.big is not JSON"],
-    ["a function", { run: () => 1 }, "a function at state.run is not JSON"],
-    ["a symbol", { tag: Symbol("x") }, "a symbol at state.tag is not JSON"],
-    ["a symbol key", { [Symbol("x")]: 1 }, "an object with symbol keys at state is not JSON"],
-    ["a date", { "at noon": new Date(0) }, 'an instance of Date at state["at noon"] is not JSON'],
-    ["a map", new Map(), "an instance of Map at state is not JSON"],
-    ["bytes", { bytes: new Uint8Array(1) }, "an instance of Uint8Array at state.bytes is not JSON"],
-    ["an instance of a class", { who: new General() }, "an instance of General at state.who is not JSON"],
-    ["an array with a name", Object.assign([1], { extra: 2 }), "an array with named properties at state is not JSON"],
+    ["undefined in an array", { a: [1, undefined] }, "undefined at state.a[1] is not JSON-serializable"],
+    ["undefined itself", undefined, "undefined at state is not JSON-serializable"],
+    ["a hole in an array", Object.assign([], { 0: 1, 2: 3 }), "undefined at state[1] is not JSON-serializable"],
+    ["NaN", { count: Number.NaN }, "NaN at state.count is not JSON-serializable"],
+    ["Infinity", [Number.NEGATIVE_INFINITY], "-Infinity at state[0] is not JSON-serializable"],
+    ["a bigint", { big: 1n }, "a bigint at state.big is not JSON-serializable"],
+    ["a function", { run: () => 1 }, "a function at state.run is not JSON-serializable"],
+    ["a symbol", { tag: Symbol("x") }, "a symbol at state.tag is not JSON-serializable"],
+    ["a symbol key", { [Symbol("x")]: 1 }, "an object with symbol keys at state is not JSON-serializable"],
+    ["a date", { "at noon": new Date(0) }, 'an instance of Date at state["at noon"] is not JSON-serializable'],
+    ["a map", new Map(), "an instance of Map at state is not JSON-serializable"],
+    ["bytes", { bytes: new Uint8Array(1) }, "an instance of Uint8Array at state.bytes is not JSON-serializable"],
+    ["an instance of a class", { who: new General() }, "an instance of General at state.who is not JSON-serializable"],
+    [
+      "an array with a name",
+      Object.assign([1], { extra: 2 }),
+      "an array with named properties at state is not JSON-serializable",
+    ],
   ])("refuses %s and says where it is", (_name, value, message) => {
     expect(messageOf(value)).toBe(message);
   });
@@ -71,7 +75,7 @@ describe(`encodeJson (seed ${seed})`, () => {
     const shared = { a: 1 };
     const cycle: { inner: { back?: unknown } } = { inner: {} };
     cycle.inner.back = cycle;
-    expect(messageOf(cycle)).toBe("a cycle at state.inner.back is not JSON");
+    expect(messageOf(cycle)).toBe("a cycle at state.inner.back is not JSON-serializable");
     expect(textOf([shared, shared])).toBe('[{"a":1},{"a":1}]');
   });
 

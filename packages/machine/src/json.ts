@@ -16,7 +16,7 @@ export type Encoded =
   | { readonly kind: "ok"; readonly text: string }
   | {
       readonly kind: "not-json";
-      /** The problem and its location, such as "undefined at state.signed[1] is not JSON". */
+      /** The problem and its location, such as "undefined at state.signed[1] is not JSON-serializable". */
       readonly message: string;
     };
 
@@ -110,7 +110,7 @@ function className(value: object): string {
 }
 
 function refusal(what: string, place: Place): Refusal {
-  return new Refusal(`${what} at ${nameOf(place)} is not JSON`);
+  return new Refusal(`${what} at ${nameOf(place)} is not JSON-serializable`);
 }
 
 function nameOf(place: Place): string {

@@ -152,7 +152,9 @@ describe("defineMachine", () => {
     const initial = { at: [new Date(0)] };
     const define = () => defineMachine({ name: "m", initial, transitions: { t: { apply: (state) => ({ state }) } } });
     expect(define).toThrow(
-      new TypeError('invalid initial state of state machine "m": an instance of Date at initial.at[0] is not JSON'),
+      new TypeError(
+        'invalid initial state of state machine "m": an instance of Date at initial.at[0] is not JSON-serializable',
+      ),
     );
   });
 

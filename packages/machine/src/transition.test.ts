@@ -110,7 +110,7 @@ describe("checkTransition", () => {
         message: "the input schema must be synchronous, but it returned a promise",
       },
       { kind: "invalid-input", message: "the input schema threw: broken schema" },
-      { kind: "invalid-input", message: "an instance of Date at input is not JSON" },
+      { kind: "invalid-input", message: "an instance of Date at input is not JSON-serializable" },
       { kind: "invalid-input", message: expect.stringContaining("returned neither a value nor issues") },
     ]);
   });
@@ -173,14 +173,22 @@ describe("transitionChange", () => {
       async () => Promise.reject(new Error("late")),
       "apply must return { state, output } synchronously, but it returned a promise",
     ],
-    ["returns undefined as state", () => ({ state: undefined }), "undefined at state is not JSON"],
-    ["returns a state that is not JSON", () => ({ state: { n: Number.NaN } }), "NaN at state.n is not JSON"],
+    ["returns undefined as state", () => ({ state: undefined }), "undefined at state is not JSON-serializable"],
+    [
+      "returns a state that is not JSON",
+      () => ({ state: { n: Number.NaN } }),
+      "NaN at state.n is not JSON-serializable",
+    ],
     [
       "returns an output that is not JSON",
       () => ({ state: 0, output: [new Map()] }),
-      "an instance of Map at output[0] is not JSON",
+      "an instance of Map at output[0] is not JSON-serializable",
     ],
-    ["returns undefined as output", () => ({ state: 0, output: undefined }), "undefined at output is not JSON"],
+    [
+      "returns undefined as output",
+      () => ({ state: 0, output: undefined }),
+      "undefined at output is not JSON-serializable",
+    ],
     [
       "returns a trap",
       () =>
@@ -283,7 +291,7 @@ describe("transitionChange", () => {
       new TypeError('state machine "icbm" has no transition "constructor"'),
     );
     expect(() => transitionChange(icbm, "sign", { general: 1n })).toThrow(
-      new TypeError("a bigint at input.general is not JSON"),
+      new TypeError("a bigint at input.general is not JSON-serializable"),
     );
   });
 

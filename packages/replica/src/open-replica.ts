@@ -279,7 +279,7 @@ class OpenReplica implements Replica {
       throw new OperationError(
         "STORE_MISMATCH",
         "not-applied",
-        "a store can be reformatted only once, and only after its removal from the cluster (R12)",
+        "cannot erase this store: it has not been removed from its cluster, or has already been erased",
       );
     }
     this.#reformatting = true;

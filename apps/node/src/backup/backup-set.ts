@@ -83,6 +83,6 @@ function orderOf(found: readonly About[], files: readonly string[]): readonly nu
   throw new BackupError(
     "BACKUPS_APART",
     what,
-    "pass a full backup, and at most one backup saved with --since that file",
+    "pass one full backup and, optionally, one differential backup based on it",
   );
 }

@@ -203,7 +203,7 @@ function nodeFindings(report: NodeReport, newest: NodeReport, own: readonly Node
     findings.must(
       "quorum",
       "the node cannot reach a quorum, or is shutting down",
-      "restart a majority of the members, and check the network between them",
+      "start any stopped members so that a majority is running, and check the network between them",
     );
   } else findings.ok("quorum", "the node can reach a quorum");
   reachFindings(findings, report, everyone(newest), own);

@@ -119,7 +119,7 @@ function diskFindings(findings: Findings, { directory, syncUs, syncUsMax = 0, pr
   else if (syncUs >= slowSyncUs) findings.note("disk", sync, who);
   else findings.ok("disk", sync);
   if (freeBytes < lowSpaceBytes)
-    findings.note("space", free, "free disk space: the node rejects new data when only its reserved space is left");
+    findings.note("space", free, "free up disk space; the node rejects new data when the disk is nearly full");
   else findings.ok("space", free);
 }
 

@@ -26,7 +26,7 @@ describe("a process that runs machines", () => {
   }, patienceMs);
 
   it("says what is wrong with a result, whatever that leaves behind", async () => {
-    const message = "an instance of Promise at state is not JSON";
+    const message = "an instance of Promise at state is not JSON-serializable";
     await expect(run("promiseInside")).resolves.toEqual([{ kind: "rejected", message, isMistake: true }]);
   });
 
