@@ -340,7 +340,12 @@ class OpenReplica implements Replica {
       const metadata = { epoch: String(configuration.epoch), target, phase: progress?.phase ?? "JOINT", ...keys };
       const copied = keys === undefined ? "" : `, ${keys.keysDone} of about ${keys.keysTotal} keys`;
       const detail = `a membership change to ${target} is in progress (${metadata.phase}${copied})`;
-      throw new OperationError("RECONFIG_IN_PROGRESS", "not-applied", `${detail}; wait for it or abort it`, metadata);
+      throw new OperationError(
+        "RECONFIG_IN_PROGRESS",
+        "not-applied",
+        `${detail}; wait for it to finish, or abort it`,
+        metadata,
+      );
     }
     this.#checkTime(deadline, "the membership change");
     const result = reconfigurations.begin(request, adopted, inForce.context().cluster, onProgress);

@@ -76,7 +76,7 @@ const next: Readonly<Record<StoreErrorCode, string>> = {
   DISPLACED:
     "if the directory was moved or mounted over, put it back and restart the process; no acknowledged write is lost. " +
     `If it was deleted, ${replace}`,
-  NOSPACE: "free disk space, then restart the process; no acknowledged write is lost.",
-  FAILED: "check the reported cause, free disk space, file permissions and disk health, then restart the process.",
+  NOSPACE: "free up disk space, then restart the process; no acknowledged write is lost.",
+  FAILED: "check the reported cause, available disk space, file permissions and disk health, then restart the process.",
   CLOSED: "create a new store object; each can be opened only once, and used only while it is open.",
 };

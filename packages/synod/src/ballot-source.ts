@@ -14,7 +14,8 @@ export interface BallotSource {
  */
 export function drawBallot(source: BallotSource, epoch: number): readonly [BallotSource, Ballot] {
   const counter = source.counter + 1;
-  if (counter > counterLimit) throw new Error(`ballot counter ${counter} exceeds the limit of ${counterLimit} (R20)`);
+  if (counter > counterLimit)
+    throw new Error(`ballot counter ${counter} exceeds the limit of ${counterLimit} (rule R20)`);
   return [
     { proposer: source.proposer, counter },
     { epoch, counter, proposer: source.proposer },

@@ -137,7 +137,7 @@ describe("R20, counters", () => {
 
   it("are not drawn above the limit", () => {
     expect(drawBallot({ proposer: p, counter: counterLimit - 1 }, 1)[1].counter).toBe(counterLimit);
-    expect(() => drawBallot({ proposer: p, counter: counterLimit }, 1)).toThrow("limit of 4503599627370496 (R20)");
+    expect(() => drawBallot({ proposer: p, counter: counterLimit }, 1)).toThrow("limit of 4503599627370496 (rule R20)");
   });
 
   it.each([

@@ -16,7 +16,7 @@ export const transactions: readonly Mutant[] = [
       },
       {
         file: "packages/replica/src/content/envelope.ts",
-        from: '  assert(marks?.hold === undefined, "a value locked by a transaction must not be read (R23)");\n',
+        from: '  assert(marks?.hold === undefined, "a value locked by a transaction must not be read (rule R23)");\n',
         to: "",
       },
     ],
@@ -34,7 +34,7 @@ export const transactions: readonly Mutant[] = [
       },
       {
         file: "packages/replica/src/content/envelope.ts",
-        from: '  assert(marks?.hold === undefined, "a value locked by a transaction must not be read (R23)");\n',
+        from: '  assert(marks?.hold === undefined, "a value locked by a transaction must not be read (rule R23)");\n',
         to: "",
       },
     ],
@@ -161,7 +161,7 @@ export const transactions: readonly Mutant[] = [
       },
       {
         file: "packages/replica/src/content/envelope.ts",
-        from: '  assert(marks?.hold === undefined, "a value locked by a transaction must not be read (R23)");\n',
+        from: '  assert(marks?.hold === undefined, "a value locked by a transaction must not be read (rule R23)");\n',
         to: "",
       },
     ],

@@ -73,7 +73,7 @@ function orderOf(found: readonly About[], files: readonly string[]): readonly nu
   const from = since && `backup ${since.id} taken at ${since.takenAt}`;
   if (wholes.length === 0) {
     const what = `${files[later ?? 0]} is a differential backup and requires ${from}`;
-    throw new BackupError("BACKUPS_APART", what, "pass both files, separated by a comma");
+    throw new BackupError("BACKUPS_APART", what, "pass the full and the differential backup as FULL,DIFFERENTIAL");
   }
   if (wholes.length === 1 && others.length === 1 && found[whole]?.id === since?.id) return [whole, later ?? -1];
   const what =

@@ -48,8 +48,8 @@ const nextByCode: Readonly<Record<string, string>> = {
   EACCES: "check the file permissions, or choose another path",
   EISDIR: "pass a file, not a directory",
   EPIPE: "the backup is incomplete; check why the program that reads it exited",
-  ENOSPC: "free disk space, or write to another disk",
-  EDQUOT: "free disk space, or write to another disk",
+  ENOSPC: "free up disk space, or write to another disk",
+  EDQUOT: "free up disk space, or write to another disk",
 };
 
 /** Converts a file system error to a BackupError. */

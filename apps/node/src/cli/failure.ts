@@ -95,7 +95,7 @@ const NEXT_BY_REASON: Readonly<Record<string, string>> = {
   NOT_READY: "wait until the node is ready, or use another endpoint",
   DRAINING: "the node is shutting down; use another endpoint",
   OVERLOADED: "retry later, with fewer concurrent requests",
-  NOSPACE: "delete keys or free disk space on the members; writes then resume automatically",
+  NOSPACE: "delete keys or free up disk space on the members; writes then resume automatically",
   NOT_A_MEMBER: "use the endpoint of a current member; see `quorate member list`",
   STORE_MISMATCH:
     "check the name and the URL; start a new member with that name, --standby and an empty --data-dir; " +

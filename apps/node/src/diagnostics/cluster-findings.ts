@@ -226,7 +226,7 @@ function nodeFindings(report: NodeReport, newest: NodeReport, own: readonly Node
     );
   }
   if (room !== "ample")
-    findings.must("space", "the disk is full, so the node rejects new data", "delete keys or free disk space");
+    findings.must("space", "the disk is full, so the node rejects new data", "delete keys or free up disk space");
   if (status.insecure)
     findings.note(
       "encryption",

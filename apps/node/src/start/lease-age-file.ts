@@ -19,7 +19,11 @@ export async function keepAgesIn(directory: string, ages: LeaseAges, log: Logger
       await writing;
       isFailing = false;
     } catch (error) {
-      if (!isFailing) log.warn({ err: error }, "cannot save the remaining TTLs of leases; a restart will extend them");
+      if (!isFailing)
+        log.warn(
+          { err: error },
+          "cannot save the remaining TTLs of leases; leases may expire late if this node restarts",
+        );
       isFailing = true;
       throw error;
     }

@@ -54,11 +54,11 @@ function checkStage(stage: ChangeStage): void {
 function checkCatchUp(before: InJoint, after: InJoint): void {
   assert(before.link === after.link, "a membership change must keep the same joint configuration");
   const commits = after.task.kind === "commit" && before.task.kind !== "commit";
-  assert(!commits || isComplete(before.task), "catch-up must be complete before the commit (R9)");
+  assert(!commits || isComplete(before.task), "catch-up must be complete before the commit (rule R9)");
   const from = rangeOf(before.task);
   const to = rangeOf(after.task);
   if (from === undefined || to === undefined) return;
-  assert(!isBelow(to.cursor, from.cursor), "the catch-up cursor must not move backwards (R5)");
+  assert(!isBelow(to.cursor, from.cursor), "the catch-up cursor must not move backwards (rule R5)");
 }
 
 function isComplete(task: JointTask): boolean {

@@ -110,7 +110,7 @@ export function checkUpgrading(before: Upgrading, after: Upgrading): void {
   if (after.task.kind !== "decide" || before.task.kind === "decide") return;
   const { members } = before.current.configuration;
   const isNoted = before.task.kind === "note" && without(members, before.task.noted).length === 0;
-  assert(isNoted, "every member must record the new format level before it is proposed (R26)");
+  assert(isNoted, "every member must record the new format level before it is proposed (rule R26)");
 }
 
 function answered(

@@ -56,7 +56,7 @@ export function adopt(
     return { state, answer: { kind: "refused", why: "not-voting", detail }, link: undefined };
   }
   const step = extendChain(start, offer.links);
-  if (step.kind === "forked") throw new Error(`two different configurations exist for epoch ${step.epoch} (R3)`);
+  if (step.kind === "forked") throw new Error(`two different configurations exist for epoch ${step.epoch} (rule R3)`);
   const epoch = adoptedIn(state)?.epoch ?? 0;
   if (step.kind === "gap") return { state, answer: { kind: "refused", why: "behind", epoch }, link: undefined };
   if (step.kind === "unfit") {

@@ -82,7 +82,7 @@ export class Fence {
     }
     if (header.configuration !== adopted.id) {
       return new Error(
-        `two different configurations exist for epoch ${adopted.epoch}: ${adopted.id} and ${header.configuration} (R3)`,
+        `two different configurations exist for epoch ${adopted.epoch}: ${adopted.id} and ${header.configuration} (rule R3)`,
       );
     }
     const stage = stageOf(state).kind;

@@ -104,7 +104,7 @@ export function readDurableState({ meta, level = 1 }: Pick<StoreHead, "meta" | "
     const before = chain[index - 1];
     assert(
       before === undefined || before.configuration.epoch + 1 === configuration.epoch,
-      "stored configurations must have consecutive epochs (R3)",
+      "stored configurations must have consecutive epochs (rule R3)",
     );
   }
   const seen = meta.get(seenName);

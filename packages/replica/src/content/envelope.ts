@@ -118,7 +118,7 @@ export function recorded(envelope: Envelope, entry: Entry): Envelope {
   const entries: Entry[] = [];
   for (const each of envelope.entries) {
     if (each.origin !== entry.origin) entries.push(each);
-    else assert(each.number < entry.number, "operations from one origin must be applied in sequence order (R17)");
+    else assert(each.number < entry.number, "operations from one origin must be applied in sequence order (rule R17)");
   }
   entries.push(entry);
   if (entries.length <= originsMax) return { ...envelope, entries };
@@ -133,7 +133,7 @@ export function recorded(envelope: Envelope, entry: Entry): Envelope {
 /** Returns the state that a change sees in an unlocked register. A tombstone's revision is never visible. */
 export function currentOf(content: Content): Current | undefined {
   const { payload, marks } = content;
-  assert(marks?.hold === undefined, "a value locked by a transaction must not be read (R23)");
+  assert(marks?.hold === undefined, "a value locked by a transaction must not be read (rule R23)");
   return payload && new Seen(content, payload);
 }
 

@@ -39,7 +39,8 @@ export async function listReadable(
   const { room, prefix, reverse, snapshot } = query;
   const { rights } = caller;
   // An empty page would claim that the range has no keys.
-  if (rights === undefined) throw new ServiceError("UNAUTHENTICATED", "listing requires valid credentials");
+  if (rights === undefined)
+    throw new ServiceError("UNAUTHENTICATED", "listing keys or instances requires valid credentials");
   const spans = rights.within("read", room + prefix);
   if (isAll(spans, room + prefix)) return await list({});
   const [only] = spans;

@@ -172,7 +172,10 @@ async function turnOf(
   });
   if (ahead >= 0) return { fence, ahead };
   if (!isLive(granted, await readLease(node, lease, stepDeadline(node)))) throw noSuchLease(lease);
-  throw new ServiceError("LOCKED", "the lock was not acquired: another request with this lease left the queue");
+  throw new ServiceError(
+    "LOCKED",
+    "the lock was not acquired: another request with the same lease released it or stopped waiting for it",
+  );
 }
 
 /** If this fails, the place ends with its lease. */

@@ -173,7 +173,7 @@ function tooMuch(): ServiceError {
   const limit = String(answerBytesMax);
   return new ServiceError(
     "VALUE_TOO_LARGE",
-    `the results of a transaction must total at most ${limit} bytes; read less in one transaction`,
+    `the results of a transaction must total at most ${limit} bytes; read fewer keys per transaction`,
     {
       limit,
     },

@@ -118,7 +118,11 @@ class Parts {
     if (end.sha256 !== this.#hash.digest("hex")) throw damaged("its SHA-256 hash does not match its contents");
     if (await this.#hasMore()) {
       const what = `the backup is complete, but other data follows its ${this.#bytes} bytes, probably a command's output`;
-      throw new BackupError("DAMAGED", what, `remove that data: head -c ${this.#bytes} FILE >FIXED`);
+      throw new BackupError(
+        "DAMAGED",
+        what,
+        `copy the backup without the trailing data: head -c ${this.#bytes} FILE >FIXED`,
+      );
     }
     this.#totals = end.totals;
   }

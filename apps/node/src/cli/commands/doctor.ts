@@ -28,7 +28,7 @@ export function doctorCommand(shell: Shell): Command {
     ],
   );
   for (const flag of flags) command.addOption(optionOf(flag));
-  command.option("--config-file <file>", "the configuration file that `start` will use");
+  command.option("--config-file <file>", "the configuration file that `quorate start` will use");
   return command.action(async () => {
     await run(command, shell, READ, "", async (session) => {
       const given = byFlag(command, command.opts());

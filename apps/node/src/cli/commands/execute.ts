@@ -24,7 +24,10 @@ export function executeCommand(shell: Shell): Command {
     .argument("<id>", "the instance ID")
     .argument("<transition>", "the name of the transition")
     .argument("[json]", "the transition's input, as JSON")
-    .option("--if-revision <revision>", "run only if the state has this revision; otherwise exit with code 4")
+    .option(
+      "--if-revision <revision>",
+      "run the transition only if the instance has this revision; otherwise exit with code 4",
+    )
     .addOption(idempotencyOption())
     .action(async (machine: string, id: string, transition: string, json: string | undefined, flags: ExecuteFlags) => {
       const subject = `machine "${machine}", id "${id}", transition "${transition}"`;

@@ -41,7 +41,10 @@ export function lockCommand(shell: Shell): Command {
     )
     .addOption(ttlOption())
     .addOption(new Option("--try", "exit with code 4 instead of waiting if the lock is held").conflicts("timeout"))
-    .option("--foreground", "let the command prompt on /dev/tty; its children are then not signalled or awaited")
+    .option(
+      "--foreground",
+      "allow the command to read from the terminal (/dev/tty); its child processes are then not signalled or waited for",
+    )
     .action(async (name: string, program: readonly string[], flags: LockFlags) => {
       const { ttl: ttlMs = ttlMsDefault, foreground: isForeground = false } = flags;
       if (isForeground && program.length === 0) {

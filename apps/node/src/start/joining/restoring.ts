@@ -135,7 +135,12 @@ function refusalOf(error: unknown, dataDirectory: string): unknown {
   const isFull = error instanceof StoreError ? error.code === "NOSPACE" : error instanceof OperationError;
   if (!isFull) return error;
   const message = `not enough disk space in ${dataDirectory} for the backup; nothing was restored.`;
-  return new StartRefusal(ExitCode.error, "NOSPACE", `${message}\nNext: free disk space, or use another --data-dir.`, {
-    cause: error,
-  });
+  return new StartRefusal(
+    ExitCode.error,
+    "NOSPACE",
+    `${message}\nNext: free up disk space, or use another --data-dir.`,
+    {
+      cause: error,
+    },
+  );
 }

@@ -16,7 +16,7 @@ export async function startAgain(store: Pick<AcceptorStore, "close">, log: Proce
   await inTime(store.close());
   await inTime(killMachineProcesses());
   if (process.platform !== "win32" && process.execve !== undefined) {
-    log.warn("restarting with the same command line");
+    log.warn("restarting with the same command line to continue recovery");
     try {
       await replaceProcess([...process.execArgv, ...process.argv.slice(1)]);
     } catch (error) {

@@ -31,7 +31,7 @@ function disable(shell: Shell): Command {
   return command
     .option(
       "--data-dir <directory>",
-      "recover without a token: the node with this data directory disables authentication at its next start",
+      "if all administrator tokens are lost: the node with this data directory disables authentication at its next start",
     )
     .action(async ({ dataDir }: { readonly dataDir?: string }) => {
       if (dataDir === undefined) return await set(command, shell, false);

@@ -27,7 +27,7 @@ function add(shell: Shell): Command {
     .option("--out <file>", "save the token in this new file, readable only by you, instead of printing it")
     .option(
       "--data-dir <directory>",
-      "recover without a token: the node with this data directory adds the new token at its next start",
+      "if all administrator tokens are lost: the node with this data directory adds the new token at its next start",
     )
     .action(async (user: string, { out, dataDir }: { readonly out?: string; readonly dataDir?: string }) => {
       if (dataDir !== undefined) return await addOffline(shell, user, dataDir, out);

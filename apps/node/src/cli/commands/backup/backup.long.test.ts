@@ -110,7 +110,7 @@ describe("quorate backup", () => {
     const refused = await quorate(["backup", "save", join(folder, "x"), ...since], foreign);
     expect([refused.code, refused.stderr]).toEqual([3, expect.stringContaining("cluster c1")]);
     const alone = await quorate(["backup", "get", join(folder, "tuesday"), "a"]);
-    expect([alone.code, alone.stderr]).toEqual([3, expect.stringContaining("both files")]);
+    expect([alone.code, alone.stderr]).toEqual([3, expect.stringContaining("FULL,DIFFERENTIAL")]);
   });
 
   it("goes through standard output and input, encrypted with what a file has", async () => {
