@@ -7,7 +7,7 @@ export const access: readonly Mutant[] = [
   {
     name: "caller-known-for-ever",
     rule: "R27",
-    breaks: "whoever was known when a stream was opened stays known on it, whatever becomes of the user and its token",
+    breaks: "a stream stays authenticated after its user or token is deleted",
     rewrites: [
       {
         file: "packages/services/src/auth/caller.ts",
@@ -59,7 +59,7 @@ export const access: readonly Mutant[] = [
   {
     name: "wait-outlives-right",
     rule: "R27",
-    breaks: "whoever waits for a lock gets it, or reads a backup to its end, though the right was taken away meanwhile",
+    breaks: "a lock waiter or a backup reader is served after its permission was revoked",
     rewrites: [
       {
         file: "packages/services/src/auth/context.ts",

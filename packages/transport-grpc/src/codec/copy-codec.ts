@@ -84,7 +84,7 @@ export function readPage(reader: WireReader, processes: Processes): ScanPage {
   reader.leave(outer);
   const { keys, ballots, values } = columns;
   if (isDigest && values.length > 0)
-    throw new DecodeError("a digest page must contain only keys and ballots, not values");
+    throw new DecodeError("a peer's list of key versions must contain only keys and ballots, not values");
   if (!isDigest) checkLength(values, keys);
   return { keys, ballots, values: isDigest ? undefined : values, end, total, ...(sum === 0 ? {} : { sum }) };
 }
@@ -149,10 +149,12 @@ function ballotOf(
     const ballot = { epoch, counter, proposer: proposer as ProposerId };
     if (isBallot(ballot)) return ballot;
   }
-  throw new DecodeError(`the copied ballot ${epoch}.${counter} of process ${position} is out of range`);
+  throw new DecodeError(`a peer sent a key with the invalid ballot ${epoch}.${counter} (proposer index ${position})`);
 }
 
 function checkLength(column: readonly unknown[], keys: readonly string[]): void {
   if (column.length === keys.length) return;
-  throw new DecodeError(`expected one column entry for each of ${keys.length} copied keys, got ${column.length}`);
+  throw new DecodeError(
+    `a peer sent ${keys.length} keys to copy, so each field list must have that many entries, got ${column.length}`,
+  );
 }

@@ -167,7 +167,7 @@ function probeAnswerFrom({ node, store, stage, cluster, version, level }: wire.P
       return { ...common, stage: "retired" };
     case "STAGE_UNSPECIFIED":
     default:
-      throw new Error(`unknown store stage ${stage} in a probe response`);
+      throw new Error(`a peer reported the unknown membership state ${stage}; it may run a newer release`);
   }
 }
 

@@ -33,6 +33,6 @@ function readTold(reader: WireReader, processes: Processes): Extract<AnswerBody,
   }
   reader.leave(outer);
   const { keys, ballots, values } = columns;
-  if (values.length > 0) throw new DecodeError("a notification of accepted ballots must not contain values");
+  if (values.length > 0) throw new DecodeError("a peer's notification of accepted ballots must not contain values");
   return { kind: "told", number, after, upTo, keys, ballots };
 }

@@ -127,12 +127,13 @@ function readAnswer(reader: WireReader): ForwardedAnswer {
     else reader.skip();
   }
   reader.leave(outer);
-  if (outputs.length > 1) throw new DecodeError("the result of a forwarded operation must have only one output");
+  if (outputs.length > 1)
+    throw new DecodeError("a peer's response to a forwarded request has more than one result field");
   const answer = { output: outputs[0] ?? { kind: "output", output: undefined }, revision, version } as const;
   return tag === undefined ? answer : { ...answer, tag };
 }
 
 function counted(value: number): number {
   if (Number.isSafeInteger(value) && value >= 0) return value;
-  throw new DecodeError(`a number in a frame must be an integer from 0 to 2^53 - 1, got ${value}`);
+  throw new DecodeError(`a number in a peer message must be an integer from 0 to 2^53 - 1, got ${value}`);
 }

@@ -26,5 +26,7 @@ export type Processes = readonly string[];
 export function processAt(position: number, processes: Processes): ProposerId {
   const process = processes[position];
   if (process !== undefined) return process as ProposerId;
-  throw new DecodeError(`a message refers to process ${position}, but its frame lists only ${processes.length - 1}`);
+  throw new DecodeError(
+    `a peer message refers to proposer index ${position}, but the highest index in its frame is ${processes.length - 1}`,
+  );
 }

@@ -30,7 +30,7 @@ export const repairCodecs: BodyCodecs<"compare" | "same" | "differs" | "fetch" |
     read: (reader, processes) => {
       const { page, standing } = readAnswer(reader, processes);
       if (page?.values !== undefined || page === undefined)
-        throw new DecodeError("a response to a repair comparison must contain a page of ballots without values");
+        throw new DecodeError("a peer's anti-entropy response must list only keys and ballots, without values");
       return { kind: "differs", page, standing };
     },
   },

@@ -260,5 +260,5 @@ function counted(count: number): number {
 
 function checkRows(rows: number, expected: number): void {
   if (rows !== expected)
-    throw new DecodeError(`every column of a message batch must have ${expected} rows, got ${rows}`);
+    throw new DecodeError(`every field list in a batch of peer messages must have ${expected} entries, got ${rows}`);
 }

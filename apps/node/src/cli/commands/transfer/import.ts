@@ -37,7 +37,10 @@ export function importCommand(shell: Shell): Command {
       new Option("--format <format>", "override the detected input format").choices(["jsonl", "etcd", "consul"]),
     )
     .option("--prefix <prefix>", "import only keys with this prefix")
-    .option("--dest-prefix <prefix>", 'replace --prefix with this in each key, or prepend it; "" strips --prefix')
+    .option(
+      "--dest-prefix <prefix>",
+      "prefix for the imported keys; it replaces the value of --prefix, if that is given",
+    )
     .addOption(
       new Option(
         "--if-exists <policy>",
