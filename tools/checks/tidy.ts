@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { folders } from "../layout.ts";
 import { folderCycles } from "./folder-cycles.ts";
 import { linkProblems } from "./links.ts";
-import { mutantsFolder, ruleProblems, rulesFile } from "./rules.ts";
+import { ruleProblems, rulesFile } from "./rules.ts";
 import { readManifest, root, type WorkspacePackage, workspacePackages } from "../workspace.ts";
 
 // What no other tool looks at: the shape of the workspace, the READMEs, and marks that must not stay in a text.
@@ -91,7 +91,6 @@ function problems(): readonly string[] {
   const pages = [...sources.keys(), ...globSync(".{changeset,github}/**/*.md", { cwd: root })].filter((file) =>
     file.endsWith(".md"),
   );
-  const mutants = [...sources].filter(([file]) => file.startsWith(mutantsFolder)).map(([, text]) => text);
   return [
     ...(repository.scripts?.["pnpm"]?.endsWith(` ${repository.packageManager}`)
       ? []
@@ -101,7 +100,7 @@ function problems(): readonly string[] {
       .filter((file) => file.startsWith("docs/"))
       .flatMap((file) => pathProblems(file, readText(file) ?? "", isPresent)),
     ...pages.flatMap((file) => linkProblems(file, { exists: isPresent, read: readText })),
-    ...ruleProblems(sources, readText(rulesFile) ?? "", mutants.join("\n")),
+    ...ruleProblems(sources, readText(rulesFile) ?? ""),
     ...folderCycles(sources),
     ...[".", ...all.map(({ path }) => path).filter((path) => path !== "test")].flatMap((path) =>
       existsSync(join(root, path, "README.md")) ? [] : [`${path}: README.md is missing`],

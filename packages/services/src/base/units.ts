@@ -17,7 +17,7 @@ export function parseDurationMs(text: string): number {
   const scaled = scale(text, MILLISECONDS);
   if (scaled === undefined || scaled < 1 || scaled > DURATION_MAX_MS) {
     throw new UnitError(
-      `"${text}" is not a duration: use a positive number with a unit (ms, s, m, h), such as 30s, of at most 596h`,
+      `"${text}" is not a duration: use a positive number with a unit (ms, s, m, h), such as 30s; the maximum is 596h`,
     );
   }
   return scaled;

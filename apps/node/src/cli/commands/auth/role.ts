@@ -95,7 +95,7 @@ function permission(shell: Shell, name: "grant" | "revoke"): Command {
     .argument("<role>", "the role name")
     .argument("<right>", "read, write, readwrite, execute, or admin (all rights)")
     .argument("[key]", "a single key, or with --machine a single instance ID")
-    .option("--prefix <prefix>", "all keys, or with --machine all instance IDs, with this prefix")
+    .option("--prefix <prefix>", "select all keys that start with this prefix (instance IDs if --machine is given)")
     .option("--machine <name>", "apply to instances of this state machine instead of keys")
     .option("--everything", "all keys and all state machines")
     .action(async (role: string, right: string, key: string | undefined, place: Place) => {
