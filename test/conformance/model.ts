@@ -230,5 +230,5 @@ function checkTtl(ttlMs: number): void {
 }
 
 function sorted(entries: ReadonlyMap<string, Entry>, prefix = ""): readonly (readonly [string, Entry])[] {
-  return [...entries].filter(([key]) => key.startsWith(prefix)).toSorted(([a], [b]) => a.localeCompare(b));
+  return [...entries].filter(([key]) => key.startsWith(prefix)).toSorted(([a], [b]) => (a < b ? -1 : 1));
 }

@@ -163,7 +163,7 @@ describe("what is said of a cluster", () => {
   it("tells who is behind, full, without a quorum, other than the rest, or open to everybody", () => {
     const standings = [{ name: "n1", storeId: "s-n1", state: "catching up", missing: 7, comparedMs: 1 }];
     expect(problems(surveyOf(but("n1", {}, { standings })))).toEqual([
-      expect.stringMatching(/^must n1 behind: .*7 registers/),
+      expect.stringMatching(/^must n1 behind: .*7 keys/),
     ]);
     expect(problems(surveyOf(but("n1", { room: "low" })))).toEqual([expect.stringMatching(/^must n1 space: .*full/)]);
     expect(problems(surveyOf(but("n1", { isServing: false })))).toEqual([expect.stringMatching(/^must n1 quorum: /)]);
