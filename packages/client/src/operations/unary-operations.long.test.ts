@@ -5,4 +5,4 @@ FakeNode.hasSessions = false;
 
 await import("../kv.test.ts");
 await import("../machines.test.ts");
-await import("./outcome.test.ts");
+await import("./outcome.long.test.ts");
