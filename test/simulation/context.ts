@@ -18,7 +18,7 @@ export interface Context {
 }
 
 /** The timeout of a call that has no short one. It allows the client to retry on another node. */
-export const longTimeoutMs = 3_000;
+const longTimeoutMs = 3_000;
 
 /** A simulated program that uses the real client. */
 export class ClientProcess extends Owner {

@@ -283,7 +283,7 @@ describe("the operator's pages", () => {
     expect((await ask("GET", "/readyz")).status).toBe(200);
     const behind = await ask("GET", "/healthz");
     expect(behind).toMatchObject(exact(503, "NOT_READY"));
-    expect(behind.problem?.["detail"]).toContain("7 registers");
+    expect(behind.problem?.["detail"]).toContain("7 keys");
     replica.overrides.standings = [
       { ...own, isBehind: false },
       { ...own, store: "store-n2" as StoreId, isBehind: true },

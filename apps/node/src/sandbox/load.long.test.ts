@@ -183,7 +183,7 @@ describe("the machines of a node", () => {
     [
       "of one name in two files",
       `import { defineMachine } from "@quorate/machine"; export default ${counter("same")};`,
-      '"same" was already loaded',
+      '"same" is already loaded',
     ],
     ["missing from the file", "export const answer = 42;", "exports no state machine (it exports answer)"],
     ["in a file that does not parse", "\nexport default {;", "refused.ts:2"],

@@ -37,7 +37,7 @@ describe("a node that was given its own URL", () => {
     const data = ["--name", "n2", "--data-dir", join(folder, "n2")];
     node = startBare([...data, ...urls, "--join", `http://localhost:${port}`]);
     expect(await node.ended()).toBe(64);
-    expect(node.stderr()).toMatch(/leads to n2 itself.*\n.*running member.*--form/);
+    expect(node.stderr()).toMatch(/points to n2 itself.*\n.*running member.*--form/);
   });
 
   it("wrongly in an initial cluster says so, and where it listens", slow, async () => {
@@ -48,7 +48,7 @@ describe("a node that was given its own URL", () => {
     await expect
       .poll(started.stderr, { timeout: 20_000 })
       .toMatch(
-        new RegExp(`has n1 at http://127.0.0.1:${wrong}, but .*It listens at http://127.0.0.1:\\d+: write n1=http`),
+        new RegExp(`lists n1 at http://127.0.0.1:${wrong}, but .*It listens on http://127.0.0.1:\\d+: set n1=http`),
       );
   });
 });

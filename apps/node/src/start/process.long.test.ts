@@ -217,7 +217,7 @@ describe("a data directory", () => {
     await stop(first);
     const again = node("n1", ["--form", "--standby"]);
     expect(await again.ended()).toBe(64);
-    expect(again.stderr()).toContain("--form and --standby exclude each other");
+    expect(again.stderr()).toContain("--form and --standby cannot be combined");
   });
 
   it("is not made while the port is taken, which is said in one line", slow, async () => {
@@ -292,7 +292,7 @@ describe("a node that leaves", () => {
     const refused = await fetch(`${httpUrl}/v1/kv/k`);
     expect(await refused.json()).toMatchObject({ reason: "NOT_A_MEMBER", metadata: { members: first.grpcUrl } });
     expect(await second.ended()).toBe(0);
-    expect(second.stderr()).toContain("was removed from its cluster");
+    expect(second.stderr()).toContain("was removed from");
     // For whoever starts it without an operator.
     const note = readFileSync(join(folder, "n2", "quorate-removed.json"), "utf8");
     expect(JSON.parse(note)).toEqual({ node: "n2", store: expect.any(String) });

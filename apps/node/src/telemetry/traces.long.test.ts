@@ -128,7 +128,7 @@ describe("the variables of OpenTelemetry", () => {
   it("may ask for what there is not, which the log says", async () => {
     const variables = { OTEL_TRACES_EXPORTER: "otlp", OTEL_EXPORTER_OTLP_PROTOCOL: "grpc" };
     expect(await openTracing(variables, "n1", log)).toBeUndefined();
-    expect(lines.splice(0)).toEqual([expect.stringContaining("the protocol grpc")]);
+    expect(lines.splice(0)).toEqual([expect.stringContaining("got grpc")]);
   });
 
   it.each(["127.0.0.1:4318", "localhost:4318", "collector"])("have to name a URL, unlike %s", async (endpoint) => {
