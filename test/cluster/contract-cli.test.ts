@@ -66,7 +66,7 @@ describe("quorate put, get, cas, del", () => {
       cluster.endpoints("n1").join(),
     ]);
     expect(code).toBe(3);
-    expect(stderr).toContain("not UTF-8");
+    expect(stderr).toContain("valid UTF-8");
   });
 
   it("writes under a condition, else exits with 4", async () => {

@@ -37,7 +37,8 @@ const grown: Readonly<Record<string, Grown>> = {
     "@quorate/transport-grpc": ["PeerCredentials"],
     // Unchanged, but the compiler cannot compare two copies of a conditional type.
     "@quorate/client": ["ExecuteArguments"],
-    "@quorate/protos": ["WireReader", "WireWriter"],
+    // A transaction gained the step `expiringPut`.
+    "@quorate/protos": ["WireReader", "WireWriter", "TxnStep"],
     "@quorate/simulator": ["Playback", "Stage", "Situation"],
   },
 };

@@ -33,7 +33,7 @@ describe.each(releases)("a cluster of release %s that today's release was rolled
 
       await rollIn(cluster, ["n1"], undefined);
       expect(await upgrade(cluster)).toContain("now uses format level 4");
-      expect(await upgrade(cluster)).toContain("level 4 already");
+      expect(await upgrade(cluster)).toContain("already uses the latest format level, 4");
       expect(await levelsOf(client, cluster)).toEqual([4, 4, 4]);
       expect((await client.get("k"))?.version).toBe(1);
 
