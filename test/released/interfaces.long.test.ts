@@ -38,7 +38,7 @@ const grown: Readonly<Record<string, Grown>> = {
     // Unchanged, but the compiler cannot compare two copies of a conditional type.
     "@quorate/client": ["ExecuteArguments"],
     // A transaction gained the step `expiringPut`.
-    "@quorate/protos": ["WireReader", "WireWriter", "TxnStep"],
+    "@quorate/protos": ["WireReader", "WireWriter", "TxnStep", "TxnOperation", "TxnOperation__Output"],
     "@quorate/simulator": ["Playback", "Stage", "Situation"],
   },
 };

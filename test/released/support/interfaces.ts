@@ -96,7 +96,12 @@ function replaceType(name: string, old: string, today: string): void {
     return found;
   };
   const file = find(old);
-  const source = find(today).replace(/\.d\.ts$/, ".js");
+  // The generated codecs have types with the names of the messages, so prefer the file at the same path.
+  const same = join(today, file.slice(old.length));
+  const source = (existsSync(same) && declaration.test(readFileSync(same, "utf8")) ? same : find(today)).replace(
+    /\.d\.ts$/,
+    ".js",
+  );
   const handedOn = `import { ${name} } from "${source}";\nexport { ${name} };\n`;
   writeFileSync(file, readFileSync(file, "utf8").replace(declaration, handedOn));
 }

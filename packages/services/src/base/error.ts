@@ -1,4 +1,4 @@
-import { OperationError, type Outcome, type Random, type Reason } from "@quorate/replica";
+import { OperationError, type Outcome, type Random, type Reason, brandError } from "@quorate/replica";
 import { randomUuid } from "./random.ts";
 
 /** Every error reason that a node returns: those of the replica and those of the services. */
@@ -22,6 +22,10 @@ const unprintable = /(?![\t\n])\p{Cc}/gu;
 
 /** An error as clients receive it, on every interface. */
 export class ServiceError extends Error {
+  static {
+    brandError(this, "@quorate/services.ServiceError");
+  }
+
   readonly reason: ErrorReason;
   readonly outcome: Outcome;
   /** Additional details, such as limits, names and counts. */
