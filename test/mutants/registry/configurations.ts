@@ -239,7 +239,7 @@ export const configurations: readonly Mutant[] = [
     killer: simulated(2000),
   },
   {
-    name: "in-force-reported-at-once",
+    name: "current-members-reported-early",
     rule: "R11",
     breaks: "a request for the current members succeeds before a majority has adopted the configuration",
     rewrites: [

@@ -146,7 +146,7 @@ export const copies: readonly Mutant[] = [
     killer: simulated(100),
   },
   {
-    name: "batches-numbered-anew",
+    name: "batch-numbers-restart",
     rule: "R6, R9",
     breaks: "a restarted catch-up counts late acknowledgements from the previous one",
     rewrites: [

@@ -68,7 +68,7 @@ export const machines: readonly Mutant[] = [
         to: "(this.#made.isFinal || content !== undefined)",
       },
     ],
-    killer: scripted("packages/services/src/transitions/evaluation.test.ts", "is made anew on any other"),
+    killer: scripted("packages/services/src/transitions/evaluation.test.ts", "is recomputed for any other"),
   },
   {
     name: "held-up-round-goes-on",

@@ -29,7 +29,7 @@ export const time: readonly Mutant[] = [
         to: "() => true",
       },
     ],
-    killer: scripted(handlersTest, "that somebody renewed is not ended by whoever saw it before"),
+    killer: scripted(handlersTest, "is not expired by a node that read it before a renewal"),
   },
   {
     name: "counted-from-the-answer",
@@ -61,7 +61,7 @@ export const time: readonly Mutant[] = [
     killer: scripted("packages/client/src/leases/lease.test.ts", "by whichever clock ran further"),
   },
   {
-    name: "number-begins-anew",
+    name: "fencing-tokens-restart",
     rule: "R24",
     breaks: "fencing tokens restart at 1 when the lock is free",
     rewrites: [
@@ -71,7 +71,7 @@ export const time: readonly Mutant[] = [
         to: "{ fence: places.length === 0 ? 0 : lock.fence, places }",
       },
     ],
-    killer: scripted(handlersTest, "in the order in which they came, with growing numbers"),
+    killer: scripted(handlersTest, "in arrival order, with increasing fencing tokens"),
   },
   {
     name: "kept-key-deleted",
@@ -84,7 +84,7 @@ export const time: readonly Mutant[] = [
         to: "if (contents.get(each)?.tag !== undefined || id !== undefined) writes.set(each, undefined);",
       },
     ],
-    killer: scripted(handlersTest, "takes its keys along, but none that was written anew without it"),
+    killer: scripted(handlersTest, "deletes its keys, except those overwritten without the lease"),
   },
   {
     name: "one-clock-decides",

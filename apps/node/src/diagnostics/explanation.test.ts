@@ -101,7 +101,7 @@ describe("what the stores of a cluster come to", () => {
     expect(next).toContain("1 of n1, and 2 of n2, n3, but only n1 and n2");
   });
 
-  it("knows that a value from before a change of members is written anew (R8)", () => {
+  it("knows that a value from before a membership change is rewritten (R8)", () => {
     const all = ["n1", "n2", "n3"].map((name) => says(name, "2.9.p1"));
     const { next } = explainRegister(three, all);
     expect(next).toContain("returns version 4 after rewriting");

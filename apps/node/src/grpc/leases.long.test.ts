@@ -55,7 +55,7 @@ describe("a lease", () => {
     await expect(client.leases.status(id)).rejects.toEqual(refusal("LEASE_NOT_FOUND"));
   });
 
-  it("takes its keys along, but none that was written anew without it", async () => {
+  it("deletes its keys, except those overwritten without the lease", async () => {
     const { id } = await client.leases.grant(5_000);
     for (const key of ["a", "b", "c"]) expect((await client.put(key, key, { lease: id })).created).toBe(true);
     await client.put("b", "kept");
@@ -78,7 +78,7 @@ describe("a lease", () => {
     expect(node.leaseExpiry.leases).toBe(1);
   });
 
-  it("that somebody renewed is not ended by whoever saw it before", async () => {
+  it("is not expired by a node that read it before a renewal", async () => {
     const { id } = await client.leases.grant(5_000);
     const register = `time/lease/${id}`;
     const seen = (await node.replica().read(register, 1e9))?.revision;
@@ -143,7 +143,7 @@ describe("a lease", () => {
 });
 
 describe("a lock", () => {
-  it("is had by one after the other, in the order in which they came, with growing numbers", async () => {
+  it("is had by one after the other, in arrival order, with increasing fencing tokens", async () => {
     const order: number[] = [];
     const first = await client.lock("job");
     const rest = [1, 2, 3].map(async (turn) => {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { rest, talk } from "./rest.test-support.ts";
 
-// On a connection, because whoever takes a URL apart writes it anew.
+// Uses a raw connection, because HTTP clients normalize the URL.
 const put = (target: string) => `PUT ${target} HTTP/1.1\r\nhost: localhost\r\ncontent-length: 1\r\n\r\nv`;
 
 it.each([

@@ -331,7 +331,7 @@ describe("whatever takes long", () => {
     expect(await root.get("app/1")).toBeDefined();
   });
 
-  it("has a watcher begin anew that comes back with other rights", async () => {
+  it("resets a watcher that resumes with different permissions", async () => {
     const { node, replica, change, enable } = await setUp();
     await enable();
     const credentials = { authorization: `Bearer ${tokenOf("ada")}`, certified: () => undefined, from: () => "there" };
@@ -349,7 +349,7 @@ describe("whatever takes long", () => {
     await change({ kind: "grant", role: "ada", grant: on("read", "kv/z") });
     await comeBack(second);
     const resumed = expect.toSatisfy((after: string) => after !== "" && first.includes(after));
-    expect(watch.mock.calls.map(([{ after }]) => after)).toEqual([undefined, resumed, "anew"]);
+    expect(watch.mock.calls.map(([{ after }]) => after)).toEqual([undefined, resumed, "reset"]);
   });
 });
 

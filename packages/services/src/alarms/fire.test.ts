@@ -41,7 +41,7 @@ it("R24: an alarm rings once, however many nodes ring it", async () => {
   expect(await pendingAlarms(node, "bell", "a/b", soon())).toMatchObject([{ name: "wake", transition: "ring" }]);
   await Promise.all([1, 2, 3].map(() => fireAlarm(node, register, first)));
   expect(state()).toBe(1);
-  // One that is set anew under the same name is another one.
+  // An alarm that is set again under the same name is a different alarm.
   await run("set");
   await fireAlarm(node, register, first);
   expect(state()).toBe(1);

@@ -83,7 +83,7 @@ it("the second member does not wait longer each time because the first one is de
   }
 });
 
-it("a renewal that passed this store by begins the time anew", async () => {
+it("a renewal that this store missed restarts the TTL", async () => {
   let current: Current | undefined = lease("r7");
   const { clock, leaseExpiry, ended } = keeperOf(0, () => current);
   leaseExpiry.stored(register, lease("r1"));

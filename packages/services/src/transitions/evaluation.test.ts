@@ -11,7 +11,7 @@ function holding(state: string): Current {
 }
 
 describe("a transition that is made elsewhere", () => {
-  it("counts on the state that it was made on, and is made anew on any other", async () => {
+  it("is reused only for the state it was computed from, and is recomputed for any other", async () => {
     const change = remoteChange({ run, isForwarded: false, version: 1, fingerprint: "f" }, ["add"]);
     for (const [state, next] of [
       ["1", "2"],

@@ -10,7 +10,7 @@ import { keyPermission, machinePermission, rangePermission } from "../auth/requi
 import { type RequiredPermission, allRights } from "../auth/rights.ts";
 
 /** A position that no node recognizes. A watch that resumes from it gets a reset, followed by the current contents. */
-const resetPosition = "anew";
+const resetPosition = "reset";
 
 /** A separator that no position contains. */
 const markSeparator = "~";

@@ -74,7 +74,7 @@ function halfOf<Item>(items: readonly Item[]): readonly Item[] {
   return items.slice(0, Math.floor(items.length / 2));
 }
 
-/** The fraction of late duplicates that are held until the end of the run, and their maximum number. */
+/** The fraction of delayed duplicates that are held until the end of the run, and their maximum number. */
 const keptShare = 0.3;
 const keptMax = 200;
 /** The time it takes to deliver all held duplicates. */

@@ -156,7 +156,7 @@ it("a backup is read to its end before a directory is written to that is not qui
   expect(await readdir(join(directory, "lost+found"))).toEqual(["#1"]);
 });
 
-it("a backup is read to its end before a restore begins anew that died", async () => {
+it("a backup is verified completely before an interrupted restore is repeated", async () => {
   const { write, restore, contents, directory } = await started();
   const file = await write("whole", [
     { key: "kv/a", payload: Buffer.alloc(3_000_000, "x"), version: 1 },
