@@ -5,11 +5,8 @@ import { allow } from "../auth/context.ts";
 import { ServiceError, invalid } from "../base/error.ts";
 import { type Lease, encoded, leaseIn, leasePrefix, renewalOf } from "./content.ts";
 import { checkLocks, checkOwner, isRestricted, ownerFor, type LeaseContext } from "./permissions.ts";
+import { ttlMsMax, ttlMsMin } from "../base/limits.ts";
 import { randomId, randomUuid } from "../base/random.ts";
-
-/** The range of the TTL of a lease or key, in milliseconds. */
-export const ttlMsMin = 1_000;
-export const ttlMsMax: number = 24 * 60 * 60 * 1_000;
 
 /** The default and maximum page sizes. */
 const defaultIds = 1_000;

@@ -1,3 +1,4 @@
+import { ttlMsMax } from "@quorate/services/base/limits";
 import { lossyPart } from "@quorate/services/base/json-text";
 import { BadRecord, type JsonRecord, type Position } from "./json-records.ts";
 
@@ -23,8 +24,6 @@ const fieldNames: Readonly<Record<Format, readonly string[]>> = {
   etcd: ["key", "value", "create_revision", "mod_revision", "version", "lease"],
   consul: ["key", "value", "flags", "namespace", "partition"],
 };
-
-const ttlMsMax = 24 * 60 * 60 * 1_000;
 
 /** The only field of the line that a failed export appends to its output. */
 export const incompleteField = "exportFailed";

@@ -1,3 +1,4 @@
+import { ttlMsMax, ttlMsMin } from "@quorate/services/base/limits";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { durationArgument } from "../../arguments.ts";
 import { type Session, type CommandKind, checkPrefix, run, defineCommand } from "../../command.ts";
@@ -74,7 +75,7 @@ export function importCommand(shell: Shell): Command {
 function leasePolicyArgument(text: string): "skip" | "permanent" | number {
   if (text === "skip" || text === "permanent") return text;
   const ttlMs = /^\d/.test(text) ? durationArgument(text) : 0;
-  if (ttlMs >= 1_000 && ttlMs <= 24 * 60 * 60 * 1_000) return ttlMs;
+  if (ttlMs >= ttlMsMin && ttlMs <= ttlMsMax) return ttlMs;
   throw new InvalidArgumentError(`It must be skip, permanent or a TTL between 1s and 24h, got "${text}".`);
 }
 

@@ -1,9 +1,8 @@
 import { isUtf8 } from "node:buffer";
+import { keyBytesMax } from "@quorate/services/base/context";
+import { ttlMsMin } from "@quorate/services/base/limits";
 import type { SourceEntry } from "./formats.ts";
 import { BadRecord, type Position } from "./json-records.ts";
-
-const keyBytesMax = 1024;
-const ttlMsMin = 1_000;
 
 /** The flags of `quorate import` that decide what is stored for an entry. */
 export interface MappingFlags {

@@ -1,0 +1,7 @@
+// This module has no imports, so that the CLI can load it without the server.
+
+/** The shortest TTL of a lease or key, in milliseconds. */
+export const ttlMsMin = 1_000;
+
+/** The longest TTL of a lease or key, in milliseconds. */
+export const ttlMsMax: number = 24 * 60 * 60 * 1_000;
