@@ -64,6 +64,7 @@ catalog:
   amaro: 1.3.0
   commander: 15.1.0
   esbuild: 0.28.2
+  etcd3: 1.1.2
   fast-check: 4.10.2
   fastify: 5.12.8
   get-tsconfig: 4.14.8

@@ -199,6 +199,7 @@ const applications: readonly Folder[] = [
       "@quorate/protos",
       "@grpc/grpc-js",
       "@grpc/proto-loader",
+      "etcd3",
       "hdr-histogram-js",
       "level",
       "zod",

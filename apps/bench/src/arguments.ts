@@ -22,7 +22,7 @@ export const usage: string = `usage: npm run bench [-- options]
 
 Benchmark quorate against etcd and the limits of this machine. A cell is one workload with fixed parameters.
 
-  --quick          run put, get and read-modify-write once, with 256 in flight (about a minute)
+  --quick          run put, get, read-modify-write and the application workloads once (about two minutes)
   --full           run all cells (several hours); cells completed by an earlier run are skipped
   --only PATTERN   run only the cells whose name matches PATTERN; * is a wildcard; repeatable
   --repetitions N  number of interleaved measurements per cell (default: 5, or 1 with --quick)

@@ -7,6 +7,7 @@ import { repairCell } from "./scenarios/repair.ts";
 import { replicationCell } from "./scenarios/replication.ts";
 import { keyCounts, scaleCell } from "./scenarios/scale.ts";
 import { wideAreaCell } from "./scenarios/wide-area.ts";
+import { applicationCell, applications, starvationCell } from "./workloads/applications.ts";
 import type { Cell } from "./workloads/cell.ts";
 import { listCell, listedKeys } from "./workloads/lists.ts";
 import { sharedCell, sharedInFlight } from "./workloads/shared.ts";
@@ -46,18 +47,24 @@ export function planOf({ mode, repetitions, only }: Arguments): Plan {
   return { mode, cells, ...times[mode], repetitions: repetitions ?? times[mode].repetitions };
 }
 
-/** What a whole fleet does, what is done to many keys at once, and what is told of them. */
+/** The cells that the normal and the full run share. */
 const whole: readonly Cell[] = [
   ...sharedInFlight.map(sharedCell),
   ...listedKeys.map(listCell),
   ...watcherCounts.map(watchCell),
   ...transfers.map(transferCell),
+  ...applications.map(applicationCell),
+  starvationCell(),
 ];
 
 function cellsOf(mode: Mode): readonly Cell[] {
   switch (mode) {
     case "quick":
-      return [limitsCell(SMALL), ...throughputCells(["put", "get", "modify"], [256], SMALL)];
+      return [
+        limitsCell(SMALL),
+        ...throughputCells(["put", "get", "modify"], [256], SMALL),
+        ...applications.map(applicationCell),
+      ];
     case "normal":
       return [
         limitsCell(SMALL),

@@ -1,4 +1,5 @@
 import type { Plan } from "./plan.ts";
+import { applicationTargets } from "./report/application-targets.ts";
 import { keepCell, keptCells, writeResult } from "./report/files.ts";
 import { findTools, machineFacts } from "./report/machine-facts.ts";
 import { pictureOf } from "./report/picture.ts";
@@ -10,7 +11,7 @@ import { errorText, otherText, sampleLine, throughputText, verdictText } from ".
 import { createArena } from "./workloads/arena.ts";
 import type { Cell, Context, Tools } from "./workloads/cell.ts";
 
-const targets: readonly Target[] = [...throughputTargets, ...scenarioTargets];
+const targets: readonly Target[] = [...throughputTargets, ...scenarioTargets, ...applicationTargets];
 /** The load of a machine that does something else already. */
 const BUSY = 0.7;
 const KEPT = "full.jsonl";

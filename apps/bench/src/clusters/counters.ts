@@ -10,14 +10,50 @@ const SCRAPE_MS = 5_000;
 
 /** Asks every node of a cluster; h2load sees HTTP statuses only, and of those gRPC has one for good and bad. */
 export async function servedBy(cluster: StoreCluster): Promise<Served> {
-  const pages = await Promise.all(
-    cluster.nodes.map(async ({ metricsUrl }) => {
+  const pages = (await scrape(cluster)).map((page) => servedIn(page, cluster.system));
+  return pages.reduce((one, other) => ({ well: one.well + other.well, badly: one.badly + other.badly }));
+}
+
+/** The replication work of a node since it started. */
+export interface Work {
+  /** In quorate, the Paxos requests that it answered after a sync, one per key and phase. In etcd, Raft proposals. */
+  readonly rounds: number;
+  readonly syncs: number;
+}
+
+/** The work of an average node. */
+export async function workOf(cluster: StoreCluster): Promise<Work> {
+  const pages = await scrape(cluster);
+  const { rounds, syncs } = workIn(pages.join("\n"), cluster.system);
+  return { rounds: rounds / pages.length, syncs: syncs / pages.length };
+}
+
+/** Sums the work that Prometheus text reports. */
+export function workIn(text: string, system: System): Work {
+  const sum = (names: string): number =>
+    [...text.matchAll(new RegExp(`^(?:${names}) (\\S+)$`, "gm"))].reduce(
+      (total, [, value]) => total + Number(value),
+      0,
+    );
+  return { rounds: sum(workMetrics[system].rounds), syncs: sum(workMetrics[system].syncs) };
+}
+
+const workMetrics: Readonly<Record<System, Readonly<Record<keyof Work, string>>>> = {
+  quorate: { rounds: "quorate_disk_batch_operations_sum", syncs: "quorate_disk_batch_operations_count" },
+  etcd: {
+    rounds: "etcd_server_proposals_committed_total",
+    syncs: "etcd_disk_wal_fsync_duration_seconds_count|etcd_disk_backend_commit_duration_seconds_count",
+  },
+};
+
+function scrape({ nodes }: StoreCluster): Promise<string[]> {
+  return Promise.all(
+    nodes.map(async ({ metricsUrl }) => {
       const response = await fetch(metricsUrl, { signal: AbortSignal.timeout(SCRAPE_MS) });
       if (!response.ok) throw new Error(`${metricsUrl} returned status ${response.status}`);
-      return servedIn(await response.text(), cluster.system);
+      return await response.text();
     }),
   );
-  return pages.reduce((one, other) => ({ well: one.well + other.well, badly: one.badly + other.badly }));
 }
 
 /** What one page of counters in Prometheus format says. */

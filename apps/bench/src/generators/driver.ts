@@ -1,6 +1,10 @@
 /** What a load does to a store. All of them reject where the operation failed or its answer is not what it must be. */
 export interface Driver {
   put(key: string, value: Buffer): Promise<void>;
+  /** A put that is applied at most once for its idempotency key. Only the application clients have it. */
+  readonly putOnce?: (key: string, value: Buffer, idempotencyKey: string) => Promise<void>;
+  /** A put that expires after {@link TTL_SECONDS}. Only the application clients have it. */
+  readonly putWithTtl?: (key: string, value: Buffer) => Promise<void>;
   /** A linearizable read of a key that is there. */
   get(key: string): Promise<void>;
   /**
@@ -43,7 +47,11 @@ export type DriverKind =
   /** One gRPC call for each operation, through grpc-js, spread over the endpoints. */
   | "unary"
   /** The same for etcd. */
-  | "etcd";
+  | "etcd"
+  /** `@quorate/client`, one per node. Each loop keeps to one client, as a process of an application does. */
+  | "clients"
+  /** The `etcd3` npm client, connected in the same way. */
+  | "etcd3";
 
 /** How one driver is made. */
 export interface DriverOptions {
@@ -54,3 +62,6 @@ export interface DriverOptions {
 
 /** How long an operation may take before it counts as failed. */
 export const OPERATION_MS = 10_000;
+
+/** Longer than a run, so that one system's expirations do not take CPU from the other's measurement. */
+export const TTL_SECONDS = 6 * 3_600;

@@ -3,6 +3,10 @@ import type { DriverOptions } from "./driver.ts";
 /** What one operation of a load is. */
 export type Operation =
   | "put"
+  /** A put with a new idempotency key. */
+  | "idempotent"
+  /** A put with a TTL. */
+  | "expiring"
   | "get"
   | "modify"
   /** Nine gets for each put. */
@@ -37,6 +41,8 @@ export interface Load {
   readonly valueBytes: number;
   /** Of a transfer: how many keys it changes. */
   readonly accounts?: number;
+  /** Puts of other keys that run beside the load. Only their failures are counted. */
+  readonly background?: { readonly perSecond: number; readonly valueBytes: number };
   /** Makes the choice of the keys repeatable. */
   readonly seed: number;
   /** Before anything is counted. */

@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { within } from "@quorate/demo";
 import { type Driver, OPERATION_MS } from "./driver.ts";
@@ -38,6 +39,7 @@ export function runLoad(drivers: readonly Driver[], load: Load): RunningLoad {
     loop(state, driverFor(drivers, index), index),
   );
   if (pace.kind === "paced") closed.push(paceOut(state, drivers, pace.perSecond, started));
+  if (load.background !== undefined) closed.push(putInBackground(state, drivers, load.background));
   const loops = Math.max(1, pace.kind === "closed" ? pace.inFlight : 1);
   const stopping = Promise.withResolvers<void>();
   const time = async (): Promise<readonly LoadReport[]> => {
@@ -98,6 +100,22 @@ async function paceOut(state: State, drivers: readonly Driver[], perSecond: numb
   }
 }
 
+async function putInBackground(
+  state: State,
+  drivers: readonly Driver[],
+  { perSecond, valueBytes }: NonNullable<Load["background"]>,
+): Promise<void> {
+  const value = valueOf(valueBytes);
+  const puts: Promise<void>[] = [];
+  for (let index = 0; !state.ended; index++) {
+    const key = `${state.load.keys.prefix}-background/${index % perSecond}`;
+    const put = driverFor(drivers, index).put(key, value);
+    puts.push(put.catch((error: unknown) => state.recorder?.fail(error)));
+    await sleep(1_000 / perSecond);
+  }
+  await Promise.all(puts);
+}
+
 async function performPaced(state: State, driver: Driver, due: number): Promise<void> {
   try {
     const retries = await perform(driver, state);
@@ -115,6 +133,10 @@ async function perform(driver: Driver, state: State): Promise<number | undefined
   switch (operation) {
     case "put":
       return await noRetries(driver.put(key, value));
+    case "idempotent":
+      return await noRetries(driver.putOnce?.(key, value, randomUUID()) ?? unsupported(operation));
+    case "expiring":
+      return await noRetries(driver.putWithTtl?.(key, value) ?? unsupported(operation));
     case "dated":
       return await noRetries(driver.put(key, dated(value)));
     case "get":
@@ -136,6 +158,10 @@ async function perform(driver: Driver, state: State): Promise<number | undefined
     default:
       return unreachable(operation);
   }
+}
+
+function unsupported(operation: string): never {
+  throw new Error(`this client does not support the ${operation} workload`);
 }
 
 async function listed(driver: Driver, prefix: string, count: number, limit?: number): Promise<void> {
@@ -215,7 +241,9 @@ function driverFor(drivers: readonly Driver[], index: number): Driver {
 /** Bytes that no store can compress away. */
 function valueOf(bytes: number): Buffer {
   const random = randomNumbers(bytes);
-  return Buffer.from(Array.from({ length: bytes }, () => Math.floor(random() * 256)));
+  const value = Buffer.alloc(bytes);
+  for (let index = 0; index < bytes; index++) value[index] = Math.floor(random() * 256);
+  return value;
 }
 
 /** Numbers in [0, 1) that are the same for the same seed (a multiplicative congruential generator). */

@@ -1,5 +1,5 @@
 import { connect } from "@quorate/client";
-import { type Driver, type Listed, OPERATION_MS } from "./driver.ts";
+import { type Driver, type Listed, OPERATION_MS, TTL_SECONDS } from "./driver.ts";
 import { transferred } from "./transfer.ts";
 
 /** The client a user of quorate would use. */
@@ -8,6 +8,12 @@ export function sessionDriver(endpoints: readonly string[]): Driver {
   return {
     async put(key, value) {
       await client.put(key, value);
+    },
+    async putOnce(key, value, idempotencyKey) {
+      await client.put(key, value, { idempotencyKey });
+    },
+    async putWithTtl(key, value) {
+      await client.put(key, value, { ttlMs: TTL_SECONDS * 1_000 });
     },
     async get(key) {
       if ((await client.get(key)) === undefined) throw new Error("missing");

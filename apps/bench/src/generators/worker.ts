@@ -1,6 +1,7 @@
 import { unreachable } from "../unreachable.ts";
 import { type Driver, type DriverOptions } from "./driver.ts";
 import { etcdDriver } from "./etcd.ts";
+import { etcd3Driver } from "./etcd3.ts";
 import type { Load, LoadReport, Request, Response, Watching } from "./load.ts";
 import { fill, runLoad, type RunningLoad } from "./loops.ts";
 import { sessionDriver, sessionsDriver } from "./session.ts";
@@ -73,6 +74,7 @@ async function watch(watching: Watching): Promise<void> {
 function driverOf({ kind, endpoints }: DriverOptions): Driver {
   switch (kind) {
     case "session":
+    case "clients":
       return sessionDriver(endpoints);
     case "sessions":
       return sessionsDriver(endpoints);
@@ -80,6 +82,8 @@ function driverOf({ kind, endpoints }: DriverOptions): Driver {
       return unaryDriver(endpoints);
     case "etcd":
       return etcdDriver(endpoints);
+    case "etcd3":
+      return etcd3Driver(endpoints);
     default:
       return unreachable(kind);
   }

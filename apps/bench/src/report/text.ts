@@ -34,6 +34,8 @@ export function throughputText(results: Results): string {
     "mean",
     "max gap",
     "CPU µs/op",
+    "rounds/op",
+    "syncs/op",
     "of limit",
     "failed",
   ];
@@ -89,7 +91,7 @@ export function errorText(results: Results): string {
 }
 
 function isThroughput(cell: string): boolean {
-  return /^(put|get|modify|mixed|hot|list|txn|shared)\//.test(cell);
+  return /^(put|get|modify|mixed|hot|list|txn|shared|app)\//.test(cell);
 }
 
 /** Of every load, but not what such a cell is about; they are in the JSON. */
@@ -102,7 +104,7 @@ function throughputRow(results: Results, cell: string, samples: readonly Sample[
     return found === undefined ? NONE : write(found);
   };
   const etcd = greatest(
-    [contenders.etcdH2load, contenders.etcdH2loadAlone, contenders.etcdUnary].map((name) =>
+    [contenders.etcdH2load, contenders.etcdH2loadAlone, contenders.etcdUnary, contenders.etcd3Clients].map((name) =>
       series(samples, name, "perSecond"),
     ),
   );
@@ -117,6 +119,8 @@ function throughputRow(results: Results, cell: string, samples: readonly Sample[
     show("meanMs", duration),
     show("longestGapMs", duration),
     show("nodeMicros", (micros) => micros.toFixed(0)),
+    show("rounds", (rounds) => rounds.toFixed(2)),
+    show("syncs", (syncs) => syncs.toFixed(2)),
     limitShare(results, cell, contender, value("perSecond")),
     show("failed", rate),
   ];

@@ -41,13 +41,17 @@ export function createArena(keysMax: number, say: (line: string) => void): Arena
   const etcd = () => once(clusters, "etcd", () => startEtcd({ members: MEMBERS }));
 
   const generator = async (kind: DriverKind): Promise<Generator> => {
-    const endpoints = kind === "etcd" ? [(await (await etcd()).leader()).endpoint] : endpointsOf(await quorate());
+    const cluster = await (kind === "etcd" || kind === "etcd3" ? etcd() : quorate());
+    const endpoints = kind === "etcd" ? [(await cluster.leader()).endpoint] : endpointsOf(cluster);
     const goal = endpoints.join();
     const known = generators.get(kind);
     if (known?.goal === goal) return known.generator;
     // etcd has another leader.
     await (await known?.generator)?.close();
-    const started = startGenerator([{ kind, endpoints }]);
+    const isPerNode = kind === "clients" || kind === "etcd3";
+    const started = startGenerator(
+      isPerNode ? endpoints.map((endpoint) => ({ kind, endpoints: [endpoint] })) : [{ kind, endpoints }],
+    );
     generators.set(kind, { goal, generator: started });
     return started;
   };

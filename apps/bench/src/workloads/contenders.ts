@@ -1,5 +1,5 @@
 import type { StoreCluster } from "../clusters/cluster.ts";
-import { type Served, servedBy } from "../clusters/counters.ts";
+import { type Served, servedBy, type Work, workOf } from "../clusters/counters.ts";
 import { processorSecondsOf } from "../clusters/process.ts";
 import type { DriverKind } from "../generators/driver.ts";
 import { runH2load } from "../generators/h2load.ts";
@@ -20,6 +20,9 @@ export const contenders = {
   /** A single process drives etcd a little faster, and its keys do not matter to it. */
   etcdH2loadAlone: "etcd h2load alone",
   etcdUnary: "etcd grpc-js",
+  /** Each system's TypeScript client, one per node. */
+  quorateClients: "quorate clients",
+  etcd3Clients: "etcd3 clients",
 } as const;
 
 export type Contender = (typeof contenders)[keyof typeof contenders];
@@ -30,13 +33,15 @@ export const keysOf: Readonly<Record<Contender, DriverKind>> = {
   [contenders.quorateSessions]: "sessions",
   [contenders.quorateUnary]: "unary",
   [contenders.quorateH2load]: "unary",
+  [contenders.quorateClients]: "clients",
+  [contenders.etcd3Clients]: "etcd3",
   [contenders.etcdUnary]: "etcd",
   [contenders.etcdH2load]: "etcd",
   [contenders.etcdH2loadAlone]: "etcd",
 };
 
 /** What a contender is to do. */
-export interface Task extends Pick<Load, "operation" | "valueBytes" | "keys" | "accounts" | "lastMs"> {
+export interface Task extends Pick<Load, "operation" | "valueBytes" | "keys" | "accounts" | "background" | "lastMs"> {
   readonly inFlight: number;
   readonly repetition: number;
 }
@@ -75,6 +80,10 @@ export async function measure(context: Context, contender: Contender, task: Task
       return await measureDriver(context, "session", await context.arena.quorate(), task);
     case "quorate sessions":
       return await measureDriver(context, "sessions", await context.arena.quorate(), task);
+    case "quorate clients":
+      return await measureDriver(context, "clients", await context.arena.quorate(), task);
+    case "etcd3 clients":
+      return await measureDriver(context, "etcd3", await context.arena.etcd(), task);
     case "etcd grpc-js":
       return await measureDriver(context, "etcd", await context.arena.etcd(), task);
   }
@@ -89,11 +98,11 @@ async function measureDriver(
   const generator = await arena.generator(kind);
   const pace = { kind: "closed", inFlight } as const;
   const load: Load = { ...what, pace, seed: repetition, warmUpMs, measureMs };
-  const { result, cores } = await watched(cluster, () => generator.run(load));
+  const { result, usage } = await watched(cluster, () => generator.run(load));
   const [report] = result;
   if (report === undefined) throw new Error("the load generator returned no result");
   const metrics = loadMetrics(report);
-  return { metrics: { ...metrics, ...perOperation(cores, metrics.perSecond) }, errors: report.errors };
+  return { metrics: { ...metrics, ...perOperation(usage, metrics.perSecond) }, errors: report.errors };
 }
 
 /** The numbers of a report. */
@@ -123,13 +132,13 @@ async function measurePlain(
     : quorateCalls(operation, cluster.nodes, keys, value);
   if (calls === undefined) throw new Error(`h2load does not support ${operation}`);
   const before = await servedBy(cluster);
-  const { result, cores } = await watched(cluster, () =>
+  const { result, usage } = await watched(cluster, () =>
     runH2load({ calls: calls.slice(0, processes), inFlight, warmUpMs, measureMs }),
   );
   const errors = plainErrors(result, before, await servedBy(cluster), inFlight);
   const { perSecond, meanMs, maxMs } = result;
   const failed = Object.values(errors).reduce((sum, count) => sum + count, 0);
-  return { metrics: { perSecond, failed, meanMs, maxMs, processes, ...perOperation(cores, perSecond) }, errors };
+  return { metrics: { perSecond, failed, meanMs, maxMs, processes, ...perOperation(usage, perSecond) }, errors };
 }
 
 /**
@@ -150,18 +159,28 @@ export function plainErrors(
   return Object.fromEntries(Object.entries(errors).filter(([, count]) => count > 0));
 }
 
-/** Runs something and tells how many processors the nodes kept busy meanwhile. */
+/** The resources that a cluster used per second: CPU cores in total, and the work of an average node. */
+interface Usage extends Work {
+  readonly cores: number;
+}
+
+/** Runs `act` and measures the cluster's resource usage meanwhile. */
 async function watched<Result>(
-  { nodes }: StoreCluster,
+  cluster: StoreCluster,
   act: () => Promise<Result>,
-): Promise<{ readonly result: Result; readonly cores: number }> {
-  const pids = nodes.map(({ pid }) => pid);
+): Promise<{ readonly result: Result; readonly usage: Usage }> {
+  const pids = cluster.nodes.map(({ pid }) => pid);
+  const before = await workOf(cluster);
   const [usedBefore, startedAt] = [await processorSecondsOf(pids), performance.now()];
   const result = await act();
   const seconds = (performance.now() - startedAt) / 1_000;
-  return { result, cores: ((await processorSecondsOf(pids)) - usedBefore) / seconds };
+  const cores = ((await processorSecondsOf(pids)) - usedBefore) / seconds;
+  const after = await workOf(cluster);
+  const [rounds, syncs] = [(after.rounds - before.rounds) / seconds, (after.syncs - before.syncs) / seconds];
+  return { result, usage: { cores, rounds, syncs } };
 }
 
-function perOperation(nodeCores: number, perSecond: number): Readonly<Record<string, number>> {
-  return { nodeCores, nodeMicros: perSecond === 0 ? 0 : (nodeCores / perSecond) * 1_000_000 };
+function perOperation({ cores, rounds, syncs }: Usage, perSecond: number): Readonly<Record<string, number>> {
+  const each = (rate: number): number => (perSecond === 0 ? 0 : rate / perSecond);
+  return { nodeCores: cores, nodeMicros: each(cores) * 1_000_000, rounds: each(rounds), syncs: each(syncs) };
 }

@@ -1,0 +1,59 @@
+import { Etcd3 } from "etcd3";
+import { type Driver, OPERATION_MS, TTL_SECONDS } from "./driver.ts";
+import { transferred } from "./transfer.ts";
+
+/**
+ * `Isolation.Serializable`, a const enum that cannot be imported. The default level never commits a transaction that
+ * writes two keys with different revisions.
+ */
+const SERIALIZABLE = 1;
+
+/** etcd through the `etcd3` npm client, as a TypeScript application would use it. */
+export function etcd3Driver(endpoints: readonly string[]): Driver {
+  const client = new Etcd3({
+    hosts: [...endpoints],
+    defaultCallOptions: ({ isStream }) => (isStream ? {} : { deadline: Date.now() + OPERATION_MS }),
+  });
+  const put = async (key: string, value: Buffer): Promise<void> => {
+    await client.put(key).value(value);
+  };
+  /** Runs a software transaction on these keys, and resolves with the number of retries. */
+  const update = async (keys: readonly string[], change: (values: Buffer[]) => readonly Buffer[]): Promise<number> => {
+    const deadline = performance.now() + OPERATION_MS;
+    let runs = 0;
+    await client.stm({ retries: Number.POSITIVE_INFINITY, isolation: SERIALIZABLE }).transact(async (tx) => {
+      if (performance.now() > deadline) throw new Error("conflict retries exhausted");
+      runs += 1;
+      const read = await Promise.all(keys.map((key) => tx.get(key).buffer()));
+      const values = change(read.map((value) => value ?? Buffer.alloc(0)));
+      await Promise.all(values.map((value, index) => tx.put(keys[index] ?? "").value(value)));
+    });
+    return runs - 1;
+  };
+  return {
+    put,
+    async putOnce(key, value, idempotencyKey) {
+      const marker = `markers/${idempotencyKey}`;
+      const { succeeded } = await client
+        .if(marker, "Create", "==", 0)
+        .then(client.put(key).value(value), client.put(marker).value(""))
+        .commit();
+      if (!succeeded) throw new Error("duplicate marker");
+    },
+    async putWithTtl(key, value) {
+      const { ID } = await client.leaseClient.leaseGrant({ TTL: TTL_SECONDS });
+      await client.put(key).value(value).lease(ID);
+    },
+    async get(key) {
+      if ((await client.get(key).buffer()) === null) throw new Error("missing");
+    },
+    modify: (key, value) => update([key], () => [value]),
+    prepare: put,
+    async list(prefix, limit = 0) {
+      const found = await client.getAll().prefix(prefix).limit(limit).buffers();
+      return Object.entries(found).map(([key, value]) => ({ key, value }));
+    },
+    transfer: (accounts) => update(accounts, transferred),
+    close: () => client.close(),
+  };
+}
