@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import type { Driver } from "./generators/driver.ts";
 import { dated } from "./generators/dated.ts";
 import { etcdDriver } from "./generators/etcd.ts";
+import { etcd3Driver } from "./generators/etcd3.ts";
 import { keyOf } from "./generators/loops.ts";
 import { sessionDriver } from "./generators/session.ts";
 import { totalOf } from "./generators/transfer.ts";
@@ -9,6 +10,7 @@ import { unaryDriver } from "./generators/unary.ts";
 import { startWatchers } from "./generators/watchers.ts";
 import { findTools } from "./report/machine-facts.ts";
 import type { Sample } from "./samples/sample.ts";
+import { applicationCell, applications } from "./workloads/applications.ts";
 import { type Arena, createArena, endpointsOf } from "./workloads/arena.ts";
 import type { Context } from "./workloads/cell.ts";
 import { contendersFor } from "./workloads/contenders.ts";
@@ -30,7 +32,7 @@ it.each(["put", "get", "modify"] as const)(
     const context: Context = {
       repetitions: 1,
       warmUpMs: 100,
-      measureMs: 300,
+      measureMs: 1_000,
       practiceMs: 0,
       tools,
       arena,
@@ -44,6 +46,29 @@ it.each(["put", "get", "modify"] as const)(
       expect(errors, contender).toEqual({});
       expect(metrics["perSecond"], contender).toBeGreaterThan(0);
       expect(metrics["meanMs"], contender).toBeGreaterThan(0);
+    }
+  },
+  DEADLINE_MS,
+);
+
+it.each(applications)(
+  "measures $title without a failure, and counts rounds and syncs",
+  async (application) => {
+    const samples = await applicationCell({ ...application, keys: Math.min(application.keys, 50), inFlight: 3 }).run({
+      repetitions: 1,
+      warmUpMs: 100,
+      measureMs: 1_000,
+      practiceMs: 0,
+      tools,
+      arena,
+      note: () => undefined,
+      say: () => undefined,
+    });
+    expect(samples).toHaveLength(tools.etcd === undefined ? 1 : 2);
+    for (const { contender, metrics, errors } of samples) {
+      expect(errors, contender).toEqual({});
+      for (const name of ["perSecond", "rounds", "syncs"])
+        expect(metrics[name], `${contender} ${name}`).toBeGreaterThan(0);
     }
   },
   DEADLINE_MS,
@@ -88,9 +113,11 @@ it(
 
 async function drivers(): Promise<readonly (readonly [string, Driver])[]> {
   const quorate = endpointsOf(await arena.quorate());
-  return [
+  const ours = [
     ["session", sessionDriver(quorate)],
     ["unary", unaryDriver(quorate)],
-    ...(tools.etcd === undefined ? [] : [["etcd", etcdDriver(endpointsOf(await arena.etcd()))] as const]),
-  ];
+  ] as const;
+  if (tools.etcd === undefined) return ours;
+  const etcd = endpointsOf(await arena.etcd());
+  return [...ours, ["etcd", etcdDriver(etcd)], ["etcd3", etcd3Driver(etcd)]];
 }
