@@ -41,6 +41,7 @@ export { repairFailpoint } from "./repair/repair.ts";
 export { transactionFailpoints } from "./transactions/settler.ts";
 export type { MemberStanding, Standing } from "./api/standing.ts";
 export type { Tempo } from "./api/replica.ts";
+export { ChurnMap } from "./content/churn-map.ts";
 export { copyBriefly, copyOf } from "./content/slab.ts";
 export { readVarint, varintLength, writeVarint } from "./content/varint.ts";
 export { compareKeys, isReserved, reservedPrefix } from "./content/keys.ts";

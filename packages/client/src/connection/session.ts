@@ -20,6 +20,8 @@ import { now } from "../wait.ts";
 
 /** The prefix of a gRPC message: a compression flag and the length. */
 const frameHeaderBytes = 5;
+/** The minimum number of calls between two copies of the map of pending calls. */
+const callsPerRenewal = 256;
 /** Encodes requests only to measure them. */
 const scratch = new WireWriter();
 
@@ -47,7 +49,9 @@ export class Session {
   private readonly events: SessionEvents;
   private readonly stream: Call;
   private readonly writer = new WireWriter();
-  private readonly calls = new Map<number, SessionCall>();
+  private calls = new Map<number, SessionCall>();
+  /** The value of `nextId` when `calls` was created. */
+  private renewedAtId = 0;
   /** The calls that have not been written to the stream, including cancelled ones. */
   private queue: SessionCall[] = [];
   private nextId = 1;
@@ -97,6 +101,7 @@ export class Session {
     this.scheduled = true;
     setImmediate(() => {
       this.scheduled = false;
+      this.renewCalls();
       this.flush();
     });
   }
@@ -153,6 +158,16 @@ export class Session {
     const successor = this.events.successor();
     call.movedTo = successor;
     successor.send(call, limitMs);
+  }
+
+  /**
+   * Moves the pending calls to a new Map from time to time. The old tables of a long-lived Map would keep completed
+   * calls and their values alive until a full garbage collection.
+   */
+  private renewCalls(): void {
+    if (this.nextId - this.renewedAtId < callsPerRenewal + 2 * this.calls.size) return;
+    this.calls = new Map(this.calls);
+    this.renewedAtId = this.nextId;
   }
 
   private flush(): void {

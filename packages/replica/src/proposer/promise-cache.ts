@@ -2,6 +2,7 @@ import type { ConfigurationId } from "@quorate/membership";
 import { type Ballot, type ProposerId, type Register, compareBallots, sameBallot } from "@quorate/synod";
 import type { Ballots } from "../acceptor/ballots.ts";
 import { ClockCache } from "../cache/clock-cache.ts";
+import { ChurnMap } from "../content/churn-map.ts";
 
 /** A promise that a quorum confirmed for a key's next round, with the encoded value chosen in the previous round. */
 export interface CachedPromise {
@@ -37,7 +38,7 @@ export class PromiseCache {
    * The unsettled keys, each with the promise that settles it once the local store has it. The local write often
    * finishes after the quorum, when the promise may already have been evicted.
    */
-  readonly #unsettled = new Map<string, Ballot | undefined>();
+  readonly #unsettled = new ChurnMap<string, Ballot | undefined>();
   readonly #unsettledMax: number;
   /** Promises up to this counter are never recalled, because it is no longer known whether their keys were settled. */
   #forgottenCounter = 0;

@@ -4,6 +4,7 @@ import type { Batch } from "../operations/batch.ts";
 import type { Applied, Change, Current } from "../api/change.ts";
 import { type Delays, tellStep } from "../api/delays.ts";
 import { OperationError } from "../api/error.ts";
+import { ChurnMap } from "../content/churn-map.ts";
 import type { Forwarder, Owner, Parcel } from "../forwarding/forwarder.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import {
@@ -79,7 +80,9 @@ export class Proposer {
   readonly #settlement: Settlement;
   readonly #numbers: Numbers = { last: 0 };
   readonly #rounds: KeyRounds;
-  readonly #queues = new Map<string, KeyQueue>();
+  readonly #queues = new ChurnMap<string, KeyQueue>();
+  /** The queues that were created in this tick. */
+  #starting: KeyQueue[] = [];
   #isClosed = false;
   #stopped = false;
   #cancelSweep: (() => void) | undefined;
@@ -235,7 +238,13 @@ export class Proposer {
   #begin(queue: KeyQueue): void {
     this.#queues.set(queue.key, queue);
     // Defer the start, so that all operations from this tick share the first round.
-    this.#options.clock.defer(() => this.#start(queue));
+    if (this.#starting.push(queue) === 1) this.#options.clock.defer(() => this.#startAll());
+  }
+
+  #startAll(): void {
+    const queues = this.#starting;
+    this.#starting = [];
+    for (const queue of queues) this.#start(queue);
   }
 
   #start(queue: KeyQueue): void {

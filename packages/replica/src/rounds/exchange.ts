@@ -10,6 +10,7 @@ import type {
   Message,
   Reply,
 } from "../api/frame.ts";
+import { ChurnMap } from "../content/churn-map.ts";
 import type { Outbox } from "./outbox.ts";
 import type { Clock, Link, Transport } from "../api/ports.ts";
 
@@ -29,7 +30,7 @@ interface Asked {
   readonly context: Context;
   /** The stores that have not answered yet. */
   readonly waiting: (StoreId | "")[];
-  onAnswer: OnAnswer;
+  readonly onAnswer: OnAnswer;
   /** Whether a store may answer several times, until the attempt is forgotten. */
   readonly isOpen: boolean;
 }
@@ -63,7 +64,7 @@ export class Exchange {
   readonly #onAnswered: OnAnswered;
   /** The link on which each store's last frame arrived. */
   readonly #heardBy = new Map<StoreId, Link>();
-  readonly #asked = new Map<number, Asked>();
+  readonly #asked = new ChurnMap<number, Asked>();
   readonly #askedAtMs = new Float64Array(timedMax);
   #lastAttempt = 0;
   #lastContext: Context | undefined;
@@ -222,17 +223,12 @@ export class Exchange {
       // Each store's reply counts once, even if it is duplicated.
       asked.waiting.splice(place, 1);
     }
-    const { onAnswer } = asked;
     if (asked.waiting.length === 0) this.#forget(attempt);
-    onAnswer(from ?? (slot as StoreId), body);
+    asked.onAnswer(from ?? (slot as StoreId), body);
   }
 
   #forget(attempt: number): void {
-    const asked = this.#asked.get(attempt);
-    if (asked === undefined) return;
     this.#asked.delete(attempt);
-    // Cleared explicitly: a Map's old tables keep deleted entries alive until a full GC.
-    asked.onAnswer = unheard;
   }
 }
 
@@ -240,6 +236,3 @@ export class Exchange {
 function leadsTo(store: StoreId, link: Link): boolean {
   return link.store === undefined || link.store === store;
 }
-
-/** Replaces the listener of a forgotten attempt. */
-function unheard(): void {}

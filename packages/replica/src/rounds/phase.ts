@@ -73,10 +73,7 @@ export class Phase<Reply extends AnswerBody, Verdict extends { readonly kind: st
   readonly #heard: PhaseOptions["heard"];
   readonly #answers: Answer<Reply | Refused>[] = [];
   #dissent: { readonly atMs: number; readonly verdict: Verdict | undefined } | undefined;
-  /**
-   * Called once with the verdict, then cleared explicitly: a Set's old tables keep deleted entries alive until a full
-   * GC.
-   */
+  /** Called once with the verdict. Undefined afterwards. */
   #end: ((phase: Phase<Reply, Verdict>, verdict: InTime<Verdict>) => void) | undefined;
 
   constructor(

@@ -16,6 +16,7 @@ import {
   readVerdict,
 } from "@quorate/synod";
 import type { Ballots } from "../acceptor/ballots.ts";
+import { ChurnMap } from "../content/churn-map.ts";
 import type { Exchange } from "./exchange.ts";
 import type { Delays, SlowStep } from "../api/delays.ts";
 import type { AnswerBody, FencedBody } from "../api/frame.ts";
@@ -40,7 +41,7 @@ export class Rounds {
   readonly #timeouts: AdaptiveTimeout;
   readonly #judges: Judges;
   readonly #delays: Delays | undefined;
-  readonly #open = new Set<Pick<Phase<never, never>, "dueMs" | "electorate" | "giveUp" | "end">>();
+  readonly #open = new ChurnMap<Pick<Phase<never, never>, "dueMs" | "electorate" | "giveUp" | "end">, true>();
   #wakesAtMs: number = Number.POSITIVE_INFINITY;
   #cancelWake: () => void = () => {};
   #stopped = false;
@@ -114,7 +115,7 @@ export class Rounds {
   stop(): void {
     this.#stopped = true;
     this.#cancelWake();
-    for (const phase of this.#open) phase.end();
+    for (const phase of this.#open.keys()) phase.end();
   }
 
   /**
@@ -122,7 +123,7 @@ export class Rounds {
    * for removed members would take until the timeout.
    */
   supersede(configuration: string): void {
-    for (const phase of this.#open) if (phase.electorate.context.configuration !== configuration) phase.end();
+    for (const phase of this.#open.keys()) if (phase.electorate.context.configuration !== configuration) phase.end();
   }
 
   #phase<Reply extends AnswerBody, Verdict extends { readonly kind: string }>(
@@ -145,7 +146,7 @@ export class Rounds {
         resolve(verdict);
       });
       if (this.#delays?.isDetailed === true) phase.answeredAfterMs = [];
-      this.#open.add(phase);
+      this.#open.set(phase, true);
       this.#wakeAt(phase.dueMs);
       void options.until?.then(() => phase.end());
       forget = this.#exchange.ask(electorate.members, electorate.context, body, (from, reply) => {
@@ -187,7 +188,7 @@ export class Rounds {
     this.#wakesAtMs = Number.POSITIVE_INFINITY;
     const now = this.#clock.now();
     let nextMs = Number.POSITIVE_INFINITY;
-    for (const phase of this.#open) {
+    for (const phase of this.#open.keys()) {
       if (phase.dueMs > now) nextMs = Math.min(nextMs, phase.dueMs);
       else phase.giveUp();
     }

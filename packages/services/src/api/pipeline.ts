@@ -1,3 +1,4 @@
+import { ChurnMap } from "@quorate/replica";
 import type { RequestContext, Services } from "../assembly/services.ts";
 import { withCaller } from "../auth/context.ts";
 import { type Credentials, system } from "../auth/caller.ts";
@@ -34,7 +35,7 @@ export const rejection: Operation<Error, never> = {
 export class Pipeline {
   readonly #services: Services;
   readonly #anonymous: RequestContext;
-  readonly #running = new Set<PendingCall<never>>();
+  readonly #running = new ChurnMap<PendingCall<never>, true>();
   /** The calls that hold memory for a large input. */
   readonly #admitted = new WeakSet<PendingCall<never>>();
   #isSweeping = false;
@@ -58,7 +59,7 @@ export class Pipeline {
     input: Input,
     call: PendingCall<Output>,
   ): void {
-    this.#running.add(call);
+    this.#running.set(call, true);
     this.#services.inFlight.begin();
     if (!this.#isSweeping) this.#scheduleSweep();
     const result =
@@ -86,7 +87,7 @@ export class Pipeline {
 
   /** Answers the matching calls with OUTCOME_UNKNOWN. Their handlers continue, and their results are discarded. */
   abandon(matches: (call: Call) => boolean): void {
-    for (const call of this.#running) if (matches(call)) this.#fail(call, overdueError());
+    for (const call of this.#running.keys()) if (matches(call)) this.#fail(call, overdueError());
   }
 
   async #admit<Input, Output>(

@@ -1,7 +1,7 @@
 import { type ExpectedContent, type WriteRequestReceived, txnOf, txnResponseOf } from "@quorate/protos/codecs";
 import { anyUser, keyPermission, machinePermission, rangePermission } from "../../auth/required-permissions.ts";
 import type { RequiredPermission } from "../../auth/rights.ts";
-import { getKey } from "../../kv/kv.ts";
+import { type Written, getKey } from "../../kv/kv.ts";
 import { listKeys, readKeys } from "../../kv/list.ts";
 import { listKeysWithTtl } from "../../leases/list-with-ttl.ts";
 import * as writes from "../../writes/write.ts";
@@ -22,11 +22,13 @@ export const get: Operation<InputOf<"get">, AnswerOf<"get">> = {
 export const put: Operation<writes.Put, AnswerOf<"put">> = {
   permission: ({ key }) => keyPermission("write", key),
   acceptsIdempotencyKey: true,
-  async run(context, input, { deadline }) {
-    const { revision, version, created } = await writes.put(context, input, deadline);
-    return { kind: "put", revision, version, created };
-  },
+  // Not `async`, which costs several allocations more per put.
+  run: (context, input, { deadline }) => writes.put(context, input, deadline).then(putAnswerOf),
 };
+
+function putAnswerOf({ revision, version, created }: Written): AnswerOf<"put"> {
+  return { kind: "put", revision, version, created };
+}
 
 export const remove: Operation<DeleteOptions & { key: string }, AnswerOf<"delete">> = {
   permission: ({ key }) => keyPermission("write", key),
