@@ -1,19 +1,27 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, expect, it } from "vitest";
 import { run } from "../../tools/run.ts";
 import { root } from "../../tools/workspace.ts";
+import { readPages } from "../docs/blocks.ts";
 
 // Installs the last commit of this clone from its git URL, with the machine's own Node instead of the pinned one.
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-git-url-"));
-const url = `git+${pathToFileURL(root).href}`;
 const systemPath = (process.env["PATH"] ?? "").split(delimiter).filter((path) => !path.startsWith(root));
 const installMs = 900_000;
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** The block of the installation guide that contains `excerpt`, with this clone in place of GitHub. */
+function documented(excerpt: string): string {
+  const blocks = readPages().get("docs/getting-started/installation.md");
+  const block = blocks?.find(({ code }) => code.includes(excerpt));
+  if (block === undefined) throw new Error(`the installation guide has no block with ${excerpt}`);
+  return block.code.replace("https://github.com/quorate/quorate.git", pathToFileURL(root).href);
+}
 
 const counter = `
 import { defineMachine } from "@quorate/machine";
@@ -39,20 +47,16 @@ at n4 get greeting
 echo "count $(at n4 execute counter visits add)"`;
 
 it.each([
-  ["into a project", [], "node_modules/.bin"],
-  ["globally", ["--global", "--prefix", "global"], "global/bin"],
-])("installs %s, and the command runs a cluster", { timeout: installMs + 100_000 }, async (name, flags, binaries) => {
+  ["into a project", documented("git+https").replace(" --global", ""), "node_modules/.bin"],
+  ["globally", documented("git+https"), "global/bin"],
+])("installs %s, and the command runs a cluster", { timeout: installMs + 100_000 }, async (name, install, binaries) => {
   const cwd = join(folder, name);
   mkdirSync(join(cwd, "global/lib"), { recursive: true });
   writeFileSync(join(cwd, "package.json"), JSON.stringify({ name: "user", private: true, type: "module" }));
   writeFileSync(join(cwd, "counter.ts"), counter);
   const env = { PATH: [join(cwd, binaries), ...systemPath].join(delimiter) };
-  const absolute = flags.map((flag) => (flag === "global" ? join(cwd, flag) : flag));
-  const installed = await run("npm", ["install", "--prefer-offline", ...absolute, url], {
-    cwd,
-    env,
-    deadlineMs: installMs,
-  });
+  const settings = { npm_config_prefer_offline: "true", npm_config_prefix: join(cwd, "global") };
+  const installed = await run("bash", ["-ec", install], { cwd, env: { ...env, ...settings }, deadlineMs: installMs });
   expect(installed.code, installed.output).toBe(0);
   expect(existsSync(join(cwd, binaries, "node")), "the user's own node is not shadowed").toBe(false);
 
@@ -60,4 +64,15 @@ it.each([
   expect(used.code, used.output).toBe(0);
   expect(used.stdout).toContain("greeting\nhello\n");
   expect(used.stdout).toContain("count 2");
+});
+
+it("builds the tarballs in a fresh clone", { timeout: installMs + 100_000 }, async () => {
+  // Git names a clone after its source, which need not be called quorate. The build cache saves a third full build.
+  const script = documented("git clone").replace(/^git clone .*/, "$& quorate");
+  const env = { PATH: systemPath.join(delimiter), TURBO_CACHE_DIR: join(root, ".turbo/cache") };
+  const { code, output } = await run("bash", ["-ec", script], { cwd: folder, env, deadlineMs: installMs });
+  expect(code, output).toBe(0);
+  expect(readdirSync(join(folder, "quorate/packed"))).toEqual(
+    expect.arrayContaining(["quorate-client.tgz", "quorate-node.tgz"]),
+  );
 });

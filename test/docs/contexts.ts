@@ -30,9 +30,10 @@ export interface PageContext {
   readonly blocks?: Readonly<Record<string, BlockContext>>;
 }
 
-const rebuilds = { notRun: "rebuilds the clone that the tests are running in, and runs for minutes" };
-const rehearsed = { notRun: "needs Docker or Kubernetes; `npm run rehearse` runs it" };
-const needsKubernetes = { notRun: "needs Kubernetes" };
+const rehearsed = { notRun: "needs Docker or Kubernetes; `npm run rehearse` reads this block and runs it" };
+const installed = { notRun: "builds for minutes; test/consume/git-url.test.ts reads this block and runs it" };
+/** The benchmarks take up to hours. With `--list`, they validate their arguments and print the selected workloads. */
+const listsWorkloads = { before: "use_scripts --list", prints: /^put\/256\/128B/m };
 
 const importDefineMachine = `import { defineMachine } from "@quorate/machine";`;
 const copyIcbm = `cp "$REPOSITORY/packages/machine/examples/icbm.ts" .`;
@@ -54,7 +55,7 @@ function saveMachine(name: string, initial: object, transition: string): string 
 export const contexts: Readonly<Record<string, PageContext>> = {
   "README.md": {
     blocks: {
-      "npm start": rebuilds,
+      "npm start": { notRun: "runs the demo and the whole quick suite, for minutes" },
       "quorate put greeting": { prints: /^hello$[^]*^holding the lock$[^]*hello/m },
       "--join": {
         before: `stop_all
@@ -69,8 +70,8 @@ export const contexts: Readonly<Record<string, PageContext>> = {
   },
   "docs/getting-started/installation.md": {
     blocks: {
-      "git+https": { notRun: "needs GitHub; test/consume/git-url.test.ts installs from a local Git URL" },
-      "git clone": { notRun: "needs GitHub; the other examples install what this clone packs" },
+      "git+https": installed,
+      "git clone": installed,
       "quorate-node.tgz": {
         after: `"$npm_config_prefix/bin/quorate" version; node -e 'import("@quorate/client")'`,
       },
@@ -121,7 +122,12 @@ export const contexts: Readonly<Record<string, PageContext>> = {
     programs: ["grpcurl", "python-grpc-tools-protoc"],
     blocks: {
       "KV/Get": { prints: /"SERVING"[^]*"aGVsbG8="[^]*"output_?[jJ]son": "1"/ },
-      "pip install": { notRun: "needs PyPI; .ci/install-tools installs the same packages" },
+      // There is no network, so pip must find the packages that .ci/install-tools installed.
+      "pip install": {
+        before: `export PIP_NO_INDEX=1 PYTHONPATH=$(python3 -c 'import grpc_tools; print(grpc_tools.__path__[0] + "/..")')`,
+        after: "command -v python",
+        prints: /\.venv\/bin\/python$/m,
+      },
       "python client.py": { prints: /bye\nREVISION_MISMATCH not-applied\nvisits: 2\n[^]*visits: 3\n/ },
       "-cacert": {
         before: `stop_all
@@ -275,14 +281,22 @@ export const contexts: Readonly<Record<string, PageContext>> = {
     },
   },
   "docs/operations/upgrading.md": { setup: "start_node" },
-  "docs/reference/performance.md": { blocks: { "npm run bench": rebuilds } },
-  "apps/bench/README.md": { blocks: { "npm run bench": rebuilds } },
+  "docs/reference/performance.md": { blocks: { "npm run bench": listsWorkloads } },
+  "apps/bench/README.md": { blocks: { "npm run bench": listsWorkloads } },
   "apps/demo/README.md": {
     setup: `mkdir -p node_modules/@quorate; ln -s "$REPOSITORY/apps/demo" node_modules/@quorate/demo`,
-    blocks: { "npm start": rebuilds },
+    blocks: { "npm start": { notRun: "runs the demo four times, for about a minute each" } },
   },
   "apps/node/README.md": { blocks: { "await open(": { before: "provide @quorate/machine" } } },
-  "apps/visualizer/README.md": { blocks: { "npm run visualizer": rebuilds } },
+  "apps/visualizer/README.md": {
+    blocks: {
+      "npm run visualizer": {
+        before: `use_scripts; npm() { background_until http:// env npm "$@"; }`,
+        after: "curl http://127.0.0.1:4173/",
+        prints: /<title>/,
+      },
+    },
+  },
   "deploy/README.md": {
     blocks: {
       "docker build": rehearsed,
@@ -290,8 +304,8 @@ export const contexts: Readonly<Record<string, PageContext>> = {
       "compose.tls.yaml": rehearsed,
       newName: rehearsed,
       "generic quorate-tls": rehearsed,
-      "generic quorate-admin": needsKubernetes,
-      "kubectl exec": needsKubernetes,
+      "generic quorate-admin": rehearsed,
+      "kubectl exec": rehearsed,
       QUORATE_NAME: {
         saveAs: "quorate.env",
         after: "start_machines quorate.env; export QUORATE_ENDPOINTS=http://10.0.0.1:4270",
@@ -301,7 +315,6 @@ export const contexts: Readonly<Record<string, PageContext>> = {
         replace: ["https://store.example.com:443", "http://10.0.0.2:4270"],
         prints: /^hello$/m,
       },
-      "npm run rehearse": rebuilds,
     },
   },
   "packages/client/README.md": {
@@ -320,5 +333,7 @@ export const contexts: Readonly<Record<string, PageContext>> = {
       "readings.map(": { prelude: `const readings = [{ key: "a", value: "1" }, { key: "b", value: "2" }];` },
     },
   },
-  "packages/simulator/README.md": { blocks: { "npm run simulate -- --seeds": rebuilds } },
+  "packages/simulator/README.md": {
+    blocks: { "npm run simulate -- --seeds": { before: "use_scripts", replace: ["20000", "5"] } },
+  },
 };

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { root } from "../../tools/workspace.ts";
 import { eventually } from "../cluster/support/bed.ts";
 import { type Credentials, Kubernetes, type Used } from "./support/cluster.ts";
-import { commandsFor } from "./support/readme.ts";
+import { blockWith, commandsFor } from "./support/readme.ts";
 
 // The manifests in a real Kubernetes with one machine: its scheduler, controllers and kubelet, and pods of the image.
 
@@ -121,7 +121,7 @@ it("a drain may take one node, and who is left without a quorum is not restarted
   const [lone = "", other = ""] = left;
   // The pod waits for the drained one until it is stopped as the README describes, which may cut off that command.
   await kubectl("delete", other, "--wait=false");
-  await kubectl("exec", other, "--", "node", "-e", "process.kill(1)").catch(() => undefined);
+  await kubernetes.shell(blockWith("sh", "process.kill").replace("quorate-2", other)).catch(() => undefined);
   await eventually("the end of the second pod", 60_000, async () => {
     const running = await kubectl("get", "pods", "--field-selector=status.phase=Running", "--output=name");
     return running.trim() === lone || undefined;
@@ -133,6 +133,12 @@ it("a drain may take one node, and who is left without a quorum is not restarted
   await kubectl("uncordon", "machine");
   await settled();
   expect(await kubectl("get", lone, `--output=${state}`)).toBe("0 true");
+});
+
+it("the README's command stores the administrator's token in a secret", async () => {
+  await kubernetes.shell(`cd ${folder}; printf secret >alice.token\n${blockWith("sh", "generic quorate-admin")}`);
+  expect(await kubectl("get", "secret/quorate-admin", "--output=jsonpath={.data.token}")).toBe(btoa("secret"));
+  await kubectl("delete", "secret/quorate-admin");
 });
 
 describe("with TLS and authentication", () => {
