@@ -31,23 +31,24 @@ const libraries: readonly Folder[] = [
     imports: ["@quorate/varint", "@quorate/synod", "@quorate/membership"],
     pure: true,
     layers: [
-      "api",
-      "content",
-      "memory",
-      "operations",
-      "ranges",
-      "acceptor",
-      "rounds",
-      "membership",
-      "forwarding",
-      "proposer",
-      "transactions",
-      "listing",
-      "learning",
-      "collection",
-      "repair",
-      "cuts",
-      "archive",
+      "api", // Interfaces, peer messages and errors
+      "content", // Encoding of values and stored records
+      "memory", // An in-memory store and transport
+      "cache", // Recently used registers
+      "operations", // Pure evaluation of queued changes
+      "ranges", // Recently listed ranges
+      "acceptor", // The Paxos acceptor and its disk writes
+      "rounds", // Sending requests and counting replies
+      "membership", // The current configuration and its changes
+      "forwarding", // Forwarding writes to a key's current proposer
+      "proposer", // Client operations
+      "transactions", // Multi-key transactions
+      "listing", // Lists
+      "learning", // Watches
+      "collection", // Garbage collection
+      "repair", // Anti-entropy
+      "cuts", // Backup
+      "archive", // Restore
       "testing",
     ],
   },

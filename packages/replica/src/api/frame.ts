@@ -321,7 +321,15 @@ export interface QuestionKind {
   readonly isWritten: boolean;
 }
 
-/** Every kind of question. */
+/**
+ * Every kind of question. A new question or answer needs five changes; without one, compilation or the codec tests fail.
+ *
+ * 1. Add a `PeerMessage` field with an unused number to `peer.proto`, and regenerate the protobuf code.
+ * 2. Add the kind here or to {@link answerKinds}, with a new protocol version if the current one has been released.
+ * 3. Add its encoder and decoder in `packages/transport-grpc/src/codec`.
+ * 4. Handle it in `acceptor/store-requests.ts`, or in `vote.ts` and `acceptor-host.ts` if it changes registers.
+ * 5. Add samples, with and without their optional fields, to `testing/sample-frames.ts`.
+ */
 export const questionKinds: Readonly<Record<QuestionBody["kind"], QuestionKind>> = {
   prepare: { since: 3, isWritten: true },
   accept: { since: 3, isWritten: true },
