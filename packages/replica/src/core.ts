@@ -351,7 +351,6 @@ function createServing(options: ReplicaOptions, voting: VotingParts): ServingPar
     heldOf: (key) => host.heldOf(key),
     registerOf: (key) => host.registerOf(key),
     isMember: () => stageOf(host.state).kind === "member",
-    read: (key, deadline) => reader.read(key, deadline),
     phaseMs: () => rounds.phaseMs,
     process: ballots.proposer,
     frameBytesMax: limits.frameBytesMax,

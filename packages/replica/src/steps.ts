@@ -12,7 +12,7 @@ export {
   hasMarks,
   isTombstone,
 } from "./content/envelope.ts";
-export type { Finish, Hold, Marks } from "./content/marks.ts";
+export type { Finish, Hold, Marks, Position } from "./content/marks.ts";
 export { Fence } from "./acceptor/fence.ts";
 export type { AnswerBody, ControlBody, FencedBody } from "./api/frame.ts";
 export { configurationKey } from "./content/keys.ts";
@@ -27,4 +27,5 @@ export {
 export { RegisterCache } from "./cache/register-cache.ts";
 export { Transaction } from "./acceptor/transaction.ts";
 export { vote } from "./acceptor/vote.ts";
-export { decide, dropNote, end, finish, holdFor } from "./transactions/interventions.ts";
+export { Draft } from "./transactions/draft.ts";
+export { type Locked, decide, dropNote, end, finish, holdFor } from "./transactions/interventions.ts";

@@ -24,7 +24,7 @@ export const archive: readonly Mutant[] = [
     rewrites: [
       {
         file: `${room}settling.ts`,
-        from: "if (write !== undefined) return keptOf(key, write.payload, version + 1, write.tag);",
+        from: "if (write !== undefined) return keptOf(key, write.payload, write.assigned?.version ?? version + 1, write.tag);",
         to: "if (write === marks?.hold) return undefined;",
       },
     ],

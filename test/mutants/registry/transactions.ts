@@ -78,8 +78,8 @@ export const transactions: readonly Mutant[] = [
       },
       {
         file: `${room}settler.ts`,
-        from: "    await proposer.intervene(home, dropNote(transaction), deadline);\n",
-        to: "    await proposer.intervene(home, dropNote(transaction), deadline);\n    await Promise.all(rest.map(finishOne));\n",
+        from: "    await dropped;\n",
+        to: "    await dropped;\n    await Promise.all(rest.map(finishOne));\n",
       },
     ],
     killer: simulated(400),

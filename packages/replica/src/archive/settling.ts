@@ -29,7 +29,7 @@ export class Settling {
       this.#writes.set(placeOf(marks?.note?.transaction, other), kept ?? write);
     }
     const write = marks?.hold && this.#writeOf(key, marks.hold);
-    if (write !== undefined) return keptOf(key, write.payload, version + 1, write.tag);
+    if (write !== undefined) return keptOf(key, write.payload, write.assigned?.version ?? version + 1, write.tag);
     return keptOf(key, payload, version, tag);
   }
 

@@ -10,7 +10,7 @@ import {
 } from "@quorate/synod";
 import { ByteReader, ByteWriter } from "./bytes.ts";
 import type { Current } from "../api/change.ts";
-import { type Marks, readMarks, writeMarks } from "./marks.ts";
+import { type Marks, type Position, readMarks, writeMarks } from "./marks.ts";
 
 /** The last operation from one origin that was applied to a register. It is used to detect duplicates (R17). */
 export interface Entry {
@@ -161,7 +161,7 @@ class Seen implements Current {
 }
 
 /** The printable revision: it grows strictly over the life of the key, deletion included. */
-export function revisionOf({ ballot, index }: Content): string {
+export function revisionOf({ ballot, index }: Position): string {
   return `${formatBallot(ballot)}.${index}`;
 }
 

@@ -1,4 +1,4 @@
-import { assert } from "@quorate/synod";
+import { type Ballot, assert } from "@quorate/synod";
 import type { ByteReader, ByteWriter } from "./bytes.ts";
 
 /** A transaction's lock on a register. Until it is released, no other operation reads or writes the register (R23). */
@@ -7,7 +7,7 @@ export interface Hold {
   readonly transaction: string;
   /** The transaction's primary key, whose register decides whether it commits. */
   readonly home: string;
-  /** The number of earlier attempts of the transaction. Conflicting operations wait longer for a higher number. */
+  /** How often the transaction has been aborted. Conflicting operations wait longer for a higher number. */
   readonly attempt: number;
 }
 
@@ -25,7 +25,23 @@ export interface Write {
   readonly payload: Uint8Array | undefined;
   /** The metadata to store with the payload. */
   readonly tag?: string | undefined;
+  /**
+   * The revision and version to store, if the write is the last of a group's writes to the key. Without them, the round
+   * that applies the write assigns them. Requires `assignedLevel`.
+   */
+  readonly assigned?: (Position & { readonly version: number }) | undefined;
 }
+
+/** The place of an operation in a register's history. The position of a write is its revision. */
+export interface Position {
+  /** The ballot of the operation's round. */
+  readonly ballot: Ballot;
+  /** The operation's index in that round. */
+  readonly index: number;
+}
+
+/** The first format level at which a commit record may assign revisions and versions (R26). */
+export const assignedLevel = 4;
 
 /** A transaction's commit record. It stays on the primary key until all other keys are updated. */
 export interface Note {
@@ -50,6 +66,9 @@ export function marksOf(hold: Hold | undefined, note: Note | undefined): Marks |
 
 const finishes = ["keep", "delete", "write", "write with a tag"] as const;
 
+/** Added to the code of an update that is followed by an assigned revision and version. */
+const assignedFlag = finishes.length;
+
 export function writeMarks(writer: ByteWriter, { hold, note }: Marks): void {
   writer.number(hold === undefined ? 0 : 1);
   if (hold !== undefined) writer.text(hold.transaction).text(hold.home).number(hold.attempt);
@@ -57,9 +76,11 @@ export function writeMarks(writer: ByteWriter, { hold, note }: Marks): void {
   if (note === undefined) return;
   writer.text(note.transaction).number(note.rest.length);
   for (const { key, write } of note.rest) {
-    writer.text(key).number(finishes.indexOf(finishOf(write)));
+    const assigned = write?.assigned;
+    writer.text(key).number(finishes.indexOf(finishOf(write)) + (assigned === undefined ? 0 : assignedFlag));
     if (write?.payload !== undefined) writer.bytes(write.payload);
     if (write?.tag !== undefined) writer.text(write.tag);
+    if (assigned !== undefined) writer.ballot(assigned.ballot).number(assigned.index).number(assigned.version);
   }
 }
 
@@ -84,9 +105,13 @@ function readNote(reader: ByteReader): Note {
   const rest: Finish[] = [];
   for (let left = reader.number(); left > 0; left--) {
     const key = reader.text();
-    const finish = finishes[reader.number()];
+    const code = reader.number();
+    const isAssigned = code > assignedFlag;
+    const finish = finishes[isAssigned ? code - assignedFlag : code];
     assert(finish !== undefined, "a commit record must keep, delete or write each key");
-    rest.push({ key, write: finish === "keep" ? undefined : readWrite(reader, finish) });
+    const write = finish === "keep" ? undefined : readWrite(reader, finish);
+    const assigned = isAssigned && { ballot: reader.ballot(), index: reader.number(), version: reader.number() };
+    rest.push({ key, write: write && assigned ? { ...write, assigned } : write });
   }
   return { transaction, rest };
 }

@@ -1,6 +1,6 @@
 import { type Ballot, type ProposerId, ballotBefore, sameBallot } from "@quorate/synod";
 import type { Applied, Change, Decision } from "../api/change.ts";
-import type { Hold, Marks, Write } from "../content/marks.ts";
+import type { Hold, Marks, Position, Write } from "../content/marks.ts";
 import { type Envelope, absentEnvelope, currentOf, presenceOf, recorded, revisionOf } from "../content/envelope.ts";
 import { Unready } from "../api/unready.ts";
 
@@ -28,7 +28,7 @@ export type Doubt =
     };
 
 /** A transaction's operation on one register. Unlike a change, it can read and write locks and commit records (R23). */
-export type Intervention<Output> = (envelope: Envelope) => Marking<Output> | Kept<Output>;
+export type Intervention<Output> = (envelope: Envelope, position: Position) => Marking<Output> | Kept<Output>;
 
 /** The result of an {@link Intervention} that modifies the register. */
 export interface Marking<Output> {
@@ -126,7 +126,7 @@ export function applyChain(operations: readonly Pending[], input: ChainInput): C
         return { kind: "answer", answer: attempt.answer, doubt: carried(doubt, ballot, attempt.answer) };
       }
     }
-    const decision = decide(operation, envelope);
+    const decision = decide(operation, envelope, ballot, index);
     if (decision instanceof Unready) return decision;
     if (decision.kind === "keep") {
       // Record the number, or a delayed duplicate of the forwarded operation could still change the register.
@@ -158,15 +158,21 @@ export function applyChain(operations: readonly Pending[], input: ChainInput): C
   return { envelope, changed: envelope !== found, steps, unready, lastNumber };
 }
 
-function decide({ change, intervention }: Pending, envelope: Envelope): Decision<unknown> | Marking<unknown> | Unready {
-  if (intervention !== undefined) return intervention(envelope);
+function decide(
+  { change, intervention }: Pending,
+  envelope: Envelope,
+  ballot: Ballot,
+  index: number,
+): Decision<unknown> | Marking<unknown> | Unready {
+  if (intervention !== undefined) return intervention(envelope, { ballot, index });
   const hold = envelope.marks?.hold;
   return hold === undefined ? change(currentOf(envelope)) : { kind: "keep", output: new HeldBy(hold) };
 }
 
 /** Applies a transaction's update of the lock and commit record, and its write if there is one. */
 function marked(envelope: Envelope, { marks, write }: Marking<unknown>, ballot: Ballot, index: number): Envelope {
-  const { marks: _, ...bare } = write === undefined ? envelope : changedBy(envelope, write, ballot, index);
+  const { marks: _, ...bare } =
+    write === undefined ? envelope : { ...changedBy(envelope, write, ballot, index), ...write.assigned };
   return marks === undefined ? bare : { ...bare, marks };
 }
 

@@ -1,89 +1,71 @@
-import type { Current } from "../api/change.ts";
 import { OperationError } from "../api/error.ts";
-import type { Resolution } from "../api/transaction.ts";
 import type { Clock, Failpoint } from "../api/ports.ts";
 import type { Finish, Hold, Write } from "../content/marks.ts";
-import { copyFor, copyOf } from "../content/slab.ts";
 import type { Proposer } from "../proposer/proposer.ts";
-import { type Holding, decide, end, finish, holdFor } from "./interventions.ts";
-import { type OnKey, type Settler, type TransactionFailpoint, effortMs } from "./settler.ts";
+import { type Holding, type Locked, decide, end, finish, holdFor } from "./interventions.ts";
+import { type OnKey, type Settler, effortMs } from "./settler.ts";
+import { type Blocker, type Turns, processOf, transactionOf } from "./turns.ts";
 
 export interface AttemptOptions {
   readonly proposer: Pick<Proposer, "intervene">;
   readonly settler: Pick<Settler, "released" | "unnoted" | "finishAll">;
+  readonly turns: Turns;
   readonly clock: Clock;
   readonly failpoint: Failpoint;
 }
 
-/** The reason why a register could not be locked. */
-export type Refusal = Exclude<Holding, { readonly kind: "held" }> & { readonly key: string };
-
-/** The result of locking all keys. */
-export type Held = { readonly kind: "held"; readonly contents: ReadonlyMap<string, Current | undefined> } | Refusal;
-
 /** The time allowed for resolving the outcome of a commit that timed out. */
-const doubtMs = 1_000;
+export const doubtMs = 1_000;
 
 /**
- * One attempt of a transaction (R23): locks its keys, the primary first; commits with one write to the primary; then
- * updates the other keys. Each attempt has its own id, so that it cannot be confused with the remains of an earlier
- * one.
+ * The register operations of one group (R23): locks its keys, the primary first; commits with one write to the primary;
+ * then updates the other keys. Other nodes see it as one transaction. Each attempt has its own id, so that it cannot be
+ * confused with the remains of an earlier one.
  */
 export class Attempt {
+  /** The keys whose locks are confirmed. */
+  readonly locked: Map<string, Locked> = new Map();
+  /** The keys whose lock requests failed, with the errors. */
+  readonly failed: Map<string, unknown> = new Map();
+  /** Whether it has waited for a transaction of another node. */
+  hasWaited = false;
   readonly #options: AttemptOptions;
   readonly #hold: Hold;
-  readonly #others: readonly string[];
-  readonly #deadline: number;
+  /** The commit record's updates, once a commit record has been sent. */
+  #rest: readonly Finish[] | undefined;
 
-  /** `keys` must be sorted. The lowest is the primary key. */
-  constructor(
-    options: AttemptOptions,
-    keys: readonly [string, ...string[]],
-    { transaction, attempt, deadline }: Omit<Hold, "home"> & { readonly deadline: number },
-  ) {
-    const [home, ...others] = keys;
+  constructor(options: AttemptOptions, hold: Hold) {
     this.#options = options;
-    this.#others = others;
-    this.#hold = { transaction, home, attempt };
-    this.#deadline = deadline;
+    this.#hold = hold;
   }
 
   /**
-   * Locks all keys. The first attempt locks the secondary keys in parallel and never waits. Later attempts lock in key
-   * order and wait for each key, which avoids deadlock and guarantees progress.
+   * Asks for a key's lock, and records the result in `locked` or `failed`. With `mayWait`, it waits for the transactions
+   * that block the key; to avoid deadlock, the attempt must then hold no higher key.
    */
-  async holdAll(): Promise<Held> {
-    const { home, attempt } = this.#hold;
-    const contents = new Map<string, Current | undefined>();
-    const isPatient = attempt > 0;
-    const keys = isPatient ? [[home], ...this.#others.map((key) => [key])] : [[home], this.#others];
-    for (const some of keys) {
-      const holdings = await Promise.all(some.map((key) => (isPatient ? this.#waitFor(key) : this.#ask(key))));
-      for (const [index, holding] of holdings.entries()) {
-        const key = some[index] as string;
-        if (holding.kind !== "held") return { ...holding, key };
-        contents.set(key, holding.current && copied(holding.current));
-      }
-      if (contents.size === 1) await this.#reach("txn-home-held");
+  async lock(key: string, mayWait: boolean, deadline: number): Promise<void> {
+    try {
+      const holding = await (mayWait ? this.#waitFor(key, deadline) : this.#ask(key, deadline));
+      if (holding.kind === "held") this.locked.set(key, holding);
+    } catch (error) {
+      // Whether or not the lock was taken, the commit will not use it.
+      this.failed.set(key, unchanged(error));
     }
-    await this.#reach("txn-held");
-    return { kind: "held", contents };
   }
 
   /**
-   * Commits, and returns the remaining cleanup as `rest`. Resolves with undefined if another node aborted this attempt,
-   * in which case nothing changed. Rejects with the outcome on a timeout.
+   * Commits the writes to the locked keys. Resolves with false if another operation aborted this attempt, in which case
+   * nothing changed. Rejects with the outcome on a timeout.
    */
-  async decide(resolution: Resolution<unknown>, onKey: OnKey): Promise<{ readonly rest: Promise<void> } | undefined> {
-    const { proposer, settler } = this.#options;
+  async decide(writeOf: (key: string) => Write | undefined, deadline: number, onKey: OnKey): Promise<boolean> {
     const { transaction, home } = this.#hold;
-    const rest = this.#others.map((key): Finish => ({ key, write: writeOf(resolution, key) }));
-    const write = writeOf(resolution, home);
+    const rest = this.#others(this.locked).map((key): Finish => ({ key, write: writeOf(key) }));
+    const write = writeOf(home);
     // A read-only transaction needs no commit record, because its locks are released in the same way after a commit or
     // an abort.
     const isWriting = write !== undefined || rest.some((finish) => finish.write !== undefined);
-    const noted = isWriting ? rest : undefined;
-    const isDecided = await proposer.intervene(home, decide(transaction, write, noted), this.#deadline).then(
+    this.#rest = isWriting ? rest : undefined;
+    return await this.#options.proposer.intervene(home, decide(transaction, write, this.#rest), deadline).then(
       ({ output, ...became }) => {
         if (output === "decided") onKey(home, became);
         return output === "decided";
@@ -94,9 +76,14 @@ export class Attempt {
         return isDecided;
       },
     );
-    if (!isDecided) return undefined;
-    await this.#reach("txn-decided");
-    return { rest: isWriting ? settler.finishAll(home, { transaction, rest }, onKey) : this.#release() };
+  }
+
+  /** Updates and unlocks the secondary keys after the commit. See `Settler.finishAll` for `onUnlocked`. */
+  async finish(onKey: OnKey, onUnlocked: () => void): Promise<void> {
+    const { transaction, home } = this.#hold;
+    const rest = this.#rest;
+    if (rest === undefined) return await this.#release();
+    await this.#options.settler.finishAll(home, { transaction, rest }, onKey, onUnlocked);
   }
 
   /**
@@ -106,49 +93,66 @@ export class Attempt {
   async abandon(): Promise<void> {
     const { proposer, clock } = this.#options;
     const { transaction, home } = this.#hold;
-    await proposer.intervene(home, end(transaction), clock.now() + effortMs);
-    await this.#release();
+    const { output: fate } = await proposer.intervene(home, end(transaction), clock.now() + effortMs);
+    if (fate.kind !== "decided") await this.#release();
   }
 
-  #reach(name: TransactionFailpoint): Promise<void> {
-    return this.#options.failpoint(name);
+  #others(keys: ReadonlyMap<string, unknown>): readonly string[] {
+    return [...keys.keys()].filter((key) => key !== this.#hold.home);
   }
 
   async #release(): Promise<void> {
     const { proposer, clock } = this.#options;
     const deadline = clock.now() + effortMs;
     const free = finish(this.#hold.transaction, undefined);
-    await Promise.all(this.#others.map((key) => proposer.intervene(key, free, deadline)));
+    const keys = [...this.#others(this.locked), ...this.#others(this.failed)];
+    await Promise.all(keys.map((key) => proposer.intervene(key, free, deadline)));
   }
 
   /**
    * Retries until the key is locked. It retries only after a reply, because an unanswered lock request may still be
    * applied (R17).
    */
-  async #waitFor(key: string): Promise<Holding> {
-    const { settler } = this.#options;
-    for (;;) {
-      const holding = await this.#ask(key);
-      if (holding.kind === "held") return holding;
-      if (holding.kind === "refused") await settler.released(key, holding.hold, this.#deadline);
-      else await settler.unnoted(key, holding.note, this.#deadline);
+  async #waitFor(key: string, deadline: number): Promise<Holding> {
+    const { turns, clock } = this.#options;
+    const isHome = key === this.#hold.home;
+    const passed = new Set<string>();
+    for (let shown = turns.blockerOf(key, isHome); ; ) {
+      const blocker = shown ?? (await this.#ask(key, deadline));
+      if (blocker.kind === "held") return blocker;
+      const transaction = transactionOf(blocker);
+      await this.#ended(key, blocker, deadline);
+      shown = turns.blockerOf(key, isHome);
+      // The transaction has committed, and its commit record has replaced its lock.
+      if (blocker.kind === "refused" && shown?.kind === "noted" && shown.note.transaction === transaction) continue;
+      if (turns.isForeign(transaction)) {
+        this.hasWaited = true;
+        const delayMs = turns.delayMs(passed.add(transaction).size);
+        if (shown === undefined && delayMs > 0)
+          await new Promise<void>((resolve) => void clock.after(delayMs, resolve));
+        shown = turns.blockerOf(key, isHome);
+      }
+      // A node that locks the key twice does not know that this one is waiting. A round on the key tells it.
+      const process = shown && processOf(transactionOf(shown));
+      if ([...passed].some((earlier) => processOf(earlier) === process)) shown = undefined;
     }
   }
 
-  async #ask(key: string): Promise<Holding> {
+  #ended(key: string, blocker: Blocker, deadline: number): Promise<void> {
+    const { settler } = this.#options;
+    if (blocker.kind === "refused") return settler.released(key, blocker.hold, deadline);
+    return settler.unnoted(key, blocker.note, deadline);
+  }
+
+  async #ask(key: string, deadline: number): Promise<Holding> {
     const hold = holdFor(this.#hold, key === this.#hold.home);
-    try {
-      return (await this.#options.proposer.intervene(key, hold, this.#deadline)).output;
-    } catch (error) {
-      // Whether or not the lock was taken, the transaction will not commit.
-      throw unchanged(error);
-    }
+    return (await this.#options.proposer.intervene(key, hold, deadline)).output;
   }
 
   /** Resolves the outcome of an unanswered commit: true if it committed, false if it never will. */
   async #resolve(unanswered: unknown, isWriting: boolean): Promise<boolean> {
     if (!isWriting) throw unchanged(unanswered);
-    if (!(unanswered instanceof OperationError) || unanswered.outcome !== "unknown") throw unanswered;
+    if (!isUnknown(unanswered)) throw unanswered;
     const { proposer, clock } = this.#options;
     const { transaction, home } = this.#hold;
     const fate = await proposer.intervene(home, end(transaction), clock.now() + doubtMs).catch(() => undefined);
@@ -158,20 +162,15 @@ export class Attempt {
   }
 }
 
+export function isUnknown(error: unknown): boolean {
+  return error instanceof OperationError && error.outcome === "unknown";
+}
+
 /** Converts an unknown outcome to not-applied, for a step that has no visible effect. */
-function unchanged(error: unknown): unknown {
-  if (!(error instanceof OperationError) || error.outcome !== "unknown") return error;
+export function unchanged(error: unknown): unknown {
+  return isUnknown(error) ? noQuorum() : error;
+}
+
+export function noQuorum(): OperationError {
   return new OperationError("NO_QUORUM", "not-applied", "no quorum answered in time; it is safe to try again");
-}
-
-function writeOf({ writes, tags }: Resolution<unknown>, key: string): Write | undefined {
-  if (!writes.has(key)) return undefined;
-  const payload = writes.get(key);
-  // Copy the payload, because the caller may reuse its array before the round runs.
-  return { payload: payload && copyOf(payload), tag: payload && tags?.get(key) };
-}
-
-/** Copies the content for the caller, because the key's next round uses the original bytes. */
-function copied({ payload, revision, version, tag }: Current): Current {
-  return { payload: copyFor(payload), revision, version, tag };
 }

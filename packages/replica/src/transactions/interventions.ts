@@ -1,25 +1,36 @@
 import type { Current } from "../api/change.ts";
 import { type Envelope, currentOf } from "../content/envelope.ts";
-import { type Finish, type Hold, type Note, type Write, marksOf } from "../content/marks.ts";
+import { type Finish, type Hold, type Note, type Position, type Write, marksOf } from "../content/marks.ts";
 import type { Intervention } from "../operations/operation.ts";
 
 /** The steps of a transaction, each a change of one register (R23). Pure. */
 
+/** A register that a transaction has locked. */
+export interface Locked {
+  readonly current: Current | undefined;
+  /** The position of the operation that took the lock. */
+  readonly position: Position;
+}
+
 /** The result of an attempt to lock a register. */
 export type Holding =
-  | { readonly kind: "held"; readonly current: Current | undefined }
+  | ({ readonly kind: "held" } & Locked)
   | { readonly kind: "refused"; readonly hold: Hold }
   /** The primary key still has the commit record of another transaction. */
   | { readonly kind: "noted"; readonly note: Note };
 
 /** Locks a register, unless another transaction has locked it. `isHome` is true for the transaction's primary key. */
 export function holdFor(hold: Hold, isHome: boolean): Intervention<Holding> {
-  return (envelope) => {
+  return (envelope, position) => {
     const { marks } = envelope;
     if (marks?.hold !== undefined) return { kind: "keep", output: { kind: "refused", hold: marks.hold } };
     const note = marks?.note;
     if (isHome && note !== undefined) return { kind: "keep", output: { kind: "noted", note } };
-    return { kind: "mark", marks: marksOf(hold, note), output: { kind: "held", current: currentOf(envelope) } };
+    return {
+      kind: "mark",
+      marks: marksOf(hold, note),
+      output: { kind: "held", current: currentOf(envelope), position },
+    };
   };
 }
 

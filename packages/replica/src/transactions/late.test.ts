@@ -22,7 +22,6 @@ it("ends at its deadline though nobody answers any more what it gives up", async
     return { output, revision: undefined, version: 0 };
   };
   const transactions = new Transactions({
-    read: () => Promise.resolve(undefined),
     proposer: { intervene, overload: () => undefined },
     inForce: { configuration: undefined },
     heldOf: () => undefined,

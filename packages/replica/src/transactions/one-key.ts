@@ -41,7 +41,8 @@ function copyOfCurrent({ payload, revision, version, tag }: Current): Current {
   return { payload: new Uint8Array(payload), revision, version, tag };
 }
 
-function isSameInput(a: Current | undefined, b: Current | undefined): boolean {
+/** Whether two contents are identical. A tentative revision alone does not prove that (R15). */
+export function isSameInput(a: Current | undefined, b: Current | undefined): boolean {
   if (a === undefined || b === undefined) return a === b;
   return a.revision === b.revision && a.version === b.version && a.tag === b.tag && isSameBytes(a.payload, b.payload);
 }

@@ -4,17 +4,30 @@ import { type Bounds, checkPayload } from "../operations/bounded-change.ts";
 
 export interface ResolutionBounds {
   readonly bounds: Bounds;
-  /** The longest message between nodes, in which a home travels with its note. */
+  /** The size limit of a peer message, which must hold a primary key with its commit record. */
   readonly frameBytesMax: number;
 }
 
-/** About what a register takes beside its payload and the writes of a note. */
+/** The margin for the rest of a register: its metadata, and the keys of the other transactions in a group. */
 const envelopeBytes = 256 * 1024;
 
 /** The overhead of a write in a commit record, excluding its key and payload. */
 const writeBytes = 16;
 
-/** Throws unless a transaction may decide so: nothing is changed then. */
+/** The size of a write in a commit record. */
+export function writeBytesOf(key: string, payload: Uint8Array | undefined, tag: string | undefined): number {
+  return writeBytes + 3 * key.length + (payload?.length ?? 0) + 3 * (tag?.length ?? 0);
+}
+
+/** The size limit for the writes of one commit, if its commit record has `otherBytes` of other content. */
+export function writesBytesMax(
+  { bounds: { payloadBytesMax }, frameBytesMax }: ResolutionBounds,
+  otherBytes = 0,
+): number {
+  return Math.min(payloadBytesMax, frameBytesMax - payloadBytesMax - envelopeBytes - otherBytes);
+}
+
+/** Returns a transaction's resolution. Throws if it is invalid or exceeds a limit. */
 export function checked<Output>(
   resolution: Resolution<Output>,
   keys: readonly string[],
@@ -22,15 +35,15 @@ export function checked<Output>(
 ): Resolution<Output> {
   const { payloadBytesMax } = bounds;
   checkKeys(resolution, keys);
-  // The note names those, too, that are only released.
+  // The commit record also lists the keys that are only unlocked.
   const released = keys.reduce((sum, key) => sum + (resolution.writes.has(key) ? 0 : writeBytes + 3 * key.length), 0);
-  const together = Math.min(payloadBytesMax, frameBytesMax - payloadBytesMax - envelopeBytes - released);
+  const together = writesBytesMax({ bounds, frameBytesMax }, released);
   let bytes = 0;
   for (const [key, payload] of resolution.writes) {
     if (payload !== undefined) checkPayload(payload);
     const length = (payload?.length ?? 0) + 3 * (resolution.tags?.get(key)?.length ?? 0);
     if (length > payloadBytesMax) throw tooLarge("each value in a transaction", length, payloadBytesMax);
-    bytes += writeBytes + 3 * key.length + length;
+    bytes += writeBytesOf(key, payload, resolution.tags?.get(key));
   }
   if (bytes > together) throw tooLarge("the total size of a transaction's writes", bytes, together);
   const isGrowing = [...resolution.writes.values()].some((payload) => payload !== undefined);

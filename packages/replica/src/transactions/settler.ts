@@ -130,8 +130,16 @@ export class Settler {
     return ending;
   }
 
-  /** Completes a committed transaction: updates the secondary keys, then removes the commit record. */
-  async finishAll(home: string, { transaction, rest }: Note, onKey: OnKey = () => {}): Promise<void> {
+  /**
+   * Completes a committed transaction: updates the secondary keys, then removes the commit record. `onUnlocked` is
+   * called as soon as the removal is queued, so that a lock that it requests on the primary key shares that round.
+   */
+  async finishAll(
+    home: string,
+    { transaction, rest }: Note,
+    onKey: OnKey = () => {},
+    onUnlocked?: () => void,
+  ): Promise<void> {
     const { proposer, clock, failpoint } = this.#options;
     const deadline = clock.now() + effortMs;
     const finishOne = async ({ key, write }: Finish): Promise<void> => {
@@ -145,7 +153,9 @@ export class Settler {
     };
     await Promise.all(rest.map(finishOne));
     await failpoint("txn-finished" satisfies TransactionFailpoint);
-    await proposer.intervene(home, dropNote(transaction), deadline);
+    const dropped = proposer.intervene(home, dropNote(transaction), deadline);
+    onUnlocked?.();
+    await dropped;
   }
 
   async #end(key: string, { transaction, home }: Hold): Promise<void> {

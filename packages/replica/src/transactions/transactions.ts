@@ -1,61 +1,66 @@
 import { levelOf, transactionsLevel } from "@quorate/membership";
 import type { Register } from "@quorate/synod";
-import type { Current } from "../api/change.ts";
 import { type Delays, tellStep } from "../api/delays.ts";
 import { OperationError } from "../api/error.ts";
-import type { Contents, Resolution, Transform } from "../api/transaction.ts";
-import type { Hold } from "../content/marks.ts";
+import type { Transform } from "../api/transaction.ts";
+import { type Hold, assignedLevel } from "../content/marks.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import { outdatedDetail } from "../operations/bounded-change.ts";
 import type { Proposer } from "../proposer/proposer.ts";
-import { Attempt, type Refusal } from "./attempt.ts";
-import { withDeadline } from "./with-deadline.ts";
+import { doubtMs, noQuorum } from "./attempt.ts";
+import { Group, type GroupOptions } from "./group.ts";
+import { Member } from "./member.ts";
+import { TransactionQueue } from "./queue.ts";
 import { TransactionRecovery, type TransactionRecoveryOptions } from "./recovery.ts";
 import { type ResolutionBounds, checked } from "./resolution.ts";
 import { type OnKey, Settler, type SettlerOptions } from "./settler.ts";
-import { type Turn, KeyMutex } from "./key-mutex.ts";
+import { Turns, type TurnsOptions } from "./turns.ts";
 
 export interface TransactionsOptions
   extends SettlerOptions,
+    TurnsOptions,
     Omit<TransactionRecoveryOptions, "settler">,
     ResolutionBounds {
   readonly proposer: Pick<Proposer, "intervene" | "overload">;
   readonly inForce: Pick<ConfigurationInForce, "configuration">;
-  readonly read: (key: string, deadline: number) => Promise<Current | undefined>;
-  /** The prefix of this process's transaction ids. */
-  readonly process: string;
   readonly delays?: Delays | undefined;
 }
 
-/** The result of an attempt. `rest` is the cleanup that continues in the background. */
-type Tried<Output> =
-  | {
-      readonly kind: "done";
-      readonly output: Output;
-      /** The keys that it changed. */
-      readonly changed: Iterable<string>;
-      readonly rest: Promise<void>;
-    }
-  | { readonly kind: "again"; readonly refusal: Refusal | undefined; readonly rest: Promise<void> };
-
-/** Runs atomic multi-key transactions (R23). */
+/** Runs atomic multi-key transactions, and commits those that conflict in groups (R23). */
 export class Transactions {
   readonly #options: TransactionsOptions;
   readonly #settler: Settler;
   readonly #recovery: TransactionRecovery;
-  readonly #mutex = new KeyMutex();
-  #lastNumber = 0;
-  #pending = 0;
+  readonly #queue = new TransactionQueue<Member, Group>();
+  readonly #groupOptions: GroupOptions;
+  /** The running transactions, each with the function that cancels its timer. */
+  readonly #running = new Map<Member, (() => void) | undefined>();
+  #arrivals = 0;
+  #groups = 0;
+  #blockedChanges = 0;
+  #isStopped = false;
 
   constructor(options: TransactionsOptions) {
     this.#options = options;
     this.#settler = new Settler(options);
     this.#recovery = new TransactionRecovery({ ...options, settler: this.#settler });
+    this.#groupOptions = {
+      ...options,
+      settler: this.#settler,
+      turns: new Turns(options),
+      queue: this.#queue,
+      requeue: (member) => this.#enqueue(member),
+      expire: (member) => member.reject(this.#lateness(member)),
+      release: (keys) => {
+        this.#queue.release(keys);
+        this.#start(keys);
+      },
+    };
   }
 
   /** The number of running transactions, plus the changes that wait for one. */
   get pending(): number {
-    return this.#pending;
+    return this.#running.size + this.#blockedChanges;
   }
 
   /** Runs a transaction on zero keys, or on two or more, given in sorted order. See `Replica.transact`. */
@@ -65,80 +70,16 @@ export class Transactions {
     deadline: number,
     onKey: OnKey = () => {},
   ): Promise<Output> {
-    const resolve = async (contents: Contents) => checked(await transform(contents), keys, this.#options);
     const [home, ...others] = keys;
-    if (home === undefined) return (await resolve(new Map())).output;
+    if (home === undefined) return checked(await transform(new Map()), keys, this.#options).output;
     this.#checkFit();
-    return await this.#counted(this.#run([home, ...others], resolve, deadline, onKey));
-  }
-
-  async #run<Output>(
-    keys: readonly [string, ...string[]],
-    resolve: (contents: Contents) => Promise<Resolution<Output>>,
-    deadline: number,
-    onKey: OnKey,
-  ): Promise<Output> {
-    const { clock, process } = this.#options;
-    const turn = this.#mutex.take(keys);
-    let rest = Promise.resolve();
-    try {
-      const vain = await this.#wait(turn, keys, resolve, deadline);
-      if (vain !== undefined) return vain.output;
-      for (let attempt = 0; clock.now() < deadline; attempt++) {
-        const name = { transaction: `${process}.${++this.#lastNumber}`, attempt, deadline };
-        const one = new Attempt({ ...this.#options, settler: this.#settler }, keys, name);
-        const tried = await this.#try(
-          one,
-          (contents) => withDeadline(clock, deadline, resolve(contents), tooLate),
-          onKey,
-        );
-        rest = tried.rest.catch(() => undefined);
-        if (tried.kind === "done") {
-          this.#mutex.changed(tried.changed);
-          return tried.output;
-        }
-        // Locks that are not released by the deadline are cleaned up by others.
-        await withDeadline(clock, deadline, rest, () => contended(keys));
-        // No lock is held during this wait, so it cannot deadlock.
-        if (tried.refusal !== undefined) await this.#ended(tried.refusal, deadline);
-      }
-      throw contended(keys);
-    } finally {
-      // Keep the mutex until the cleanup ends, so that the next transaction does not meet these locks.
-      void rest.then(() => turn.end());
-    }
-  }
-
-  /**
-   * Waits for the key mutex. Whenever an earlier transaction changes one of the keys, evaluates this one without locks,
-   * and returns its result if it writes nothing. A transaction whose comparison now fails then does not delay the
-   * others.
-   */
-  async #wait<Output>(
-    turn: Turn,
-    keys: readonly string[],
-    resolve: (contents: Contents) => Promise<Resolution<Output>>,
-    deadline: number,
-  ): Promise<Resolution<Output> | undefined> {
-    const { clock } = this.#options;
-    for (;;) {
-      const next = Promise.race([turn.given.then(() => true), turn.overtaken().then(() => false)]);
-      if (await withDeadline(clock, deadline, next, () => contended(keys))) return undefined;
-      const contents = await this.#look(keys, deadline);
-      const resolution = contents && (await withDeadline(clock, deadline, resolve(contents), tooLate));
-      if (resolution?.writes.size === 0) return resolution;
-    }
-  }
-
-  /**
-   * Reads the keys atomically without locks, by reading twice: an unchanged revision was also current in between.
-   * Returns undefined if a key changed or is absent, because an absent key may have existed in between.
-   */
-  async #look(keys: readonly string[], deadline: number): Promise<Contents | undefined> {
-    const read = () => Promise.all(keys.map((key) => this.#options.read(key, deadline)));
-    const [before, after] = [await read(), await read()];
-    const isStill = before.every((current, at) => current !== undefined && current.revision === after[at]?.revision);
-    return isStill ? new Map(keys.map((key, at) => [key, before[at]])) : undefined;
+    const output = new Promise((resolve, reject) => {
+      const request = { keys: [home, ...others] as const, transform, deadline, onKey, resolve, reject };
+      const member = new Member(request, ++this.#arrivals, this.#forget);
+      this.#setTimer(member, deadline);
+      this.#enqueue(member);
+    });
+    return (await output) as Output;
   }
 
   /** Resolves when the lock on a key may have been released; the caller must check again. Rejects at the deadline. */
@@ -155,13 +96,20 @@ export class Transactions {
   /** Like `released`, for a change, which counts as pending meanwhile. */
   async freed(key: string, hold: Hold, deadline: number): Promise<void> {
     this.#checkLoad();
-    await this.#counted(this.released(key, hold, deadline));
+    this.#blockedChanges++;
+    try {
+      await this.released(key, hold, deadline);
+    } finally {
+      this.#blockedChanges--;
+    }
   }
 
   /** Called when the local store has durably written a register. */
   written(key: string, register: Register | undefined): void {
     this.#settler.written(key, register);
     this.#recovery.has(key, register);
+    const group = this.#queue.groupOf(key);
+    if (group !== undefined && register?.promised.proposer !== this.#options.process) group.wanted(key);
   }
 
   /** Called for each register that a scan of the local store finds. */
@@ -177,15 +125,9 @@ export class Transactions {
   stop(): void {
     this.#recovery.stop();
     this.#settler.stop();
-  }
-
-  async #counted<Result>(task: Promise<Result>): Promise<Result> {
-    this.#pending++;
-    try {
-      return await task;
-    } finally {
-      this.#pending--;
-    }
+    this.#isStopped = true;
+    // The proposer reports the outcome of a commit that has been sent.
+    for (const member of this.#running.keys()) if (member.stage !== "committing") member.reject(stopped());
   }
 
   #checkFit(): void {
@@ -197,34 +139,64 @@ export class Transactions {
   }
 
   #checkLoad(): void {
-    const overload = this.#options.proposer.overload(this.#pending);
+    const overload = this.#options.proposer.overload(this.pending);
     if (overload !== undefined) throw overload;
   }
 
-  async #try<Output>(
-    one: Attempt,
-    resolve: (contents: Contents) => Promise<Resolution<Output>>,
-    onKey: OnKey,
-  ): Promise<Tried<Output>> {
-    try {
-      const held = await one.holdAll();
-      if (held.kind !== "held") return { kind: "again", refusal: held, rest: one.abandon() };
-      const resolution = await resolve(held.contents);
-      const decided = await one.decide(resolution, onKey);
-      if (decided === undefined) return { kind: "again", refusal: undefined, rest: one.abandon() };
-      return { kind: "done", output: resolution.output, changed: resolution.writes.keys(), rest: decided.rest };
-    } catch (error) {
-      // If the commit's outcome is unknown, keep the locks. Other operations resolve them from the primary key.
-      const isInDoubt = error instanceof OperationError && error.outcome === "unknown";
-      if (!isInDoubt) one.abandon().catch(() => undefined);
-      throw error;
+  /** Queues a new transaction, or one that its group did not commit. Either keeps its place in arrival order. */
+  #enqueue(member: Member): void {
+    if (member.isDone()) return;
+    if (this.#isStopped) return member.reject(stopped());
+    // Its group was aborted, so its outcome is no longer in doubt.
+    if (member.stage === "committing") member.stage = "queued";
+    if (member.deadline <= this.#options.clock.now()) return member.reject(this.#lateness(member));
+    member.stage = "queued";
+    this.#queue.add(member);
+    this.#start([member.keys[0]]);
+  }
+
+  /** Starts a group for each transaction that is first in line for one of these keys and can run. */
+  #start(keys: Iterable<string>): void {
+    if (this.#isStopped) return;
+    const { inForce, process } = this.#options;
+    for (const key of keys) {
+      const first = this.#queue.ready(key);
+      if (first === undefined) continue;
+      const mayChain = inForce.configuration !== undefined && levelOf(inForce.configuration) >= assignedLevel;
+      void new Group(this.#groupOptions, first, `${process}.${++this.#groups}`, mayChain).run();
     }
   }
 
-  #ended(refusal: Refusal, deadline: number): Promise<void> {
-    const { key } = refusal;
-    if (refusal.kind === "refused") return this.#settler.released(key, refusal.hold, deadline);
-    return this.#settler.unnoted(key, refusal.note, deadline);
+  readonly #forget = (member: Member, stage: Member["stage"]): void => {
+    this.#running.get(member)?.();
+    this.#running.delete(member);
+    if (stage !== "queued") return;
+    this.#queue.remove(member);
+    // It may have been the only obstacle of the transactions behind it.
+    this.#start(member.keys);
+  };
+
+  #setTimer(member: Member, atMs: number): void {
+    const { clock } = this.#options;
+    const expire = (): void => {
+      // A commit that has been sent gets extra time, because a definite outcome is worth more than a punctual one.
+      if (member.stage === "committing" && atMs === member.deadline) this.#setTimer(member, atMs + doubtMs);
+      else member.reject(this.#lateness(member));
+    };
+    const hasDeadline = atMs !== Number.POSITIVE_INFINITY;
+    this.#running.set(member, hasDeadline ? clock.after(Math.max(0, atMs - clock.now()), expire) : undefined);
+  }
+
+  /** The error of a transaction that has timed out. */
+  #lateness({ stage, keys }: Member): OperationError {
+    if (stage === "queued") return contended(keys);
+    if (stage === "evaluating") return tooLate();
+    if (stage === "committing") {
+      const detail = "no quorum answered in time; read the keys to see whether the transaction was applied";
+      return new OperationError("OUTCOME_UNKNOWN", "unknown", detail);
+    }
+    if (this.#options.bounds.hasRoom()) return noQuorum();
+    return new OperationError("NOSPACE", "not-applied", `the members' disks are full: ${noQuorum().message}`);
   }
 }
 
@@ -238,4 +210,8 @@ function contended(keys: readonly string[]): OperationError {
 function tooLate(): OperationError {
   const detail = "the transaction function did not finish before the deadline; nothing was changed";
   return new OperationError("NO_QUORUM", "not-applied", detail);
+}
+
+function stopped(): OperationError {
+  return new OperationError("NOT_READY", "not-applied", "this node has stopped");
 }

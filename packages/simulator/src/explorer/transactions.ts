@@ -244,7 +244,7 @@ function applied<Output>(
 ): { readonly register: Register; readonly output: Output } {
   const { text, marks } = register;
   const content: Envelope = { ...emptyEnvelope, version: 1, payload: bytesOf(text) };
-  const done = step(marks === undefined ? content : { ...content, marks });
+  const done = step(marks === undefined ? content : { ...content, marks }, content);
   if (done.kind === "keep") return { register, output: done.output };
   const payload = done.write?.payload;
   return { register: { text: payload === undefined ? text : textOf(payload), marks: done.marks }, output: done.output };

@@ -1,0 +1,76 @@
+import type { Current } from "../api/change.ts";
+import type { Contents, Resolution } from "../api/transaction.ts";
+import { revisionOf } from "../content/envelope.ts";
+import type { Position, Write } from "../content/marks.ts";
+import { copyOf } from "../content/slab.ts";
+import type { Locked } from "./interventions.ts";
+import { writeBytesOf } from "./resolution.ts";
+
+/**
+ * The contents of a group's locked keys, as the group's transactions change them one after another in memory (R23).
+ * Pure.
+ *
+ * The n-th write to a key gets the revision n positions after the key's lock, in the round that took the lock. If the
+ * group commits, the key stayed locked for the rest of that round, so no other write has that revision, and every later
+ * write has a higher one. A transaction therefore sees the final revision of an earlier transaction's write.
+ */
+export class Draft {
+  readonly #locked: ReadonlyMap<string, Locked>;
+  readonly #writes = new Map<string, Write & { readonly position: Position; readonly version: number }>();
+  #bytes = 0;
+
+  constructor(locked: ReadonlyMap<string, Locked>) {
+    this.#locked = locked;
+  }
+
+  /** Whether any key has been written. */
+  get isChanged(): boolean {
+    return this.#writes.size > 0;
+  }
+
+  /** Returns the current contents of some locked keys. The payloads must not be modified. */
+  contentsOf(keys: readonly string[]): Contents {
+    return new Map(keys.map((key) => [key, this.currentOf(key)]));
+  }
+
+  currentOf(key: string): Current | undefined {
+    const write = this.#writes.get(key);
+    if (write === undefined) return this.#locked.get(key)?.current;
+    const { payload, position, version, tag } = write;
+    return payload && { payload, revision: revisionOf(position), version, tag };
+  }
+
+  /** Returns the last write to a key, with the revision and version that it must be stored with. */
+  writeOf(key: string): Write | undefined {
+    const write = this.#writes.get(key);
+    return write && { payload: write.payload, tag: write.tag, assigned: { ...write.position, version: write.version } };
+  }
+
+  /** Returns the size that the writes would have in a commit record after `apply`. */
+  bytesWith({ writes, tags }: Resolution<unknown>): number {
+    let bytes = this.#bytes;
+    for (const [key, payload] of writes) {
+      const replaced = this.#writes.get(key);
+      bytes += writeBytesOf(key, payload, payload && tags?.get(key));
+      if (replaced !== undefined) bytes -= writeBytesOf(key, replaced.payload, replaced.tag);
+    }
+    return bytes;
+  }
+
+  /** Applies the writes of one transaction. */
+  apply(resolution: Resolution<unknown>): void {
+    this.#bytes = this.bytesWith(resolution);
+    for (const [key, payload] of resolution.writes) {
+      const locked = this.#locked.get(key) as Locked;
+      const before = this.#writes.get(key);
+      const { ballot, index } = before?.position ?? locked.position;
+      this.#writes.set(key, {
+        // Copied, because the caller may reuse its array before the round runs.
+        payload: payload && copyOf(payload),
+        tag: payload && resolution.tags?.get(key),
+        position: { ballot, index: index + 1 },
+        version: payload === undefined ? 0 : ((before ?? locked.current)?.version ?? 0) + 1,
+      });
+    }
+  }
+}

@@ -1,0 +1,243 @@
+import { compareKeys } from "../content/keys.ts";
+import type { Write } from "../content/marks.ts";
+import { Attempt, type AttemptOptions, isUnknown, unchanged } from "./attempt.ts";
+import { type Evaluated, Evaluation, type EvaluationOptions } from "./evaluation.ts";
+import type { Member } from "./member.ts";
+import type { TransactionQueue } from "./queue.ts";
+import type { OnKey, TransactionFailpoint } from "./settler.ts";
+
+export interface GroupOptions extends AttemptOptions, EvaluationOptions {
+  readonly queue: TransactionQueue<Member, Group>;
+  /** Fails a transaction whose deadline has passed. */
+  readonly expire: (member: Member) => void;
+  /** Hands a group's keys to the transactions that wait for them. */
+  readonly release: (keys: ReadonlySet<string>) => void;
+}
+
+/** The maximum number of transactions in a group. */
+export const membersMax = 256;
+
+/**
+ * The maximum size of a group's keys in a commit record, counting `keyBytes` for each key's framing, revision and
+ * version. It fits into the margin that `checked` leaves in a frame. A transaction that exceeds it runs alone.
+ */
+const keysBytesMax = 64 * 1024;
+const keyBytes = 64;
+
+/** After this many refusals, a transaction locks its keys one at a time and waits for each, which ensures progress. */
+const refusalsMax = 2;
+
+/**
+ * Commits conflicting transactions of this node together (R23): locks the union of their keys, evaluates them in memory,
+ * and decides all of them with one write. A transaction that the group cannot commit returns to the queue.
+ */
+export class Group {
+  readonly #options: GroupOptions;
+  readonly #keys = new Set<string>();
+  /**
+   * Whether the commit record stores revisions and versions, which lets transactions build on each other's writes.
+   * Otherwise the group ends with its first writer.
+   */
+  readonly #isChaining: boolean;
+  readonly #attempt: Attempt;
+  readonly #home: string;
+  #members: Member[] = [];
+  #sizeMax = membersMax;
+  #keysBytes = 0;
+  #wanted: string | undefined;
+  #isReleased = false;
+
+  /** Forms a group from a ready transaction and those that conflict with it. */
+  constructor(options: GroupOptions, first: Member, transaction: string, mayChain: boolean) {
+    this.#options = options;
+    this.#isChaining = mayChain && this.#bytesOf(first) <= keysBytesMax;
+    options.queue.assign(first, this);
+    this.#add(first);
+    // Without chaining, a caller learns its primary key's revision only from the commit, so all must share that key.
+    this.#gather(({ keys }) => this.#isChaining || keys[0] === first.keys[0]);
+    this.#home = this.#members.map(({ keys }) => keys[0]).reduce((a, b) => (compareKeys(a, b) <= 0 ? a : b));
+    const attempt = Math.max(...this.#members.map(({ aborts }) => aborts));
+    this.#attempt = new Attempt(options, { transaction, home: this.#home, attempt });
+  }
+
+  /** Called when another node has run a round on one of the group's keys. */
+  wanted(key: string): void {
+    if (this.#wanted === undefined || compareKeys(key, this.#wanted) < 0) this.#wanted = key;
+  }
+
+  /** Runs the group to its end. Never rejects. */
+  async run(): Promise<void> {
+    const cleanUp = await this.#commit().catch((error: unknown) => {
+      // A transaction that wrote nothing has no effect even if the group has committed.
+      for (const member of this.#members) member.reject(member.stage === "committing" ? error : unchanged(error));
+      // If the commit's outcome is unknown, keep the locks. Other operations resolve them from the primary key.
+      return isUnknown(error) ? undefined : () => this.#attempt.abandon();
+    });
+    // Locks that cannot be released now are removed by the next operation that meets them.
+    await cleanUp?.().catch(() => undefined);
+    this.#release();
+  }
+
+  /** Ends or requeues every member, and returns the cleanup that remains. */
+  async #commit(): Promise<() => Promise<void>> {
+    const attempt = this.#attempt;
+    const abandon = () => attempt.abandon();
+    await this.#lock();
+    const evaluation = await this.#evaluate();
+    if (evaluation === undefined) return abandon;
+    const { draft, results } = evaluation;
+    const writer = this.#isChaining ? undefined : results.find(({ isWriting }) => isWriting)?.member;
+    const onKey: OnKey = (key, became) => {
+      if (writer?.keys.includes(key) === true) tell(writer, key, became);
+    };
+    const writeOf = (key: string) => (this.#isChaining ? draft.writeOf(key) : unassigned(draft.writeOf(key)));
+    if (!(await attempt.decide(writeOf, this.#deadline(), onKey))) {
+      for (const member of this.#members) member.aborts++;
+      this.#keep(() => false);
+      return abandon;
+    }
+    await this.#reach("txn-decided");
+    for (const result of results) answer(result, result.member !== writer);
+    return () => attempt.finish(onKey, () => this.#release());
+  }
+
+  /** Locks the keys, and keeps only the members whose keys are all locked. */
+  async #lock(): Promise<void> {
+    const attempt = this.#attempt;
+    const home = this.#home;
+    await attempt.lock(home, true, this.#deadline());
+    if (attempt.locked.has(home)) {
+      await this.#reach("txn-home-held");
+      // The commit record must be on the lowest key, because a backup reads the keys in order (R25).
+      this.#gather(({ keys }) => (this.#isChaining ? compareKeys(keys[0], home) >= 0 : keys[0] === home));
+      if (this.#members.some((member) => !member.isDone())) await this.#lockOthers();
+    }
+    const isLocked = ({ keys }: Member) => keys.every((key) => attempt.locked.has(key));
+    for (const member of this.#members) {
+      const failed = member.keys.find((key) => attempt.failed.has(key));
+      if (failed !== undefined) member.reject(attempt.failed.get(failed));
+      else if (!isLocked(member)) member.refusals++;
+    }
+    this.#keep(isLocked);
+    if (this.#members.length === 0) return;
+    await this.#reach("txn-held");
+    this.#gather((member) => isLocked(member) && (this.#isChaining || member.keys[0] === home));
+  }
+
+  /** Locks the secondary keys in parallel, except that it waits for a contended key before it locks any higher one. */
+  async #lockOthers(): Promise<void> {
+    const { turns } = this.#options;
+    const attempt = this.#attempt;
+    const deadline = this.#deadline();
+    const refused = new Set(this.#members.flatMap(({ keys, refusals }) => (refusals >= refusalsMax ? keys : [])));
+    let asked: Promise<void>[] = [];
+    for (const key of [...this.#keys].toSorted(compareKeys).slice(1)) {
+      if (!refused.has(key) && turns.blockerOf(key, false) === undefined) {
+        asked.push(attempt.lock(key, false, deadline));
+        continue;
+      }
+      await Promise.all(asked);
+      asked = [];
+      await attempt.lock(key, true, deadline);
+    }
+    await Promise.all(asked);
+  }
+
+  /**
+   * Evaluates the members, and keeps those that the group will decide. Resolves with undefined if there are none.
+   */
+  async #evaluate(): Promise<Evaluation | undefined> {
+    const { queue, clock, expire } = this.#options;
+    const isAwaited = () => queue.isAwaited(this.#keys);
+    while (this.#members.length > 0) {
+      const group = { members: this.#members, locked: this.#attempt.locked, isChaining: this.#isChaining, isAwaited };
+      const evaluation = new Evaluation(this.#options, group);
+      await evaluation.run();
+      const { results } = evaluation;
+      const nowMs = clock.now();
+      for (const { member } of results) if (member.deadline <= nowMs) expire(member);
+      this.#members = results.map(({ member }) => member).filter((member) => !member.isDone());
+      // A member that has timed out was reported as not applied, so evaluate the others again without its writes.
+      if (this.#members.length === 0 || results.some(({ member, isWriting }) => isWriting && member.isDone())) continue;
+      // From here on a writer cannot be withdrawn.
+      for (const { member, isWriting } of results) {
+        if (!member.isDone()) member.stage = isWriting ? "committing" : "locking";
+      }
+      return evaluation;
+    }
+    return undefined;
+  }
+
+  /** Admits the waiting transactions that are `suitable` and fit into the group. */
+  #gather(suitable: (member: Member) => boolean): void {
+    if (this.#members.length >= this.#sizeMax) return;
+    this.#options.queue.gather(this, this.#keys, (member) => {
+      if (this.#members.length >= Math.min(this.#sizeMax, member.groupSizeMax) || !suitable(member)) return false;
+      const bytes = this.#bytesOf(member);
+      // Without chaining, few members get to run, so further keys would mostly be locked in vain.
+      if (bytes > 0 && (!this.#isChaining || this.#keysBytes + bytes > keysBytesMax)) return false;
+      this.#add(member);
+      return true;
+    });
+  }
+
+  #add(member: Member): void {
+    member.stage = "locking";
+    this.#members.push(member);
+    this.#sizeMax = Math.min(this.#sizeMax, member.groupSizeMax);
+    this.#keysBytes += this.#bytesOf(member);
+    for (const key of member.keys) this.#keys.add(key);
+  }
+
+  /** The size of the keys that a transaction would add to the group. */
+  #bytesOf({ keys }: Member): number {
+    return keys.reduce((sum, key) => sum + (this.#keys.has(key) ? 0 : keyBytes + 3 * key.length), 0);
+  }
+
+  /** Returns the members that do not satisfy `stays` to the queue. */
+  #keep(stays: (member: Member) => boolean): void {
+    const members = this.#members.filter((member) => !member.isDone());
+    this.#members = members.filter(stays);
+    for (const member of members) if (!stays(member)) this.#options.requeue(member);
+  }
+
+  /** Each member times out on its own, so the group's rounds continue for as long as any member waits. */
+  #deadline(): number {
+    return Math.max(...this.#members.map(({ deadline }) => deadline));
+  }
+
+  #release(): void {
+    if (this.#isReleased) return;
+    this.#isReleased = true;
+    const { turns, clock, release } = this.#options;
+    const pauseMs = turns.pauseMs(this.#attempt.hasWaited, this.#wanted);
+    if (pauseMs === 0) release(this.#keys);
+    else clock.after(pauseMs, () => release(this.#keys));
+  }
+
+  #reach(name: TransactionFailpoint): Promise<void> {
+    return this.#options.failpoint(name);
+  }
+}
+
+/** Returns a result to its caller. `isKnown` tells whether the evaluation's revisions are the stored ones. */
+function answer({ member, verdict, after }: Evaluated, isKnown: boolean): void {
+  if (member.isDone()) return;
+  if (verdict.kind === "threw") return member.reject(verdict.error);
+  if (isKnown) member.keys.forEach((key, index) => tell(member, key, after[index]));
+  member.resolve(verdict.resolution.output);
+}
+
+/** An error in one caller's callback must not affect the other members. */
+function tell(member: Member, ...told: Parameters<OnKey>): void {
+  try {
+    member.onKey(...told);
+  } catch (error) {
+    member.reject(error);
+  }
+}
+
+/** The form that every release can read. The round that applies the write assigns its revision and version. */
+function unassigned(write: Write | undefined): Write | undefined {
+  return write && { payload: write.payload, tag: write.tag };
+}

@@ -1,0 +1,122 @@
+import type { Current } from "../api/change.ts";
+import type { Contents, Resolution, Transform } from "../api/transaction.ts";
+import { copyFor } from "../content/slab.ts";
+import { isSameInput } from "./one-key.ts";
+import type { OnKey } from "./settler.ts";
+
+/** How one run of a transform ended. */
+export type Verdict =
+  | { readonly kind: "resolved"; readonly resolution: Resolution<unknown> }
+  | { readonly kind: "threw"; readonly error: unknown };
+
+/**
+ * What a transaction is waiting for. Only in the stage `committing` may its writes have been sent, so in every other
+ * stage it can still be withdrawn.
+ */
+export type Stage = "queued" | "locking" | "evaluating" | "committing" | "done";
+
+/** A call of `Replica.transact`. */
+export interface Request {
+  /** At least two, in sorted order. */
+  readonly keys: readonly [string, ...string[]];
+  readonly transform: Transform<unknown>;
+  readonly deadline: number;
+  readonly onKey: OnKey;
+  readonly resolve: (output: unknown) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** One run of a transform. */
+export class Run {
+  readonly input: Contents;
+  /** Undefined while the transform is running. */
+  verdict: Verdict | undefined;
+  /** Called when an asynchronous transform ends. */
+  onEnd: (() => void) | undefined;
+
+  constructor(transform: Transform<unknown>, input: Contents) {
+    this.input = input;
+    // Each run gets its own copies, because a transform may modify a payload in place.
+    const contents = new Map<string, Current | undefined>();
+    for (const [key, current] of input) contents.set(key, current && copied(current));
+    const resolved = (resolution: Resolution<unknown>) => this.#end({ kind: "resolved", resolution });
+    const threw = (error: unknown) => this.#end({ kind: "threw", error });
+    try {
+      const result = transform(contents);
+      if ("then" in result) void Promise.resolve(result).then(resolved, threw);
+      else resolved(result);
+    } catch (error) {
+      threw(error);
+    }
+  }
+
+  #end(verdict: Verdict): void {
+    this.verdict = verdict;
+    this.onEnd?.();
+  }
+}
+
+/** A transaction from its arrival to its result. It may be a member of several groups before one of them commits it. */
+export class Member {
+  readonly keys: Request["keys"];
+  readonly deadline: number;
+  readonly arrival: number;
+  readonly onKey: OnKey;
+  stage: Stage = "queued";
+  /** How often one of its keys was locked by another transaction. */
+  refusals = 0;
+  /** How often another operation aborted its group. */
+  aborts = 0;
+  /** The size of the largest group that it may be in. */
+  groupSizeMax: number = Number.POSITIVE_INFINITY;
+  /** How long its transform may keep other transactions waiting, if it is known to be slow. */
+  allowanceMs = 0;
+  /** A run that ended too late for its group. */
+  lateRun: Run | undefined;
+  readonly #request: Request;
+  readonly #onDone: (member: Member, stage: Stage) => void;
+
+  /** `onDone` receives the stage in which the transaction ended. */
+  constructor(request: Request, arrival: number, onDone: (member: Member, stage: Stage) => void) {
+    this.keys = request.keys;
+    this.deadline = request.deadline;
+    this.onKey = request.onKey;
+    this.arrival = arrival;
+    this.#request = request;
+    this.#onDone = onDone;
+  }
+
+  isDone(): boolean {
+    return this.stage === "done";
+  }
+
+  /** Runs the transform, unless a late run had exactly this input (R15). */
+  run(input: Contents): Run {
+    const late = this.lateRun;
+    this.lateRun = undefined;
+    if (late !== undefined && this.keys.every((key) => isSameInput(late.input.get(key), input.get(key)))) return late;
+    return new Run(this.#request.transform, input);
+  }
+
+  /** Returns the output to the caller, unless the transaction has ended. */
+  resolve(output: unknown): void {
+    if (this.#end()) this.#request.resolve(output);
+  }
+
+  /** Returns an error to the caller, unless the transaction has ended. */
+  reject(error: unknown): void {
+    if (this.#end()) this.#request.reject(error);
+  }
+
+  #end(): boolean {
+    const { stage } = this;
+    if (stage === "done") return false;
+    this.stage = "done";
+    this.#onDone(this, stage);
+    return true;
+  }
+}
+
+function copied({ payload, revision, version, tag }: Current): Current {
+  return { payload: copyFor(payload), revision, version, tag };
+}

@@ -1,0 +1,113 @@
+/** A transaction that waits for its keys. */
+export interface Waiter {
+  readonly keys: readonly string[];
+  /** Its position in arrival order, which it keeps when it is queued again. */
+  readonly arrival: number;
+}
+
+/** The transactions that wait for one key, in arrival order, and the group that is using the key. */
+interface Line<Member, Group> {
+  readonly waiting: Member[];
+  group: Group | undefined;
+}
+
+/** The maximum number of waiting transactions that one call of `gather` examines. */
+const candidatesMax = 512;
+
+/**
+ * Assigns this node's transactions to groups. A key belongs to one group at a time, and a transaction never overtakes
+ * an earlier one that waits for the same key, so none starves. Pure.
+ */
+export class TransactionQueue<Member extends Waiter, Group> {
+  readonly #lines = new Map<string, Line<Member, Group>>();
+
+  add(member: Member): void {
+    for (const key of member.keys) {
+      const line = this.#lines.get(key);
+      if (line === undefined) {
+        this.#lines.set(key, { waiting: [member], group: undefined });
+        continue;
+      }
+      const before = line.waiting.findLastIndex(({ arrival }) => arrival < member.arrival);
+      line.waiting.splice(before + 1, 0, member);
+    }
+  }
+
+  /** Removes a transaction, if it is waiting. */
+  remove(member: Member): void {
+    for (const key of member.keys) {
+      const line = this.#lines.get(key);
+      const index = line?.waiting.indexOf(member) ?? -1;
+      if (line === undefined || index < 0) return;
+      line.waiting.splice(index, 1);
+      if (line.waiting.length === 0 && line.group === undefined) this.#lines.delete(key);
+    }
+  }
+
+  /** Returns the first transaction that waits for a key, if all its keys are free and nothing is ahead of it. */
+  ready(key: string): Member | undefined {
+    const first = this.#lines.get(key)?.waiting[0];
+    return first !== undefined && this.#isNext(first, undefined) ? first : undefined;
+  }
+
+  /** Moves a transaction out of the queue, and assigns its keys to a group. */
+  assign(member: Member, group: Group): void {
+    for (const key of member.keys) {
+      const line = this.#lines.get(key) as Line<Member, Group>;
+      line.waiting.shift();
+      line.group = group;
+    }
+  }
+
+  /**
+   * Offers a group the transactions that conflict with its `keys`, directly or through each other, in arrival order.
+   * Each one for which `admit` returns true is assigned to the group.
+   */
+  gather(group: Group, keys: Iterable<string>, admit: (member: Member) => boolean): void {
+    for (const member of this.#conflicting(keys).toSorted((a, b) => a.arrival - b.arrival)) {
+      if (this.#isNext(member, group) && admit(member)) this.assign(member, group);
+    }
+  }
+
+  /** Frees the keys of a group that has ended. */
+  release(keys: Iterable<string>): void {
+    for (const key of keys) {
+      const line = this.#lines.get(key) as Line<Member, Group>;
+      line.group = undefined;
+      if (line.waiting.length === 0) this.#lines.delete(key);
+    }
+  }
+
+  /** Returns the group that is using a key. */
+  groupOf(key: string): Group | undefined {
+    return this.#lines.size === 0 ? undefined : this.#lines.get(key)?.group;
+  }
+
+  /** Whether any transaction waits for one of these keys. */
+  isAwaited(keys: Iterable<string>): boolean {
+    for (const key of keys) if (this.#lines.get(key)?.waiting[0] !== undefined) return true;
+    return false;
+  }
+
+  #isNext(member: Member, group: Group | undefined): boolean {
+    return member.keys.every((key) => {
+      const line = this.#lines.get(key);
+      return line?.waiting[0] === member && (line.group === undefined || line.group === group);
+    });
+  }
+
+  #conflicting(keys: Iterable<string>): Member[] {
+    const found = new Set<Member>();
+    // The iteration also visits the keys that are added during it.
+    const reached = new Set(keys);
+    for (const key of reached) {
+      for (const member of this.#lines.get(key)?.waiting ?? []) {
+        if (found.has(member)) continue;
+        if (found.size === candidatesMax) return [...found];
+        found.add(member);
+        for (const other of member.keys) reached.add(other);
+      }
+    }
+    return [...found];
+  }
+}
