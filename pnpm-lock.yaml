@@ -337,6 +337,9 @@ importers:
       '@seriousme/openapi-schema-validator':
         specifier: 'catalog:'
         version: 2.11.0
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
       zod:
         specifier: 'catalog:'
         version: 4.6.7

@@ -161,6 +161,7 @@ const applications: readonly Folder[] = [
       "@valibot/to-json-schema",
       "amaro",
       "commander",
+      "esbuild",
       "fastify",
       "get-tsconfig",
       "pino",

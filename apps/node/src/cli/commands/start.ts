@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 import { environmentName, flags } from "../../start/settings/flags.ts";
-import { type CommandLine, type Environment, UsageError } from "../../start/settings/sources.ts";
+import type { CommandLine, Environment } from "../../start/settings/sources.ts";
 
 const epilogue = `
 Every flag can also be set as an environment variable (--data-dir is ${environmentName("data-dir")}) or as a key of the JSON
@@ -30,7 +30,7 @@ async function runStart(command: Command, commandLine: CommandLine, environment:
   // Otherwise each copy of grpc-js would write unstructured lines into the log on stderr.
   process.env["GRPC_NODE_VERBOSITY"] = "NONE";
   // Imported lazily, so that client commands do not load the server.
-  const { start } = await import("../run-node.ts");
+  const { start, UsageError } = await import("../run-node.ts");
   try {
     await start(commandLine, environment);
   } catch (error) {

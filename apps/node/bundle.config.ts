@@ -1,0 +1,34 @@
+import { readFileSync } from "node:fs";
+import { type Plugin, build } from "esbuild";
+
+// Bundles the client commands into dist/cli/bundle.cjs. Loading their 130 modules one by one would take most of the time
+// of a `quorate get`. `quorate start` and the library entry point do not use the bundle.
+
+/** The packages that every client command loads. All others stay external, and are loaded by the commands that use them. */
+const inlined = /^(commander|@quorate\/(client(\/tls)?|protos\/calls|varint|services\/base\/.*))$/;
+
+const externals: Plugin = {
+  name: "externals",
+  setup(bundler) {
+    // The server locates files relative to its modules, so it must run from them.
+    bundler.onResolve({ filter: /\/run-node\.js$/ }, () => ({ path: "./run-node.js", external: true }));
+    bundler.onResolve({ filter: /^[^./]/ }, ({ path }) => (inlined.test(path) ? undefined : { path, external: true }));
+  },
+};
+
+const license = readFileSync(new URL("LICENSE", import.meta.resolve("commander")), "utf8");
+
+await build({
+  absWorkingDir: import.meta.dirname,
+  entryPoints: ["./dist/cli/main.js"],
+  outfile: "dist/cli/bundle.cjs",
+  bundle: true,
+  platform: "node",
+  // In CommonJS, the external imports of a command are loaded only when it runs. In an ES module they would be hoisted.
+  format: "cjs",
+  define: { "import.meta.url": "bundleUrl" },
+  banner: {
+    js: `/*! Includes commander:\n\n${license}*/\n"use strict";\nconst bundleUrl = require("node:url").pathToFileURL(__filename).href;`,
+  },
+  plugins: [externals],
+});
