@@ -162,8 +162,7 @@ class Importer {
     for (let attempt = 1; ; attempt++) {
       try {
         const result = await this.#attempt(write);
-        // The key that a retry finds is taken for the result of the earlier attempt.
-        return isUncertain ? "written" : result;
+        return isUncertain && result !== "written" && (await this.#wasCreatedBy(write)) ? "written" : result;
       } catch (error) {
         const isUnknown = isQuorateError(error) && error.outcome === "unknown";
         isUncertain ||= isUnknown;
@@ -175,6 +174,13 @@ class Importer {
         await shell.pause(retryPauseMs);
       }
     }
+  }
+
+  /** Whether the key looks as this write would have created it. An earlier write of the same value looks the same. */
+  async #wasCreatedBy({ key, value }: Write): Promise<boolean> {
+    const { client, timeoutMs } = this.#session;
+    const stored = await client.get(key, { timeoutMs });
+    return stored?.version === 1 && value.equals(stored.value);
   }
 
   async #attempt(write: Write): Promise<keyof Counts> {

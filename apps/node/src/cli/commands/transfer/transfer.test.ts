@@ -234,6 +234,23 @@ describe("quorate import", () => {
     expect(await stored()).toEqual({ k1000: "v", k1001: "v" });
   });
 
+  it("counts an existing key as skipped, although the first attempt had an unknown outcome", async () => {
+    await client.put("k1000", "old");
+    const attempted = new Set<string>();
+    const lossy = intercepting((real) => ({
+      async put(...args) {
+        const [key, , options] = args;
+        if (options?.ifAbsent !== true || attempted.has(key)) return await real.put(...args);
+        attempted.add(key);
+        if (key === "k1001") await real.put(...args);
+        throw failure("OUTCOME_UNKNOWN", "unknown", 14);
+      },
+    }));
+    const { stdout } = await run(["import", "-", "-w", "json", "--if-exists", "skip"], numbered(2), lossy);
+    expect(JSON.parse(stdout)).toMatchObject({ written: 1, skippedExisting: 1 });
+    expect(await stored()).toEqual({ k1000: "old", k1001: "v" });
+  });
+
   it("checks the user's permissions before writing, and warns of a partial export", async () => {
     const root = await addAdministrator(client);
     await client.auth.change({ addRole: "app" });
