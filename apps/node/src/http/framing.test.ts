@@ -127,6 +127,12 @@ describe("a value above the limit", () => {
     expect((await talk(rest(), small, 2)).map((answer) => answer.slice(0, 3))).toEqual(["100", "201"]);
   });
 
+  it("is not confused with a transaction of that size, which gets 100 Continue", async () => {
+    const head = "POST /v1/txn HTTP/1.1\r\nhost: localhost\r\nexpect: 100-continue\r\ncontent-length: 2000\r\n\r\n";
+    const answers = await talk(rest(), [head, '{"then":[{"get":{"key":"a"}}]}'.padEnd(2_000)], 2);
+    expect(answers.map((answer) => answer.slice(0, 3))).toEqual(["100", "200"]);
+  });
+
   it("is told so although it is still being sent, and the connection serves on", async () => {
     const large = put("k", "v".repeat(3_000_000));
     const answers = await talk(rest(), [large.slice(0, 1_000), large.slice(1_000), put("k", "v")], 2);

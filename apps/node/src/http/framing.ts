@@ -18,9 +18,9 @@ export function checkHead({ httpVersion, headers, rawHeaders }: IncomingMessage)
 }
 
 /** Handles `Expect: 100-continue`, so that a client need not send a body that is too large. */
-export function handleExpectContinue(server: Server, bodyBytesMax: number): void {
+export function handleExpectContinue(server: Server, bodyLimitOf: (request: IncomingMessage) => number): void {
   server.on("checkContinue", (request: IncomingMessage, response: ServerResponse) => {
-    if (Number(request.headers["content-length"] ?? 0) <= bodyBytesMax) response.writeContinue();
+    if (Number(request.headers["content-length"] ?? 0) <= bodyLimitOf(request)) response.writeContinue();
     server.emit("request", request, response);
   });
   server.on("checkExpectation", (request, response) => server.emit("request", request, response));

@@ -104,7 +104,11 @@ export function createRoutes(node: Services, options: HttpOptions): FastifyInsta
   door?.guard(server.server as unknown as Server);
   // `printf … | nc` half-closes after the request, and must still get the response.
   Object.assign(server.server, { httpAllowHalfOpen: true });
-  handleExpectContinue(server.server, node.valueBytesMax);
+  const routes = allRoutes(options);
+  handleExpectContinue(server.server, (request) => {
+    const { path } = splitTarget(plainTarget(request));
+    return routes.find((one) => one.method === request.method && matches(one, path))?.bodyLimit ?? node.valueBytesMax;
+  });
   const originChecks = new OriginChecks(options);
   server.addHook("onRequest", async (request, reply) => {
     const { raw } = request;
@@ -134,7 +138,6 @@ export function createRoutes(node: Services, options: HttpOptions): FastifyInsta
     if (!reply.request.raw.complete) reply.removeHeader("connection");
     return sendThrown(node, reply, httpErrorOf(error) ?? error);
   });
-  const routes = allRoutes(options);
   server.setNotFoundHandler((request, reply) => sendThrown(node, reply, noRoute(routes, request)));
   addRoutes(server, node, routes);
   uiRoutes(server, options.pageFolder);

@@ -44,6 +44,14 @@ describe("POST /v1/txn", () => {
     expect((await ask("GET", "/v1/kv/a")).status).toBe(404);
   });
 
+  it("applies the value limit to the values and not to the body", async () => {
+    const { post } = transactions();
+    const put = (bytes: number) => ({ put: { key: "a", valueBase64: Buffer.alloc(bytes).toString("base64") } });
+    expect((await post({ then: [put(900)], else: [put(900)] })).status).toBe(200);
+    expect(await post({ then: [put(2_000)] })).toMatchObject(exact(413, "VALUE_TOO_LARGE"));
+    expect(await post(" ".repeat(6 * 1024 * 1024 + 1))).toMatchObject(exact(413, "VALUE_TOO_LARGE"));
+  });
+
   it("answers a comparison that fails as a result", async () => {
     const { post } = transactions();
     const { status, text } = await post({ compare: [{ key: "a", absent: true, result: "NOT_EQUAL" }], then: [sign] });

@@ -67,6 +67,8 @@ export const txnRoute: Route = route({
     },
     read: (bytes) => txnIn(jsonIn(bytes)),
   },
+  // Fits the largest gRPC message, 4 MiB, in base64. The service limits the values.
+  bodyLimit: 6 * 1024 * 1024,
   statuses: { 200: "Whether all comparisons held, and one result for each operation of the branch that ran." },
   result: v.object({ succeeded: boolean(), results: arrayOf(stepResult) }),
   errors: ["LEASE_NOT_FOUND", "UNKNOWN_MACHINE", "UNKNOWN_TRANSITION", "REJECTED_BY_TRANSITION", "TRANSITION_FAILED"],
