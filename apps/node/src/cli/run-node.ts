@@ -32,7 +32,8 @@ export async function start(commandLine: CommandLine, environment: Environment):
     process.stdout.write(failpoints.map((name) => `${name}\n`).join(""));
     return;
   }
-  const given = readOptions(gather(commandLine, environment));
+  const flags = gather(commandLine, environment);
+  const given = readOptions(flags);
   // Only joining needs the token, and its file is often deleted afterwards.
   let unreadToken: UsageError | undefined;
   const token = await tokenFor(() => undefined, { env: environment, stdin: process.stdin }).catch((error: Error) => {
@@ -53,6 +54,10 @@ export async function start(commandLine: CommandLine, environment: Environment):
     createLogger(options.name, "warn", options.logFormat).warn(
       "--insecure: this node listens on a non-loopback address without TLS; restrict access to its ports",
     );
+  }
+  // Not an error: the flag often stays in a configuration after --restore is removed.
+  if (flags.has("passphrase-file") && options.restore === undefined) {
+    log.warn("ignoring --passphrase-file, which applies only to --restore; it does not encrypt the data directory");
   }
   watchMemory(options, log);
   const tracing = await openTracing(environment, options.name, log);

@@ -61,6 +61,12 @@ describe("a healthy node outlives", () => {
   });
 });
 
+it("starts with a warning if a passphrase file is set without --restore", slow, async () => {
+  const process = start("pipe", { QUORATE_PASSPHRASE_FILE: join(folder, "missing") });
+  await expectAlive(process);
+  await expect.poll(() => process.stderr(), { timeout: 20_000 }).toContain("ignoring --passphrase-file");
+});
+
 describe("a signal to stop", () => {
   it.skipIf(!existsSync("/proc/self/status"))("is heard long before the node is ready", slow, async () => {
     // With a heap that was chosen the process stays the one that it is.
