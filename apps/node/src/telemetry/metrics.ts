@@ -1,11 +1,14 @@
+import type { X509Certificate } from "node:crypto";
+import { statfs } from "node:fs/promises";
 import { unreachable } from "@quorate/synod";
 import { type ReplicaEvent, type ReplicaStatus, levelOf } from "@quorate/replica";
-import { Counter, Gauge, Histogram, Registry, collectDefaultMetrics } from "prom-client";
+import { Registry, collectDefaultMetrics } from "prom-client";
 import { membershipOf } from "@quorate/services/cluster/header";
+import type { Watchers } from "@quorate/services/watch/watchers";
 import type { Certificates } from "../net/tls/certificates.ts";
-import { addCertificateMetrics, addDiskMetrics } from "./metrics-resources.ts";
+import { authoritiesInUse } from "../net/tls/chain.ts";
+import { MetricRegistry, type Sample } from "./registry.ts";
 import { RequestMetrics } from "./request-metrics.ts";
-import { type WatchCounts, addWatchMetrics } from "./watch-metrics.ts";
 
 /** A node's metrics in Prometheus format. */
 export interface Metrics {
@@ -29,7 +32,7 @@ export interface MetricsSources {
   readonly dataDirectory?: string;
   readonly certificates?: Pick<Certificates, "now">;
   /** Watch counters; zero by default. */
-  readonly watchers?: WatchCounts;
+  readonly watchers?: Pick<Watchers, "streams" | "watches" | "events" | "resyncs">;
   /** How many client requests are not answered yet. */
   readonly inFlight?: () => number;
   /** The number of reads that the node made as readiness probes. */
@@ -58,23 +61,13 @@ function processMetrics(): Registry {
 
 /** Metrics of one node, in a registry of its own, and those of the process. */
 export function createMetrics(sources: MetricsSources): Metrics {
-  const registry = new Registry();
+  const registry = new MetricRegistry();
   const measured = sources.isAsked === false ? undefined : processMetrics();
-  addGauges(registry, sources);
-  addNodeGauges(registry, sources);
-  addCleanupMetrics(registry, sources);
-  addWatchMetrics(registry, sources.watchers);
-  addDiskMetrics(registry, sources.dataDirectory);
-  addCertificateMetrics(registry, sources.certificates);
-  new Counter({
-    name: "quorate_proposer_probes_total",
-    help: "Reads that the node made as readiness probes, one per second; included in quorate_proposer_requests_total",
-    registers: [registry],
-    collect() {
-      this.reset();
-      this.inc(sources.probes?.() ?? 0);
-    },
-  });
+  addNodeMetrics(registry, sources);
+  addMemberMetrics(registry, sources);
+  addWatchMetrics(registry, sources);
+  addDiskMetrics(registry, sources);
+  addCertificateMetrics(registry, sources);
   const requests = new RequestMetrics(registry, durations);
   return {
     observe: observer(registry, requests),
@@ -84,58 +77,36 @@ export function createMetrics(sources: MetricsSources): Metrics {
   };
 }
 
-function eventMetrics(registry: Registry) {
-  const conflicts = counter(
-    registry,
+function observer(registry: MetricRegistry, requests: RequestMetrics): (event: ReplicaEvent) => void {
+  const conflicts = registry.counter(
     "quorate_proposer_conflicts_total",
     "Paxos rounds that were rejected because of a higher ballot",
     ["phase"],
   );
-  const forwarded = counter(
-    registry,
+  const forwarded = registry.counter(
     "quorate_proposer_forwarded_total",
     "Operations forwarded to the node that holds the key's promise",
     ["end"],
   );
-  const adoptions = counter(
-    registry,
+  const adoptions = registry.counter(
     "quorate_reconfig_adoptions_total",
     "Membership configurations that this node adopted",
-    [],
   );
-  const absurd = counter(
-    registry,
+  const absurd = registry.counter(
     "quorate_absurd_counters_total",
     "Ballot counters from peers that were rejected as implausibly high",
-    [],
   );
-  const frameMessages = histogram(
-    registry,
+  const frameMessages = registry.histogram(
     "quorate_network_frame_messages",
     "Messages per frame sent to a peer",
-    [],
     sizes,
   );
-  const batchOperations = histogram(
-    registry,
-    "quorate_disk_batch_operations",
-    "Acceptor responses per fsync",
-    [],
-    sizes,
-  );
-  const batchSeconds = histogram(
-    registry,
+  const batchOperations = registry.histogram("quorate_disk_batch_operations", "Acceptor responses per fsync", sizes);
+  const batchSeconds = registry.histogram(
     "quorate_disk_batch_fsync_duration_seconds",
     "Latency of writing a batch, including fsync; investigate above 0.1 s",
-    [],
     durations,
   );
-  return { conflicts, forwarded, adoptions, absurd, frameMessages, batchOperations, batchSeconds };
-}
-
-function observer(registry: Registry, requests: RequestMetrics): (event: ReplicaEvent) => void {
-  const { conflicts, forwarded, adoptions, absurd, frameMessages, batchOperations, batchSeconds } =
-    eventMetrics(registry);
   return (event) => {
     switch (event.kind) {
       case "frame-sent":
@@ -162,25 +133,6 @@ function observer(registry: Registry, requests: RequestMetrics): (event: Replica
         return unreachable(event);
     }
   };
-}
-
-function counter<Label extends string>(
-  registry: Registry,
-  name: string,
-  help: string,
-  labelNames: Label[],
-): Counter<Label> {
-  return new Counter({ name, help, labelNames, registers: [registry] });
-}
-
-function histogram<Label extends string>(
-  registry: Registry,
-  name: string,
-  help: string,
-  labelNames: Label[],
-  buckets: number[],
-): Histogram<Label> {
-  return new Histogram({ name, help, labelNames, buckets, registers: [registry] });
 }
 
 type StatusGauge = readonly [name: string, help: string, read: (status: ReplicaStatus) => number];
@@ -240,86 +192,104 @@ const statusGauges: readonly StatusGauge[] = [
   ],
 ];
 
-function addGauges(registry: Registry, { version, status, inFlight = () => 0 }: MetricsSources): void {
-  const registers = [registry];
-  new Gauge({
-    name: "quorate_build_info",
-    help: "Always 1; the labels give the quorate and Node.js versions",
-    labelNames: ["version", "node_version"],
-    registers,
-  }).set({ version, node_version: process.versions.node }, 1);
-  const requests: StatusGauge = [
-    "quorate_requests_in_flight",
-    "Client requests in flight, including lock waiters but not watches, backups or membership changes",
-    () => inFlight(),
-  ];
-  for (const [name, help, read] of [...statusGauges, requests]) {
-    new Gauge({
-      name,
-      help,
-      registers,
-      collect() {
-        const current = status();
-        if (current !== undefined) this.set(read(current));
-      },
+function addNodeMetrics(
+  registry: MetricRegistry,
+  { version, status, inFlight, damaged, probes }: MetricsSources,
+): void {
+  const build = { version, node_version: process.versions.node };
+  registry.gauge(
+    "quorate_build_info",
+    "Always 1; the labels give the quorate and Node.js versions",
+    () => [[build, 1]],
+    Object.keys(build),
+  );
+  for (const [name, help, read] of statusGauges) {
+    registry.gauge(name, help, () => {
+      const current = status();
+      return current === undefined ? 0 : read(current);
     });
   }
-}
-
-function addCleanupMetrics(registry: Registry, { status, damaged = () => 0 }: MetricsSources): void {
-  const registers = [registry];
-  new Gauge({
-    name: "quorate_store_damaged",
-    help: "Corrupt stores that were replaced and remain in the data directory",
-    registers,
-    collect() {
-      this.set(damaged());
-    },
-  });
-  new Counter({
-    name: "quorate_gc_removed_total",
-    help: "Tombstones removed by garbage collection",
-    registers,
-    collect() {
-      this.reset();
-      this.inc(status()?.collection.collected ?? 0);
-    },
-  });
+  registry.gauge(
+    "quorate_requests_in_flight",
+    "Client requests in flight, including lock waiters but not watches, backups or membership changes",
+    () => inFlight?.() ?? 0,
+  );
+  registry.gauge(
+    "quorate_store_damaged",
+    "Corrupt stores that were replaced and remain in the data directory",
+    () => damaged?.() ?? 0,
+  );
+  registry.total(
+    "quorate_gc_removed_total",
+    "Tombstones removed by garbage collection",
+    () => status()?.collection.collected ?? 0,
+  );
+  registry.total(
+    "quorate_proposer_probes_total",
+    "Reads that the node made as readiness probes, one per second; included in quorate_proposer_requests_total",
+    () => probes?.() ?? 0,
+  );
 }
 
 /** Gauges with one sample per peer or member. */
-function addNodeGauges(registry: Registry, { status, peers }: MetricsSources): void {
-  gauge("quorate_network_peer_up", "1 if the peer is connected, 0 if it is unreachable", "peer", () =>
-    [...peers()].map(([peer, up]) => [peer, up ? 1 : 0]),
-  );
-  gauge("quorate_gc_blocked", "1 for each unresponsive member that blocks garbage collection", "peer", () =>
-    (status()?.collection.blockedBy ?? []).map((peer) => [peer, 1]),
-  );
-  gauge(
-    "quorate_repair_behind",
-    "1 if the member is lagging and may lack writes, 0 if it has caught up",
-    "member",
-    () => (status()?.standings ?? []).map(({ node, isBehind }) => [node, isBehind ? 1 : 0]),
-  );
-  gauge("quorate_repair_missing", "Registers that the member is known to lack", "member", () =>
-    (status()?.standings ?? []).map(({ node, missing }) => [node, missing]),
-  );
+function addMemberMetrics(registry: MetricRegistry, { status, peers }: MetricsSources): void {
+  const up = (): Sample[] => [...peers()].map(([peer, isUp]) => [{ peer }, Number(isUp)]);
+  registry.gauge("quorate_network_peer_up", "1 if the peer is connected, 0 if it is unreachable", up, ["peer"]);
+  const blocked = (): Sample[] => (status()?.collection.blockedBy ?? []).map((peer) => [{ peer }, 1]);
+  registry.gauge("quorate_gc_blocked", "1 for each unresponsive member that blocks garbage collection", blocked, [
+    "peer",
+  ]);
+  const lag = (name: string, help: string, field: "isBehind" | "missing"): void => {
+    const read = (): Sample[] => (status()?.standings ?? []).map((one) => [{ member: one.node }, Number(one[field])]);
+    registry.gauge(name, help, read, ["member"]);
+  };
+  lag("quorate_repair_behind", "1 if the member is lagging and may lack writes, 0 if it has caught up", "isBehind");
+  lag("quorate_repair_missing", "Registers that the member is known to lack", "missing");
+}
 
-  function gauge(
-    name: string,
-    help: string,
-    label: "peer" | "member",
-    read: () => readonly (readonly [string, number])[],
-  ): void {
-    new Gauge({
-      name,
-      help,
-      labelNames: [label],
-      registers: [registry],
-      collect() {
-        this.reset();
-        for (const [node, value] of read()) this.set({ [label]: node }, value);
-      },
+function addWatchMetrics(registry: MetricRegistry, { watchers }: MetricsSources): void {
+  registry.gauge("quorate_watch_streams", "Open watch streams", () => watchers?.streams ?? 0);
+  registry.gauge("quorate_watch_watchers", "Active watches", () => watchers?.watches ?? 0);
+  registry.total("quorate_watch_events_total", "Put and delete events sent to watchers", () => watchers?.events ?? 0);
+  registry.total(
+    "quorate_watch_resyncs_total",
+    "Watches that restarted with the full state",
+    () => watchers?.resyncs ?? 0,
+  );
+}
+
+/** The size and free space of the file system that holds the data directory. */
+function addDiskMetrics(registry: MetricRegistry, { dataDirectory }: MetricsSources): void {
+  const gauge = (name: string, help: string, field: "bavail" | "blocks"): void =>
+    registry.gauge(name, help, async () => {
+      const stats = dataDirectory === undefined ? undefined : await statfs(dataDirectory).catch(() => undefined);
+      // Some file systems report no size. No sample is better than a zero that looks like a full disk.
+      return stats === undefined || stats.blocks === 0 ? [] : stats[field] * stats.bsize;
     });
-  }
+  gauge("quorate_disk_available_bytes", "Free space on the file system of the data directory", "bavail");
+  gauge("quorate_disk_size_bytes", "Size of the file system of the data directory", "blocks");
+}
+
+/** The validity period of each certificate in use: the node's own, and the CAs that it depends on. */
+function addCertificateMetrics(registry: MetricRegistry, { certificates }: MetricsSources): void {
+  const gauge = (name: string, help: string, field: "validFrom" | "validTo"): void => {
+    const read = (): Sample[] =>
+      (certificates === undefined ? [] : inUse(certificates)).map(({ origin: source, certificate }) => {
+        // Undefined for a certificate that has only alternative names.
+        const subject = (certificate.subject as string | undefined)?.replaceAll("\n", ", ") ?? "";
+        return [{ source, subject, serial: certificate.serialNumber }, Date.parse(certificate[field]) / 1_000];
+      });
+    registry.gauge(name, help, read, ["source", "subject", "serial"]);
+  };
+  gauge(
+    "quorate_tls_certificate_start_timestamp_seconds",
+    "Unix time from which the certificate is valid",
+    "validFrom",
+  );
+  gauge("quorate_tls_certificate_expiry_timestamp_seconds", "Unix time at which the certificate expires", "validTo");
+}
+
+function inUse({ now }: Pick<Certificates, "now">): readonly { origin: string; certificate: X509Certificate }[] {
+  const own = [now.clients, now.peers].flatMap(({ credentials }) => credentials.own ?? []);
+  return [...own, ...authoritiesInUse(now)];
 }

@@ -1,6 +1,6 @@
 import type { ReplicaEvent } from "@quorate/replica";
-import { Counter, type Registry } from "prom-client";
 import { Distribution } from "./distribution.ts";
+import type { MetricRegistry, Sample } from "./registry.ts";
 
 type Finished = ReplicaEvent & { readonly kind: "operation" };
 
@@ -18,29 +18,17 @@ export class RequestMetrics {
   readonly #seconds: Record<Finished["operation"], Distribution>;
   readonly #rounds = { read: new Distribution(rounds), change: new Distribution(rounds) };
 
-  constructor(registry: Registry, durations: readonly number[]) {
+  constructor(registry: MetricRegistry, durations: readonly number[]) {
     this.#seconds = { read: new Distribution(durations), change: new Distribution(durations) };
     const ended = this.#ended;
-    const registers = [registry];
-    new Counter({
-      name: `${prefix}_requests_total`,
-      help: "Completed operations by outcome, including readiness probes",
-      labelNames: ["op", "outcome"],
-      registers,
-      collect() {
-        this.reset();
-        for (const op of kinds) for (const outcome of outcomes) this.inc({ op, outcome }, ended[op][outcome]);
-      },
-    });
-    new Counter({
-      name: `${prefix}_outcome_unknown_total`,
-      help: "Operations that ended with an unknown outcome",
-      registers,
-      collect() {
-        this.reset();
-        this.inc(ended.read.unknown + ended.change.unknown);
-      },
-    });
+    const samples = (): Sample[] =>
+      kinds.flatMap((op) => outcomes.map((outcome): Sample => [{ op, outcome }, ended[op][outcome]]));
+    registry.total(`${prefix}_requests_total`, "Completed operations by outcome, including readiness probes", samples, [
+      "op",
+      "outcome",
+    ]);
+    const unknown = (): number => ended.read.unknown + ended.change.unknown;
+    registry.total(`${prefix}_outcome_unknown_total`, "Operations that ended with an unknown outcome", unknown);
   }
 
   observe({ operation, outcome, durationMs, rounds: count }: Finished): void {

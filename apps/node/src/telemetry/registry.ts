@@ -1,0 +1,53 @@
+import { Counter, Gauge, Histogram, Registry } from "prom-client";
+
+/** One value of a metric with labels. */
+export type Sample = readonly [labels: Readonly<Record<string, string>>, value: number];
+
+/** A number for a metric without labels. An empty list leaves the metric without samples. */
+type Reading = number | readonly Sample[];
+
+/** A Prometheus registry that also creates its metrics. */
+export class MetricRegistry extends Registry {
+  /** Adds a gauge that is read on each scrape. */
+  gauge(name: string, help: string, read: () => Reading | Promise<Reading>, labelNames: string[] = []): void {
+    new Gauge({
+      name,
+      help,
+      labelNames,
+      registers: [this],
+      async collect() {
+        const samples = samplesOf(await read());
+        this.reset();
+        // A reset leaves a zero sample in a gauge without labels.
+        this.remove({});
+        for (const [labels, value] of samples) this.set(labels, value);
+      },
+    });
+  }
+
+  /** Adds a counter that is kept elsewhere, and read on each scrape. */
+  total(name: string, help: string, read: () => Reading, labelNames: string[] = []): void {
+    new Counter({
+      name,
+      help,
+      labelNames,
+      registers: [this],
+      collect() {
+        this.reset();
+        for (const [labels, value] of samplesOf(read())) this.inc(labels, value);
+      },
+    });
+  }
+
+  counter<Label extends string>(name: string, help: string, labelNames: Label[] = []): Counter<Label> {
+    return new Counter({ name, help, labelNames, registers: [this] });
+  }
+
+  histogram(name: string, help: string, buckets: number[]): Histogram {
+    return new Histogram({ name, help, buckets, registers: [this] });
+  }
+}
+
+function samplesOf(reading: Reading): readonly Sample[] {
+  return typeof reading === "number" ? [[{}, reading]] : reading;
+}
