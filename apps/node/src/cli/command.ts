@@ -1,5 +1,5 @@
 import type { Client, ConnectOptions, TlsOptions } from "@quorate/client";
-import { Command, InvalidArgumentError, Option } from "commander";
+import { Command, InvalidArgumentError } from "commander";
 import { durationArgument, endpointsArgument, type WriteOut, writeOutArgument } from "./arguments.ts";
 import { explain, InvalidInput, writeFailure } from "./failure.ts";
 import type { Shell } from "./shell.ts";
@@ -52,27 +52,24 @@ const DEFAULT_TLS_ENDPOINT = "https://127.0.0.1:4270";
 export function defineCommand(name: string, description: string, examples: readonly string[]): Command {
   const command = new Command(name).description(description);
   command.enablePositionalOptions();
-  command.addOption(
-    new Option(
-      "--endpoints <urls>",
-      `comma-separated node URLs (env QUORATE_ENDPOINTS, default ${DEFAULT_ENDPOINT})`,
-    ).argParser(endpointsArgument),
+  command.option(
+    "--endpoints <urls>",
+    `comma-separated node URLs (env QUORATE_ENDPOINTS, default ${DEFAULT_ENDPOINT})`,
+    endpointsArgument,
   );
   command.option(
     "--no-discovery",
     "connect only to --endpoints and not to other members, for example behind a proxy (env QUORATE_DISCOVERY=false)",
   );
-  command.addOption(
-    new Option(
-      "--timeout <duration>",
-      "request timeout, such as 500ms or 1m (env QUORATE_TIMEOUT; default 5s, but 30s for export and import, 60s for membership changes and backup save, and none for lock and elect)",
-    ).argParser(durationArgument),
+  command.option(
+    "--timeout <duration>",
+    "request timeout, such as 500ms or 1m (env QUORATE_TIMEOUT; default 5s, but 30s for export and import, 60s for membership changes and backup save, and none for lock and elect)",
+    durationArgument,
   );
-  command.addOption(
-    new Option(
-      "-w, --write-out <format>",
-      "output format: simple, json or table (default simple; some lists default to table on a terminal)",
-    ).argParser(writeOutArgument),
+  command.option(
+    "-w, --write-out <format>",
+    "output format: simple, json or table (default simple; some lists default to table on a terminal)",
+    writeOutArgument,
   );
   for (const option of tlsOptions()) command.addOption(option);
   command.option("--as-node", "authenticate as a node; --cert must be a node's certificate");
@@ -103,7 +100,7 @@ export function common(command: Command, shell: Shell, kind: CommandKind): Commo
 function tlsFor(command: Command, shell: Shell): TlsOptions | undefined {
   const tls = tlsOf((name) => flag<string | true>(command, name), shell.env);
   if (flag(command, "asNode") === undefined) return tls;
-  if (tls?.cert === undefined) command.error("error: --as-node requires --cert and --key", { code: "quorate.usage" });
+  if (tls?.cert === undefined) usageError(command, "--as-node requires --cert and --key");
   return { ...tls, serverName: peerServerName };
 }
 
@@ -171,7 +168,12 @@ export function checkPrefix(command: Command, { argv }: Shell, prefix: string | 
   // The form --prefix=VALUE is unambiguous.
   if (prefix === undefined || !isFlag || argv.includes(`--prefix=${prefix}`)) return;
   const why = `--prefix requires a value, as in \`--prefix config/\`, got the flag ${prefix}`;
-  command.error(`error: ${why}; to use that as the prefix, write --prefix=${prefix}`, { code: "quorate.usage" });
+  usageError(command, `${why}; to use that as the prefix, write --prefix=${prefix}`);
+}
+
+/** Ends the command with exit code 64 and this message. */
+export function usageError(command: Command, problem: string): never {
+  return command.error(`error: ${problem}`, { code: "quorate.usage" });
 }
 
 /** Node.js decodes invalid UTF-8 in arguments as U+FFFD, which could merge two different keys (R28). */
@@ -208,8 +210,6 @@ function fromEnvironment<Value>(
     return parse(text);
   } catch (error) {
     if (!(error instanceof InvalidArgumentError)) throw error;
-    return command.error(`error: the environment variable ${name} is invalid. ${error.message}`, {
-      code: "quorate.invalidEnvironment",
-    });
+    usageError(command, `the environment variable ${name} is invalid. ${error.message}`);
   }
 }

@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { usageError } from "./command.ts";
 
 /**
  * Rejects flags that would otherwise have no effect: an empty value (typically an unset shell variable), a second value
@@ -14,13 +15,13 @@ export function checkFlags(program: Command, start: Command): void {
   program.hook("preSubcommand", (_, command) => {
     const misplaced = program.options.find((option) => program.getOptionValueSource(option.attributeName()) === "cli");
     if (command === start && misplaced !== undefined) {
-      refuse(command, `${misplaced.long} has no effect before start; put the flags of start after it`);
+      usageError(command, `${misplaced.long} has no effect before start; put the flags of start after it`);
     }
   });
   program.hook("preAction", (_, command) => {
     const writeOut: unknown = command.getOptionValue("writeOut") ?? command.optsWithGlobals()["writeOut"] ?? "simple";
     if (command.getOptionValue("printValueOnly") === true && writeOut !== "simple") {
-      refuse(command, `--print-value-only cannot be used with --write-out ${String(writeOut)}`);
+      usageError(command, `--print-value-only cannot be used with --write-out ${String(writeOut)}`);
     }
   });
 }
@@ -35,14 +36,11 @@ function checkValues(command: Command, overridable: ReadonlySet<string>): void {
     let first: string | undefined;
     command.on(`option:${name}`, (value: string) => {
       // Every key starts with the empty prefix.
-      if (value === "" && !name.endsWith("prefix")) refuse(command, `--${name} must not be empty`);
+      if (value === "" && !name.endsWith("prefix")) usageError(command, `--${name} must not be empty`);
       first ??= value;
       const isList = Array.isArray(command.getOptionValue(option.attributeName()));
-      if (value !== first && !isList && !overridable.has(name)) refuse(command, `--${name} must be given only once`);
+      if (value !== first && !isList && !overridable.has(name))
+        usageError(command, `--${name} must be given only once`);
     });
   }
-}
-
-function refuse(command: Command, problem: string): never {
-  return command.error(`error: ${problem}`, { code: "quorate.usage" });
 }

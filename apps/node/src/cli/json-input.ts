@@ -1,14 +1,17 @@
+import { inexactNumber } from "@quorate/machine";
 import { lossyPart } from "@quorate/services/base/json-text";
 import { InvalidInput } from "./failure.ts";
 
-/** Finds a number that parsing would change. This is `inexactNumber` of @quorate/machine, which callers load lazily. */
-export type FindInexact = (json: string) => string | undefined;
+/** Parses the input of a transition. */
+export function readInput(json: string): unknown {
+  return readJson("the input", json, `quote the JSON for the shell, for example '{"general":"Lee"}'`);
+}
 
 /**
  * Parses JSON from the user. Throws {@link InvalidInput} if it is invalid or if parsing would lose information, which a
  * node could no longer detect.
  */
-export function readJson(what: string, json: string, advice: string, inexactNumber: FindInexact): unknown {
+export function readJson(what: string, json: string, advice: string): unknown {
   let value: unknown;
   try {
     value = JSON.parse(json);

@@ -19,8 +19,14 @@ export function writeJson(sink: Sink, document: unknown): void {
   sink.write(`${JSON.stringify(document)}\n`);
 }
 
+/** Prints the document for JSON output, and the text for any other format. */
+export function writeReport(sink: Sink, writeOut: WriteOut | undefined, document: unknown, text: string): void {
+  if (writeOut === "json") writeJson(sink, document);
+  else sink.write(text);
+}
+
 /** Prints rows in the given format. The default is a table on a terminal, and comma-separated lines otherwise. */
-export function writeRows(sink: Sink, writeOut: WriteOut | undefined, rows: Rows, document: unknown): void {
+export function writeRows(sink: Sink, writeOut: WriteOut | undefined, rows: Rows, document?: unknown): void {
   const chosen = writeOut ?? (sink.isTTY === true ? "table" : "simple");
   switch (chosen) {
     case "json":

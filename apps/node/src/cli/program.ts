@@ -5,7 +5,7 @@ import { findMisspelledVariable } from "./misspelled-variables.ts";
 import { writeJson } from "./output.ts";
 import { createShell, type Shell, type Surroundings } from "./shell.ts";
 import { loadCommands } from "./command-table.ts";
-import { defineCommand } from "./command.ts";
+import { defineCommand, usageError } from "./command.ts";
 import { packageVersion } from "../base/version.ts";
 
 const EXIT_CODES = `
@@ -49,7 +49,7 @@ export async function buildProgram(shell: Shell, { argv, env }: Surroundings, st
   checkFlags(program, start);
   program.hook("preAction", (_, command) => {
     const problem = findMisspelledVariable(env);
-    if (problem !== undefined) command.error(`error: ${problem}`, { code: "quorate.usage" });
+    if (problem !== undefined) usageError(command, problem);
   });
   return program;
 }

@@ -22,7 +22,9 @@ it("loads neither the server nor the client to parse a command line", () => {
   const seen = new Set<string>();
   const packages = modules.flatMap((path) => packagesLoadedBy(new URL(path, import.meta.url), seen));
   expect(packages).toContain("commander");
-  expect(packages.filter((name) => !/^(node:|commander$|@quorate\/services\/base\/)/.test(name))).toEqual([]);
+  expect(
+    packages.filter((name) => !/^(node:|commander$|@quorate\/machine$|@quorate\/services\/base\/)/.test(name)),
+  ).toEqual([]);
 });
 
 it("finds every command of the help by its name, without loading the others", async () => {

@@ -1,5 +1,6 @@
 import type { TlsOptions } from "@quorate/client";
 import { Option } from "commander";
+import { environmentName } from "../start/settings/flags.ts";
 
 /** For each flag: its name, its key in TlsOptions, its value placeholder and its help text. */
 const flags = [
@@ -13,7 +14,7 @@ const flags = [
 export function tlsOptions(): readonly Option[] {
   return flags.map(([name, , value, description]) => {
     const written = value === undefined ? `--${name}` : `--${name} ${value}`;
-    return new Option(written, `${description} (env ${variable(name)})`);
+    return new Option(written, `${description} (env ${environmentName(name)})`);
   });
 }
 
@@ -24,13 +25,9 @@ export function tlsOf(
 ): TlsOptions | undefined {
   const given = flags.flatMap(([name, option, value]) => {
     const attribute = name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
-    const said = flag(attribute) ?? (environment[variable(name)] || undefined);
+    const said = flag(attribute) ?? (environment[environmentName(name)] || undefined);
     if (said === undefined) return [];
     return [[option, value === undefined ? said !== "false" && said !== "0" : said] as const];
   });
   return given.length === 0 ? undefined : (Object.fromEntries(given) as TlsOptions);
-}
-
-function variable(name: string): string {
-  return `QUORATE_${name.toUpperCase().replaceAll("-", "_")}`;
 }

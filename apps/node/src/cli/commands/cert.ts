@@ -1,9 +1,10 @@
 import { isIP } from "node:net";
 import { Command, InvalidArgumentError } from "commander";
 import { ExitCode } from "../../base/exit-code.ts";
-import { writeJson } from "../output.ts";
+import { writeReport } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { writeOutArgument } from "../arguments.ts";
+import { type WriteOut, writeOutArgument } from "../arguments.ts";
+import { usageError } from "../command.ts";
 
 const epilogue = `
 Specify each node as NAME=HOST[,HOST], with the host names and IP addresses at which it is reached. Every certificate is also
@@ -20,7 +21,7 @@ interface Options {
   readonly out: string;
   readonly client?: string[];
   readonly days: number;
-  readonly writeOut?: string;
+  readonly writeOut?: WriteOut;
 }
 
 /** `quorate cert`: creates a CA and certificates for nodes and clients, without contacting a node. */
@@ -45,20 +46,16 @@ export function certCommand(shell: Shell): Command {
     const writeOut = own.writeOut ?? command.optsWithGlobals<Options>().writeOut;
     const clients = client ?? (nodes.length > 0 ? ["client"] : []);
     if (clients.length === 0) {
-      command.error("error: at least one node or --client is required, as in `quorate cert n1=10.0.0.1 n2=10.0.0.2`", {
-        code: "quorate.usage",
-      });
+      usageError(command, "at least one node or --client is required, as in `quorate cert n1=10.0.0.1 n2=10.0.0.2`");
     }
     const names = [...nodes.map(({ name }) => name), ...clients];
     const twice = names.find((name, index) => names.indexOf(name) !== index);
-    if (twice !== undefined)
-      command.error(`error: certificate names must be unique, got "${twice}" twice`, { code: "quorate.usage" });
+    if (twice !== undefined) usageError(command, `certificate names must be unique, got "${twice}" twice`);
     // Imported lazily to keep the startup of other commands fast.
     const { writeCertificates } = await import("../../net/tls/issuing.ts");
     try {
       const written = await writeCertificates({ folder: out, nodes, clients, days });
-      if (writeOut === "json") writeJson(shell.stdout, written);
-      else shell.stdout.write(describeResult(written.authority, written.certificates, nodes[0]));
+      writeReport(shell.stdout, writeOut, written, describeResult(written.authority, written.certificates, nodes[0]));
     } catch (error) {
       shell.stderr.write(`quorate cert: ${error instanceof Error ? error.message : String(error)}\n`);
       shell.exitCode = ExitCode.error;

@@ -1,5 +1,5 @@
 import type { ChangeOptions, Progress } from "@quorate/client";
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import { epochArgument } from "../arguments.ts";
 import { writeRows } from "../output.ts";
 import { type PhaseDescriptions, progressLine } from "../progress.ts";
@@ -27,11 +27,10 @@ export function withChangeFlags(command: Command): Command {
 export function withCommonFlags(command: Command): Command {
   return command
     .option("--dry-run", "probe the members and validate the change without applying it")
-    .addOption(
-      new Option(
-        "--expected-epoch <epoch>",
-        "proceed only if the current configuration has this epoch; otherwise exit with code 4",
-      ).argParser(epochArgument),
+    .option(
+      "--expected-epoch <epoch>",
+      "proceed only if the current configuration has this epoch; otherwise exit with code 4",
+      epochArgument,
     );
 }
 
@@ -64,12 +63,7 @@ export async function runChange(
       ...(flags.dryRun === undefined ? {} : { dryRun: true }),
       ...(flags.allowDegraded === undefined ? {} : { allowDegraded: true }),
     };
-    let last: Progress;
-    try {
-      last = await act(session, options);
-    } finally {
-      line.finish();
-    }
+    const last = await act(session, options).finally(() => line.finish());
     const done = typeof change.done === "string" ? change.done : change.done(last, phases);
     writeResult(session, flags.dryRun === true, done, last);
   });

@@ -139,7 +139,7 @@ function print({ shell, writeOut }: Session, findings: readonly Finding[]): void
   if (writeOut === "json") return writeJson(shell.stdout, { healthy: toDo === 0, findings });
   if (writeOut === "table") {
     const rows = findings.map(({ urgency, about, check, found, todo = "-" }) => [urgency, about, check, found, todo]);
-    return writeRows(shell.stdout, writeOut, { columns: ["", "ABOUT", "CHECK", "FOUND", "DO"], rows }, undefined);
+    return writeRows(shell.stdout, writeOut, { columns: ["", "ABOUT", "CHECK", "FOUND", "DO"], rows });
   }
   for (const { urgency, about, check, found, todo } of findings) {
     const advice = todo === undefined ? "" : `      fix: ${cellOf(todo)}\n`;

@@ -1,12 +1,9 @@
 import type { Command } from "commander";
 import { type IdempotencyFlag, idempotencyOption, optionsArgument } from "../idempotency-flag.ts";
-import { readJson } from "../json-input.ts";
+import { readInput } from "../json-input.ts";
 import { writeJson, writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
 import { run, defineCommand, WRITE } from "../command.ts";
-
-/** The hint for a transition input that is not valid JSON. */
-export const inputAdvice = `quote the JSON for the shell, for example '{"general":"Lee"}'`;
 
 interface ExecuteFlags extends IdempotencyFlag {
   readonly ifRevision?: string;
@@ -33,13 +30,13 @@ export function executeCommand(shell: Shell): Command {
       const subject = `machine "${machine}", id "${id}", transition "${transition}"`;
       const stateCommand = `state ${quoted(machine)} ${quoted(id)}`;
       await run(command, shell, { ...WRITE, stateCommand }, subject, async ({ client, writeOut }) => {
-        const input = json === undefined ? undefined : await parseInput(json);
+        const input = json === undefined ? undefined : readInput(json);
         const options = optionsArgument({ ifRevision: flags.ifRevision, idempotencyKey: flags.idempotencyKey });
         const { output, revision, version } = await client.machine(machine, id).execute(transition, input, ...options);
         if (writeOut === "json") return writeJson(shell.stdout, { output, revision, version });
         if (writeOut !== "table") return writeJson(shell.stdout, output);
         const row = [JSON.stringify(output), revision, String(version)];
-        return writeRows(shell.stdout, "table", { columns: ["OUTPUT", "REVISION", "VERSION"], rows: [row] }, undefined);
+        return writeRows(shell.stdout, "table", { columns: ["OUTPUT", "REVISION", "VERSION"], rows: [row] });
       });
     });
 }
@@ -47,9 +44,4 @@ export function executeCommand(shell: Shell): Command {
 /** Quotes a word for a POSIX shell. */
 function quoted(word: string): string {
   return /^[\w./:@-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
-}
-
-async function parseInput(json: string): Promise<unknown> {
-  const { inexactNumber } = await import("@quorate/machine");
-  return readJson("the input", json, inputAdvice, inexactNumber);
 }

@@ -69,7 +69,7 @@ async function explainAll(
   const count = `${seen.length} ${seen.length === 1 ? "member" : "members"}`;
   shell.stdout.write(`${cellOf(subject)}: ${count}, epoch ${epoch}${joint ? ", membership change in progress" : ""}\n`);
   const ballot = ballotsWith(answers);
-  writeRows(shell.stdout, writeOut, rowsOf(seen, ballot, withValue), undefined);
+  writeRows(shell.stdout, writeOut, rowsOf(seen, ballot, withValue));
   const { chosen, newest: register, next } = explained;
   const lines = [
     ...silences(seen),

@@ -1,21 +1,19 @@
+import type { Written } from "@quorate/client";
 import { type Command, Option } from "commander";
 import { writeEntry } from "../entry.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { countArgument, durationArgument, orderArgument } from "../arguments.ts";
 import { type IdempotencyFlag, idempotencyOption, optionsArgument } from "../idempotency-flag.ts";
-import { valueAsJson, writeJson, writeRows } from "../output.ts";
+import { valueAsJson, writeJson, writeRows, writeReport } from "../output.ts";
 import { readAll } from "../read-all.ts";
 import type { Shell } from "../shell.ts";
-import { type Shown, deleteAll, printAll, printTogether } from "./lists.ts";
-import { READ, checkPrefix, run, type Session, defineCommand, WRITE } from "../command.ts";
+import { type Shown, deleteAll, printAll, printTogether, writeTable } from "./lists.ts";
+import { READ, checkPrefix, run, type Session, defineCommand, WRITE, usageError } from "../command.ts";
 
 /** The upper bound of --max-value-bytes. */
 const valueBytesMax = 2 * 1024 ** 2;
 
-interface Written {
-  readonly revision: string;
-  readonly version: number;
-}
+const valueHelp = 'the value, or "-" to read it from standard input; put "--" before a value that starts with a dash';
 
 /** `quorate get KEY...` and `quorate get --prefix PREFIX`. Values are printed as raw bytes. */
 export function getCommand(shell: Shell): Command {
@@ -51,7 +49,7 @@ export function getCommand(shell: Shell): Command {
       checkPrefix(command, shell, prefix);
       checkChoice(command, key, prefix, shown);
       if (shown.snapshot === true && shown.limit !== undefined) {
-        command.error("error: --snapshot cannot be used with --limit", { code: "quorate.usage" });
+        usageError(command, "--snapshot cannot be used with --limit");
       }
       if (key === undefined) {
         await run(command, shell, READ, `keys "${prefix}…"`, (session) => printAll(session, prefix ?? "", shown));
@@ -80,10 +78,7 @@ export function putCommand(shell: Shell): Command {
   );
   return command
     .argument("<key>", "the key, 1 to 1024 bytes of UTF-8")
-    .argument(
-      "<value>",
-      'the value, or "-" to read it from standard input; put "--" before a value that starts with a dash',
-    )
+    .argument("<value>", valueHelp)
     .addOption(
       new Option(
         "--if-revision <revision>",
@@ -128,9 +123,7 @@ export function delCommand(shell: Shell): Command {
       checkPrefix(command, shell, prefix);
       checkChoice(command, key, prefix, { ifRevision });
       if (prefix === "" && yes !== true) {
-        command.error("error: an empty prefix matches every key; add --yes to delete them all", {
-          code: "quorate.usage",
-        });
+        usageError(command, "an empty prefix matches every key; add --yes to delete them all");
       }
       const subject = key === undefined ? `keys "${prefix}…"` : `key "${key}"`;
       await run(command, shell, WRITE, subject, async (session) => {
@@ -158,10 +151,7 @@ export function casCommand(shell: Shell): Command {
       "<revision>",
       "the expected revision, as printed by put, cas or get -w json; a mismatch exits with code 4",
     )
-    .argument(
-      "<value>",
-      'the value, or "-" to read it from standard input; put "--" before a value that starts with a dash',
-    )
+    .argument("<value>", valueHelp)
     .addOption(ttlOption())
     .addOption(leaseOption())
     .addOption(idempotencyOption())
@@ -210,13 +200,13 @@ const flagsOfLists: Readonly<Record<string, string>> = {
 
 /** Requires either a key or a prefix, and rejects flags that apply only to the other. */
 function checkChoice(command: Command, key: string | undefined, prefix: string | undefined, flags: object): void {
-  const refuse = (why: string): never => command.error(`error: ${why}`, { code: "quorate.usage" });
-  if (key === undefined && prefix === undefined) refuse("missing required argument 'key', or --prefix");
-  if (key !== undefined && prefix !== undefined) refuse("a key and --prefix cannot be used together");
+  if (key === undefined && prefix === undefined) usageError(command, "missing required argument 'key', or --prefix");
+  if (key !== undefined && prefix !== undefined) usageError(command, "a key and --prefix cannot be used together");
   const names = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [name]));
   const forLists = Object.entries(flagsOfLists).find(([name]) => names.includes(name));
-  if (key !== undefined && forLists !== undefined) refuse(`${forLists[1]} requires --prefix`);
-  if (key === undefined && names.includes("ifRevision")) refuse("--if-revision cannot be used with --prefix");
+  if (key !== undefined && forLists !== undefined) usageError(command, `${forLists[1]} requires --prefix`);
+  if (key === undefined && names.includes("ifRevision"))
+    usageError(command, "--if-revision cannot be used with --prefix");
 }
 
 async function get({ client, shell, writeOut }: Session, key: string, valueOnly: boolean): Promise<void> {
@@ -227,23 +217,14 @@ async function get({ client, shell, writeOut }: Session, key: string, valueOnly:
   }
   const { value, revision, version } = found;
   if (writeOut === "json") return writeJson(shell.stdout, { key, ...valueAsJson(value), revision, version });
-  if (writeOut === "table") {
-    const columns = ["KEY", "VALUE", "REVISION", "VERSION"];
-    const text = valueAsJson(value).value;
-    return writeRows(shell.stdout, writeOut, { columns, rows: [[key, text, revision, String(version)]] }, undefined);
-  }
+  if (writeOut === "table") return writeTable(shell, [{ key, ...found }]);
   writeEntry(shell.stdout, key, value, valueOnly);
 }
 
 function writeOk({ shell, writeOut }: Session, { revision, version }: Written): void {
-  if (writeOut === "json") return writeJson(shell.stdout, { revision, version });
-  if (writeOut !== "table") return void shell.stdout.write(revision === "" ? "OK\n" : `OK ${revision}\n`);
-  writeRows(
-    shell.stdout,
-    "table",
-    { columns: ["REVISION", "VERSION"], rows: [[revision, String(version)]] },
-    undefined,
-  );
+  const rows = { columns: ["REVISION", "VERSION"], rows: [[revision, String(version)]] };
+  if (writeOut === "table") return writeRows(shell.stdout, writeOut, rows);
+  writeReport(shell.stdout, writeOut, { revision, version }, revision === "" ? "OK\n" : `OK ${revision}\n`);
 }
 
 async function valueArgument(shell: Shell, value: string): Promise<Uint8Array> {

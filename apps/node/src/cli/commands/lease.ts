@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { formatDurationMs } from "@quorate/services/base/units";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { durationArgument } from "../arguments.ts";
-import { writeJson, writeRows } from "../output.ts";
+import { writeRows, writeReport } from "../output.ts";
 import type { Shell } from "../shell.ts";
 import { READ, WRITE, run, defineCommand } from "../command.ts";
 
@@ -13,10 +13,12 @@ export function leaseCommand(shell: Shell): Command {
     "manage leases, which delete their keys and release their locks unless they are renewed",
     ["lease grant 30s", "put session/7 here --lease ID", "lease keep-alive ID"],
   );
-  for (const one of [grant(shell), keepAlive(shell), revoke(shell), timeToLive(shell), list(shell)]) {
-    command.addCommand(one);
-  }
-  return command;
+  return command
+    .addCommand(grant(shell))
+    .addCommand(keepAlive(shell))
+    .addCommand(revoke(shell))
+    .addCommand(timeToLive(shell))
+    .addCommand(list(shell));
 }
 
 function grant(shell: Shell): Command {
@@ -26,8 +28,7 @@ function grant(shell: Shell): Command {
     .action(async (ttlMs: number) => {
       await run(command, shell, WRITE, "a new lease", async ({ client, writeOut }) => {
         const { id, ttlMs: granted } = await client.leases.grant(ttlMs);
-        if (writeOut === "json") writeJson(shell.stdout, { id, ttlMs: granted });
-        else shell.stdout.write(`${id}\n`);
+        writeReport(shell.stdout, writeOut, { id, ttlMs: granted }, `${id}\n`);
       });
     });
 }
@@ -50,8 +51,7 @@ function keepAlive(shell: Shell): Command {
           // The lease has not expired yet, so retry.
           if (ttlMs === undefined) continue;
           livesUntil = performance.now() + ttlMs;
-          if (writeOut === "json") writeJson(shell.stdout, { id, ttlMs });
-          else shell.stdout.write(`lease ${id} renewed, TTL ${formatDurationMs(ttlMs)}\n`);
+          writeReport(shell.stdout, writeOut, { id, ttlMs }, `lease ${id} renewed, TTL ${formatDurationMs(ttlMs)}\n`);
           if (once === true || shell.unread?.aborted === true) return;
           await shell.pause(ttlMs / 3);
         }
@@ -66,8 +66,12 @@ function revoke(shell: Shell): Command {
   return command.argument("<id>", "the lease ID").action(async (id: string) => {
     await run(command, shell, WRITE, `lease ${id}`, async ({ client, writeOut }) => {
       const revoked = await client.leases.revoke(id);
-      if (writeOut === "json") writeJson(shell.stdout, { id, revoked });
-      else shell.stdout.write(revoked ? `lease ${id} revoked\n` : `lease ${id} not found\n`);
+      writeReport(
+        shell.stdout,
+        writeOut,
+        { id, revoked },
+        revoked ? `lease ${id} revoked\n` : `lease ${id} not found\n`,
+      );
     });
   });
 }

@@ -37,9 +37,11 @@ export async function printAll(session: Session, prefix: string, shown: Shown): 
     for await (const entry of client.list(options)) writeListed(shell.stdout, entry, shown);
     return;
   }
-  await printEach(session, client.list(options), ({ key, value, revision, version }) =>
-    JSON.stringify({ key, ...valueInJson(value), revision, version }),
-  );
+  await printEach(session, client.list(options), (entry) => JSON.stringify(entryInJson(entry)));
+}
+
+function entryInJson({ key, value, revision, version }: ListedEntry): object {
+  return { key, ...valueInJson(value), revision, version };
 }
 
 /** Prints the ID and the JSON state of each instance that has a stored state. */
@@ -56,7 +58,7 @@ export async function printStates(session: Session, machine: string, prefix: str
   const rows: string[][] = [];
   for await (const { id, state, revision, version } of states)
     rows.push([id, JSON.stringify(state), revision, String(version)]);
-  writeRows(shell.stdout, "table", { columns: ["ID", "STATE", "REVISION", "VERSION"], rows }, undefined);
+  writeRows(shell.stdout, "table", { columns: ["ID", "STATE", "REVISION", "VERSION"], rows });
 }
 
 /** Reads several keys atomically and prints them. Exits with code 4 if any is missing. */
@@ -69,12 +71,7 @@ export async function printTogether(session: Session, keys: readonly string[], s
     return entry === undefined ? [] : [{ key, ...entry }];
   });
   if (writeOut === "table") return writeTable(shell, entries);
-  if (writeOut === "json") {
-    const listed = entries.map(({ key, value, revision, version }) => {
-      return { key, ...valueInJson(value), revision, version };
-    });
-    return writeJson(shell.stdout, { entries: listed });
-  }
+  if (writeOut === "json") return writeJson(shell.stdout, { entries: entries.map(entryInJson) });
   for (const entry of entries) writeListed(shell.stdout, entry, shown);
 }
 
@@ -85,11 +82,12 @@ function writeListed(sink: Sink, { key, value }: ListedEntry, { printValueOnly }
   sink.write("\n");
 }
 
-function writeTable(shell: Shell, entries: readonly ListedEntry[]): void {
+/** Prints entries as a table. */
+export function writeTable(shell: Shell, entries: readonly ListedEntry[]): void {
   const rows = entries.map(({ key, value, revision, version }) => {
     return [key, valueAsJson(value).value, revision, String(version)];
   });
-  writeRows(shell.stdout, "table", { columns: entryColumns, rows }, undefined);
+  writeRows(shell.stdout, "table", { columns: entryColumns, rows });
 }
 
 /**
@@ -136,7 +134,6 @@ function isUnknown(error: unknown): boolean {
 async function printCount({ shell, writeOut }: Session, listed: AsyncIterable<unknown>): Promise<void> {
   let count = 0;
   for await (const _ of listed) count++;
-  if (writeOut === "json") return writeJson(shell.stdout, { count });
   writeRows(shell.stdout, writeOut ?? "simple", { columns: ["COUNT"], rows: [[String(count)]] }, { count });
 }
 
@@ -148,7 +145,7 @@ async function printTable({ client, shell }: Session, options: ListOptions, keys
   }
   const rows: string[][] = [];
   for await (const key of client.listKeys(options)) rows.push([key]);
-  writeRows(shell.stdout, "table", { columns: ["KEY"], rows }, undefined);
+  writeRows(shell.stdout, "table", { columns: ["KEY"], rows });
 }
 
 /** With JSON output, the items form the array `field` of one document. */

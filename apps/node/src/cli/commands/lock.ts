@@ -3,9 +3,9 @@ import { type Command, Option } from "commander";
 import { durationArgument } from "../arguments.ts";
 import { exitCodeOfSignal } from "../execute.ts";
 import { ExitCode } from "../../base/exit-code.ts";
-import { writeJson } from "../output.ts";
+import { writeReport } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, type Session, type CommandKind, run, defineCommand } from "../command.ts";
+import { READ, type Session, type CommandKind, run, defineCommand, usageError } from "../command.ts";
 
 const ttlMsDefault = 10_000;
 
@@ -47,9 +47,7 @@ export function lockCommand(shell: Shell): Command {
     )
     .action(async (name: string, program: readonly string[], flags: LockFlags) => {
       const { ttl: ttlMs = ttlMsDefault, foreground: isForeground = false } = flags;
-      if (isForeground && program.length === 0) {
-        command.error("error: --foreground requires a command", { code: "quorate.usage" });
-      }
+      if (isForeground && program.length === 0) usageError(command, "--foreground requires a command");
       await run(command, shell, WAIT, `lock ${name}`, async (session) => {
         const { client, writeOut } = session;
         const timeoutMs = flags.try === true ? 0 : session.timeoutMs;
@@ -58,8 +56,7 @@ export function lockCommand(shell: Shell): Command {
         if (lock === undefined) return;
         try {
           if (program.length > 0) return await runWith(session, lock, program, stop, isForeground);
-          if (writeOut === "json") writeJson(shell.stdout, { name, fence: lock.fence });
-          else shell.stdout.write(`${lock.fence}\n`);
+          writeReport(shell.stdout, writeOut, { name, fence: lock.fence }, `${lock.fence}\n`);
           await held(shell, lock, stop);
         } finally {
           await lock.release().catch(() => undefined);
@@ -82,8 +79,7 @@ export function electCommand(shell: Shell): Command {
     .addOption(ttlOption())
     .action(async (name: string, proposal: string, flags: Flags & { readonly listen?: true }) => {
       const { ttl: ttlMs = ttlMsDefault, listen } = flags;
-      if (listen === true && proposal !== "")
-        command.error("error: --listen cannot be used with a proposal", { code: "quorate.usage" });
+      if (listen === true && proposal !== "") usageError(command, "--listen cannot be used with a proposal");
       await run(command, shell, listen === true ? READ : WAIT, `election ${name}`, async (session) => {
         const { client, timeoutMs } = session;
         const stop = shell.interruption();
@@ -138,8 +134,7 @@ function writeLeader(
   { shell, writeOut }: Session,
   { fence, proposal }: { readonly fence: number; readonly proposal: string },
 ): void {
-  if (writeOut === "json") writeJson(shell.stdout, { fence, proposal });
-  else shell.stdout.write(`${proposal}\n`);
+  writeReport(shell.stdout, writeOut, { fence, proposal }, `${proposal}\n`);
 }
 
 /** Waits until a signal arrives or the lock is lost. */

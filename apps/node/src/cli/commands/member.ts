@@ -1,5 +1,4 @@
 import type { Command } from "commander";
-import { Option } from "commander";
 import { urlArgument } from "../arguments.ts";
 import { type ChangeFlags, runChange, withChangeFlags } from "./change.ts";
 import { dataByStore, memberRows, memberTable } from "./members.ts";
@@ -102,9 +101,9 @@ function replaceCommand(shell: Shell): Command {
 }
 
 function withPeerUrl(command: Command): Command {
-  return command.addOption(
-    new Option("--peer-urls <url>", "the URL at which the other members reach the new node")
-      .argParser(urlArgument)
-      .makeOptionMandatory(),
+  return command.requiredOption(
+    "--peer-urls <url>",
+    "the URL at which the other members reach the new node",
+    urlArgument,
   );
 }

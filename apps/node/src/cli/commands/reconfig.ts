@@ -1,12 +1,11 @@
 import type { Command } from "commander";
-import { Option } from "commander";
 import { membersArgument, type NamedUrl } from "../arguments.ts";
 import { type ChangeFlags, runChange, withChangeFlags } from "./change.ts";
 import { type ListedMember, memberRows, memberTable } from "./members.ts";
 import { writeJson, writeRows } from "../output.ts";
 import { describeProgress } from "../progress.ts";
 import type { Shell } from "../shell.ts";
-import { CHANGE, READ, run, type Session, defineCommand } from "../command.ts";
+import { CHANGE, READ, run, type Session, defineCommand, usageError } from "../command.ts";
 
 interface ReconfigFlags extends ChangeFlags {
   readonly members?: readonly NamedUrl[];
@@ -20,28 +19,24 @@ export function reconfigCommand(shell: Shell): Command {
     "reconfig abort",
   ]);
   withChangeFlags(
-    command.addOption(
-      new Option("--members <list>", "the complete new member set, as comma-separated NAME=URL pairs").argParser(
-        membersArgument,
-      ),
+    command.option(
+      "--members <list>",
+      "the complete new member set, as comma-separated NAME=URL pairs",
+      membersArgument,
     ),
   );
   command.addCommand(statusCommand(shell)).addCommand(abortCommand(shell));
   command.hook("preSubcommand", (_, subcommand) => {
     if (command.getOptionValue("members") === undefined) return;
-    command.error(
-      `error: --members starts a membership change and cannot be used with \`reconfig ${subcommand.name()}\``,
-      {
-        code: "quorate.conflictingSubcommand",
-      },
+    usageError(
+      command,
+      `--members starts a membership change and cannot be used with \`reconfig ${subcommand.name()}\``,
     );
   });
   return command.action(async (flags: ReconfigFlags) => {
     const { members } = flags;
     if (members === undefined) {
-      return command.error("error: --members is required, unless you run `reconfig status` or `reconfig abort`", {
-        code: "commander.missingMandatoryOptionValue",
-      });
+      usageError(command, "--members is required, unless you run `reconfig status` or `reconfig abort`");
     }
     const names = members.map(({ name }) => name).join(", ");
     const change = { subject: `members ${names}`, done: `members are ${names}` };
@@ -92,5 +87,5 @@ function writeMembers(
   joining: readonly ListedMember[],
   { epoch, inProgress }: { readonly epoch: number; readonly inProgress: boolean },
 ): void {
-  writeRows(shell.stdout, writeOut, memberTable(memberRows(members, joining, inProgress), epoch), undefined);
+  writeRows(shell.stdout, writeOut, memberTable(memberRows(members, joining, inProgress), epoch));
 }

@@ -1,6 +1,7 @@
 import { Command, Option } from "commander";
 import { environmentName, flags } from "../../start/settings/flags.ts";
 import type { CommandLine, Environment } from "../../start/settings/sources.ts";
+import { usageError } from "../command.ts";
 
 const epilogue = `
 Every flag can also be set as an environment variable (--data-dir is ${environmentName("data-dir")}) or as a key of the JSON
@@ -35,7 +36,7 @@ async function runStart(command: Command, commandLine: CommandLine, environment:
     await start(commandLine, environment);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    command.error(`error: ${error.message}`, { code: "quorate.usage" });
+    usageError(command, error.message);
   }
 }
 

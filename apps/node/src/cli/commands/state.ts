@@ -5,7 +5,7 @@ import { writeJson, writeRows } from "../output.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { type IdempotencyFlag, idempotencyOption } from "../idempotency-flag.ts";
 import type { Shell } from "../shell.ts";
-import { READ, checkPrefix, run, type Session, defineCommand, WRITE } from "../command.ts";
+import { READ, checkPrefix, run, type Session, defineCommand, WRITE, usageError } from "../command.ts";
 import { type Shown, printStates } from "./lists.ts";
 
 interface StateOptions extends Shown, IdempotencyFlag {
@@ -43,20 +43,23 @@ export function stateCommand(shell: Shell): Command {
     .addOption(idempotencyOption())
     .action(async (machine: string, id: string | undefined, options: StateOptions) => {
       const { prefix, countOnly, limit, order, snapshot } = options;
-      const refuse = (why: string): never => command.error(`error: ${why}`, { code: "quorate.usage" });
       checkPrefix(command, shell, prefix);
-      if (options.ifRevision !== undefined && options.delete !== true) refuse("--if-revision requires --delete");
+      if (options.ifRevision !== undefined && options.delete !== true)
+        usageError(command, "--if-revision requires --delete");
       if (options.idempotencyKey !== undefined && options.delete !== true)
-        refuse("--idempotency-key requires --delete");
+        usageError(command, "--idempotency-key requires --delete");
       if (id === undefined) {
-        if (options.delete === true) refuse("--delete requires an instance ID");
-        if (snapshot === true && limit !== undefined) refuse("--snapshot cannot be used with --limit");
+        if (options.delete === true) usageError(command, "--delete requires an instance ID");
+        if (snapshot === true && limit !== undefined) usageError(command, "--snapshot cannot be used with --limit");
         return await run(command, shell, READ, `machine "${machine}"`, (session) =>
           printStates(session, machine, prefix ?? "", options),
         );
       }
       if ([prefix, countOnly, limit, order, snapshot].some((given) => given !== undefined)) {
-        refuse("--prefix, --count-only, --limit, --order and --snapshot cannot be used with an instance ID");
+        usageError(
+          command,
+          "--prefix, --count-only, --limit, --order and --snapshot cannot be used with an instance ID",
+        );
       }
       const subject = `machine "${machine}", id "${id}"`;
       if (options.delete === true) {
@@ -83,7 +86,7 @@ async function show({ client, shell, writeOut }: Session, machine: string, id: s
     return;
   }
   const row = [JSON.stringify(state), revision ?? "", String(version)];
-  writeRows(shell.stdout, "table", { columns: ["STATE", "REVISION", "VERSION"], rows: [row] }, undefined);
+  writeRows(shell.stdout, "table", { columns: ["STATE", "REVISION", "VERSION"], rows: [row] });
 }
 
 /** Returns no alarms for a node whose release does not support them. */

@@ -5,13 +5,12 @@ import { txnResultInJson } from "../../base/txn-json.ts";
 import { writeEntry } from "../entry.ts";
 import { InvalidInput } from "../failure.ts";
 import { type IdempotencyFlag, idempotencyOption, optionsArgument } from "../idempotency-flag.ts";
-import { readJson } from "../json-input.ts";
+import { readInput, readJson } from "../json-input.ts";
 import { writeJson, writeRows } from "../output.ts";
 import { readAll } from "../read-all.ts";
 import type { Shell, Sink } from "../shell.ts";
 import { type Part, TxnText } from "../txn-text.ts";
-import { type Session, WRITE, run, defineCommand } from "../command.ts";
-import { inputAdvice } from "./execute.ts";
+import { type Session, WRITE, run, defineCommand, usageError } from "../command.ts";
 
 /** Larger than any valid transaction, even if every byte is escaped. */
 const bytesMax = 16 * 1024 ** 2;
@@ -54,7 +53,7 @@ export function txnCommand(shell: Shell): Command {
     .addOption(idempotencyOption())
     .action(async (file: string | undefined, { interactive, idempotencyKey }: TxnFlags) => {
       if (file !== undefined && interactive === true) {
-        command.error("error: a file and --interactive cannot be used together", { code: "quorate.usage" });
+        usageError(command, "a file and --interactive cannot be used together");
       }
       await run(command, shell, WRITE, "transaction", async (session) => {
         const { request, isJson } = file === undefined ? await ask(shell) : await read(shell, file);
@@ -65,7 +64,7 @@ export function txnCommand(shell: Shell): Command {
 
 /** Prompts for the three parts, and stops reading after the last. */
 async function ask(shell: Shell): Promise<Written> {
-  const text = await emptyText();
+  const text = new TxnText(readInput);
   let asked: Part | undefined;
   const prompt = (): void => {
     if (text.part !== undefined && text.part !== asked) shell.stderr.write(prompts[text.part]);
@@ -83,11 +82,10 @@ async function ask(shell: Shell): Promise<Written> {
 async function read(shell: Shell, file: string): Promise<Written> {
   const written = await textIn(file === "-" ? shell.stdin : createReadStream(file), file);
   if (written.trimStart().startsWith("{")) {
-    const { inexactNumber } = await import("@quorate/machine");
-    const request = readJson("the transaction", written, jsonAdvice, inexactNumber) as TxnRequest;
+    const request = readJson("the transaction", written, jsonAdvice) as TxnRequest;
     return { request, isJson: true };
   }
-  const text = await emptyText();
+  const text = new TxnText(readInput);
   for (const line of written.trimEnd().split("\n")) text.add(line);
   return { request: requestIn(text), isJson: false };
 }
@@ -110,11 +108,6 @@ async function textIn(stream: AsyncIterable<string | Uint8Array>, file: string):
   } catch {
     throw new InvalidInput(`${source} is not valid UTF-8`, 'for binary values, use JSON with "valueBase64"');
   }
-}
-
-async function emptyText(): Promise<TxnText> {
-  const { inexactNumber } = await import("@quorate/machine");
-  return new TxnText((json) => readJson("the input", json, inputAdvice, inexactNumber));
 }
 
 /** An empty transaction is almost certainly a mistake. */
@@ -143,7 +136,7 @@ function show({ shell, writeOut }: Session, request: TxnRequest, response: TxnRe
   const done = (succeeded ? request.then : request.else) ?? [];
   if (shown === "table") {
     const rows = results.map((result, index) => [nameOf(done[index]), JSON.stringify(txnResultInJson(result))]);
-    return writeRows(shell.stdout, shown, { columns: [succeeded ? "SUCCESS" : "FAILURE", "RESULT"], rows }, undefined);
+    return writeRows(shell.stdout, shown, { columns: [succeeded ? "SUCCESS" : "FAILURE", "RESULT"], rows });
   }
   shell.stdout.write(succeeded ? "SUCCESS\n" : "FAILURE\n");
   for (const result of results) {

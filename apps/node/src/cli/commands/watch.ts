@@ -5,7 +5,7 @@ import { writeEntry } from "../entry.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { cellOf, valueAsJson, writeJson } from "../output.ts";
 import type { Shell } from "../shell.ts";
-import { READ, checkPrefix, run, type Session, defineCommand } from "../command.ts";
+import { READ, checkPrefix, run, type Session, defineCommand, usageError } from "../command.ts";
 
 interface WatchFlags {
   readonly prefix?: string;
@@ -41,13 +41,13 @@ export function watchCommand(shell: Shell): Command {
       const separator = shell.argv.indexOf("--");
       const program = separator < 0 ? [] : shell.argv.slice(separator + 1);
       const names = words.slice(0, words.length - program.length);
-      const refuse = (why: string): never => command.error(`error: ${why}`, { code: "quorate.usage" });
       const [name] = names;
       checkPrefix(command, shell, prefix);
-      if (names.length > 1) refuse("watch takes one key; put a command after --, as in `quorate watch KEY -- COMMAND`");
-      if (name !== undefined && prefix !== undefined) refuse("a key and --prefix cannot be used together");
+      if (names.length > 1)
+        usageError(command, "watch takes one key; put a command after --, as in `quorate watch KEY -- COMMAND`");
+      if (name !== undefined && prefix !== undefined) usageError(command, "a key and --prefix cannot be used together");
       if (name === undefined && prefix === undefined && machine === undefined) {
-        refuse("missing required argument 'key', or --prefix");
+        usageError(command, "missing required argument 'key', or --prefix");
       }
       const subject = name === undefined ? `keys "${prefix ?? ""}…"` : `key "${name}"`;
       await run(command, shell, READ, machine === undefined ? subject : `machine ${machine}`, async (session) => {

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
-import { writeJson, writeRows } from "../../output.ts";
+import { writeRows, writeReport } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
-import { READ, WRITE, run, defineCommand } from "../../command.ts";
+import { READ, type Session, WRITE, run, defineCommand } from "../../command.ts";
 import { runOffline } from "./offline.ts";
 import { permissionText } from "./role.ts";
 
@@ -12,8 +12,7 @@ export function authCommand(shell: Shell): Command {
     "auth enable --token-file alice.token",
     "auth status",
   ]);
-  for (const one of [enable(shell), disable(shell), status(shell)]) command.addCommand(one);
-  return command;
+  return command.addCommand(enable(shell)).addCommand(disable(shell)).addCommand(status(shell));
 }
 
 function enable(shell: Shell): Command {
@@ -45,8 +44,7 @@ async function set(command: Command, shell: Shell, enabled: boolean): Promise<vo
   await run(command, shell, WRITE, "", async ({ client, writeOut }) => {
     const { warning } = await client.auth.change({ enabled });
     if (warning !== undefined) shell.stderr.write(`warning: ${warning}\n`);
-    if (writeOut === "json") writeJson(shell.stdout, { enabled });
-    else shell.stdout.write(enabled ? "authentication is enabled\n" : "authentication is disabled\n");
+    writeStatus(shell, writeOut, enabled);
   });
 }
 
@@ -54,11 +52,13 @@ function status(shell: Shell): Command {
   const command = defineCommand("status", "show whether authentication is enabled", ["auth status"]);
   return command.action(async () => {
     await run(command, shell, READ, "", async ({ client, writeOut }) => {
-      const enabled = await client.auth.isEnabled();
-      if (writeOut === "json") writeJson(shell.stdout, { enabled });
-      else shell.stdout.write(enabled ? "authentication is enabled\n" : "authentication is disabled\n");
+      writeStatus(shell, writeOut, await client.auth.isEnabled());
     });
   });
+}
+
+function writeStatus(shell: Shell, writeOut: Session["writeOut"], enabled: boolean): void {
+  writeReport(shell.stdout, writeOut, { enabled }, `authentication is ${enabled ? "enabled" : "disabled"}\n`);
 }
 
 /** `quorate whoami`. */

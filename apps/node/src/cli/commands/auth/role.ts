@@ -1,9 +1,9 @@
 import type { AuthChange, Permission } from "@quorate/client";
 import type { Command } from "commander";
 import { InvalidInput } from "../../failure.ts";
-import { writeJson, writeRows } from "../../output.ts";
+import { writeRows, writeReport } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
-import { READ, WRITE, run, defineCommand } from "../../command.ts";
+import { READ, WRITE, run, defineCommand, usageError } from "../../command.ts";
 
 /** `quorate role add|list|show|delete|grant|revoke`. */
 export function roleCommand(shell: Shell): Command {
@@ -13,16 +13,13 @@ export function roleCommand(shell: Shell): Command {
     "role grant reader execute --machine counter",
     "role list",
   ]);
-  const subcommands = [
-    simple(shell, "add"),
-    simple(shell, "delete"),
-    list(shell),
-    show(shell),
-    permission(shell, "grant"),
-    permission(shell, "revoke"),
-  ];
-  for (const one of subcommands) command.addCommand(one);
-  return command;
+  return command
+    .addCommand(simple(shell, "add"))
+    .addCommand(simple(shell, "delete"))
+    .addCommand(list(shell))
+    .addCommand(show(shell))
+    .addCommand(permission(shell, "grant"))
+    .addCommand(permission(shell, "revoke"));
 }
 
 /** Applies one change to users or roles, and prints a confirmation. */
@@ -35,8 +32,7 @@ export async function change(
 ): Promise<void> {
   await run(command, shell, WRITE, subject, async ({ client, writeOut }) => {
     await client.auth.change(wanted);
-    if (writeOut === "json") writeJson(shell.stdout, wanted);
-    else shell.stdout.write(`${done}\n`);
+    writeReport(shell.stdout, writeOut, wanted, `${done}\n`);
   });
 }
 
@@ -124,7 +120,7 @@ function placeOf(
   const given = [key, prefix, everything].filter((one) => one !== undefined);
   if (given.length > 1 || (given.length === 0 && machine === undefined) || (everything && machine !== undefined)) {
     const how = "pass one of a key, --prefix and --everything, or --machine with an optional ID or --prefix";
-    command.error(`error: a permission must have exactly one target; ${how}`, { code: "quorate.usage" });
+    usageError(command, `a permission must have exactly one target; ${how}`);
   }
   if (everything) return { on: "", prefix: true };
   const room = machine === undefined ? "kv/" : `machine/${machine}/`;

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { writeJson, writeRows } from "../../output.ts";
+import { writeRows, writeReport } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import { keepToken } from "../../token.ts";
 import { READ, WRITE, run, defineCommand } from "../../command.ts";
@@ -13,8 +13,7 @@ export function tokenCommand(shell: Shell): Command {
     "token list alice",
     "token revoke ID",
   ]);
-  for (const one of [add(shell), list(shell), revoke(shell)]) command.addCommand(one);
-  return command;
+  return command.addCommand(add(shell)).addCommand(list(shell)).addCommand(revoke(shell));
 }
 
 function add(shell: Shell): Command {
@@ -40,13 +39,10 @@ function add(shell: Shell): Command {
         };
         if (out !== undefined) {
           await keepToken(out, make);
-          if (writeOut === "json") writeJson(shell.stdout, { id, file: out });
-          else shell.stdout.write(`token ${id} is in ${out}\n`);
-          return;
+          return writeReport(shell.stdout, writeOut, { id, file: out }, `token ${id} is in ${out}\n`);
         }
         const token = await make();
-        if (writeOut === "json") writeJson(shell.stdout, { id, token });
-        else shell.stdout.write(`${token}\n`);
+        writeReport(shell.stdout, writeOut, { id, token }, `${token}\n`);
       });
     });
 }

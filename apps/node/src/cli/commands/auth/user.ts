@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { InvalidInput } from "../../failure.ts";
-import { writeJson, writeRows } from "../../output.ts";
+import { writeRows, writeReport } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import { keepToken } from "../../token.ts";
 import { READ, WRITE, run, defineCommand } from "../../command.ts";
@@ -13,16 +13,13 @@ export function userCommand(shell: Shell): Command {
     "user grant-role bob reader",
     "user list",
   ]);
-  const subcommands = [
-    add(shell),
-    list(shell),
-    show(shell),
-    remove(shell),
-    role(shell, "grant-role"),
-    role(shell, "revoke-role"),
-  ];
-  for (const one of subcommands) command.addCommand(one);
-  return command;
+  return command
+    .addCommand(add(shell))
+    .addCommand(list(shell))
+    .addCommand(show(shell))
+    .addCommand(remove(shell))
+    .addCommand(role(shell, "grant-role"))
+    .addCommand(role(shell, "revoke-role"));
 }
 
 function add(shell: Shell): Command {
@@ -49,8 +46,12 @@ function add(shell: Shell): Command {
           }
         };
         await (out === undefined ? make() : keepToken(out, make));
-        if (writeOut === "json") writeJson(shell.stdout, { user: name, roles, tokenFile: out ?? null });
-        else shell.stdout.write(`user ${name} added${out === undefined ? "" : `; the token is in ${out}`}\n`);
+        writeReport(
+          shell.stdout,
+          writeOut,
+          { user: name, roles, tokenFile: out ?? null },
+          `user ${name} added${out === undefined ? "" : `; the token is in ${out}`}\n`,
+        );
       });
     });
 }

@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { bytesOf, passphraseIn } from "../../../backup/files.ts";
 import type { Shell } from "../../shell.ts";
 import { defineCommand } from "../../command.ts";
 import { offline } from "./offline.ts";
@@ -23,10 +24,7 @@ export function inspectCommand(shell: Shell): Command {
   withPassphrase(command).argument("<file>", 'the backup file; "-" reads standard input');
   return command.action(async (file: string, { passphraseFile }: Passphrase) => {
     await offline(command, shell, `backup ${file}`, async (writeOut) => {
-      const [{ bytesOf, passphraseIn }, { openBackup }] = await Promise.all([
-        import("../../../backup/files.ts"),
-        import("../../../backup/format/reader.ts"),
-      ]);
+      const { openBackup } = await import("../../../backup/format/reader.ts");
       let fileBytes = 0;
       const bytes = async function* (): AsyncGenerator<Uint8Array, void, void> {
         for await (const chunk of bytesOf(file, shell.stdin)) {

@@ -3,7 +3,7 @@ import type { Rescued } from "../../../backup/rescue.ts";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { InvalidInput } from "../../failure.ts";
 import type { Shell } from "../../shell.ts";
-import { defineCommand } from "../../command.ts";
+import { defineCommand, usageError } from "../../command.ts";
 import { packageVersion } from "../../../base/version.ts";
 import { countLine } from "../../count-line.ts";
 import { type Passphrase, withPassphrase } from "./inspect.ts";
@@ -36,9 +36,8 @@ export function rescueCommand(shell: Shell): Command {
     .option("--out <file>", 'the backup file to write (required); "-" is standard output');
   return command.action(async (given: readonly string[], flags: RescueFlags) => {
     const { unsafe, passphraseFile } = flags;
-    const refuse = (why: string): never => command.error(`error: ${why}`, { code: "quorate.usage" });
-    if (unsafe !== true) refuse(whyUnsafe);
-    if (flags.out === undefined) return refuse("--out is required: the backup file to write");
+    if (unsafe !== true) usageError(command, whyUnsafe);
+    if (flags.out === undefined) return usageError(command, "--out is required: the backup file to write");
     let { out } = flags;
     await offline(command, shell, `directories ${given.join(", ")}`, async (writeOut) => {
       const [{ passphraseIn }, { rescue }, { StoreError }] = await Promise.all([

@@ -4,9 +4,9 @@ import type { Entry } from "../../../backup/format/block.ts";
 import { writeEntry } from "../../entry.ts";
 import { ExitCode } from "../../../base/exit-code.ts";
 import { InvalidInput } from "../../failure.ts";
-import { valueAsJson, writeJson } from "../../output.ts";
+import { valueAsJson, writeJson, writeReport } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
-import { WRITE, run, defineCommand } from "../../command.ts";
+import { WRITE, run, defineCommand, usageError } from "../../command.ts";
 import { type Passphrase, withPassphrase } from "./inspect.ts";
 import { offline } from "./offline.ts";
 
@@ -70,7 +70,7 @@ export function putCommand(shell: Shell): Command {
   return command.action(async (file: string, key: string, flags: PutFlags) => {
     const { ifRevision, ifAbsent } = flags;
     if (ifRevision !== undefined && ifAbsent === true) {
-      command.error("error: --if-revision and --if-absent cannot be used together", { code: "quorate.usage" });
+      usageError(command, "--if-revision and --if-absent cannot be used together");
     }
     const expected = expectedBy(flags);
     await run(command, shell, WRITE, `${key} from ${file}`, async ({ client, timeoutMs, writeOut }) => {
@@ -87,8 +87,7 @@ export function putCommand(shell: Shell): Command {
         return expected === undefined ? client.put(key, value) : client.compareAndSet(key, expected, value);
       };
       const { revision, version } = await put();
-      if (writeOut === "json") writeJson(shell.stdout, { revision, version });
-      else shell.stdout.write(`OK ${revision}\n`);
+      writeReport(shell.stdout, writeOut, { revision, version }, `OK ${revision}\n`);
     });
   });
 }

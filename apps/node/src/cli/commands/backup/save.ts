@@ -1,5 +1,6 @@
 import type { Backup } from "@quorate/client";
 import type { Command } from "commander";
+import { passphraseIn } from "../../../backup/files.ts";
 import type { About, Totals } from "../../../backup/format/about.ts";
 import type { Entry } from "../../../backup/format/block.ts";
 import type { BackupTarget } from "../../../backup/target.ts";
@@ -34,7 +35,6 @@ export function saveCommand(shell: Shell): Command {
     .option("--since <file>", "save only the differences from this full backup; a restore then needs both files");
   return command.action(async (file: string, flags: SaveFlags) => {
     await run(command, shell, SAVE, `backup ${file}`, async ({ client, timeoutMs, writeOut }) => {
-      const { passphraseIn } = await import("../../../backup/files.ts");
       const passphrase = await passphraseIn(flags.passphraseFile);
       const output = await checkOutput(shell, file, flags);
       const line = countLine(shell, "saved");

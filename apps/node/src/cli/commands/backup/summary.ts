@@ -25,7 +25,7 @@ export function writeBackup(
   if (writeOut === "table") {
     const { prefixes, instances } = described.totals;
     const rows = [...prefixes.map((each) => rowOf("keys", each)), ...instances.map((each) => rowOf("machine", each))];
-    return writeRows(sink, writeOut, { columns: ["WHAT", "NAME", "COUNT", "BYTES"], rows }, undefined);
+    return writeRows(sink, writeOut, { columns: ["WHAT", "NAME", "COUNT", "BYTES"], rows });
   }
   sink.write(
     linesOf(described)

@@ -1,7 +1,7 @@
 import { ttlMsMax, ttlMsMin } from "@quorate/services/base/limits";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { durationArgument } from "../../arguments.ts";
-import { type Session, type CommandKind, checkPrefix, run, defineCommand } from "../../command.ts";
+import { type Session, type CommandKind, checkPrefix, run, defineCommand, usageError } from "../../command.ts";
 import { writeRows } from "../../output.ts";
 import type { Shell } from "../../shell.ts";
 import type { Counts, ImportResult } from "./importer.ts";
@@ -63,7 +63,7 @@ export function importCommand(shell: Shell): Command {
       checkPrefix(command, shell, flags.prefix);
       const tokenFile: unknown = command.optsWithGlobals()["tokenFile"] ?? shell.env["QUORATE_TOKEN_FILE"];
       if (file === "-" && tokenFile === "-") {
-        command.error("error: the token and the keys cannot both come from standard input", { code: "quorate.usage" });
+        usageError(command, "the token and the keys cannot both come from standard input");
       }
       await run(command, shell, IMPORT, "", async (session) => {
         const { importFile } = await import("./importer.ts");
