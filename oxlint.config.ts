@@ -23,6 +23,9 @@ function above(
   };
 }
 
+/** The modules of the services resolve only under the export condition for sources, as tests use it. */
+const unpublished = { regex: "^@quorate/services/.*/", message: "Import an entry point of @quorate/services." };
+
 /** Inside a package only relative imports lead to its own files, and none leads into another package. */
 function importRule(
   folder: Folder,
@@ -40,6 +43,7 @@ function importRule(
         patterns: [
           // First: a pattern whose negation lets an import pass hides the patterns after it.
           { regex: "^\\.\\.?/(.*/)?(src|dist)/", message: "Import another package by its name." },
+          ...(more.length === 0 ? [unpublished] : []),
           ...(layering === undefined ? [] : [layering]),
           { group: everythingBut(allowed), message },
         ],

@@ -5,7 +5,7 @@ import { type Plugin, build } from "esbuild";
 // of a `quorate get`. `quorate start` and the library entry point do not use the bundle.
 
 /** The packages that every client command loads. All others stay external, and are loaded by the commands that use them. */
-const inlined = /^(commander|@quorate\/(client(\/tls)?|protos\/calls|machine|varint|services\/base\/.*))$/;
+const inlined = /^(commander|@quorate\/(client(\/tls)?|protos\/calls|machine|varint|services\/values))$/;
 
 const externals: Plugin = {
   name: "externals",

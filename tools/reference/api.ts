@@ -17,7 +17,11 @@ function entryPoints(): ReadonlyMap<string, string> {
       .flatMap(({ path, manifest }) =>
         Object.entries(manifest.exports ?? {}).flatMap(([subpath, target]) => {
           const source = (target as Partial<Record<string, string>>)["@quorate/source"];
-          return source === undefined ? [] : [[join(root, path, source), join(manifest.name, subpath)] as const];
+          // The subpaths of the services serve only @quorate/node.
+          const isInternal = manifest.name === "@quorate/services" && subpath !== ".";
+          return source === undefined || isInternal
+            ? []
+            : [[join(root, path, source), join(manifest.name, subpath)] as const];
         }),
       ),
   );

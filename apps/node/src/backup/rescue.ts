@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { type Survey, Settling, mergedRegisters, surveyOf } from "@quorate/replica";
 import { type StoreCopy, openStoreCopy } from "@quorate/store-level";
-import { withoutPeerKeys } from "@quorate/services/auth/peer-keys";
+import { withoutPeerKeys } from "@quorate/services/internal";
 import { standard } from "./files.ts";
 import type { About, Totals } from "./format/about.ts";
 import { BackupError } from "./format/problem.ts";

@@ -3,7 +3,7 @@ import { Lines } from "./log-writer.ts";
 import type { LogFormat, LogLevel } from "./log-options.ts";
 
 export { type LogFormat, type LogLevel, logFormats, logLevels } from "./log-options.ts";
-export type { Logger } from "@quorate/services/base/context";
+export type { Logger } from "@quorate/services/internal";
 /** A {@link Logger} with everything else that pino offers, such as the level `fatal`. */
 export type { ProcessLogger };
 

@@ -1,6 +1,5 @@
 import { InvalidArgumentError } from "commander";
-import { parseDurationMs, UnitError } from "@quorate/services/base/units";
-import { parsePeerUrl, UrlError } from "@quorate/services/base/url";
+import { UnitError, UrlError, parseDurationMs, parsePeerUrl } from "@quorate/services/values";
 
 /** The output format. */
 export type WriteOut = "simple" | "json" | "table";

@@ -3,7 +3,7 @@ import type { BackupError } from "../backup/format/problem.ts";
 import type { WriteOut } from "./arguments.ts";
 import { isAboutTls, isQuorateError } from "../diagnostics/client-errors.ts";
 import { ExitCode, exitCodeOf } from "../base/exit-code.ts";
-import { formatDurationMs } from "@quorate/services/base/units";
+import { formatDurationMs } from "@quorate/services/values";
 import { writeJson } from "./output.ts";
 import type { Sink } from "./shell.ts";
 

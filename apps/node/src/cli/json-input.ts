@@ -1,5 +1,5 @@
 import { inexactNumber } from "@quorate/machine";
-import { lossyPart } from "@quorate/services/base/json-text";
+import { lossyPart } from "@quorate/services/values";
 import { InvalidInput } from "./failure.ts";
 
 /** Parses the input of a transition. */

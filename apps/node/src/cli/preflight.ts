@@ -11,8 +11,14 @@ import { openCertificates } from "../net/tls/open.ts";
 import { sideOfPeers } from "../net/tls/settings.ts";
 import type { StartOptions } from "../start/settings/options.ts";
 import { requireBootstrapModeIfEmpty } from "../start/settings/bootstrap-mode.ts";
-import { type NodeUrl, formatUrl, isLoopback, isWildcard, parseListenUrl } from "@quorate/services/base/url";
-import { formatDurationMs } from "@quorate/services/base/units";
+import {
+  type NodeUrl,
+  formatDurationMs,
+  formatUrl,
+  isLoopback,
+  isWildcard,
+  parseListenUrl,
+} from "@quorate/services/values";
 import { certificateFacts } from "../diagnostics/certificates.ts";
 import { type Finding, Findings, certificateFindings, hostFindings } from "../diagnostics/finding.ts";
 import { examineHost } from "../diagnostics/host.ts";

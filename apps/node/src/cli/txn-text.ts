@@ -1,5 +1,5 @@
 import type { TxnComparison, TxnOperation, TxnRequest } from "@quorate/client";
-import { parseDurationMs } from "@quorate/services/base/units";
+import { parseDurationMs } from "@quorate/services/values";
 import { InvalidInput } from "./failure.ts";
 
 /** The parts of a transaction, in the order in which they are written. An empty line ends each. */

@@ -3,7 +3,7 @@ import { isIP } from "node:net";
 import type { CertificateFacts } from "@quorate/client";
 import { named } from "@quorate/client/tls";
 import type { Certificates } from "../net/tls/certificates.ts";
-import { parseListenUrl } from "@quorate/services/base/url";
+import { parseListenUrl } from "@quorate/services/values";
 
 /**
  * Describes the certificates that a node presents to clients and peers, and checks them against its advertised address.

@@ -1,6 +1,6 @@
 import type { Examined, Member, NodeStatus } from "@quorate/client";
 import { majority } from "@quorate/synod";
-import { parseListenUrl, isLoopback } from "@quorate/services/base/url";
+import { isLoopback, parseListenUrl } from "@quorate/services/values";
 import { type Finding, Findings, certificateFindings, hostFindings } from "./finding.ts";
 import { mutualTrustFindings, securityFindings } from "./security.ts";
 import type { Survey } from "./survey.ts";

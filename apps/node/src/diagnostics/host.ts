@@ -5,7 +5,7 @@ import type { HostFacts } from "@quorate/client";
 import { descriptorsMax } from "../net/descriptors.ts";
 import { leastMemory } from "../base/memory-budget.ts";
 import { memoryBytes } from "../base/memory-limit.ts";
-import type { HostDiagnostics, HostReport } from "@quorate/services/cluster/host";
+import type { HostDiagnostics, HostReport } from "@quorate/services/internal";
 
 /** Makes concurrent callers share one measurement. */
 export function onceAtATime(host: HostDiagnostics["host"]): HostDiagnostics["host"] {

@@ -1,12 +1,15 @@
 import type { LocalNode, WatchableNode } from "@quorate/client/local";
-import { failureOf } from "@quorate/services/api/failure";
-import { bytesOf, operationFor } from "@quorate/services/api/operations/session";
-import { Pipeline } from "@quorate/services/api/pipeline";
-import { operationsMax } from "@quorate/services/api/rpc/session";
-import type { RequestContext } from "@quorate/services/assembly/services";
-import { ByteBudget } from "@quorate/services/base/byte-budget";
-import { deadlineOf } from "@quorate/services/base/deadline";
-import { ServiceError } from "@quorate/services/base/error";
+import {
+  ByteBudget,
+  Pipeline,
+  type RequestContext,
+  ServiceError,
+  bytesOf,
+  deadlineOf,
+  failureOf,
+  operationFor,
+  operationsMax,
+} from "@quorate/services/internal";
 import { localWatch } from "./local-watch.ts";
 
 const isClosed = (): boolean => false;

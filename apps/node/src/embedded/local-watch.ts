@@ -1,7 +1,11 @@
 import type { LocalWatch, Target, Told as LocalEvent } from "@quorate/client/local";
-import { failureOf } from "@quorate/services/api/failure";
-import { type WatchNotification, type Subscription, beginWatch } from "@quorate/services/watch/watch";
-import type { RequestContext } from "@quorate/services/assembly/services";
+import {
+  type RequestContext,
+  type Subscription,
+  type WatchNotification,
+  beginWatch,
+  failureOf,
+} from "@quorate/services/internal";
 
 const nothing = { key: "", value: new Uint8Array(0), revision: "", version: 0 };
 const kinds = { put: "PUT", delete: "DELETE", reset: "RESET", synced: "SYNCED", progress: "PROGRESS" } as const;

@@ -3,19 +3,17 @@ import type { CallOptions, Client, Health, NodeStatus } from "@quorate/client";
 import { connectLocally } from "@quorate/client/local";
 import type { Logger } from "../base/log.ts";
 import { guardedClock } from "../base/guarded-clock.ts";
-import { checkReady, readyMsMax } from "@quorate/services/cluster/status";
+import { checkReady, readyMsMax, system, withCaller } from "@quorate/services/internal";
+import { type NodeUrl, formatUrl, isWildcard } from "@quorate/services/values";
 import type { Parts } from "../start/compose.ts";
 import { live } from "../start/live.ts";
 import { type RunningNode, assemble, openNode } from "../start/open.ts";
-import { type NodeUrl, formatUrl, isWildcard } from "@quorate/services/base/url";
 import { Ending } from "./ending.ts";
 import { localNode } from "./local-node.ts";
 import { embeddedLogger } from "./log.ts";
 import { type OpenOptions, type Opening, readOpenOptions } from "./options.ts";
 import { openErrorOf } from "./open-error.ts";
 import { embeddedTransport } from "./transport.ts";
-import { withCaller } from "@quorate/services/auth/context";
-import { system } from "@quorate/services/auth/caller";
 import { systemClock } from "@quorate/transport-grpc/system";
 
 /** Why an embedded node stopped: it was closed, it was removed from its cluster, or it failed with `error`. */

@@ -1,6 +1,5 @@
 import { type Transport, http2Transport } from "@quorate/client/local";
-import { inProcessConnection } from "@quorate/services/api/rpc/in-process";
-import { RpcServer } from "@quorate/services/api/rpc/server";
+import { RpcServer, inProcessConnection } from "@quorate/services/internal";
 import { encryptionOf } from "../net/tls/dial.ts";
 import type { Parts } from "../start/compose.ts";
 

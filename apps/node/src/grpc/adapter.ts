@@ -7,11 +7,15 @@ import {
   type sendUnaryData,
 } from "@grpc/grpc-js";
 import { encodeErrorDetails, errorDetailsKey } from "@quorate/protos/contract";
-import { failureOf } from "@quorate/services/api/failure";
-import type { AccessRule } from "@quorate/services/api/operation";
-import type { Method, RpcCall, RpcServer } from "@quorate/services/api/rpc/server";
-import type { Services } from "@quorate/services/assembly/services";
-import type { Credentials } from "@quorate/services/auth/caller";
+import {
+  type AccessRule,
+  type Credentials,
+  type Method,
+  type RpcCall,
+  type RpcServer,
+  type Services,
+  failureOf,
+} from "@quorate/services/internal";
 import { nameOnce } from "../net/tls/certified-name.ts";
 import { warnOfMissingField } from "./private-fields.ts";
 

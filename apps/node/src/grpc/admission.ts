@@ -1,11 +1,9 @@
 import type { ServerHttp2Stream } from "node:http2";
 import { Duplex } from "node:stream";
 import { type ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
-import { smallBytes } from "@quorate/services/base/byte-budget";
-import { deadlineOf } from "@quorate/services/base/deadline";
+import { type Services, deadlineOf, smallBytes } from "@quorate/services/internal";
 import { errorResponse } from "./adapter.ts";
 import { warnOfMissingField } from "./private-fields.ts";
-import type { Services } from "@quorate/services/assembly/services";
 
 /** The prefix of a gRPC message: a compression flag and a four-byte length. */
 const prefixBytes = 5;

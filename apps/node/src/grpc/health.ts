@@ -6,7 +6,7 @@ import {
   status,
 } from "@grpc/grpc-js";
 import { WireReader, WireWriter, overBytes } from "@quorate/protos/contract";
-import { shown } from "@quorate/services/kv/kv";
+import { shown } from "@quorate/services/internal";
 
 /** The enum of health.proto. Its messages are coded by hand, because its library would load two more at startup. */
 const numbers = { SERVING: 1, NOT_SERVING: 2, SERVICE_UNKNOWN: 3 } as const;

@@ -1,4 +1,4 @@
-import type { Services } from "@quorate/services/assembly/services";
+import type { Services } from "@quorate/services/internal";
 
 const reported = new Set<string>();
 

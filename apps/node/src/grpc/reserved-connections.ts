@@ -1,8 +1,7 @@
 import { type ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
 import type { Crowd } from "../net/connection-limiter.ts";
-import { ServiceError } from "@quorate/services/base/error";
+import { ServiceError, type Services } from "@quorate/services/internal";
 import { errorResponse } from "./adapter.ts";
-import type { Services } from "@quorate/services/assembly/services";
 
 /** Rejects all calls except those in `paths` with OVERLOADED. For the connections beyond the client limit. */
 export function rejectAllExcept(paths: readonly string[], node: Services, crowd: Crowd): ServerInterceptor {

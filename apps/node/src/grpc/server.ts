@@ -1,9 +1,9 @@
 import type { Socket } from "node:net";
 import { Server, ServerCredentials, type ServerOptions } from "@grpc/grpc-js";
-import { RpcServer } from "@quorate/services/api/rpc/server";
+import { RpcServer, type Services, anyUser } from "@quorate/services/internal";
+import type { NodeUrl } from "@quorate/services/values";
 import type { PeerService } from "@quorate/transport-grpc";
 import { addMethods, guardStream } from "./adapter.ts";
-import { anyUser } from "@quorate/services/auth/required-permissions";
 import type { Crowd } from "../net/connection-limiter.ts";
 import { isolated } from "../net/isolate.ts";
 import { Listener } from "../net/listener.ts";
@@ -12,13 +12,11 @@ import { entryOf } from "../net/tls/http2-listener.ts";
 import { plainly } from "../net/tls/first-byte.ts";
 import { rejectPeerCalls } from "./peer-only.ts";
 import { type PeerVerification, peerVerification } from "../net/tls/settings.ts";
-import type { NodeUrl } from "@quorate/services/base/url";
 import { sanitizeStatus } from "./error-boundary.ts";
 import { Health, type ServingStatus } from "./health.ts";
 import { admissionControl } from "./admission.ts";
 import { addReflection } from "./reflection.ts";
 import { rejectAllExcept } from "./reserved-connections.ts";
-import type { Services } from "@quorate/services/assembly/services";
 
 /** The gRPC server of a node: peer RPCs, client RPCs, health and reflection on one port. */
 export interface GrpcServer {

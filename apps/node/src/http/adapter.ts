@@ -1,9 +1,13 @@
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
-import { clientErrorOf } from "@quorate/services/api/failure";
-import { Pipeline, authorize } from "@quorate/services/api/pipeline";
-import type { RequestContext, Services } from "@quorate/services/assembly/services";
-import type { Credentials } from "@quorate/services/auth/caller";
+import {
+  type Credentials,
+  Pipeline,
+  type RequestContext,
+  type Services,
+  authorize,
+  clientErrorOf,
+} from "@quorate/services/internal";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { certifiedName } from "../net/tls/certified-name.ts";
 import { connectionOf } from "./connection.ts";

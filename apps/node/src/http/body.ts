@@ -1,9 +1,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { FastifyRequest } from "fastify";
-import { smallBytes } from "@quorate/services/base/byte-budget";
+import { type Services, smallBytes } from "@quorate/services/internal";
 import { type Connection, connectionOf } from "./connection.ts";
 import { HttpError } from "./problem.ts";
-import type { Services } from "@quorate/services/assembly/services";
 
 /** How long a body with a Content-Length may stall. A stall usually means that the length is wrong. */
 const pauseMsMax = 30_000;

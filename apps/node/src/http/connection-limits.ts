@@ -1,8 +1,7 @@
 import type { Socket } from "node:net";
 import type { FastifyInstance } from "fastify";
 import type { Crowd } from "../net/connection-limiter.ts";
-import { ServiceError } from "@quorate/services/base/error";
-import type { Services } from "@quorate/services/assembly/services";
+import { ServiceError, type Services } from "@quorate/services/internal";
 
 /** Probes and metrics are also served on the spare connections. */
 const always: ReadonlySet<string> = new Set(["/livez", "/readyz", "/healthz", "/metrics"]);

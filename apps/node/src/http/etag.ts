@@ -1,5 +1,4 @@
-import { invalid } from "@quorate/services/base/error";
-import type { Precondition } from "@quorate/services/idempotency/idempotency";
+import { type Precondition, invalid } from "@quorate/services/internal";
 
 /** The conditional headers of a request. */
 export interface ConditionalHeaders {

@@ -1,4 +1,4 @@
-import { type ErrorReason, wireStatus } from "@quorate/services/base/error";
+import { type ErrorReason, wireStatus } from "@quorate/services/internal";
 import { toJsonSchema } from "@valibot/to-json-schema";
 import type { GenericSchema } from "valibot";
 import { problemSchema, problemType } from "./problem.ts";

@@ -1,5 +1,5 @@
 import type { FastifyReply } from "fastify";
-import { type ServiceError, type ErrorReason, wireStatus } from "@quorate/services/base/error";
+import { type ErrorReason, type ServiceError, wireStatus } from "@quorate/services/internal";
 import * as v from "valibot";
 import { entityTag } from "./etag.ts";
 import { described, integer, string } from "./schemas.ts";

@@ -1,5 +1,5 @@
-import { ServiceError, invalid } from "@quorate/services/base/error";
-import { UnitError, parseDurationMs } from "@quorate/services/base/units";
+import { ServiceError, invalid } from "@quorate/services/internal";
+import { UnitError, parseDurationMs } from "@quorate/services/values";
 import type { FastifyRequest } from "fastify";
 
 /** A query parameter: its entry in the OpenAPI document, and its parser, which gets all values of the name. */

@@ -1,6 +1,5 @@
 import { cutText } from "@quorate/protos/contract";
-import { parseJson } from "@quorate/services/machines/execute";
-import { invalid } from "@quorate/services/base/error";
+import { invalid, parseJson } from "@quorate/services/internal";
 import * as v from "valibot";
 
 /** A request body: its entry in the OpenAPI document, and its parser. */

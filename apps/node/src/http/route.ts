@@ -1,7 +1,10 @@
-import type { AccessRule, Operation } from "@quorate/services/api/operation";
-import type { RequestContext } from "@quorate/services/assembly/services";
-import { nothing } from "@quorate/services/auth/required-permissions";
-import type { ErrorReason } from "@quorate/services/base/error";
+import {
+  type AccessRule,
+  type ErrorReason,
+  type Operation,
+  type RequestContext,
+  nothing,
+} from "@quorate/services/internal";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { GenericSchema } from "valibot";
 import type { Parameter } from "./query.ts";

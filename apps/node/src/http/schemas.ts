@@ -1,4 +1,4 @@
-import { ttlMsMax, ttlMsMin } from "@quorate/services/base/limits";
+import { ttlMsMax, ttlMsMin } from "@quorate/services/values";
 import * as v from "valibot";
 
 // Shorthands for the JSON schemas of the routes. The descriptions go to the OpenAPI document.

@@ -4,11 +4,11 @@ import type { AddressInfo } from "node:net";
 import type { Crowd } from "../net/connection-limiter.ts";
 import { listenEverywhere } from "../net/listen-all.ts";
 import { Listener, boundTo } from "../net/listener.ts";
-import { smallBytes } from "@quorate/services/base/byte-budget";
+import { type Services, smallBytes } from "@quorate/services/internal";
+import type { NodeUrl } from "@quorate/services/values";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { doorOf } from "../net/tls/client-verification.ts";
 import { tellOfTls } from "../net/tls/first-byte.ts";
-import type { NodeUrl } from "@quorate/services/base/url";
 import { addRoutes, sendThrown } from "./adapter.ts";
 import { readBody } from "./body.ts";
 import { answered, connectionOf } from "./connection.ts";
@@ -23,7 +23,6 @@ import { plainTarget, splitTarget } from "./target.ts";
 import { missingFileMessage, uiRoutes } from "./routes/ui.ts";
 import { type OriginOptions, OriginChecks } from "./origin-checks.ts";
 import { rejectUnsupported } from "./request-validation.ts";
-import type { Services } from "@quorate/services/assembly/services";
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 
 /** Fits the longest name or id with every byte percent-encoded. */

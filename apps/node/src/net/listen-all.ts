@@ -1,6 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
-import type { NodeUrl } from "@quorate/services/base/url";
+import type { NodeUrl } from "@quorate/services/values";
 
 /** Binds one local address and resolves with the port. */
 export type Bind = (address: string, port: number) => Promise<number>;

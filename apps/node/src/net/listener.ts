@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, type Server, type Socket, createServer } from "node:net";
-import type { NodeUrl } from "@quorate/services/base/url";
+import type { NodeUrl } from "@quorate/services/values";
 import { listenEverywhere } from "./listen-all.ts";
 
 /**

@@ -14,16 +14,16 @@ import {
   versionOf,
 } from "@quorate/machine";
 import { loadMachines } from "./load.ts";
-import { Sources } from "@quorate/services/transitions/fingerprint";
 import {
   type Checked,
   type Done,
   type Job,
+  Sources,
   type Step,
   checkedText,
   factsOf,
   momentOf,
-} from "@quorate/services/transitions/job";
+} from "@quorate/services/runner";
 import { type Request, type Response, packed } from "./messages.ts";
 
 // The child process that runs machine code. If that code loops, leaks or crashes, the node replaces the process.

@@ -2,11 +2,9 @@ import type { Change } from "@quorate/replica";
 import { ExitCode } from "../base/exit-code.ts";
 import { loadMs } from "./load.ts";
 import { StartRefusal } from "../base/start-refusal.ts";
-import { type Run, remoteChange } from "@quorate/services/transitions/evaluation";
-import type { Ran } from "@quorate/services/transitions/transition-result";
-import { type MachineFacts, type Step, migration, stepOf } from "@quorate/services/transitions/job";
+import { type HostedMachine, type Machines, type Ran, type Run, remoteChange } from "@quorate/services/internal";
+import { type MachineFacts, type Step, migration, stepOf } from "@quorate/services/runner";
 import { Runner, type RunnerOptions, type Subject } from "./runner.ts";
-import type { Machines, HostedMachine } from "@quorate/services/transitions/hosted-machine";
 
 /** Machines whose code runs in processes of its own. Throws a {@link StartRefusal} that names the file. */
 export async function openMachines(options: Omit<RunnerOptions, "timeoutMs">): Promise<Machines> {

@@ -1,4 +1,4 @@
-import type { Checked, Step } from "@quorate/services/transitions/job";
+import type { Checked, Step } from "@quorate/services/runner";
 
 /** Validates inputs of one machine in order. May return fewer results if time runs out. */
 export type CheckAll = (machine: string, steps: readonly Step[], bornAt: number) => Promise<readonly Checked[]>;

@@ -1,5 +1,5 @@
 import type { MachineProcess } from "./machine-process.ts";
-import type { Done, Job } from "@quorate/services/transitions/job";
+import type { Done, Job } from "@quorate/services/runner";
 import { type Failure, type Limits, Watchdog } from "./watchdog.ts";
 
 const looksPerPatience = 10;

@@ -3,9 +3,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { type AnyMachine, isMachineDefinition } from "@quorate/machine";
 import { ExitCode } from "../base/exit-code.ts";
-import { Sources, rememberSource } from "@quorate/services/transitions/fingerprint";
+import { Sources, rememberSource } from "@quorate/services/runner";
+import { formatDurationMs } from "@quorate/services/values";
 import { hookLoading } from "./module-hooks.ts";
-import { formatDurationMs } from "@quorate/services/base/units";
 import { StartRefusal } from "../base/start-refusal.ts";
 
 /** How long a file may take to load, top-level awaits included. */

@@ -5,8 +5,7 @@ import type { Socket } from "node:net";
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Logger } from "../base/log.ts";
-import type { SourceTexts } from "@quorate/services/transitions/fingerprint";
-import type { Done, Job, MachineFacts } from "@quorate/services/transitions/job";
+import type { Done, Job, MachineFacts, SourceTexts } from "@quorate/services/runner";
 import { type Request, type Response, unpacked } from "./messages.ts";
 
 /** The memory limit of one process. */

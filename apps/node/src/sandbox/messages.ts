@@ -1,6 +1,5 @@
 import type { AlarmChanges, TransitionRun } from "@quorate/machine";
-import type { SourceTexts } from "@quorate/services/transitions/fingerprint";
-import type { Done, Job, MachineFacts } from "@quorate/services/transitions/job";
+import type { Done, Job, MachineFacts, SourceTexts } from "@quorate/services/runner";
 
 /** A message to the machine process. */
 export type Request =

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { type LoadHookSync, type ResolveHookSync, registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
-import type { Sources } from "@quorate/services/transitions/fingerprint";
+import type { Sources } from "@quorate/services/runner";
 import { compile, findImport } from "./typescript.ts";
 
 /**

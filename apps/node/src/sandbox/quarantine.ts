@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { Step } from "@quorate/services/transitions/job";
+import type { Step } from "@quorate/services/runner";
 
 const suspectedMs = 60_000;
 const instancesMax = 3;

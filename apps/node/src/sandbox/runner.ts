@@ -1,14 +1,13 @@
 import type { Logger } from "../base/log.ts";
-import { formatDurationMs } from "@quorate/services/base/units";
+import { formatDurationMs } from "@quorate/services/values";
+import type { FailureLog, RunnerRejection, RunnerResult, Start } from "@quorate/services/internal";
+import type { Checked, CheckedText, Done, Job, MachineFacts, Step } from "@quorate/services/runner";
 import { Checks } from "./input-checks.ts";
-import type { FailureLog } from "@quorate/services/transitions/failure-log";
 import { MachineProcess, type Loaded, memoryBytesMax } from "./machine-process.ts";
-import type { Checked, CheckedText, Done, Job, MachineFacts, Step } from "@quorate/services/transitions/job";
 import { JobQueue, type Stopped } from "./job-queue.ts";
 import { Quarantine, type Try } from "./quarantine.ts";
 import { RestartBudget } from "./restart-budget.ts";
 import type { Failure } from "./watchdog.ts";
-import type { RunnerRejection, Start, RunnerResult } from "@quorate/services/transitions/transition-result";
 
 /** Which instance's transitions are run, and whether another node asked for them. */
 export interface Subject {

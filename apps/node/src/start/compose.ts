@@ -9,7 +9,8 @@ import type { OriginOptions } from "../http/origin-checks.ts";
 import { beginAccess } from "./security/start-auth.ts";
 import { PeerSecurity } from "./security/peer-security.ts";
 import { certificateFacts } from "../diagnostics/certificates.ts";
-import type { HostDiagnostics } from "@quorate/services/cluster/host";
+import { type HostDiagnostics, type Services, type ServicesOptions, createServices } from "@quorate/services/internal";
+import { parseListenUrl } from "@quorate/services/values";
 import { examineHost, onceAtATime } from "../diagnostics/host.ts";
 import { trustFacts } from "../diagnostics/security.ts";
 import { Crowd } from "../net/connection-limiter.ts";
@@ -22,13 +23,11 @@ import { packageVersion } from "../base/version.ts";
 import type { Certificates } from "../net/tls/certificates.ts";
 import { encryptWith } from "../net/tls/dial.ts";
 import { peerVerification } from "../net/tls/settings.ts";
-import { parseListenUrl } from "@quorate/services/base/url";
 import { Exits } from "./exits.ts";
 import type { Host } from "./host.ts";
 import { damagedIn } from "./recovery/recovery.ts";
 import { budget, byteBudgets, crowdLimits, transportLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
-import { type Services, createServices, type ServicesOptions } from "@quorate/services/assembly/services";
 import { systemRandom } from "@quorate/transport-grpc/system";
 
 /** The parts of a node around its replica. Until one is attached they answer NOT_READY. */

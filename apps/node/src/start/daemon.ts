@@ -1,7 +1,7 @@
 import type { Clock } from "@quorate/replica";
 import { ExitCode } from "../base/exit-code.ts";
 import type { ProcessLogger } from "../base/log.ts";
-import type { Tracing } from "@quorate/services/base/tracing";
+import type { Tracing } from "@quorate/services/internal";
 import type { Exits } from "./exits.ts";
 import type { Host } from "./host.ts";
 import { startAgain } from "./recovery/start-again.ts";

@@ -1,7 +1,7 @@
 import { readFile, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Logger } from "../base/log.ts";
-import type { LeaseAges } from "@quorate/services/leases/ages";
+import type { LeaseAges } from "@quorate/services/internal";
 
 /**
  * A store, also that of release 0.2.0, is not created beside a file with an unknown form of name. With such a name, a node could not

@@ -3,8 +3,7 @@ import type { Clock, Replica } from "@quorate/replica";
 import type { HttpServer } from "../http/server.ts";
 import type { Crowd } from "../net/connection-limiter.ts";
 import type { GrpcServer } from "../grpc/server.ts";
-import type { InFlight } from "@quorate/services/base/in-flight";
-import type { Watchers } from "@quorate/services/watch/watchers";
+import type { InFlight, Watchers } from "@quorate/services/internal";
 import type { Host } from "./host.ts";
 
 /** With one second for the peer streams, these keep a shutdown within its ten-second limit. */

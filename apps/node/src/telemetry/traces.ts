@@ -26,7 +26,7 @@ import type { Delays, SlowOperation } from "@quorate/replica";
 import type { Logger } from "../base/log.ts";
 import { type EndedStep, RecentSteps, isPartOf } from "./steps.ts";
 import type { TraceSettings } from "./trace-settings.ts";
-import type { TraceHeaders, Tracing } from "@quorate/services/base/tracing";
+import type { TraceHeaders, Tracing } from "@quorate/services/internal";
 
 /** How long a shutdown waits for the last spans to be exported. */
 const closeMs = 1_000;

@@ -1,5 +1,5 @@
 import type { Delays } from "@quorate/replica";
-import type { Tracing } from "@quorate/services/base/tracing";
+import type { Tracing } from "@quorate/services/internal";
 import type { Logger } from "../base/log.ts";
 import { type Environment, traceSettingsOf } from "./trace-settings.ts";
 

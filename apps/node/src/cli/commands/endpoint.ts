@@ -1,6 +1,6 @@
 import type { MemberStanding, NodeStatus } from "@quorate/client";
 import type { Command } from "commander";
-import { formatDurationMs } from "@quorate/services/base/units";
+import { formatDurationMs } from "@quorate/services/values";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { explain, writeFailure } from "../failure.ts";

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { formatDurationMs } from "@quorate/services/base/units";
+import { formatDurationMs } from "@quorate/services/values";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
 import { durationArgument } from "../arguments.ts";
 import { writeRows, writeReport } from "../output.ts";

@@ -1,4 +1,4 @@
-import { anyUser } from "@quorate/services/auth/required-permissions";
+import { anyUser } from "@quorate/services/internal";
 import * as v from "valibot";
 import { type Route, route } from "../route.ts";
 import { string } from "../schemas.ts";

@@ -1,5 +1,4 @@
-import { get, list, put, remove } from "@quorate/services/api/operations/kv";
-import { ServiceError, invalid } from "@quorate/services/base/error";
+import { ServiceError, invalid, kvOperations } from "@quorate/services/internal";
 import * as v from "valibot";
 import { valueInJson } from "../../base/json-value.ts";
 import { conditionOf, deleteConditionOf, entityTag } from "../etag.ts";
@@ -27,7 +26,7 @@ export const kvRoutes: readonly Route[] = [
       ...pageFields,
     }),
     errors: ["RANGE_CHANGED"],
-    operation: list,
+    operation: kvOperations.list,
     input: ({ query }) => ({ ...pageQueryOf(query), keys: query.key, keysOnly: query["keys-only"] ?? false }),
     output: (page, _, { query }) => ({
       entries: page.entries.map(({ key, value, revision, version }) => {
@@ -46,7 +45,7 @@ export const kvRoutes: readonly Route[] = [
     result: "application/octet-stream",
     hasEtag: true,
     errors: ["KEY_NOT_FOUND", "REVISION_MISMATCH"],
-    operation: get,
+    operation: kvOperations.get,
     input: ({ params }) => params,
     output({ value, revision }, reply, { headers }) {
       const ifMatch = conditionOf({ "if-match": headers["if-match"] });
@@ -77,7 +76,7 @@ export const kvRoutes: readonly Route[] = [
     statuses: { 201: "The key was created.", 204: "The value was replaced." },
     hasEtag: true,
     errors: ["REVISION_MISMATCH", "KEY_EXISTS", "LEASE_NOT_FOUND"],
-    operation: put,
+    operation: kvOperations.put,
     input({ params: { key }, query: { ttl, lease }, body: value, headers }) {
       if (ttl !== undefined && lease !== undefined) throw invalid("ttl", "`ttl` and `lease` cannot be combined");
       const expiry = ttl === undefined ? (lease === undefined ? undefined : { lease }) : { ttlMs: ttl };
@@ -97,7 +96,7 @@ export const kvRoutes: readonly Route[] = [
     headers: ["If-Match", "If-None-Match"],
     statuses: { 204: "The key was deleted." },
     errors: ["KEY_NOT_FOUND", "REVISION_MISMATCH", "KEY_EXISTS"],
-    operation: remove,
+    operation: kvOperations.remove,
     input: ({ params: { key }, headers }) => ({ key, condition: deleteConditionOf(headers) }),
     output({ deleted }) {
       if (deleted === 0) throw keyNotFound();

@@ -1,5 +1,4 @@
-import { grant, keepAlive, list, revoke, timeToLive } from "@quorate/services/api/operations/leases";
-import { acquireWithKeepAlive, holder, release, waitMsMax } from "@quorate/services/api/operations/locks";
+import { leaseOperations, lockOperations } from "@quorate/services/internal";
 import * as v from "valibot";
 import { text } from "../query.ts";
 import { jsonBody } from "../request-body.ts";
@@ -22,7 +21,7 @@ export const leaseRoutes: readonly Route[] = [
     query: { after: text("The `next` of the previous page.") },
     statuses: { 200: "One page of lease ids." },
     result: v.object({ leases: arrayOf(lease), next }),
-    operation: list,
+    operation: leaseOperations.list,
     input: ({ query: { after = "" } }) => ({ after, limit: 0 }),
     output: (page) => ({ leases: page.ids, next: page.next || null }),
   }),
@@ -35,7 +34,7 @@ export const leaseRoutes: readonly Route[] = [
     bodyLimit,
     statuses: { 201: "The new lease." },
     result: v.object({ lease, ttlMs }),
-    operation: grant,
+    operation: leaseOperations.grant,
     input: ({ body }) => ({ id: "", ...body }),
     output: (granted) => ({ lease: granted.id, ttlMs: granted.ttlMs }),
   }),
@@ -47,7 +46,7 @@ export const leaseRoutes: readonly Route[] = [
     statuses: { 200: "The lease." },
     result: v.object({ ttlMs, remainingMs: integer(), keys: arrayOf(string(), "The attached keys.") }),
     errors: ["LEASE_NOT_FOUND"],
-    operation: timeToLive,
+    operation: leaseOperations.timeToLive,
     input: ({ params }) => ({ id: params.name }),
     output: (shown) => shown,
   }),
@@ -58,7 +57,7 @@ export const leaseRoutes: readonly Route[] = [
     path: "/v1/leases/:name",
     bodyLimit,
     statuses: { 204: "The lease no longer exists." },
-    operation: revoke,
+    operation: leaseOperations.revoke,
     input: ({ params }) => ({ id: params.name }),
     output: () => undefined,
   }),
@@ -71,7 +70,7 @@ export const leaseRoutes: readonly Route[] = [
     statuses: { 200: "The lease was renewed." },
     result: v.object({ ttlMs }),
     errors: ["LEASE_NOT_FOUND"],
-    operation: keepAlive,
+    operation: leaseOperations.keepAlive,
     input: ({ params }) => ({ id: params.name }),
     output: (renewed) => renewed,
   }),
@@ -82,7 +81,7 @@ export const leaseRoutes: readonly Route[] = [
     path: "/v1/locks/:name",
     statuses: { 200: "The state of the lock. `fence` and `value` are null while it is free." },
     result: v.object({ held: boolean(), fence: v.nullable(fence), value: v.nullable(value), waiting: integer() }),
-    operation: holder,
+    operation: lockOperations.holder,
     input: ({ params: { name } }) => ({ name, waitMs: 0 }),
     output: (lock) => {
       const held = lock.fence > 0;
@@ -97,7 +96,7 @@ export const leaseRoutes: readonly Route[] = [
     body: jsonBody(
       {
         ttlMs: v.optional(ttlMs),
-        waitMs: v.optional(integer("How long to wait for the lock, in milliseconds.", 0, waitMsMax), 0),
+        waitMs: v.optional(integer("How long to wait for the lock, in milliseconds.", 0, lockOperations.waitMsMax), 0),
         lease: v.optional(lease),
         value: v.optional(value, ""),
       },
@@ -107,7 +106,7 @@ export const leaseRoutes: readonly Route[] = [
     statuses: { 200: "The lock was acquired. Keep the lease alive to hold it." },
     result: v.object({ fence, lease }),
     errors: ["LOCKED", "LEASE_NOT_FOUND"],
-    operation: acquireWithKeepAlive,
+    operation: lockOperations.acquireWithKeepAlive,
     input: ({ params: { name }, body }) => ({ name, ...body }),
     output: (acquired) => acquired,
   }),
@@ -120,7 +119,7 @@ export const leaseRoutes: readonly Route[] = [
     bodyLimit,
     statuses: { 200: "Whether the lease held the lock or waited for it." },
     result: v.object({ released: boolean() }),
-    operation: release,
+    operation: lockOperations.release,
     input: ({ params: { name }, body }) => ({ name, by: "", ...body }),
     output: (released) => released,
   }),

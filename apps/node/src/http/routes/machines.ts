@@ -1,5 +1,4 @@
-import { deleteState, execute, listAlarms, listStates, readState } from "@quorate/services/api/operations/machines";
-import { ServiceError } from "@quorate/services/base/error";
+import { ServiceError, machineOperations } from "@quorate/services/internal";
 import type { FastifyReply } from "fastify";
 import * as v from "valibot";
 import { conditionOf, deleteConditionOf, entityTag } from "../etag.ts";
@@ -22,7 +21,7 @@ export const machineRoutes: readonly Route[] = [
     statuses: { 200: "One page of instances." },
     result: v.object({ machines: arrayOf(v.object({ id: string(), state, revision, version })), ...pageFields }),
     errors: ["UNKNOWN_MACHINE", "MACHINE_OUTDATED", "RANGE_CHANGED"],
-    operation: listStates,
+    operation: machineOperations.listStates,
     input: ({ params: { machine }, query }) => ({ machine, ...pageQueryOf(query) }),
     output: (page) => ({
       machines: page.states.map(({ id, stateJson, revision, version }) => ({
@@ -43,7 +42,7 @@ export const machineRoutes: readonly Route[] = [
     result: v.object({ state, revision: v.nullable(revision), version }),
     hasEtag: true,
     errors: ["UNKNOWN_MACHINE", "MACHINE_OUTDATED"],
-    operation: readState,
+    operation: machineOperations.readState,
     input: ({ params }) => params,
     output: (read, reply) => ({ state: parse(read.stateJson), ...tagged(reply, read) }),
   }),
@@ -55,7 +54,7 @@ export const machineRoutes: readonly Route[] = [
     headers: ["If-Match", "If-None-Match"],
     statuses: { 204: "The stored state was deleted." },
     errors: ["UNKNOWN_MACHINE", "KEY_NOT_FOUND", "REVISION_MISMATCH", "KEY_EXISTS"],
-    operation: deleteState,
+    operation: machineOperations.deleteState,
     input: ({ params, headers }) => ({ ...params, condition: deleteConditionOf(headers) }),
     output({ deleted }) {
       if (deleted === 0) throw new ServiceError("KEY_NOT_FOUND", "the instance has no stored state to delete");
@@ -73,7 +72,7 @@ export const machineRoutes: readonly Route[] = [
       ),
     }),
     errors: ["UNKNOWN_MACHINE"],
-    operation: listAlarms,
+    operation: machineOperations.listAlarms,
     input: ({ params }) => params,
     output: ({ alarms }) => ({
       alarms: alarms.map(({ name, atMs, transition, inputJson }) => {
@@ -102,7 +101,7 @@ export const machineRoutes: readonly Route[] = [
       "TRANSITION_FAILED",
       "MACHINE_OUTDATED",
     ],
-    operation: execute,
+    operation: machineOperations.execute,
     input: ({ params, body, headers }) => ({
       ...params,
       condition: conditionOf(headers),

@@ -1,8 +1,12 @@
-import { listMembers } from "@quorate/services/api/operations/cluster";
-import { registers, status } from "@quorate/services/api/operations/maintenance";
-import { anyUser } from "@quorate/services/auth/required-permissions";
-import { ServiceError } from "@quorate/services/base/error";
-import { checkReady, checkWhole, readyMsMax } from "@quorate/services/cluster/status";
+import {
+  ServiceError,
+  anyUser,
+  checkReady,
+  checkWhole,
+  clusterOperations,
+  maintenanceOperations,
+  readyMsMax,
+} from "@quorate/services/internal";
 import * as v from "valibot";
 import type { Metrics } from "../../telemetry/metrics.ts";
 import { count, text } from "../query.ts";
@@ -135,7 +139,7 @@ export const statusRoutes: readonly Route[] = [
     path: "/v1/status",
     statuses: { 200: "The status." },
     result: nodeStatus,
-    operation: status,
+    operation: maintenanceOperations.status,
     input: () => undefined,
     output: (shown) => shown,
   }),
@@ -146,7 +150,7 @@ export const statusRoutes: readonly Route[] = [
     path: "/v1/members",
     statuses: { 200: "The current members, and during a change the future ones as `joining`." },
     result: v.object({ clusterId: string(), epoch, joint, members, joining: members }),
-    operation: listMembers,
+    operation: clusterOperations.listMembers,
     input: () => undefined,
     output: (shown) => shown,
   }),
@@ -162,7 +166,7 @@ export const statusRoutes: readonly Route[] = [
     },
     statuses: { 200: "One page of registers." },
     result: v.object({ storeId: string(), registers: arrayOf(register), next }),
-    operation: registers,
+    operation: maintenanceOperations.registers,
     input: ({ query: { prefix = "", after, limit = 100 } }) => ({ prefix, after: after || undefined, limit }),
     output: (page) => page,
   }),

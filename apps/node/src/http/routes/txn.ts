@@ -1,7 +1,5 @@
 import { type Txn, TxnError, type TxnStep, readTxnDocument, txnOutcomes } from "@quorate/protos/contract";
-import { txn } from "@quorate/services/api/operations/kv";
-import { anyUser } from "@quorate/services/auth/required-permissions";
-import { invalid } from "@quorate/services/base/error";
+import { anyUser, invalid, kvOperations } from "@quorate/services/internal";
 import * as v from "valibot";
 import { txnResultInJson } from "../../base/txn-json.ts";
 import { jsonIn } from "../request-body.ts";
@@ -72,7 +70,7 @@ export const txnRoute: Route = route({
   statuses: { 200: "Whether all comparisons held, and one result for each operation of the branch that ran." },
   result: v.object({ succeeded: boolean(), results: arrayOf(stepResult) }),
   errors: ["LEASE_NOT_FOUND", "UNKNOWN_MACHINE", "UNKNOWN_TRANSITION", "REJECTED_BY_TRANSITION", "TRANSITION_FAILED"],
-  operation: txn,
+  operation: kvOperations.txn,
   precheck: { permission: () => anyUser },
   input: ({ body }) => body,
   output: (answer, _, { body }) => ({

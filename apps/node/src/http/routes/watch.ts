@@ -1,14 +1,20 @@
 import { Readable } from "node:stream";
 import type { FastifyReply } from "fastify";
 import { valueInJson } from "../../base/json-value.ts";
-import { anyUser } from "@quorate/services/auth/required-permissions";
-import { watchFor } from "@quorate/services/watch/authorized-watch";
-import { type ErrorReason, type ServiceError, invalid } from "@quorate/services/base/error";
-import type { WatchNotification, WatchRequest, Subscription } from "@quorate/services/watch/watch";
+import {
+  type ErrorReason,
+  type RequestContext,
+  type ServiceError,
+  type Subscription,
+  type WatchNotification,
+  type WatchRequest,
+  anyUser,
+  invalid,
+  watchFor,
+} from "@quorate/services/internal";
 import { sendThrown } from "../adapter.ts";
 import { flag, text } from "../query.ts";
 import { type Route, route } from "../route.ts";
-import type { RequestContext } from "@quorate/services/assembly/services";
 
 /** An idle stream sends a comment at this interval. */
 const heartbeatMs = 3_000;

@@ -3,7 +3,7 @@ import type { Encrypt } from "@quorate/transport-grpc";
 import type { Certificates } from "./certificates.ts";
 import { peerServerName } from "./names.ts";
 import { hasCertificate } from "./settings.ts";
-import type { RequestContext } from "@quorate/services/assembly/services";
+import type { RequestContext } from "@quorate/services/internal";
 
 /** Encrypts outgoing peer connections with the current certificate. */
 export function encryptWith(certificates: Certificates): Encrypt {

@@ -1,6 +1,6 @@
 import { memberWith } from "@quorate/membership";
 import type { ReplicaStatus } from "@quorate/replica";
-import { formatUrl, isWildcard } from "@quorate/services/base/url";
+import { formatUrl, isWildcard } from "@quorate/services/values";
 import type { StartOptions } from "../settings/options.ts";
 import { listedUrl } from "../settings/bootstrap-mode.ts";
 

@@ -6,7 +6,7 @@ import { ExitCode } from "../../base/exit-code.ts";
 import { tellAbsent } from "./absent.ts";
 import { seekAdmission } from "./admission.ts";
 import { foreignDirectory, standingIn, storeMismatch } from "./identity.ts";
-import { formatUrl, isWildcard } from "@quorate/services/base/url";
+import { formatUrl, isWildcard } from "@quorate/services/values";
 import { LogThrottle } from "../../base/log-throttle.ts";
 import { type PeerClient, peerClientAt } from "./peer-client.ts";
 import { seekReplacement } from "./replacement.ts";

@@ -1,7 +1,7 @@
 import type { Encrypt } from "@quorate/transport-grpc";
 import { ExitCode } from "../../base/exit-code.ts";
 import { passIn } from "../security/member-token.ts";
-import { formatUrl } from "@quorate/services/base/url";
+import { formatUrl } from "@quorate/services/values";
 import { PeerRequestError, peerClientAt } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";

@@ -1,7 +1,6 @@
 import type { MemberListResponseReceived, MemberReceived } from "@quorate/protos/contract";
 import { ExitCode } from "../../base/exit-code.ts";
-import { formatSizeBytes } from "@quorate/services/base/units";
-import { formatUrl } from "@quorate/services/base/url";
+import { formatSizeBytes, formatUrl } from "@quorate/services/values";
 import { type StartOptions, readOptions } from "../settings/options.ts";
 import { wordsOf } from "../settings/tls.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";

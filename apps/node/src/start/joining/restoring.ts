@@ -6,7 +6,7 @@ import type { BackupFiles } from "../../backup/files.ts";
 import type { Entry } from "../../backup/format/block.ts";
 import { BackupError } from "../../backup/format/problem.ts";
 import { ExitCode } from "../../base/exit-code.ts";
-import { RestoredFences } from "@quorate/services/leases/fencing-tokens";
+import { RestoredFences } from "@quorate/services/internal";
 import { systemRandom } from "@quorate/transport-grpc/system";
 import type { Logger } from "../../base/log.ts";
 import { memberNote } from "../member-note.ts";

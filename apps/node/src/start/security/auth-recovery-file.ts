@@ -2,7 +2,7 @@ import { open, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { syncDirectory } from "@quorate/store-level";
 import { removeSmallFile } from "../../base/small-file.ts";
-import type { UsersChange } from "@quorate/services/auth/change";
+import type { UsersChange } from "@quorate/services/internal";
 
 // Recovery for an administrator who has lost all credentials but can access a data directory. One store is not
 // authoritative, so it is not edited: the node applies the changes from this file through a quorum at its next start.

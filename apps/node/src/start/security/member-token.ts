@@ -2,10 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { membersOf } from "@quorate/membership";
 import { writeSmallFile } from "../../base/small-file.ts";
-import { hashOf, newToken } from "@quorate/services/auth/caller";
-import { operator } from "@quorate/services/auth/change";
-import { updateUsers } from "@quorate/services/auth/update-users";
-import type { Services } from "@quorate/services/assembly/services";
+import { type Services, hashOf, newToken, operator, updateUsers } from "@quorate/services/internal";
 
 // A starting member calls its peers to update its URL or replace a damaged store. For that it keeps its own token next
 // to its store; the token is valid while that store is a member.

@@ -3,11 +3,8 @@ import { membersOf } from "@quorate/membership";
 import type { ReplicaStatus } from "@quorate/replica";
 import type { PeerAuthentication, PeerCaller } from "@quorate/transport-grpc";
 import type { PeerVerification } from "../../net/tls/settings.ts";
-import type { Access } from "@quorate/services/auth/access";
-import { hashOf } from "@quorate/services/auth/caller";
-import type { PeerKeys } from "@quorate/services/auth/content";
+import { type Access, type PeerKeys, credentialOf, hashOf, keysIn, keysOf } from "@quorate/services/internal";
 import { type PeerKeyFile, peerKeyFileName } from "./peer-key-file.ts";
-import { credentialOf, keysIn, keysOf } from "@quorate/services/auth/peer-keys";
 
 export interface PeerAuthenticatorOptions {
   readonly access: Access;

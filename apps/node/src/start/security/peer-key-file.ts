@@ -3,8 +3,7 @@ import { join } from "node:path";
 import type { Clock } from "@quorate/replica";
 import type { Logger } from "../../base/log.ts";
 import { writeSmallFile } from "../../base/small-file.ts";
-import type { PeerKeys } from "@quorate/services/auth/content";
-import { credentialOf, keysIn } from "@quorate/services/auth/peer-keys";
+import { type PeerKeys, credentialOf, keysIn } from "@quorate/services/internal";
 
 export const peerKeyFileName = "quorate-peers.json";
 const retryMs = 1_000;

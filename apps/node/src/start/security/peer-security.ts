@@ -2,12 +2,9 @@ import { levelOf } from "@quorate/membership";
 import type { ReplicaStatus } from "@quorate/replica";
 import { commonNamesOf } from "@quorate/client/tls";
 import type { Certificates } from "../../net/tls/certificates.ts";
-import { operator } from "@quorate/services/auth/change";
-import { updateUsers } from "@quorate/services/auth/update-users";
+import { type Services, operator, updateUsers, withPeerKeys } from "@quorate/services/internal";
 import { PeerAuthenticator, type PeerAuthenticatorOptions } from "./peer-authenticator.ts";
 import { PeerKeyFile } from "./peer-key-file.ts";
-import { withPeerKeys } from "@quorate/services/auth/peer-keys";
-import type { Services } from "@quorate/services/assembly/services";
 
 const retryMs = 1_000;
 

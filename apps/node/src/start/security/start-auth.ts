@@ -1,9 +1,6 @@
-import { ServiceError } from "@quorate/services/base/error";
-import { type UsersChange, operator } from "@quorate/services/auth/change";
-import { updateUsers } from "@quorate/services/auth/update-users";
+import { ServiceError, type Services, type UsersChange, operator, updateUsers } from "@quorate/services/internal";
 import { notesIn, removeNotes } from "./auth-recovery-file.ts";
 import { introduceSelf } from "./member-token.ts";
-import type { Services } from "@quorate/services/assembly/services";
 
 /** The retry interval while there is no quorum. */
 const againMs = 1_000;

@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import type { NodeId, Target } from "@quorate/membership";
-import { type NodeUrl, formatUrl, isWildcard } from "@quorate/services/base/url";
+import { type NodeUrl, formatUrl, isWildcard } from "@quorate/services/values";
 import type { Membership } from "../member-note.ts";
 import { UsageError } from "./sources.ts";
 

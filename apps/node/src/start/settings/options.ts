@@ -4,9 +4,16 @@ import type { NodeId, Target } from "@quorate/membership";
 import * as v from "valibot";
 import { type BackupFiles, standard } from "../../backup/files.ts";
 import { type LogFormat, type LogLevel, logFormats, logLevels } from "../../base/log.ts";
-import { parseDurationMs, parseSizeBytes } from "@quorate/services/base/units";
+import {
+  type NodeUrl,
+  formatUrl,
+  isLoopback,
+  parseDurationMs,
+  parseListenUrl,
+  parsePeerUrl,
+  parseSizeBytes,
+} from "@quorate/services/values";
 import { type TlsSettings, hasCertificate } from "../../net/tls/settings.ts";
-import { type NodeUrl, formatUrl, isLoopback, parseListenUrl, parsePeerUrl } from "@quorate/services/base/url";
 import type { FlagName } from "./flags.ts";
 import { type GivenFlags, UsageError } from "./sources.ts";
 import { tlsOf } from "./tls.ts";

@@ -1,6 +1,6 @@
 import { dirname, resolve } from "node:path";
 import { standard } from "../../backup/files.ts";
-import { lossyPart } from "@quorate/services/base/json-text";
+import { lossyPart } from "@quorate/services/values";
 import { type FlagName, environmentName, flags } from "./flags.ts";
 import { readTextFile } from "./text-file.ts";
 

@@ -1,5 +1,5 @@
 import type { About, Group, Totals } from "../../../backup/format/about.ts";
-import { formatDurationMs } from "@quorate/services/base/units";
+import { formatDurationMs } from "@quorate/services/values";
 import type { WriteOut } from "../../arguments.ts";
 import { cellOf, writeJson, writeRows } from "../../output.ts";
 import type { Sink } from "../../shell.ts";

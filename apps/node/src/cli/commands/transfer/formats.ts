@@ -1,5 +1,4 @@
-import { ttlMsMax } from "@quorate/services/base/limits";
-import { lossyPart } from "@quorate/services/base/json-text";
+import { lossyPart, ttlMsMax } from "@quorate/services/values";
 import { BadRecord, type JsonRecord, type Position } from "./json-records.ts";
 
 /** The output of `quorate export`, `etcdctl get -w json` and `consul kv export`. */

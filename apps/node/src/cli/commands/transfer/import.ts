@@ -1,4 +1,4 @@
-import { ttlMsMax, ttlMsMin } from "@quorate/services/base/limits";
+import { ttlMsMax, ttlMsMin } from "@quorate/services/values";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { durationArgument } from "../../arguments.ts";
 import { type Session, type CommandKind, checkPrefix, run, defineCommand, usageError } from "../../command.ts";

@@ -1,6 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { keyBytesMax } from "@quorate/services/base/context";
-import { ttlMsMin } from "@quorate/services/base/limits";
+import { keyBytesMax, ttlMsMin } from "@quorate/services/values";
 import type { SourceEntry } from "./formats.ts";
 import { BadRecord, type Position } from "./json-records.ts";
 
