@@ -1,6 +1,7 @@
 // The codecs that a client needs. This entry point loads no gRPC library.
 
-import { type Definitions, services as all } from "./services.ts";
+import type { Definitions } from "./gen/services.ts";
+import { services as all } from "./services.ts";
 
 export { decodeErrorDetails, errorDetailsKey } from "./error-details.ts";
 export { safeInteger } from "./longs.ts";

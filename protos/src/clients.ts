@@ -1,16 +1,8 @@
 import type { IncomingHttpHeaders } from "node:http2";
 import { CallCredentials, ChannelCredentials, Metadata, makeClientConstructor } from "@grpc/grpc-js";
 import type { ClientOptions, ServiceDefinition } from "@grpc/grpc-js";
-import type { AuthClient } from "./gen/quorate/v1/Auth.ts";
-import type { ClusterClient } from "./gen/quorate/v1/Cluster.ts";
-import type { KVClient } from "./gen/quorate/v1/KV.ts";
-import type { LeaseClient } from "./gen/quorate/v1/Lease.ts";
-import type { LockClient } from "./gen/quorate/v1/Lock.ts";
-import type { MachineClient } from "./gen/quorate/v1/Machine.ts";
-import type { MaintenanceClient } from "./gen/quorate/v1/Maintenance.ts";
-import type { PeerClient } from "./gen/quorate/v1/Peer.ts";
-import type { SessionClient } from "./gen/quorate/v1/Session.ts";
-import type { WatchClient } from "./gen/quorate/v1/Watch.ts";
+import type { ClientInstances } from "./gen/services.ts";
+import { byService } from "./services.ts";
 
 /** The constructor of a grpc-js client class. */
 export type ClientConstructor<Client> = new (
@@ -20,32 +12,10 @@ export type ClientConstructor<Client> = new (
 ) => Client;
 
 /** The grpc-js callback client class of each service. */
-export interface Clients {
-  readonly KV: ClientConstructor<KVClient>;
-  readonly Machine: ClientConstructor<MachineClient>;
-  readonly Cluster: ClientConstructor<ClusterClient>;
-  readonly Maintenance: ClientConstructor<MaintenanceClient>;
-  readonly Peer: ClientConstructor<PeerClient>;
-  readonly Session: ClientConstructor<SessionClient>;
-  readonly Watch: ClientConstructor<WatchClient>;
-  readonly Lease: ClientConstructor<LeaseClient>;
-  readonly Lock: ClientConstructor<LockClient>;
-  readonly Auth: ClientConstructor<AuthClient>;
-}
+export type Clients = { readonly [Name in keyof ClientInstances]: ClientConstructor<ClientInstances[Name]> };
 
 export function clientsOf(services: Readonly<Record<keyof Clients, ServiceDefinition>>): Clients {
-  return {
-    KV: clientOf<KVClient>(services.KV, "KV"),
-    Machine: clientOf<MachineClient>(services.Machine, "Machine"),
-    Cluster: clientOf<ClusterClient>(services.Cluster, "Cluster"),
-    Maintenance: clientOf<MaintenanceClient>(services.Maintenance, "Maintenance"),
-    Peer: clientOf<PeerClient>(services.Peer, "Peer"),
-    Session: clientOf<SessionClient>(services.Session, "Session"),
-    Watch: clientOf<WatchClient>(services.Watch, "Watch"),
-    Lease: clientOf<LeaseClient>(services.Lease, "Lease"),
-    Lock: clientOf<LockClient>(services.Lock, "Lock"),
-    Auth: clientOf<AuthClient>(services.Auth, "Auth"),
-  };
+  return byService((name) => clientOf(services[name], name));
 }
 
 type Method = (this: unknown, ...args: readonly unknown[]) => unknown;
@@ -54,7 +24,7 @@ type Method = (this: unknown, ...args: readonly unknown[]) => unknown;
  * Creates the client class of a service. A program can have several copies of grpc-js installed, and each rejects the
  * credentials and metadata of the others. This class accepts them from any copy.
  */
-function clientOf<Client>(service: ServiceDefinition, name: string): ClientConstructor<Client> {
+function clientOf(service: ServiceDefinition, name: string): ClientConstructor<unknown> {
   const Stub = makeClientConstructor(service, name);
   class AnyCopy extends Stub {
     constructor(address: string, credentials: ChannelCredentials, options?: ClientOptions) {
@@ -68,7 +38,7 @@ function clientOf<Client>(service: ServiceDefinition, name: string): ClientConst
     // Keep the method definition that grpc-js attaches to the function.
     Object.defineProperty(AnyCopy.prototype, method, { value: Object.assign(withOwn, call), enumerable: true });
   }
-  return AnyCopy as unknown as ClientConstructor<Client>;
+  return AnyCopy;
 }
 
 function ownCredentials(credentials: ChannelCredentials): ChannelCredentials {

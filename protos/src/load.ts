@@ -6,7 +6,8 @@ import { definitionOf } from "./definitions.ts";
 import { descriptors } from "./gen/descriptors.ts";
 import type { Hello, Hello__Output as HelloReceived } from "./gen/quorate/v1/Hello.ts";
 import { schema } from "./gen/schema.ts";
-import type { Definitions } from "./services.ts";
+import type { Definitions } from "./gen/services.ts";
+import { byService } from "./services.ts";
 
 // These options must match the `generate` script in package.json. uint64 fields decode to strings, and bytes fields to
 // views of the received message.
@@ -35,18 +36,9 @@ export const packageDefinition: PackageDefinition = Object.fromEntries(
 );
 
 /** The service definitions of `quorate.v1`, for servers and clients. */
-export const services: { readonly [Name in keyof Definitions]: Definitions[Name] } = {
-  KV: definition("quorate.v1.KV"),
-  Machine: definition("quorate.v1.Machine"),
-  Cluster: definition("quorate.v1.Cluster"),
-  Maintenance: definition("quorate.v1.Maintenance"),
-  Peer: definition("quorate.v1.Peer"),
-  Session: definition("quorate.v1.Session"),
-  Watch: definition("quorate.v1.Watch"),
-  Lease: definition("quorate.v1.Lease"),
-  Lock: definition("quorate.v1.Lock"),
-  Auth: definition("quorate.v1.Auth"),
-};
+export const services: { readonly [Name in keyof Definitions]: Definitions[Name] } = byService((name) =>
+  definition(`quorate.v1.${name}`),
+);
 
 /** The typed grpc-js callback clients: `new clients.KV("127.0.0.1:4270", credentials.createInsecure())`. */
 export const clients: Clients = clientsOf(services);

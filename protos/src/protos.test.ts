@@ -24,17 +24,17 @@ afterEach(() => {
 
 describe("the service definitions", () => {
   it("are those of quorate.v1, with reflection's view of them", () => {
-    expect(Object.keys(services)).toEqual([
-      "KV",
-      "Machine",
+    expect(Object.keys(services).toSorted()).toEqual([
+      "Auth",
       "Cluster",
+      "KV",
+      "Lease",
+      "Lock",
+      "Machine",
       "Maintenance",
       "Peer",
       "Session",
       "Watch",
-      "Lease",
-      "Lock",
-      "Auth",
     ]);
     for (const [name, service] of Object.entries(services)) {
       expect(packageDefinition[`quorate.v1.${name}`]).toBe(service);

@@ -1,50 +1,21 @@
 import { codecOf } from "./codec.ts";
 import { definitionOf } from "./definitions.ts";
-import type { AuthDefinition } from "./gen/quorate/v1/Auth.ts";
-import type { ClusterDefinition } from "./gen/quorate/v1/Cluster.ts";
-import type { KVDefinition } from "./gen/quorate/v1/KV.ts";
-import type { LeaseDefinition } from "./gen/quorate/v1/Lease.ts";
-import type { LockDefinition } from "./gen/quorate/v1/Lock.ts";
-import type { MachineDefinition } from "./gen/quorate/v1/Machine.ts";
-import type { MaintenanceDefinition } from "./gen/quorate/v1/Maintenance.ts";
-import type { PeerDefinition } from "./gen/quorate/v1/Peer.ts";
-import type { SessionDefinition } from "./gen/quorate/v1/Session.ts";
-import type { WatchDefinition } from "./gen/quorate/v1/Watch.ts";
+import { type Definitions, serviceNames } from "./gen/services.ts";
 
 /** A method definition without the descriptors for reflection. */
 type Method<Loaded> = Omit<Loaded, "requestType" | "responseType" | "options">;
 
 type Service<Loaded> = { readonly [Name in keyof Loaded]: Method<Loaded[Name]> };
 
-/** The generated types of the `quorate.v1` service definitions. */
-export interface Definitions {
-  readonly KV: KVDefinition;
-  readonly Machine: MachineDefinition;
-  readonly Cluster: ClusterDefinition;
-  readonly Maintenance: MaintenanceDefinition;
-  readonly Peer: PeerDefinition;
-  readonly Session: SessionDefinition;
-  readonly Watch: WatchDefinition;
-  readonly Lease: LeaseDefinition;
-  readonly Lock: LockDefinition;
-  readonly Auth: AuthDefinition;
+/** The service definitions of `quorate.v1`, built from the generated schema without loading a protobuf library. */
+export const services: { readonly [Name in keyof Definitions]: Service<Definitions[Name]> } = byService(serviceOf);
+
+/** Creates a table with one entry for each service. The caller gives the type of the table. */
+export function byService<Table>(create: (name: keyof Definitions) => unknown): Table {
+  return Object.fromEntries(serviceNames.map((name) => [name, create(name)])) as Table;
 }
 
-/** The service definitions of `quorate.v1`, built from the generated schema without loading a protobuf library. */
-export const services: { readonly [Name in keyof Definitions]: Service<Definitions[Name]> } = {
-  KV: serviceOf("KV"),
-  Machine: serviceOf("Machine"),
-  Cluster: serviceOf("Cluster"),
-  Maintenance: serviceOf("Maintenance"),
-  Peer: serviceOf("Peer"),
-  Session: serviceOf("Session"),
-  Watch: serviceOf("Watch"),
-  Lease: serviceOf("Lease"),
-  Lock: serviceOf("Lock"),
-  Auth: serviceOf("Auth"),
-};
-
-function serviceOf<Definition>(service: string): Definition {
+function serviceOf(service: string): object {
   const methods = Object.entries(definitionOf(`quorate.v1.${service}`)?.methods ?? {});
   return Object.fromEntries(
     methods.map(([name, { requestType, responseType, requestStream = false, responseStream = false }]) => {
@@ -63,5 +34,5 @@ function serviceOf<Definition>(service: string): Definition {
       };
       return [name, method];
     }),
-  ) as Definition;
+  );
 }
