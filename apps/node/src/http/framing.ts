@@ -2,9 +2,9 @@ import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { ConnectionError } from "fastify";
 import { connectionOf, excessBytes } from "./connection.ts";
-import { HttpError, problemType, titleOf } from "./problem.ts";
+import { problemType, rejection, titleOf } from "./problem.ts";
 
-/** Throws an {@link HttpError} for headers that HTTP forbids but the parser accepts. */
+/** Throws an HttpError for headers that HTTP forbids but the parser accepts. */
 export function checkHead({ httpVersion, headers, rawHeaders }: IncomingMessage): void {
   if (httpVersion === "1.1" && headers.host === undefined)
     throw rejection(400, "an HTTP/1.1 request must have a Host header");
@@ -53,8 +53,4 @@ function writeProblem(socket: Socket, status: number, detail: string): void {
   const body = JSON.stringify(facts);
   const head = `HTTP/1.1 ${status} ${title}\r\ncontent-type: ${problemType}\r\ncontent-length: ${Buffer.byteLength(body)}`;
   socket.end(`${head}\r\nconnection: close\r\n\r\n${body}`);
-}
-
-function rejection(status: number, detail: string): HttpError {
-  return new HttpError(status, "INVALID_ARGUMENT", detail);
 }

@@ -36,18 +36,18 @@ export class HttpError extends Error {
     | "ORIGIN_NOT_ALLOWED";
   readonly headers: Readonly<Record<string, string>>;
 
-  constructor(
-    status: number,
-    reason: HttpError["reason"],
-    message: string,
-    headers: Readonly<Record<string, string>> = {},
-  ) {
+  constructor(status: number, reason: HttpError["reason"], message: string, headers: HttpError["headers"] = {}) {
     super(message);
     this.name = "HttpError";
     this.status = status;
     this.reason = reason;
     this.headers = headers;
   }
+}
+
+/** Creates the error for a request that violates HTTP or uses an unsupported part of it. */
+export function rejection(status: number, detail: string, headers?: HttpError["headers"]): HttpError {
+  return new HttpError(status, "INVALID_ARGUMENT", detail, headers);
 }
 
 /** The error for a path with an invalid percent-encoding. */

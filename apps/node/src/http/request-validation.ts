@@ -1,7 +1,7 @@
 import type { FastifyRequest } from "fastify";
 import { routeOf } from "./adapter.ts";
 import { isSafe } from "./connection.ts";
-import { HttpError } from "./problem.ts";
+import { rejection } from "./problem.ts";
 import type { Route } from "./route.ts";
 import { splitTarget } from "./target.ts";
 
@@ -71,8 +71,4 @@ function checkQuery(route: Route, query: string): void {
     ...(known === undefined || isKey ? ["write a ? that is part of a name as %3F"] : []),
   ];
   throw rejection(400, `unknown query parameter ${JSON.stringify(unknown.slice(0, 100))}; ${advice.join("; ")}`);
-}
-
-function rejection(status: number, detail: string, headers: Readonly<Record<string, string>> = {}): HttpError {
-  return new HttpError(status, "INVALID_ARGUMENT", detail, headers);
 }

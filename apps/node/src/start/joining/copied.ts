@@ -2,7 +2,7 @@ import type { Encrypt } from "@quorate/transport-grpc";
 import { ExitCode } from "../../base/exit-code.ts";
 import { passIn } from "../security/member-token.ts";
 import { formatUrl } from "@quorate/services/values";
-import { PeerRequestError, peerClientAt } from "./peer-client.ts";
+import { membersAt } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 import { memberNote } from "../member-note.ts";
@@ -16,24 +16,10 @@ export async function refuseCopy({ dataDirectory, listen }: StartOptions, encryp
   // This process has bound that address, so no other node can be there.
   if (note === undefined || note.address === formatUrl(listen)) return;
   const { node, cluster, stores, address } = note;
-  const isSecure = address.startsWith("https:");
-  const peer = peerClientAt(
-    address,
-    new AbortController().signal,
-    isSecure ? encrypt : undefined,
-    await passIn(dataDirectory),
-  );
-  try {
-    const { header, members } = await peer.members();
-    // If the address reaches this node through a proxy or an alias, the request fails, because it is not ready yet.
-    if (header?.clusterId !== cluster || header.member !== node) return;
-    if (!members.some(({ name, storeId }) => name === node && stores.includes(storeId))) return;
-  } catch (error) {
-    if (error instanceof PeerRequestError) return;
-    throw error;
-  } finally {
-    peer.close();
-  }
+  const list = await membersAt(address, new AbortController().signal, encrypt, await passIn(dataDirectory));
+  // If the address reaches this node through a proxy or an alias, the request fails, because it is not ready yet.
+  if (list?.header?.clusterId !== cluster || list.header.member !== node) return;
+  if (!list.members.some(({ name, storeId }) => name === node && stores.includes(storeId))) return;
   const message =
     `${node} is already running at ${address} with the same store as ${dataDirectory}, so one data directory is a copy. ` +
     "To move the member, stop it there first. To test a copy, start it on a network that cannot reach the cluster.";

@@ -2,7 +2,7 @@ import { memberWith } from "@quorate/membership";
 import { OperationError, type Replica } from "@quorate/replica";
 import { passIn } from "../security/member-token.ts";
 import { standingIn } from "./identity.ts";
-import { PeerRequestError, type PeerClient, peerClientAt } from "./peer-client.ts";
+import { PeerRequestError, type PeerClient, membersAt, peerClientAt } from "./peer-client.ts";
 import type { BootstrapMode } from "../settings/bootstrap-mode.ts";
 import { backoff } from "./backoff.ts";
 import type { Bootstrap } from "./context.ts";
@@ -50,22 +50,8 @@ export async function followAddress(bootstrap: Bootstrap): Promise<void> {
  */
 async function leadsHere(known: string, { replica, options, signal, encrypt }: Bootstrap): Promise<boolean> {
   if (options.advertiseUrl !== undefined) return false;
-  // Dial with the configured scheme only: an `http://` address is stale if this node now requires TLS there.
-  const peer = peerClientAt(
-    known,
-    signal,
-    known.startsWith("https:") ? encrypt : undefined,
-    await passIn(options.dataDirectory),
-  );
-  try {
-    const { header } = await peer.members();
-    return header?.clusterId === replica.status().cluster && header?.member === options.name;
-  } catch (error) {
-    if (error instanceof PeerRequestError) return false;
-    throw error;
-  } finally {
-    peer.close();
-  }
+  const { header } = (await membersAt(known, signal, encrypt, await passIn(options.dataDirectory))) ?? {};
+  return header?.member === options.name && header.clusterId === replica.status().cluster;
 }
 
 function knownAddress(replica: Replica): string | undefined {

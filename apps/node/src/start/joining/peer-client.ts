@@ -70,6 +70,27 @@ export function peerClientAt(url: string, signal: AbortSignal, encrypt?: Encrypt
   };
 }
 
+/**
+ * Returns the member list of the node at a URL, or undefined if the request fails. It uses only the URL's scheme: an
+ * `http://` address is stale if the node now requires TLS there.
+ */
+export async function membersAt(
+  url: string,
+  signal: AbortSignal,
+  encrypt: Encrypt | undefined,
+  token: string | undefined,
+): Promise<MemberListResponseReceived | undefined> {
+  const peer = peerClientOver(url, signal, url.startsWith("https:") ? encrypt : undefined, token);
+  try {
+    return await peer.members();
+  } catch (error) {
+    if (error instanceof PeerRequestError) return undefined;
+    throw error;
+  } finally {
+    peer.close();
+  }
+}
+
 function peerClientOver(
   url: string,
   signal: AbortSignal,
