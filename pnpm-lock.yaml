@@ -144,6 +144,9 @@ catalogs:
     prom-client:
       specifier: 15.1.3
       version: 15.1.3
+    protobufjs:
+      specifier: 7.6.6
+      version: 7.6.6
     publint:
       specifier: 0.3.25
       version: 0.3.25
@@ -659,6 +662,9 @@ importers:
       oxlint-tsgolint:
         specifier: 'catalog:'
         version: 7.0.2007
+      protobufjs:
+        specifier: 'catalog:'
+        version: 7.6.6
       publint:
         specifier: 'catalog:'
         version: 0.3.25

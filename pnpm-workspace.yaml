@@ -80,6 +80,7 @@ catalog:
   playwright-core: 1.65.1
   preact: 11.2.0
   prom-client: 15.1.3
+  protobufjs: 7.6.6
   publint: 0.3.25
   typedoc: 0.28.20
   typedoc-plugin-markdown: 4.14.1

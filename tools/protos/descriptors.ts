@@ -1,62 +1,14 @@
 import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
+import protobuf, { type Enum, type Field, type ReflectionObject, type Service, type Type } from "protobufjs";
+import descriptor from "protobufjs/ext/descriptor/index.js";
 import { root } from "../workspace.ts";
 
 // Compiles the proto files to the descriptors that protoc would produce, for gRPC reflection. protobufjs parses them,
 // but its own descriptors lose file names, imports, JSON names and `optional`.
 
-/** The parts of protobufjs's reflection objects that are needed here. */
-interface Declaration {
-  readonly name: string;
-  /** Starts with a dot. */
-  readonly fullName: string;
-  readonly filename: string | null;
-  readonly nestedArray?: readonly Declaration[];
-  readonly fieldsArray?: readonly Field[];
-  readonly oneofsArray?: readonly { readonly name: string }[];
-  readonly values?: Readonly<Record<string, number>>;
-  readonly methodsArray?: readonly Method[];
-  readonly reserved?: readonly (string | readonly [first: number, last: number])[];
-}
-
-interface Field {
-  readonly name: string;
-  readonly id: number;
-  readonly type: string;
-  readonly keyType?: string;
-  readonly repeated?: boolean;
-  readonly resolvedType?: Declaration | null;
-  readonly partOf?: { readonly name: string } | null;
-  readonly options?: { readonly proto3_optional?: boolean; readonly packed?: boolean; readonly deprecated?: boolean };
-}
-
-interface Method {
-  readonly name: string;
-  readonly resolvedRequestType: Declaration;
-  readonly resolvedResponseType: Declaration;
-  readonly requestStream?: boolean;
-  readonly responseStream?: boolean;
-}
-
-interface Root {
-  resolvePath: (origin: string, target: string) => string;
-  loadSync(files: readonly string[], options: object): Root;
-  resolveAll(): Root;
-  lookup(name: string): Declaration & { readonly options?: { readonly go_package?: string } };
-}
-
-interface Protobuf {
-  readonly Root: new () => Root;
-  parse(source: string): { readonly package: string; readonly imports?: readonly string[]; readonly root: Root };
-}
-
 const folder = join(root, "protos");
-const load = createRequire(createRequire(join(folder, "package.json")).resolve("@grpc/proto-loader"));
-const protobuf = load("protobufjs") as Protobuf;
-const { FileDescriptorProto } = load("protobufjs/ext/descriptor") as {
-  readonly FileDescriptorProto: { fromObject(file: object): object; encode(file: object): { finish(): Buffer } };
-};
+const { FileDescriptorProto } = descriptor;
 
 /** protobufjs has this file built in, so there is no source to read. */
 const any = { name: "google/protobuf/any.proto", goPackage: "google.golang.org/protobuf/types/known/anypb" };
@@ -65,20 +17,22 @@ const any = { name: "google/protobuf/any.proto", goPackage: "google.golang.org/p
 export function descriptorsModule(files: readonly string[]): string {
   const loaded = new protobuf.Root();
   loaded.resolvePath = (_origin, target) => (target === any.name ? target : join(folder, target));
-  loaded.loadSync(files, { keepCase: true }).resolveAll();
+  loaded.loadSync([...files], { keepCase: true }).resolveAll();
   const descriptors: Record<string, Record<string, string>> = {
     [any.name]: partsOf({ name: any.name, package: "google.protobuf", options: { goPackage: any.goPackage } }, [
-      loaded.lookup("google.protobuf.Any"),
+      loaded.lookupType("google.protobuf.Any"),
     ]),
   };
   const names = new Set(files);
   for (const name of names) {
     const path = join(folder, name);
-    const { package: scope, imports = [], root: alone } = protobuf.parse(readFileSync(path, "utf8"));
+    const { package: scope = "", imports = [], root: alone } = protobuf.parse(readFileSync(path, "utf8"));
     for (const imported of imports) if (imported !== any.name) names.add(imported);
-    const goPackage = alone.lookup(scope).options?.go_package;
+    const goPackage: unknown = alone.lookup(scope)?.getOption("go_package");
     if (goPackage === undefined) throw new Error(`${name} must have the option go_package`);
-    const declarations = loaded.lookup(scope).nestedArray?.filter(({ filename }) => filename === path) ?? [];
+    const declarations = (loaded.lookup(scope) as protobuf.Namespace).nestedArray.filter(
+      (one) => one.filename === path,
+    );
     descriptors[name] = partsOf({ name, package: scope, dependency: imports, options: { goPackage } }, declarations);
   }
   return `// Generated from the proto files. Each file's parts are base64; concatenated, they are its FileDescriptorProto.
@@ -88,25 +42,27 @@ export const descriptors: Readonly<Record<string, Readonly<Record<string, string
 }
 
 /** One part per declaration, so that a diff names what changed. */
-function partsOf(header: object, declarations: readonly Declaration[]): Record<string, string> {
+function partsOf(header: object, declarations: readonly ReflectionObject[]): Record<string, string> {
   const encoded = (part: object): string =>
-    FileDescriptorProto.encode(FileDescriptorProto.fromObject(part)).finish().toString("base64");
+    Buffer.from(FileDescriptorProto.encode(FileDescriptorProto.fromObject(part)).finish()).toString("base64");
   const parts = declarations.map((declaration) => [declaration.name, encoded(grouped([declaration]))] as const);
   return { "": encoded({ ...header, syntax: "proto3" }), ...Object.fromEntries(parts) };
 }
 
-function grouped(declarations: readonly Declaration[]): Record<"messageType" | "enumType" | "service", object[]> {
+function grouped(declarations: readonly ReflectionObject[]): Record<"messageType" | "enumType" | "service", object[]> {
   return {
-    messageType: declarations.filter(({ fieldsArray }) => fieldsArray !== undefined).map(messageOf),
-    enumType: declarations.filter(({ values }) => values !== undefined).map(enumOf),
-    service: declarations.filter(({ methodsArray }) => methodsArray !== undefined).map(serviceOf),
+    messageType: declarations.filter((one) => one instanceof protobuf.Type).map(messageOf),
+    enumType: declarations.filter((one) => one instanceof protobuf.Enum).map(enumOf),
+    service: declarations.filter((one) => one instanceof protobuf.Service).map(serviceOf),
   };
 }
 
-function messageOf(message: Declaration): object {
-  const { name, fullName, fieldsArray: fields = [], oneofsArray = [], nestedArray = [] } = message;
+function messageOf(message: Type): object {
+  const { name, fullName, fieldsArray: fields, oneofsArray, nestedArray } = message;
   // An optional field is alone in a synthetic oneof. These must follow the declared ones.
-  const synthetic = fields.filter(({ options }) => options?.proto3_optional).map(({ partOf }) => partOf?.name);
+  const synthetic = fields
+    .filter((field) => field.getOption("proto3_optional") === true)
+    .map(({ partOf }) => partOf?.name);
   const oneofs = [...oneofsArray.map(({ name }) => name).filter((name) => !synthetic.includes(name)), ...synthetic];
   const { messageType, enumType } = grouped(nestedArray);
   return {
@@ -114,9 +70,11 @@ function messageOf(message: Declaration): object {
     field: fields.map((field) => ({
       ...fieldOf(field),
       ...(field.partOf ? { oneofIndex: oneofs.indexOf(field.partOf.name) } : {}),
-      ...(field.keyType === undefined
-        ? {}
-        : { label: "LABEL_REPEATED", type: "TYPE_MESSAGE", typeName: `${fullName}.${entryNameOf(field)}` }),
+      ...(field.map && {
+        label: "LABEL_REPEATED",
+        type: "TYPE_MESSAGE",
+        typeName: `${fullName}.${entryNameOf(field)}`,
+      }),
     })),
     nestedType: [...messageType, ...fields.flatMap(mapEntryOf)],
     enumType,
@@ -125,9 +83,16 @@ function messageOf(message: Declaration): object {
   };
 }
 
-function fieldOf({ name, id, type, repeated, resolvedType, options = {} }: Field): object {
-  const { proto3_optional: proto3Optional, ...declared } = options;
-  const kind = resolvedType ? (resolvedType.values === undefined ? "message" : "enum") : type;
+function fieldOf({
+  name,
+  id,
+  type,
+  repeated,
+  resolvedType,
+  options = {},
+}: Pick<Field, "name" | "id" | "type"> & Partial<Field>): object {
+  const { proto3_optional: proto3Optional, ...declared }: Record<string, unknown> = options;
+  const kind = resolvedType ? (resolvedType instanceof protobuf.Enum ? "enum" : "message") : type;
   return {
     name,
     number: id,
@@ -141,22 +106,22 @@ function fieldOf({ name, id, type, repeated, resolvedType, options = {} }: Field
 }
 
 function mapEntryOf(field: Field): readonly object[] {
-  if (field.keyType === undefined) return [];
+  if (!(field instanceof protobuf.MapField)) return [];
   const key = fieldOf({ name: "key", id: 1, type: field.keyType });
-  const value = fieldOf({ name: "value", id: 2, type: field.type, resolvedType: field.resolvedType ?? null });
+  const value = fieldOf({ name: "value", id: 2, type: field.type, resolvedType: field.resolvedType });
   return [{ name: entryNameOf(field), field: [key, value], options: { mapEntry: true } }];
 }
 
-function enumOf(declaration: Declaration): object {
-  const value = Object.entries(declaration.values ?? {}).map(([name, number]) => ({ name, number }));
+function enumOf(declaration: Enum): object {
+  const value = Object.entries(declaration.values).map(([name, number]) => ({ name, number }));
   return { name: declaration.name, value, ...reservedOf(declaration, 0) };
 }
 
-function serviceOf({ name, methodsArray = [] }: Declaration): object {
+function serviceOf({ name, methodsArray }: Service): object {
   const method = methodsArray.map((one) => ({
     name: one.name,
-    inputType: one.resolvedRequestType.fullName,
-    outputType: one.resolvedResponseType.fullName,
+    inputType: one.resolvedRequestType?.fullName,
+    outputType: one.resolvedResponseType?.fullName,
     clientStreaming: one.requestStream,
     serverStreaming: one.responseStream,
   }));
@@ -164,16 +129,16 @@ function serviceOf({ name, methodsArray = [] }: Declaration): object {
 }
 
 /** The end of a reserved range is exclusive in a message and inclusive in an enum. */
-function reservedOf({ reserved = [] }: Declaration, endOffset: 0 | 1): object {
+function reservedOf({ reserved = [] }: Partial<Pick<Type, "reserved">>, endOffset: 0 | 1): object {
   return {
     reservedName: reserved.filter((one) => typeof one === "string"),
     reservedRange: reserved.flatMap((one) =>
-      typeof one === "string" ? [] : { start: one[0], end: one[1] + endOffset },
+      typeof one === "string" ? [] : { start: one[0], end: (one.at(1) ?? 0) + endOffset },
     ),
   };
 }
 
-function entryNameOf({ name }: Field): string {
+function entryNameOf({ name }: ReflectionObject): string {
   return camelCase(`_${name}_entry`);
 }
 

@@ -1,7 +1,7 @@
+import type { Type } from "protobufjs";
 import {
   type Field,
   type Message,
-  type ParsedType,
   type Property,
   type Scalar,
   type ValueType,
@@ -24,7 +24,7 @@ const scalars: Readonly<Record<Scalar, { type: string; method: string; zero: str
 const elementsMax: Readonly<Record<string, number>> = { TxnRequest: 4_096 };
 
 /** Returns the source of `protos/src/gen/session-codec.ts`. */
-export function sessionCodecModule(roots: readonly ParsedType[]): string {
+export function sessionCodecModule(roots: readonly Type[]): string {
   const parts = modelsOf(roots).flatMap((message) => [
     typeDeclaration(message),
     reader(message),

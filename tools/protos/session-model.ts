@@ -1,27 +1,10 @@
+import protobuf from "protobufjs";
+
 // Maps the messages of session.proto to the object form that `readRequests` and `writeResponse` use:
 // - uint64 is a number, and an enum is its name, or undefined for an unknown value;
 // - a oneof is one property holding a tagged object, `{ kind: "put", ...fields }` or `{ kind: "revision", revision }`;
 // - a message that consists of a single oneof is that tagged object;
 // - only the top-level message has a response header.
-
-/** The parts of a protobufjs message type that the generator uses. */
-export interface ParsedType {
-  readonly name: string;
-  readonly comment: string | null;
-  readonly fieldsArray?: readonly ParsedField[];
-  readonly values?: Readonly<Record<string, number>>;
-}
-
-interface ParsedField {
-  readonly name: string;
-  readonly id: number;
-  readonly type: string;
-  readonly comment: string | null;
-  readonly keyType?: string;
-  readonly repeated: boolean;
-  readonly resolvedType: ParsedType | null;
-  readonly partOf: { readonly name: string; readonly comment: string | null } | null;
-}
 
 export type Scalar = "string" | "bytes" | "bool" | "uint32" | "uint64";
 
@@ -90,16 +73,16 @@ const lastRequiredField: Readonly<Record<string, number>> = {
 };
 
 /** Returns the models of these messages and of every message that they contain. */
-export function modelsOf(roots: readonly ParsedType[]): readonly Message[] {
-  const models = new Map<ParsedType, Message>();
+export function modelsOf(roots: readonly protobuf.Type[]): readonly Message[] {
+  const models = new Map<protobuf.Type, Message>();
 
-  function modelOf(parsed: ParsedType): Message {
+  function modelOf(parsed: protobuf.Type): Message {
     const known = models.get(parsed);
     if (known !== undefined) return known;
-    const fields = (parsed.fieldsArray ?? []).filter(({ type }) => type !== "ResponseHeader" || roots.includes(parsed));
+    const fields = parsed.fieldsArray.filter(({ type }) => type !== "ResponseHeader" || roots.includes(parsed));
     const groups = Map.groupBy(fields, (field) => (shapeOf(field) === "oneof" ? field.partOf : field));
     const properties = [...groups.values()].map((group): Property => {
-      const [first, ...others] = group as [ParsedField, ...ParsedField[]];
+      const [first, ...others] = group as [protobuf.Field, ...protobuf.Field[]];
       const shape = shapeOf(first);
       const { name, comment } = (shape === "oneof" ? first.partOf : null) ?? first;
       const isOmittable = first.id > (lastRequiredField[parsed.name] ?? Number.POSITIVE_INFINITY);
@@ -110,16 +93,12 @@ export function modelsOf(roots: readonly ParsedType[]): readonly Message[] {
     return model;
   }
 
-  function fieldOf(field: ParsedField): Field {
+  function fieldOf(field: protobuf.Field): Field {
     const { name, id, type, resolvedType } = field;
     if (!isSupported(field)) throw new Error(`the session codec does not support the type of field ${name} = ${id}`);
     if (resolvedType === null) return { name, id, type: { kind: "scalar", scalar: type as Scalar } };
-    const { values } = resolvedType;
-    return {
-      name,
-      id,
-      type: values === undefined ? { kind: "message", message: modelOf(resolvedType) } : { kind: "enum", values },
-    };
+    if (resolvedType instanceof protobuf.Enum) return { name, id, type: { kind: "enum", values: resolvedType.values } };
+    return { name, id, type: { kind: "message", message: modelOf(resolvedType) } };
   }
 
   for (const root of roots) modelOf(root);
@@ -131,17 +110,18 @@ export function soleOneof({ properties }: Message): Property | undefined {
   return properties.length === 1 && properties[0]?.shape === "oneof" ? properties[0] : undefined;
 }
 
-function shapeOf({ name, keyType, repeated, partOf, resolvedType }: ParsedField): Property["shape"] {
-  if (keyType !== undefined) return "map";
+function shapeOf({ name, map, repeated, partOf, resolvedType }: protobuf.Field): Property["shape"] {
+  if (map) return "map";
   if (repeated) return "repeated";
   // The parser puts each `optional` field into a synthetic oneof.
   if (partOf !== null) return partOf.name === `_${name}` ? "explicit" : "oneof";
-  return resolvedType?.fieldsArray === undefined ? "implicit" : "explicit";
+  return resolvedType instanceof protobuf.Type ? "explicit" : "implicit";
 }
 
 /** Repeated numbers are unsupported because other implementations send them packed. */
-function isSupported({ type, keyType, repeated, resolvedType }: ParsedField): boolean {
-  if (keyType !== undefined) return keyType === "string" && type === "string";
-  if (type === "string" || type === "bytes" || resolvedType?.fieldsArray !== undefined) return true;
+function isSupported(field: protobuf.Field): boolean {
+  const { type, repeated, resolvedType } = field;
+  if (field instanceof protobuf.MapField) return field.keyType === "string" && type === "string";
+  if (type === "string" || type === "bytes" || resolvedType instanceof protobuf.Type) return true;
   return !repeated && (resolvedType !== null || ["bool", "uint32", "uint64"].includes(type));
 }
