@@ -1,4 +1,5 @@
-import { readFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { appendFileSync, readFileSync } from "node:fs";
 import { type Plugin, build } from "esbuild";
 
 // Bundles the client commands into dist/cli/bundle.cjs. Loading their 130 modules one by one would take most of the time
@@ -18,17 +19,24 @@ const externals: Plugin = {
 
 const license = readFileSync(new URL("LICENSE", import.meta.resolve("commander")), "utf8");
 
+const outfile = `${import.meta.dirname}/dist/cli/bundle.cjs`;
+
 await build({
   absWorkingDir: import.meta.dirname,
   entryPoints: ["./dist/cli/main.js"],
-  outfile: "dist/cli/bundle.cjs",
+  outfile,
   bundle: true,
   platform: "node",
   // In CommonJS, the external imports of a command are loaded only when it runs. In an ES module they would be hoisted.
   format: "cjs",
+  // load-bundle.ts runs the bundle as a script, which cannot use import().
+  supported: { "dynamic-import": false },
   define: { "import.meta.url": "bundleUrl" },
   banner: {
     js: `/*! Includes commander:\n\n${license}*/\n"use strict";\nconst bundleUrl = require("node:url").pathToFileURL(__filename).href;`,
   },
   plugins: [externals],
 });
+
+// The key of the compile cache.
+appendFileSync(outfile, `// ${createHash("sha256").update(readFileSync(outfile)).digest("hex")}`);

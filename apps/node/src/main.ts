@@ -24,12 +24,7 @@ async function loadForNode(): Promise<typeof Cli> {
 
 /** Prefers the output of bundle.config.ts, which starts faster. It is missing if the program runs from source. */
 async function loadForClient(): Promise<typeof Cli> {
-  // Importing a built-in module would also load everything that it exports lazily.
-  const { createRequire, enableCompileCache } = process.getBuiltinModule("node:module");
-  const bundle = `${import.meta.dirname}/cli/bundle.cjs`;
-  if (!process.getBuiltinModule("node:fs").existsSync(bundle)) return await import("./cli/main.ts");
-  // The default is the shared temporary directory, where another user could plant code. A failure only costs time.
-  const { XDG_CACHE_HOME, HOME } = process.env;
-  if (XDG_CACHE_HOME || HOME) enableCompileCache(`${XDG_CACHE_HOME || `${HOME}/.cache`}/quorate`);
-  return createRequire(bundle)(bundle) as typeof Cli;
+  const { loadBundle } = await import("./load-bundle.ts");
+  const bundled = loadBundle(`${import.meta.dirname}/cli/bundle.cjs`, process.argv[2] ?? "") as typeof Cli | undefined;
+  return bundled ?? (await import("./cli/main.ts"));
 }

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -27,7 +27,7 @@ function quorate(...args: readonly string[]): { status: number | null; stderr: s
   return { status, stderr, files: stdout.trim().replaceAll(dist.href, "").split("\n") };
 }
 
-it("loads only the entry point and the bundle to run get, and caches the compiled code", async () => {
+it("loads no module outside the bundle to run get", async () => {
   const server = createServer().listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
   await once(server, "listening");
@@ -36,6 +36,23 @@ it("loads only the entry point and the bundle to run get, and caches the compile
   const { status, stderr, files } = quorate("get", "", "--endpoints", endpoint);
   expect(stderr).toContain("quorate get: key must");
   expect(status).toBe(3);
-  expect(files).toEqual(["main.js", "cli/bundle.cjs"]);
-  expect(readdirSync(join(home, ".cache/quorate"))).toHaveLength(1);
+  expect(files).toEqual(["main.js", "load-bundle.js"]);
+});
+
+it("reuses the compiled code of a command, and replaces that of another build", () => {
+  const cache = join(home, ".cache/quorate/version");
+  expect(quorate("version").status).toBe(0);
+  const { ino } = statSync(cache);
+  expect(quorate("version").status).toBe(0);
+  expect(statSync(cache).ino).toBe(ino);
+  writeFileSync(cache, "x", { flag: "r+" });
+  expect(quorate("version").status).toBe(0);
+  expect(statSync(cache).ino).not.toBe(ino);
+});
+
+it("runs if the cache cannot be written", () => {
+  rmSync(join(home, ".cache"), { recursive: true, force: true });
+  writeFileSync(join(home, ".cache"), "");
+  onTestFinished(() => rmSync(join(home, ".cache")));
+  expect(quorate("version")).toMatchObject({ status: 0, stderr: "" });
 });

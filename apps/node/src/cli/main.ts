@@ -1,4 +1,3 @@
-import { performance } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startCommand } from "./commands/start.ts";
 import { execute, interruption, runTo } from "./execute.ts";
