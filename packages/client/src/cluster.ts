@@ -3,7 +3,7 @@ import { services } from "@quorate/protos/calls";
 import type { Method } from "./connection/method.ts";
 import { QuorateError, withMessage } from "./error.ts";
 import { integer } from "./input/integer.ts";
-import { requireEndpoint } from "./input/url.ts";
+import { requireUrlArgument } from "./input/url.ts";
 import { describeValue, invalid, requireEpoch, requireFlags, requireOptions, requireText } from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
 import { status } from "./status.ts";
@@ -131,7 +131,7 @@ export class Cluster {
   }
 
   async addMember(name: string, peerUrl: string, options: ChangeOptions = {}): Promise<Progress> {
-    const request = { name: requireText("name", name), peerUrl: requirePeerUrl(peerUrl) };
+    const request = { name: requireText("name", name), peerUrl: requireUrlArgument(peerUrl) };
     return this.change("addMember", services.Cluster.MemberAdd, request, options);
   }
 
@@ -149,7 +149,7 @@ export class Cluster {
     const request = {
       oldName: requireText("oldName", oldName),
       newName: requireText("newName", newName),
-      peerUrl: requirePeerUrl(peerUrl),
+      peerUrl: requireUrlArgument(peerUrl),
     };
     return this.change("replaceMember", services.Cluster.MemberReplace, request, options);
   }
@@ -163,7 +163,7 @@ export class Cluster {
     const request = {
       members: members.map(({ name, peerUrl }) => ({
         name: requireText("name", name),
-        peerUrl: requirePeerUrl(peerUrl),
+        peerUrl: requireUrlArgument(peerUrl),
       })),
     };
     return this.change("reconfigure", services.Cluster.Reconfigure, request, options);
@@ -237,14 +237,6 @@ function unfinished(last: ChangeProgressReceived | undefined): QuorateError {
       code: status.UNKNOWN,
     }),
   );
-}
-
-function requirePeerUrl(peerUrl: string): string {
-  try {
-    return requireEndpoint(peerUrl);
-  } catch (error) {
-    throw invalid(error instanceof Error ? error.message : String(error));
-  }
 }
 
 function headerOf(header: ResponseHeaderReceived | null): { readonly clusterId: string; readonly epoch: number } {

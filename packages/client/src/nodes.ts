@@ -1,12 +1,12 @@
-import { services } from "@quorate/protos/calls";
+import { type ResponseHeaderReceived, services } from "@quorate/protos/calls";
 import { Endpoint } from "./connection/endpoint.ts";
 import type { Method } from "./connection/method.ts";
 import { QuorateError } from "./error.ts";
 import { judge } from "./failure.ts";
 import { type Health, healthCheck } from "./connection/health.ts";
 import { integer } from "./input/integer.ts";
-import { requireEndpoint } from "./input/url.ts";
-import { invalid, requireOptions } from "./input/validate.ts";
+import { requireUrlArgument } from "./input/url.ts";
+import { requireOptions } from "./input/validate.ts";
 import type { CallOptions, Runner } from "./operations/runner.ts";
 import { status as codes } from "./status.ts";
 import { now } from "./wait.ts";
@@ -86,9 +86,7 @@ export class Nodes {
   async status(endpoint: string, options: CallOptions = {}): Promise<NodeStatus> {
     const { header, ...rest } = await this.ask("status", endpoint, services.Maintenance.Status, {}, options);
     return {
-      clusterId: header?.clusterId ?? "",
-      member: header?.member ?? "",
-      epoch: integer(header?.epoch ?? "0"),
+      ...responderOf(header),
       version: rest.version,
       storeId: rest.storeId,
       stage: rest.stage,
@@ -128,7 +126,7 @@ export class Nodes {
     options: CallOptions,
   ): Promise<Response> {
     requireOptions(options);
-    const url = urlOf(endpoint);
+    const url = requireUrlArgument(endpoint);
     return this.runner.stoppable(name, options, async (timeoutMs, stop, interruption) => {
       if (stop.aborted) throw interruption("not-applied");
       const known = this.runner.find(url);
@@ -163,10 +161,7 @@ export class Nodes {
   }
 }
 
-function urlOf(endpoint: string): string {
-  try {
-    return requireEndpoint(endpoint);
-  } catch (error) {
-    throw invalid(error instanceof Error ? error.message : String(error));
-  }
+/** The fields of a response header, which identify the responding node. */
+export function responderOf(header: ResponseHeaderReceived | null): Pick<NodeStatus, "clusterId" | "member" | "epoch"> {
+  return { clusterId: header?.clusterId ?? "", member: header?.member ?? "", epoch: integer(header?.epoch ?? "0") };
 }

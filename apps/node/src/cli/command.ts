@@ -1,7 +1,7 @@
 import type { Client, ConnectOptions, TlsOptions } from "@quorate/client";
 import { Command, InvalidArgumentError } from "commander";
 import { durationArgument, endpointsArgument, type WriteOut, writeOutArgument } from "./arguments.ts";
-import { explain, InvalidInput, writeFailure } from "./failure.ts";
+import { InvalidInput, reportFailure } from "./failure.ts";
 import type { Shell } from "./shell.ts";
 import { tlsOf, tlsOptions } from "./tls-flags.ts";
 import { peerServerName } from "../net/tls/names.ts";
@@ -138,12 +138,7 @@ export async function run(
     });
     await act({ ...options, client, token, shell });
   } catch (error) {
-    const { endpoints, timeoutMs } = options;
-    const name = commandName(command);
-    const { effect, stateCommand } = kind;
-    const failure = explain(error, { command: name, subject, effect, endpoints, timeoutMs, stateCommand });
-    writeFailure(shell.stderr, options.writeOut, name, failure);
-    shell.exitCode = failure.exitCode;
+    reportFailure(shell, options.writeOut, error, { ...kind, ...options, command: commandName(command), subject });
   } finally {
     client?.close();
   }

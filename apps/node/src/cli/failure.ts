@@ -5,7 +5,7 @@ import { isAboutTls, isQuorateError } from "../diagnostics/client-errors.ts";
 import { ExitCode, exitCodeOf } from "../base/exit-code.ts";
 import { formatDurationMs } from "@quorate/services/values";
 import { writeJson } from "./output.ts";
-import type { Sink } from "./shell.ts";
+import type { Shell, Sink } from "./shell.ts";
 
 /** The context of a failed command, for its error message. */
 export interface Attempt {
@@ -145,8 +145,15 @@ export function explain(error: unknown, attempt: Attempt): Explanation {
   };
 }
 
+/** Prints the error of a command and sets the exit code. */
+export function reportFailure(shell: Shell, writeOut: WriteOut | undefined, error: unknown, attempt: Attempt): void {
+  const failure = explain(error, attempt);
+  writeFailure(shell.stderr, writeOut, attempt.command, failure);
+  shell.exitCode = failure.exitCode;
+}
+
 /** Prints a failure as three lines of text, or as one JSON object. */
-export function writeFailure(sink: Sink, writeOut: WriteOut | undefined, command: string, failure: Explanation): void {
+function writeFailure(sink: Sink, writeOut: WriteOut | undefined, command: string, failure: Explanation): void {
   if (writeOut === "json") return writeJson(sink, { error: failure });
   const facts = Object.entries(failure.metadata).map(([name, value]) => `${name}: ${value}`);
   const whom = facts.length === 0 ? failure.to : `${failure.to} (${facts.join(", ")})`;

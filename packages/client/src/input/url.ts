@@ -1,4 +1,5 @@
 import { endpointsMax } from "../limits.ts";
+import { invalid } from "./validate.ts";
 
 const form = /^(?:(https?):\/\/)?(\[[0-9a-f:.]+\]|[a-z0-9._-]+):(\d{1,5})\/?$/i;
 
@@ -34,4 +35,13 @@ export function requireEndpoint(text: unknown): string {
 export function parseMembers(text: string): readonly string[] {
   const urls = text.split(",", endpointsMax).map((entry) => parseEndpoint(entry.slice(entry.indexOf("=") + 1).trim()));
   return urls.filter((url) => url !== undefined);
+}
+
+/** Like {@link requireEndpoint}, for the argument of a method: throws INVALID_ARGUMENT. */
+export function requireUrlArgument(url: string): string {
+  try {
+    return requireEndpoint(url);
+  } catch (error) {
+    throw invalid((error as Error).message);
+  }
 }

@@ -2,7 +2,7 @@ import type { HostFactsReceived } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
 import type { Member } from "../cluster.ts";
 import { integer } from "../input/integer.ts";
-import type { Nodes } from "../nodes.ts";
+import { type Nodes, responderOf } from "../nodes.ts";
 import type { CallOptions } from "../operations/runner.ts";
 
 /** The resources that the host provides to a node. */
@@ -91,9 +91,7 @@ export async function examine(nodes: Nodes, endpoint: string, options: CallOptio
   const answer = await nodes.ask("examine", endpoint, services.Maintenance.Examine, {}, options);
   const { header, host, wallMs, tookMs, certificates, ...rest } = answer;
   return {
-    clusterId: header?.clusterId ?? "",
-    member: header?.member ?? "",
-    epoch: integer(header?.epoch ?? "0"),
+    ...responderOf(header),
     ...rest,
     wallMs: integer(wallMs),
     tookMs: integer(tookMs),

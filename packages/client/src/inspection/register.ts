@@ -4,7 +4,7 @@ import type { Member } from "../cluster.ts";
 import { integer } from "../input/integer.ts";
 import { requireOnly, requireOptions, requireText } from "../input/validate.ts";
 import type { PendingAlarm } from "../machines.ts";
-import type { Nodes } from "../nodes.ts";
+import { type Nodes, responderOf } from "../nodes.ts";
 import type { CallOptions } from "../operations/runner.ts";
 
 /** The target of `inspect`: a key or a state machine instance. */
@@ -89,9 +89,7 @@ export async function inspect(
   const answer = await nodes.ask("inspect", endpoint, services.Maintenance.Inspect, request, options);
   const { header, storeId, stage, process, joint, members, joining, register } = answer;
   return {
-    clusterId: header?.clusterId ?? "",
-    member: header?.member ?? "",
-    epoch: integer(header?.epoch ?? "0"),
+    ...responderOf(header),
     storeId,
     stage,
     process,

@@ -6,6 +6,7 @@ import { survey } from "../../diagnostics/survey.ts";
 import { byFlag, optionOf } from "./start.ts";
 import { flags } from "../../start/settings/flags.ts";
 import type { StartOptions } from "../../start/settings/options.ts";
+import { UsageError, gather } from "../../start/settings/sources.ts";
 import { isEmpty } from "../../start/settings/bootstrap-mode.ts";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
@@ -89,9 +90,8 @@ async function examineOthers(
 
 /** Checks this host, and the nodes that the new node must contact. */
 async function beforeStart(session: Session, given: Readonly<Record<string, unknown>>): Promise<readonly Finding[]> {
-  const [{ findingsBeforeStart, neighboursOf, tlsOfNode }, { readOptions }, { UsageError, gather }] = await Promise.all(
-    [import("../preflight.ts"), import("../../start/settings/options.ts"), import("../../start/settings/sources.ts")],
-  );
+  const { findingsBeforeStart, neighboursOf, tlsOfNode } = await import("../preflight.ts");
+  const { readOptions } = await import("../../start/settings/options.ts");
   try {
     const options = readOptions(gather(given, session.shell.env));
     const found = await findingsBeforeStart(options, session.timeoutMs);

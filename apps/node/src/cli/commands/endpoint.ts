@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { formatDurationMs } from "@quorate/services/values";
 import { ExitCode } from "../../base/exit-code.ts";
 import { isQuorateError } from "../../diagnostics/client-errors.ts";
-import { explain, writeFailure } from "../failure.ts";
+import { reportFailure } from "../failure.ts";
 import { writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
 import { READ, run, type Session, defineCommand } from "../command.ts";
@@ -156,16 +156,8 @@ async function statusOf(session: Session, endpoint: string) {
     return { endpoint, status: await session.client.status(endpoint) };
   } catch (error) {
     const { shell, timeoutMs, writeOut } = session;
-    const attempt = {
-      command: "endpoint status",
-      subject: "",
-      effect: "read",
-      endpoints: [endpoint],
-      timeoutMs,
-    } as const;
-    const failure = explain(error, attempt);
-    writeFailure(shell.stderr, writeOut, attempt.command, failure);
-    shell.exitCode = failure.exitCode;
+    const attempt = { ...READ, command: "endpoint status", subject: "", endpoints: [endpoint], timeoutMs };
+    reportFailure(shell, writeOut, error, attempt);
     return undefined;
   }
 }

@@ -52,15 +52,11 @@ export function lockCommand(shell: Shell): Command {
         const { client, writeOut } = session;
         const timeoutMs = flags.try === true ? 0 : session.timeoutMs;
         const stop = shell.interruption();
-        const lock = await unlessStopped(shell, stop, client.lock(name, { ttlMs, timeoutMs, signal: stop }));
-        if (lock === undefined) return;
-        try {
+        await withLock(shell, stop, client.lock(name, { ttlMs, timeoutMs, signal: stop }), async (lock) => {
           if (program.length > 0) return await runWith(session, lock, program, stop, isForeground);
           writeReport(shell.stdout, writeOut, { name, fence: lock.fence }, `${lock.fence}\n`);
           await held(shell, lock, stop);
-        } finally {
-          await lock.release().catch(() => undefined);
-        }
+        });
       });
     });
 }
@@ -85,30 +81,26 @@ export function electCommand(shell: Shell): Command {
         const stop = shell.interruption();
         if (listen === true) return await follow(session, name, stop);
         const asked = client.lock(name, { ttlMs, timeoutMs, value: proposal, signal: stop });
-        const lock = await unlessStopped(shell, stop, asked);
-        if (lock === undefined) return;
-        try {
+        await withLock(shell, stop, asked, async (lock) => {
           writeLeader(session, { fence: lock.fence, proposal });
           await held(shell, lock, stop);
-        } finally {
-          await lock.release().catch(() => undefined);
-        }
+        });
       });
     });
 }
 
-/**
- * Resolves with the lock, or with undefined if a signal ended the wait. The exit code is then 128 plus the signal
- * number.
- */
-async function unlessStopped(shell: Shell, stop: AbortSignal, lock: Promise<Lock>): Promise<Lock | undefined> {
-  try {
-    return await lock;
-  } catch (error) {
+/** Waits for a lock, uses it and releases it. If a signal ends the wait, the exit code is 128 plus the signal number. */
+async function withLock(
+  shell: Shell,
+  stop: AbortSignal,
+  asked: Promise<Lock>,
+  use: (lock: Lock) => Promise<void>,
+): Promise<void> {
+  const lock = await asked.catch((error: unknown) => {
     if (!stop.aborted) throw error;
     shell.exitCode = exitCodeOfSignal(stop.reason) as ExitCode;
-    return undefined;
-  }
+  });
+  if (lock !== undefined) await use(lock).finally(() => lock.release().catch(() => undefined));
 }
 
 function ttlOption(): Option {

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import type { WriteOut } from "../../arguments.ts";
-import { explain, writeFailure } from "../../failure.ts";
+import { reportFailure } from "../../failure.ts";
 import type { Shell } from "../../shell.ts";
 import { READ, checkEncoding, common, commandName } from "../../command.ts";
 
@@ -16,9 +16,12 @@ export async function offline(
     checkEncoding(shell.argv);
     await act(writeOut);
   } catch (error) {
-    const name = commandName(command);
-    const failure = explain(error, { command: name, subject, effect: "read", endpoints: [], timeoutMs });
-    writeFailure(shell.stderr, writeOut, name, failure);
-    shell.exitCode = failure.exitCode;
+    reportFailure(shell, writeOut, error, {
+      ...READ,
+      command: commandName(command),
+      subject,
+      endpoints: [],
+      timeoutMs,
+    });
   }
 }
