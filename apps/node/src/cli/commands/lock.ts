@@ -100,7 +100,12 @@ async function withLock(
     if (!stop.aborted) throw error;
     shell.exitCode = exitCodeOfSignal(stop.reason) as ExitCode;
   });
-  if (lock !== undefined) await use(lock).finally(() => lock.release().catch(() => undefined));
+  if (lock === undefined) return;
+  try {
+    await use(lock);
+  } finally {
+    await lock.release().catch(() => undefined);
+  }
 }
 
 function ttlOption(): Option {
