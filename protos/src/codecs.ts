@@ -10,7 +10,7 @@ export { exchangeMethod, operateMethod, overBytes } from "./byte-streams.ts";
 export { type ErrorDetails, encodeErrorDetails, errorDomain } from "./error-details.ts";
 export { type Malformed, isMalformed, lenient } from "./lenient.ts";
 export { type ReceivedRequest, readRequests } from "./session/request.ts";
-export { type SessionResult, writeDraining, writeHeader, writeResponse } from "./session/response.ts";
+export { type SessionResult, writeDraining, writeHeader, writeOwnerUrl, writeResponse } from "./session/response.ts";
 export { statusText } from "./status-text.ts";
 export { txnOf, txnResponseOf } from "./txn/txn.ts";
 export { DecodeError, WireReader } from "./wire/wire-reader.ts";

@@ -20,6 +20,7 @@ import {
   services,
   writeDraining,
   writeHeader,
+  writeOwnerUrl,
   writeResponse,
 } from "@quorate/protos/contract";
 import { addHealth } from "./connection/health.test-support.ts";
@@ -84,6 +85,8 @@ export class FakeNode {
   readonly calls: string[] = [];
   /** While true, every call arrives and none is answered, as in a stopped process. */
   paused = false;
+  /** The hint at the owner that is sent with every session response. */
+  ownerUrl = "";
   /** What it says when it is asked for its health. */
   isServing = true;
   /** Replacements by method, such as `Put`. */
@@ -233,6 +236,7 @@ export class FakeNode {
           .then((result) => {
             const writer = new WireWriter();
             writeHeader(writer, this.header());
+            writeOwnerUrl(writer, this.ownerUrl);
             writeResponse(writer, id, result);
             call.write(writer.finish());
             running--;

@@ -46,6 +46,9 @@ export const avoidForeignMs = 60_000;
  */
 export const awayMs = 30_000;
 
+/** How long writes follow a hint to the owner of their keys. Then they return, and the hint is renewed if it still holds. */
+export const followMs = 30_000;
+
 /** The bounds of the jittered backoff between passes over the endpoints. */
 export const pauseMsMin = 50;
 export const pauseMsMax = 500;

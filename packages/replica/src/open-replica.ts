@@ -1,4 +1,4 @@
-import type { ChangeResult, Link, Progress } from "@quorate/membership";
+import type { ChangeResult, Link, Member, Progress } from "@quorate/membership";
 import { type Bounded, boundChange, unbounded } from "./operations/bounded-change.ts";
 import { HeldBy } from "./operations/operation.ts";
 import {
@@ -225,6 +225,10 @@ class OpenReplica implements Replica {
 
   sizeAtHand(key: string): number | undefined {
     return this.#core.host.sizeAtHand(key);
+  }
+
+  dominantOwner(): Member | undefined {
+    return this.#core.proposer.dominantOwner;
   }
 
   async form(): Promise<string> {

@@ -1569,7 +1569,8 @@ export const schema: Namespace = {
               "fields": {
                 "header": { "type": "ResponseHeader", "id": 1 },
                 "responses": { "rule": "repeated", "type": "SessionResponse", "id": 2 },
-                "draining": { "type": "bool", "id": 3 }
+                "draining": { "type": "bool", "id": 3 },
+                "ownerUrl": { "type": "string", "id": 4 }
               }
             },
             "SessionResponse": {

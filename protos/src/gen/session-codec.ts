@@ -1584,6 +1584,8 @@ export interface SessionResponses {
   readonly responses: readonly SessionResponse[];
   /** The node is shutting down. It still responds to requests already sent. The client should close its side of the stream and continue on another node. */
   readonly draining: boolean;
+  /** A hint: this node currently forwards most writes to the member that advertises this URL. A client may send its puts, deletes and compare-and-sets there to save the extra hop. Every member serves every request regardless. */
+  readonly ownerUrl?: string | undefined;
 }
 
 export function readSessionResponses(reader: WireReader, m: any = { header: undefined, responses: [], draining: false }, isNested = true): SessionResponses {
@@ -1593,6 +1595,7 @@ export function readSessionResponses(reader: WireReader, m: any = { header: unde
       case 1: m.header = readResponseHeader(reader, m.header ?? { clusterId: "", member: "", epoch: 0 }); break;
       case 2: m.responses.push(readSessionResponse(reader, { id: 0, result: undefined })); break;
       case 3: m.draining = reader.bool(); break;
+      case 4: { const value = reader.text(); if (value !== "") m.ownerUrl = value; else delete m.ownerUrl; } break;
       default: reader.skip();
     }
   }
@@ -1606,6 +1609,7 @@ export function writeSessionResponses(writer: WireWriter, m: SessionResponses): 
   if (m.header !== undefined) { writer.begin(1, sizeSessionResponses1); writeResponseHeader(writer, m.header); sizeSessionResponses1 = writer.end(); }
   if (m.responses !== undefined) for (const item of m.responses) { writer.begin(2, sizeSessionResponses2); writeSessionResponse(writer, item); sizeSessionResponses2 = writer.end(); }
   if (m.draining !== undefined && m.draining !== false) writer.bool(3, m.draining);
+  if (m.ownerUrl !== undefined && m.ownerUrl !== "") writer.text(4, m.ownerUrl);
 }
 
 export function fromWireSessionResponses(wire: any): SessionResponses {
@@ -1613,6 +1617,7 @@ export function fromWireSessionResponses(wire: any): SessionResponses {
   if (wire.header != null) m.header = fromWireResponseHeader(wire.header);
   if (wire.responses?.length) m.responses = wire.responses.map((item: any) => fromWireSessionResponse(item));
   if (wire.draining != null) m.draining = wire.draining;
+  if (wire.ownerUrl != null && wire.ownerUrl !== "") m.ownerUrl = wire.ownerUrl;
   return m;
 }
 
@@ -1621,5 +1626,6 @@ export function toWireSessionResponses(m: SessionResponses): any {
   if (m.header !== undefined) wire.header = toWireResponseHeader(m.header);
   if (m.responses !== undefined) wire.responses = m.responses.map((item) => toWireSessionResponse(item));
   if (m.draining !== undefined) wire.draining = m.draining;
+  if (m.ownerUrl !== undefined && m.ownerUrl !== "") wire.ownerUrl = m.ownerUrl;
   return wire;
 }

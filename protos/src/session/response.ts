@@ -58,6 +58,11 @@ export function writeDraining(writer: WireWriter): void {
   codec.writeSessionResponses(writer, { ...empty, draining: true });
 }
 
+/** Appends a hint at the owner of the written keys to the `SessionResponses` message in `writer`. */
+export function writeOwnerUrl(writer: WireWriter, ownerUrl: string): void {
+  codec.writeSessionResponses(writer, { ...empty, ownerUrl });
+}
+
 /** Appends one response to the `SessionResponses` message in `writer`. */
 export function writeResponse(writer: WireWriter, id: number, result: SessionResult): void {
   writer.begin(responsesField, lastBytes);

@@ -9,6 +9,7 @@ import { copies } from "./copies.ts";
 import { cuts } from "./cuts.ts";
 import { durability } from "./durability.ts";
 import { forwarding } from "./forwarding.ts";
+import { hints } from "./hints.ts";
 import { idempotency } from "./idempotency.ts";
 import { learning } from "./learning.ts";
 import { levels } from "./levels.ts";
@@ -30,6 +31,7 @@ export const mutants: readonly Mutant[] = [
   ...outcomes,
   ...idempotency,
   ...forwarding,
+  ...hints,
   ...configurations,
   ...copies,
   ...newcomers,

@@ -21,6 +21,8 @@ export class Endpoint {
   familiar = false;
   /** Other endpoints are preferred until this time. Infinity means until an operation succeeds here. */
   avoidUntil: number = Number.NEGATIVE_INFINITY;
+  /** The node's latest hint at the owner of the keys that it writes. The reader clears it. */
+  ownerUrl: string | undefined;
   private readonly transport: Transport;
   private connection: Connection | undefined;
   private opening: ConnectAttempt | undefined;
@@ -81,6 +83,11 @@ export class Endpoint {
   ready(kind: Kind, time: number): Session | undefined {
     if (kind === "write" && !(this.familiar && time - this.heardAt < trustMs)) return undefined;
     return this.session?.isOpen === true ? this.session : undefined;
+  }
+
+  /** Opens the session ahead of the first operation, if there is a connection. */
+  openSession(): void {
+    if (this.connection?.isOpen === true && this.hasSessions && !this.retired) this.opened(this.connection);
   }
 
   /** Runs one operation until `limitMs` expires or the signal aborts. Requires an open connection. */
@@ -246,6 +253,7 @@ export class Endpoint {
     const isCurrent = (): boolean => connection === this.connection;
     const session: Session = new Session(connection, {
       heard: () => (this.heardAt = now()),
+      hinted: (url) => (this.ownerUrl = url),
       silent: () => {
         if (isCurrent()) this.failed();
       },

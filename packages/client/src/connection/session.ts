@@ -33,6 +33,8 @@ export interface SessionEvents {
   silent(): void;
   /** No message has arrived for `doubtMs` although a response is pending, so the connection may be dead. */
   doubted(): void;
+  /** The node forwards most of its writes to the member with this URL. */
+  hinted(ownerUrl: string): void;
   /** The node is about to stop. */
   draining(): void;
   /** The session accepts no more calls, but pending calls may still complete. */
@@ -199,7 +201,8 @@ export class Session {
     this.heardAt = now();
     this.events.heard();
     // A decoding error ends the stream, because the responses in the message are lost.
-    const { header, responses, draining } = readResponses(message);
+    const { header, responses, draining, ownerUrl } = readResponses(message);
+    if (ownerUrl !== undefined) this.events.hinted(ownerUrl);
     for (const response of responses) this.answer(response, header ?? null);
     if (draining) this.leave();
   }

@@ -32,8 +32,8 @@ export interface Asked {
 }
 
 /**
- * The fast path: the first attempt of an operation, on the preferred endpoint. Most operations need nothing more, so it
- * allocates no promises, timers or signals of its own.
+ * The fast path: the first attempt of an operation, on the preferred endpoint or the owner of its key. Most operations
+ * need nothing more, so it allocates no promises, timers or signals of its own.
  */
 export class DirectCall extends SessionCall {
   readonly asked: Asked;

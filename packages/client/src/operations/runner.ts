@@ -21,6 +21,7 @@ import { now } from "../wait.ts";
 import { type Asked, type Attempted, type DirectCallOwner, DirectCall } from "./direct-call.ts";
 import { Directory } from "./discovery.ts";
 import { type Begun, type Network, type Operation as Performed, perform, takeNote } from "./operation.ts";
+import { OwnerRoute } from "./owner-route.ts";
 import { Pool } from "./pool.ts";
 import { SentAttempts } from "./sent-attempts.ts";
 
@@ -58,6 +59,7 @@ export interface Operator {
 /** Runs a client's operations and ends them all when the client is closed. */
 export class Runner implements DirectCallOwner, Operator {
   private readonly network: Network;
+  private readonly route: OwnerRoute;
   private readonly timeoutMs: number;
   private readonly closing = new AbortController();
   /** One controller for each operation in flight. */
@@ -84,6 +86,7 @@ export class Runner implements DirectCallOwner, Operator {
     const pool = new Pool(endpoints, transport, discovery);
     const directory = new Directory(pool, clusterId, this.closing.signal);
     this.network = { pool, directory };
+    this.route = new OwnerRoute(this.network, this.closing.signal);
     this.timeoutMs = timeoutMs;
   }
 
@@ -145,7 +148,7 @@ export class Runner implements DirectCallOwner, Operator {
     const asked = this.asked(name, options);
     this.admit(operation);
     const time = now();
-    const endpoint = this.network.pool.first(time);
+    const endpoint = this.route.endpointFor(operation, time) ?? this.network.pool.first(time);
     const session = endpoint?.ready(kind, time);
     if (endpoint === undefined || session === undefined || asked.signal?.aborted === true) {
       return this.attempts(operation, kind, asked) as Promise<AnswerTo<Operation>>;
@@ -161,6 +164,8 @@ export class Runner implements DirectCallOwner, Operator {
     if (this.network.directory.heard(endpoint, header, "read") !== undefined) return false;
     this.known = header ?? undefined;
     this.network.pool.worked(endpoint);
+    if (endpoint.ownerUrl !== undefined) this.route.hinted(endpoint, endpoint.ownerUrl);
+    endpoint.ownerUrl = undefined;
     return true;
   }
 

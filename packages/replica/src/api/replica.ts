@@ -1,4 +1,4 @@
-import type { ChangeLimits, Configuration, Link, NodeId, Progress, Target } from "@quorate/membership";
+import type { ChangeLimits, Configuration, Link, Member, NodeId, Progress, Target } from "@quorate/membership";
 import type { Ballot, ProposerId, StoreId } from "@quorate/synod";
 import type { Applied, Change, Current } from "./change.ts";
 import type { Command, Commands } from "./command.ts";
@@ -333,6 +333,8 @@ export interface Replica {
   timeAtMost?(): number | undefined;
   /** Returns the size of a key's value if it is cached on this node, and undefined otherwise. */
   sizeAtHand?(key: string): number | undefined;
+  /** Returns the member to which this node currently forwards most of its writes, if there is one and they are frequent. */
+  dominantOwner?(): Member | undefined;
   /** Creates a single-member cluster and resolves with its id. Rejects unless the store is blank. */
   form(): Promise<string>;
   /**

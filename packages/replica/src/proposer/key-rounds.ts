@@ -7,6 +7,7 @@ import { type Batch, batchesFor, isOwnWork } from "../operations/batch.ts";
 import { type Chain, type Ground, chainOf, isBlocked, needsRound } from "../operations/chain.ts";
 import { type Delays, tellStep } from "../api/delays.ts";
 import { decodeEnvelope, encodeEnvelope } from "../content/envelope.ts";
+import type { DominantOwner } from "./dominant-owner.ts";
 import { speculate } from "./speculative-execution.ts";
 import type { Forwarder } from "../forwarding/forwarder.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
@@ -39,6 +40,7 @@ export interface KeyRoundsOptions {
   readonly promises: PromiseCache;
   readonly settlement: Settlement;
   readonly forwarder: Pick<Forwarder, "awaitReplies" | "applied">;
+  readonly dominantOwner: Pick<DominantOwner, "appliedHere">;
   readonly numbers: Numbers;
   readonly clock: Clock;
   readonly observe: Observer;
@@ -297,7 +299,8 @@ export class KeyRounds {
       if (step?.kind === "answer") this.#options.settlement.settle(operation, step.answer);
     });
     if (operations.some(({ kind }) => kind === "change")) {
-      const { forwarder, ballots } = this.#options;
+      const { forwarder, ballots, dominantOwner } = this.#options;
+      dominantOwner.appliedHere();
       forwarder.applied(batches.length === 0 && isOwnWork({ origin: ballots.proposer }, envelope));
     }
     if (batches.length === 0) return;

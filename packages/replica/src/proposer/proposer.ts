@@ -1,8 +1,10 @@
+import type { Member } from "@quorate/membership";
 import { type BackoffLimits, type RoundEnd, backoffAfter } from "./backoff.ts";
 import type { Ballots } from "../acceptor/ballots.ts";
 import type { Batch } from "../operations/batch.ts";
 import type { Applied, Change, Current } from "../api/change.ts";
 import { type Delays, tellStep } from "../api/delays.ts";
+import { DominantOwner } from "./dominant-owner.ts";
 import { OperationError } from "../api/error.ts";
 import { ChurnMap } from "../content/churn-map.ts";
 import type { Forwarder, Owner, Parcel } from "../forwarding/forwarder.ts";
@@ -80,6 +82,7 @@ export class Proposer {
   readonly #settlement: Settlement;
   readonly #numbers: Numbers = { last: 0 };
   readonly #rounds: KeyRounds;
+  readonly #dominantOwner: DominantOwner;
   readonly #queues = new ChurnMap<string, KeyQueue>();
   /** The queues that were created in this tick. */
   #starting: KeyQueue[] = [];
@@ -90,9 +93,15 @@ export class Proposer {
   constructor(options: ProposerOptions) {
     this.#options = options;
     this.#settlement = new Settlement(options);
+    this.#dominantOwner = new DominantOwner(options.clock);
     const answersBytesMax = options.limits.frameBytesMax / answersShare;
     const shared = { settlement: this.#settlement, numbers: this.#numbers, answersBytesMax };
-    this.#rounds = new KeyRounds({ ...options, ...shared });
+    this.#rounds = new KeyRounds({ ...options, ...shared, dominantOwner: this.#dominantOwner });
+  }
+
+  /** See `Replica.dominantOwner`. */
+  get dominantOwner(): Member | undefined {
+    return this.#dominantOwner.member;
   }
 
   /** The number of local operations in progress. */
@@ -318,6 +327,7 @@ export class Proposer {
     observe({ kind: "forwarded", end: end.kind, operations: operations.length, durationMs });
     tellStep(delays, { key: queue.key, step: "forward", tookMs: durationMs, last: owner.member.store });
     if (end.kind !== "chosen") return false;
+    if (operations.some(({ kind }) => kind === "change")) this.#dominantOwner.appliedBy(owner.member);
     const answers = new Map(operations.map((operation, index) => [operation, end.answers[index]]));
     withdraw(queue, (operation) => answers.get(operation) !== undefined);
     for (const [operation, answer] of answers) if (answer !== undefined) this.#settlement.settle(operation, answer);

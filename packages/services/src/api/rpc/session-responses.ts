@@ -4,6 +4,7 @@ import {
   WireWriter,
   writeDraining,
   writeHeader,
+  writeOwnerUrl,
   writeResponse,
 } from "@quorate/protos/codecs";
 import type { Services } from "../../assembly/services.ts";
@@ -26,6 +27,8 @@ export class SessionResponses {
   readonly #onSent: () => void;
   readonly #writer = new WireWriter();
   #unread = 0;
+  /** Whether the current message has a successful write of a key. Only such a message names the owner. */
+  #hasWrite = false;
   #isScheduled = false;
   #isEnded = false;
 
@@ -48,6 +51,7 @@ export class SessionResponses {
     if (this.#writer.length + bytes > messageBytesMax) this.#flush();
     this.#begin();
     writeResponse(this.#writer, id, overflows ? overflowOf(result) : result);
+    if (!this.#hasWrite && isKeyWrite(result)) this.#hintAtOwner();
   }
 
   announceDraining(): void {
@@ -62,7 +66,14 @@ export class SessionResponses {
     this.#isEnded = true;
   }
 
+  #hintAtOwner(): void {
+    this.#hasWrite = true;
+    const owner = this.#services.replica().dominantOwner?.();
+    if (owner !== undefined) writeOwnerUrl(this.#writer, owner.address);
+  }
+
   #flush(): void {
+    this.#hasWrite = false;
     if (this.#writer.length === 0) return;
     const message = this.#writer.finish();
     if (this.#stream.isClosed()) return;
@@ -86,6 +97,10 @@ export class SessionResponses {
       this.#flush();
     });
   }
+}
+
+function isKeyWrite({ kind }: SessionResult): boolean {
+  return kind === "put" || kind === "delete" || kind === "compareAndSet";
 }
 
 /** The size of the parts of a result that can be large. */

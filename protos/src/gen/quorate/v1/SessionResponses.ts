@@ -7,10 +7,12 @@ export interface SessionResponses {
   'header'?: (_quorate_v1_ResponseHeader | null);
   'responses'?: (_quorate_v1_SessionResponse)[];
   'draining'?: (boolean);
+  'ownerUrl'?: (string);
 }
 
 export interface SessionResponses__Output {
   'header': (_quorate_v1_ResponseHeader__Output | null);
   'responses': (_quorate_v1_SessionResponse__Output)[];
   'draining': (boolean);
+  'ownerUrl': (string);
 }

@@ -1,0 +1,67 @@
+import type { SessionOperation } from "@quorate/protos/contract";
+import type { Endpoint } from "../connection/endpoint.ts";
+import { parseEndpoint } from "../input/url.ts";
+import { avoidMs, connectMs, followMs, sessionIdleMs } from "../limits.ts";
+import { now } from "../wait.ts";
+import type { Network } from "./operation.ts";
+
+/**
+ * Sends writes of single keys directly to the member that the preferred endpoint would forward them to.
+ *
+ * A hint is advice only. The client follows it to an endpoint that discovery has already admitted, once that endpoint
+ * has passed a liveness check in the background, so no write waits for it. Only the preferred endpoint's hints are
+ * followed, and only one at a time, so nodes cannot pass a client on from one to the next.
+ */
+export class OwnerRoute {
+  private readonly network: Network;
+  private readonly closing: AbortSignal;
+  private owner: Endpoint | undefined;
+  private followUntil: number = Number.NEGATIVE_INFINITY;
+  /** Hints are ignored until this time, which limits the connection attempts that they cause. */
+  private ignoreUntil: number = Number.NEGATIVE_INFINITY;
+
+  constructor(network: Network, closing: AbortSignal) {
+    this.network = network;
+    this.closing = closing;
+  }
+
+  /** Returns the owner if the operation should go there and can be sent at once. */
+  endpointFor({ kind }: SessionOperation, time: number): Endpoint | undefined {
+    // Not transitions: the owner may lack the machine, and then declines them when they are forwarded.
+    return kind === "put" || kind === "delete" || kind === "compareAndSet" ? this.usable(time) : undefined;
+  }
+
+  /** Handles a hint from an endpoint of this cluster. */
+  hinted(from: Endpoint, url: string): void {
+    const { pool } = this.network;
+    const time = now();
+    if (!pool.discovery || time < this.ignoreUntil) return;
+    // The owner forwards most writes itself now, so it has lost the keys.
+    if (from === this.owner) this.owner = undefined;
+    if (from !== pool.first(time) || this.usable(time) !== undefined) return;
+    const owner = pool.find(parseEndpoint(url) ?? "");
+    if (owner === undefined || owner === from) return;
+    // A node that once drained is avoided until it serves again, which the hint suggests. A recent failure still counts.
+    if (owner.avoidUntil > time && Number.isFinite(owner.avoidUntil)) return;
+    this.ignoreUntil = time + avoidMs;
+    void this.follow(owner);
+  }
+
+  private usable(time: number): Endpoint | undefined {
+    const { owner } = this;
+    if (owner === undefined || time >= this.followUntil || owner.avoidUntil > time) return undefined;
+    return owner.ready("write", time) === undefined ? undefined : owner;
+  }
+
+  /** Never rejects. */
+  private async follow(owner: Endpoint): Promise<void> {
+    if ((await owner.connected(connectMs, this.closing)) !== "ready") return;
+    if ((await this.network.directory.prove(owner)).kind !== "alive") return;
+    owner.worked();
+    owner.openSession();
+    this.owner = owner;
+    this.followUntil = now() + followMs;
+    // Let the nodes' statistics reflect the move before acting on them again.
+    this.ignoreUntil = now() + sessionIdleMs;
+  }
+}

@@ -1,0 +1,60 @@
+import type { Member } from "@quorate/membership";
+import type { StoreId } from "@quorate/synod";
+import type { Clock } from "../api/ports.ts";
+
+/** Rounds are counted in windows of this length, and the result of one window holds during the next. */
+const windowMs = 250;
+
+/**
+ * The fewest rounds per window that an owner must have run. A node with a lighter load keeps its clients: forwarding
+ * costs it little, and hides a failure of the owner from them.
+ */
+const roundsMin = 16;
+
+/** The share of all rounds that an owner must have run. */
+const shareMin = 2 / 3;
+
+/** Finds the member that applies most of this node's writes, so that clients can send their writes there directly. */
+export class DominantOwner {
+  readonly #clock: Pick<Clock, "now">;
+  /** The rounds that each member ran for this node in the current window. */
+  readonly #forwarded = new Map<StoreId, { readonly member: Member; rounds: number }>();
+  #rounds = 0;
+  #windowEndMs: number = Number.NEGATIVE_INFINITY;
+  #member: Member | undefined;
+
+  constructor(clock: Pick<Clock, "now">) {
+    this.#clock = clock;
+  }
+
+  /** The member that dominated the previous window, if any. */
+  get member(): Member | undefined {
+    this.#advance();
+    return this.#member;
+  }
+
+  /** Counts a round in which this node applied its own writes. It does not read the clock, because it is on the hot path. */
+  appliedHere(): void {
+    this.#rounds++;
+  }
+
+  /** Counts a round in which another member applied this node's writes. */
+  appliedBy(member: Member): void {
+    this.#advance();
+    this.#rounds++;
+    const counted = this.#forwarded.get(member.store);
+    if (counted === undefined) this.#forwarded.set(member.store, { member, rounds: 1 });
+    else counted.rounds++;
+  }
+
+  #advance(): void {
+    const nowMs = this.#clock.now();
+    if (nowMs < this.#windowEndMs) return;
+    const needed = Math.max(roundsMin, shareMin * this.#rounds);
+    const dominant = [...this.#forwarded.values()].find(({ rounds }) => rounds >= needed);
+    this.#member = nowMs < this.#windowEndMs + windowMs ? dominant?.member : undefined;
+    this.#forwarded.clear();
+    this.#rounds = 0;
+    this.#windowEndMs = nowMs + windowMs;
+  }
+}

@@ -1,0 +1,40 @@
+import { readResponses } from "@quorate/protos/calls";
+import type { SessionResult } from "@quorate/protos/codecs";
+import { expect, it } from "vitest";
+import type { Services } from "../../assembly/services.ts";
+import type { Stream } from "../operation.ts";
+import { SessionResponses } from "./session-responses.ts";
+
+const put: SessionResult = { kind: "put", revision: "1.1.a.0", version: 1, created: true };
+const denied: SessionResult = {
+  kind: "error",
+  code: 16,
+  message: "a token is required",
+  reason: "UNAUTHENTICATED",
+  outcome: "not-applied",
+  metadata: {},
+};
+
+/** Sends each result in a message of its own, and returns the owner that each message names. */
+function ownersNamed(address: string | undefined, results: readonly SessionResult[]): (string | undefined)[] {
+  const deferred: (() => void)[] = [];
+  const messages: Buffer[] = [];
+  const replica = { status: () => ({}), dominantOwner: () => (address === undefined ? undefined : { address }) };
+  const services = { name: "n1", replica: () => replica, clock: { defer: (task: () => void) => deferred.push(task) } };
+  const stream = { isClosed: () => false, write: (message: Buffer) => messages.push(message) };
+  const responses = new SessionResponses(
+    services as unknown as Services,
+    stream as unknown as Stream<unknown, Buffer>,
+    () => {},
+  );
+  for (const [id, result] of results.entries()) {
+    responses.add(id, result);
+    deferred.pop()?.();
+  }
+  return messages.map((message) => readResponses(message).ownerUrl);
+}
+
+it("a session names the dominant owner only in messages with a successful write", () => {
+  expect(ownersNamed("http://n2", [put, denied, put])).toEqual(["http://n2", undefined, "http://n2"]);
+  expect(ownersNamed(undefined, [put])).toEqual([undefined]);
+});

@@ -1,0 +1,21 @@
+import { type Mutant, scripted } from "../mutant.ts";
+
+const file = "packages/client/src/operations/owner-route.ts";
+const routeTest = "packages/client/src/operations/owner-route.test.ts";
+
+/** How clients follow hints at the owner of their keys. */
+export const hints: readonly Mutant[] = [
+  {
+    name: "hint-followed-unchecked",
+    rule: "R12",
+    breaks: "a client sends writes to a hinted node without checking that it belongs to the cluster",
+    rewrites: [
+      {
+        file,
+        from: '    if ((await this.network.directory.prove(owner)).kind !== "alive") return;\n',
+        to: "    owner.familiar = true;\n",
+      },
+    ],
+    killer: scripted(routeTest, "sends no write to a node of another cluster"),
+  },
+];
