@@ -1,4 +1,5 @@
 import type { Clock } from "@quorate/replica";
+import { Heap, type HeapItem } from "./heap.ts";
 
 /** The task that one of the members must run for a register when it is due. */
 export interface SchedulerOptions {
@@ -21,6 +22,12 @@ const lagLookMs = 1_000;
 /** The retry delay after a failure, such as a lost quorum. */
 const retryMs = 1_000;
 
+/** No task starts for this long after one has failed, so that an outage does not turn a backlog into a busy loop. */
+const failurePauseMs = 200;
+
+/** The maximum number of tasks that one timer callback advances. It bounds how long the event loop is blocked. */
+const stepsMax = 1_000;
+
 /** The maximum number of concurrent tasks. Many can be due at once after an outage. */
 const batchMax = 128;
 
@@ -30,24 +37,32 @@ const tickMs = 200;
 /** The maximum delay of a Node.js timer. */
 const timerMsMax = 2 ** 31 - 1;
 
-interface ScheduledTask {
+interface ScheduledTask extends HeapItem {
   readonly register: string;
   /** Tasks with a lower order run first. */
   readonly order: number;
   readonly dueMs: number;
   /** This node's rank when the task became due; undefined before that, and once this node runs the task. */
   turn: number | undefined;
-  cancel: () => void;
+  /** Undefined while the task runs. */
+  queue: Queue | undefined;
 }
+
+type Queue = Heap<ScheduledTask>;
 
 /**
  * Runs a task for each register when it is due. The first-ranked member runs it at once, and the others take over in
- * turn.
+ * turn. All tasks share one timer, and a task costs no CPU time while it waits.
  */
 export class Scheduler {
   readonly #clock: Clock;
   readonly #tasks = new Map<string, ScheduledTask>();
-  readonly #due = new Heap();
+  /** The tasks that are not due yet, by due time. */
+  readonly #pending: Queue = new Heap();
+  /** For each rank, the due tasks that wait for the members ranked before this one, by the start of that wait. */
+  readonly #yielding = new Map<number, Queue>();
+  /** The tasks that this node runs as soon as it has capacity, by order. */
+  readonly #ready: Queue = new Heap();
   #options: SchedulerOptions | undefined;
   #acting = 0;
   /**
@@ -56,6 +71,10 @@ export class Scheduler {
   #lagMs = 0;
   #lagAtMs = 0;
   #heldUntil = 0;
+  /** While this node is not a member, pending tasks are not examined before this time. */
+  #unrankedUntil = 0;
+  #wakesAtMs = Number.POSITIVE_INFINITY;
+  #cancelTimer = (): void => {};
   #isStopped = false;
 
   constructor(clock: Clock) {
@@ -68,36 +87,34 @@ export class Scheduler {
 
   begin(options: SchedulerOptions): void {
     this.#options = options;
-    this.#actOnSome();
   }
 
   stop(): void {
     this.#isStopped = true;
-    for (const { cancel } of this.#tasks.values()) cancel();
+    this.#cancelTimer();
   }
 
-  /** Pauses all tasks for this long, because earlier ones may still be discovered. */
+  /** Starts no task for this long. */
   hold(ms: number): void {
-    this.#heldUntil = this.#clock.now() + ms;
-    this.#clock.after(ms, () => this.#actOnSome());
+    this.#heldUntil = Math.max(this.#heldUntil, this.#clock.now() + ms);
+    this.#wakeAt(this.#heldUntil);
   }
 
   /** Schedules the task of a register, replacing any earlier schedule. */
   set(register: string, inMs: number, order: number): void {
     this.clear(register);
     if (this.#isStopped) return;
-    const now = this.#clock.now();
-    const dueMs = tickMs * Math.ceil((now + Math.max(0, inMs)) / tickMs);
-    const task: ScheduledTask = { register, order, dueMs, turn: undefined, cancel: () => {} };
+    const dueMs = tickMs * Math.ceil((this.#clock.now() + Math.max(0, inMs)) / tickMs);
+    const task: ScheduledTask = { register, order, dueMs, turn: undefined, queue: undefined, priority: 0, index: 0 };
     this.#tasks.set(register, task);
-    this.#wait(task, dueMs - now, () => this.#isDue(task));
+    this.#postpone(task, dueMs);
   }
 
   /** Cancels the task of a register. */
   clear(register: string): void {
     const task = this.#tasks.get(register);
     if (task === undefined) return;
-    task.cancel();
+    dequeue(task);
     this.#tasks.delete(register);
     const now = this.#clock.now();
     const lateMs = now - task.dueMs;
@@ -113,29 +130,55 @@ export class Scheduler {
     return this.#lagMs * 0.5 ** ((this.#clock.now() - this.#lagAtMs) / lagHalfLifeMs);
   }
 
-  #wait(task: ScheduledTask, ms: number, then: () => void): void {
-    const rest = ms - timerMsMax;
-    task.cancel = this.#clock.after(Math.min(Math.max(0, ms), timerMsMax), () => {
-      if (rest > 0) this.#wait(task, rest, then);
-      else then();
+  #postpone(task: ScheduledTask, untilMs: number): void {
+    enqueue(task, this.#pending, untilMs);
+    this.#wakeAt(untilMs);
+  }
+
+  /** Ensures that the timer fires no later than this. */
+  #wakeAt(atMs: number): void {
+    if (atMs >= this.#wakesAtMs || this.#isStopped) return;
+    this.#cancelTimer();
+    this.#wakesAtMs = atMs;
+    this.#cancelTimer = this.#clock.after(Math.min(Math.max(0, atMs - this.#clock.now()), timerMsMax), () => {
+      this.#wakesAtMs = Number.POSITIVE_INFINITY;
+      const now = this.#clock.now();
+      this.#wakeAt(this.#rankDueTasks(now));
+      for (const [rank, queue] of this.#yielding) this.#wakeAt(this.#takeOver(rank, queue, now));
+      if (now < this.#heldUntil) this.#wakeAt(this.#heldUntil);
+      this.#actOnSome();
     });
   }
 
-  #isDue(task: ScheduledTask): void {
-    const rank = this.#options?.rankOf(task.register);
-    if (rank === undefined) return this.#wait(task, retryMs, () => this.#isDue(task));
-    task.turn = rank;
-    this.#yieldTo(task, rank, this.#clock.now());
+  /** Moves due tasks to the queue of this node's rank for them. Returns when to continue. */
+  #rankDueTasks(now: number): number {
+    for (let steps = 0; ; steps++) {
+      const task = this.#pending.first;
+      const atMs = Math.max(task?.priority ?? Number.POSITIVE_INFINITY, this.#unrankedUntil);
+      if (task === undefined || atMs > now || steps === stepsMax) return atMs;
+      task.turn = this.#options?.rankOf(task.register);
+      if (task.turn === undefined) this.#unrankedUntil = now + retryMs;
+      else if (task.turn === 0) enqueue(task, this.#ready, task.order);
+      else enqueue(task, this.#yieldingAt(task.turn), now);
+    }
   }
 
-  /** Waits for the `rank` members that try first. */
-  #yieldTo(task: ScheduledTask, rank: number, sinceMs: number): void {
-    const leftMs = sinceMs + rank * (rankMs + lagFactor * this.#lagNow()) - this.#clock.now();
-    if (rank > 0 && leftMs > 0) {
-      return this.#wait(task, Math.min(leftMs, lagLookMs), () => this.#yieldTo(task, rank, sinceMs));
+  #yieldingAt(rank: number): Queue {
+    const queue = this.#yielding.get(rank) ?? new Heap();
+    this.#yielding.set(rank, queue);
+    return queue;
+  }
+
+  /** Takes over the tasks that the `rank` members before this one have not completed in time. Returns when to continue. */
+  #takeOver(rank: number, queue: Queue, now: number): number {
+    const waitMs = rank * (rankMs + lagFactor * this.#lagNow());
+    for (let steps = 0; ; steps++) {
+      const task = queue.first;
+      if (task === undefined) return Number.POSITIVE_INFINITY;
+      const atMs = task.priority + waitMs;
+      if (atMs > now || steps === stepsMax) return Math.min(atMs, now + lagLookMs);
+      enqueue(task, this.#ready, task.order);
     }
-    this.#due.add(task);
-    this.#actOnSome();
   }
 
   #actOnSome(): void {
@@ -146,10 +189,9 @@ export class Scheduler {
       this.#acting < batchMax &&
       this.#clock.now() >= this.#heldUntil
     ) {
-      const task = this.#due.take();
+      const task = this.#ready.first;
       if (task === undefined) return;
-      // Another member has run the task, or it has been rescheduled.
-      if (this.#tasks.get(task.register) !== task) continue;
+      dequeue(task);
       this.#acting++;
       void this.#act(task, options).finally(() => {
         this.#acting--;
@@ -165,45 +207,20 @@ export class Scheduler {
       await act(task.register);
       if (isSame()) this.#tasks.delete(task.register);
     } catch {
-      if (isSame() && !this.#isStopped) this.#wait(task, retryMs, () => this.#isDue(task));
+      this.hold(failurePauseMs);
+      if (isSame()) this.#postpone(task, this.#clock.now() + retryMs);
     }
   }
 }
 
-/** A min-heap of due tasks by order. */
-class Heap {
-  readonly #all: ScheduledTask[] = [];
+function enqueue(task: ScheduledTask, queue: Queue, priority: number): void {
+  dequeue(task);
+  task.queue = queue;
+  task.priority = priority;
+  queue.add(task);
+}
 
-  add(task: ScheduledTask): void {
-    const all = this.#all;
-    let at = all.length;
-    for (; at > 0; ) {
-      const parent = (at - 1) >> 1;
-      const above = all[parent] as ScheduledTask;
-      if (above.order <= task.order) break;
-      all[at] = above;
-      at = parent;
-    }
-    all[at] = task;
-  }
-
-  take(): ScheduledTask | undefined {
-    const all = this.#all;
-    const [first] = all;
-    const last = all.pop();
-    if (first === undefined || last === undefined || all.length === 0) return first;
-    let at = 0;
-    for (;;) {
-      const left = 2 * at + 1;
-      const right = left + 1;
-      const child =
-        right < all.length && (all[right] as ScheduledTask).order < (all[left] as ScheduledTask).order ? right : left;
-      const below = all[child];
-      if (below === undefined || below.order >= last.order) break;
-      all[at] = below;
-      at = child;
-    }
-    all[at] = last;
-    return first;
-  }
+function dequeue(task: ScheduledTask): void {
+  task.queue?.remove(task);
+  task.queue = undefined;
 }
