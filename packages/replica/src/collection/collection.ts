@@ -91,6 +91,7 @@ export class Collection {
 
   /** Called when the local store has durably written or removed a register. */
   written(key: string, register: Register | undefined): void {
+    this.#scan.written(key);
     if (register === undefined) {
       const wasDeleted = this.#tombstones.forget(key, this.#options.clock.now());
       if (!this.#promises.forget(key) || wasDeleted) this.#collected++;
@@ -115,7 +116,6 @@ export class Collection {
     this.#collector.stop();
   }
 
-  /** A scanned page may be stale. That is harmless, because it only adds keys to check. */
   #found(key: string, register: Register): void {
     if (isReserved(key)) return;
     this.#options.onFound(key, register);

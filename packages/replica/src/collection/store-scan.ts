@@ -23,6 +23,8 @@ export class StoreScan {
   readonly #options: StoreScanOptions;
   #after: string | undefined;
   #wanted = false;
+  /** The keys that were written while a page is being read; undefined between pages. */
+  #overwritten: Set<string> | undefined;
   #cancel: (() => void) | undefined;
   #stopped = false;
 
@@ -34,6 +36,11 @@ export class StoreScan {
   begin(delayMs: number): void {
     this.#wanted = true;
     if (this.#cancel === undefined) this.#later(delayMs);
+  }
+
+  /** Must be called for every write to the store, so that the scan never reports an older register after it. */
+  written(key: string): void {
+    this.#overwritten?.add(key);
   }
 
   stop(): void {
@@ -62,9 +69,12 @@ export class StoreScan {
     const { store, pageEntriesMax, pageBytesMax, hasRoom, onFound } = this.#options;
     if (!hasRoom()) return roomMs;
     if (this.#after === undefined) this.#wanted = false;
+    const overwritten = new Set<string>();
+    this.#overwritten = overwritten;
     const { entries, last } = await store.list(this.#after, pageEntriesMax, pageBytesMax);
+    this.#overwritten = undefined;
     if (this.#stopped) return undefined;
-    for (const [key, register] of entries) onFound(key, register);
+    for (const [key, register] of entries) if (!overwritten.has(key)) onFound(key, register);
     this.#after = last ? undefined : entries.at(-1)?.[0];
     return this.#after !== undefined || this.#wanted ? pauseMs : undefined;
   }
