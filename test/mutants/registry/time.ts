@@ -12,8 +12,8 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/leases/expiry.ts",
-        from: "else if (this.ages.get(register)?.renewal !== renewalOf(current)) this.#see(register, current);",
-        to: "else if (this.ages.get(register) === undefined) this.#see(register, current);",
+        from: "else if (this.ages.get(register)?.renewal !== countdown.renewal) this.#see(register, countdown);",
+        to: "else if (this.ages.get(register) === undefined) this.#see(register, countdown);",
       },
     ],
     killer: scripted(keeperTest, "a lease ends once this node has seen one revision"),

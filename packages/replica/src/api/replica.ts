@@ -100,6 +100,8 @@ export interface Attention {
   readonly key?: string;
   /** Selects the keys with this prefix that have a tag, or had one. */
   readonly taggedPrefix?: string;
+  /** Selects among the remaining keys. It is called for every write, so it must be cheap. */
+  readonly selects?: (key: string, isTagged: boolean) => boolean;
   /**
    * Called when the store has durably written a selected key, or finds one at startup. The value is not necessarily
    * chosen, and a chosen value may never reach this store. `isOwn` is true if this process proposed the value, and so

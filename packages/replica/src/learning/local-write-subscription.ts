@@ -12,12 +12,13 @@ export function subscribeToLocalWrites(
   process: ProposerId,
 ): (key: string, register: Register | undefined) => void {
   if (attention === undefined) return () => {};
-  const { prefix, key: one, taggedPrefix } = attention;
+  const { prefix, key: one, taggedPrefix, selects } = attention;
   const tagged = new Set<string>();
   const isSubscribed = (key: string, value: Uint8Array | undefined): boolean => {
     if (key.startsWith(prefix) || key === one) return true;
-    if (taggedPrefix === undefined || !key.startsWith(taggedPrefix)) return false;
-    if (value !== undefined && hasTag(value)) tagged.add(key);
+    const isTagged = value !== undefined && hasTag(value);
+    if (taggedPrefix === undefined || !key.startsWith(taggedPrefix)) return selects?.(key, isTagged) === true;
+    if (isTagged) tagged.add(key);
     else return tagged.delete(key);
     return true;
   };

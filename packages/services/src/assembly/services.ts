@@ -20,8 +20,9 @@ import type { StatusContext } from "../cluster/status.ts";
 import { kvCommands } from "../kv/commands.ts";
 import { lockCommands } from "../leases/commands.ts";
 import { timePrefix } from "../leases/content.ts";
+import { deleteExpired } from "../leases/delete-expired.ts";
 import { LeaseExpiry } from "../leases/expiry.ts";
-import { endLease, rankOf } from "../leases/lease.ts";
+import { rankOf } from "../leases/lease.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
 import { transitionCommands } from "../transitions/commands.ts";
 import { FailureLog } from "../transitions/failure-log.ts";
@@ -168,24 +169,19 @@ function attentionOf({ access, leaseExpiry, alarms }: Pick<Services, "access" | 
     prefix: timePrefix,
     key: accessRegister,
     taggedPrefix: machinePrefix,
+    selects: (key, isTagged) => isTagged || leaseExpiry.tracks(key),
     stored: (key, current, isOwn) => {
       if (key === accessRegister) access.stored(current);
-      else if (key.startsWith(timePrefix)) leaseExpiry.stored(key, current);
-      else alarms.stored(key, current, isOwn);
+      else if (key.startsWith(machinePrefix)) alarms.stored(key, current, isOwn);
+      else leaseExpiry.stored(key, current);
     },
   };
 }
 
-/** Expires leases and fires alarms from now on, while this node is a member. */
+/** Expires leases and keys, and fires alarms from now on, while this node is a member. */
 function startSchedulers(node: RequestContext): void {
   const ranking = { rankOf: (register: string) => rankOf(node, register) };
-  node.leaseExpiry.begin({
-    ...ranking,
-    end: async (register, revision) => {
-      const ended = await endLease(node, register, revision, node.clock.now() + node.requestTimeoutMs);
-      return ended.kind === "renewed" ? ended.current : undefined;
-    },
-  });
+  node.leaseExpiry.begin({ ...ranking, end: (register, renewal) => deleteExpired(node, register, renewal) });
   node.alarms.begin({
     ...ranking,
     time: () => node.replica().time?.(),

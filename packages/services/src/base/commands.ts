@@ -14,6 +14,8 @@ export const commandKind = {
   lockQueue: 8,
   /** A transition that yields to due alarms. Release 0.2.0 would not yield, and declines this kind. */
   transitionAfterAlarms: 9,
+  /** A put or compare-and-set with a TTL. It is sent only from format level 4. */
+  withTtl: 10,
 } as const;
 
 /** By command kind: turns the content of a received command into its change, or declines it with undefined. */

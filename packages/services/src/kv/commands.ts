@@ -15,6 +15,7 @@ import {
   encodeJson,
   withEncodedOutput,
 } from "../base/commands.ts";
+import { changeWithTtl } from "./ttl.ts";
 
 /** {@link putChange} as a command that can be forwarded. */
 export function putCommand(value: Uint8Array): Command<{ readonly created: boolean }> {
@@ -40,8 +41,7 @@ export function compareAndSetCommand(expected: Expected, value: Uint8Array): Com
   };
 }
 
-/** Executes the writes of keys that other nodes forward. */
-export const kvCommands: CommandHandlers = {
+const plainCommands: CommandHandlers = {
   [commandKind.put]: (value) => withEncodedOutput(putChange(value), ({ created }) => Uint8Array.of(created ? 1 : 0)),
   [commandKind.delete]: (content) => withEncodedOutput(deleteChange(decodeJson<string | null>(content) ?? undefined)),
   [commandKind.compareAndSet]: (content) => {
@@ -49,5 +49,15 @@ export const kvCommands: CommandHandlers = {
     const revision = new TextDecoder("utf-8", { ignoreBOM: true }).decode(content.subarray(4, 4 + length));
     const expected: Expected = length === 0 ? { kind: "absent" } : { kind: "revision", revision };
     return withEncodedOutput(compareAndSetChange(expected, content.subarray(4 + length)));
+  },
+};
+
+/** Executes the writes of keys that other nodes forward. */
+export const kvCommands: CommandHandlers = {
+  ...plainCommands,
+  [commandKind.withTtl]: (content) => {
+    const ttlMs = new DataView(content.buffer, content.byteOffset, content.byteLength).getUint32(0);
+    const change = plainCommands[content[4] ?? 0]?.(content.subarray(5));
+    return change && changeWithTtl(change, ttlMs);
   },
 };

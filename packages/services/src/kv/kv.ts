@@ -3,6 +3,7 @@ import { type Applied, type Change, type Current, copyBriefly } from "@quorate/r
 import { cutText } from "@quorate/protos/codecs";
 import { smallBytes, type ByteBudget } from "../base/byte-budget.ts";
 import { compareAndSetCommand, deleteCommand, putCommand } from "./commands.ts";
+import { changeWithTtl, commandWithTtl } from "./ttl.ts";
 import { ServiceError, invalid } from "../base/error.ts";
 import { keyBytesMax, type BaseContext } from "../base/context.ts";
 
@@ -49,29 +50,40 @@ export async function readRegister(node: KvContext, register: string, deadline: 
   }
 }
 
-/** Writes a key unconditionally. */
-export async function putKey(node: KvContext, key: string, value: Uint8Array, deadline: number): Promise<Written> {
+/** Writes a key unconditionally. `ttlMs` must have been validated, and the format level must allow a TTL tag. */
+export async function putKey(
+  node: KvContext,
+  key: string,
+  value: Uint8Array,
+  deadline: number,
+  ttlMs?: number,
+): Promise<Written> {
   const checked = checkedValue(node, value);
-  const applied = await node.replica().change(registerOfKey(key), putChange(checked), deadline, putCommand(checked));
+  const change = changeWithTtl(putChange(checked), ttlMs);
+  const command = commandWithTtl(putCommand(checked), ttlMs);
+  const applied = await node.replica().change(registerOfKey(key), change, deadline, command);
   return written(applied, applied.output.created);
 }
 
-/** Writes a key if the condition holds. Only a compare-and-set can be forwarded to another node. */
+/** Like {@link putKey}, if the condition holds. Only a compare-and-set can be forwarded to another node. */
 export async function putKeyIf(
   node: KvContext,
   key: string,
   condition: Condition | Expected,
   value: Uint8Array,
   deadline: number,
+  ttlMs?: number,
 ): Promise<Written> {
   const [checked, register] = [checkedValue(node, value), registerOfKey(key)];
   if ("holds" in condition) {
-    const applied = await node.replica().change(register, provided(condition, putChange(checked)), deadline);
+    const change = provided(condition, changeWithTtl(putChange(checked), ttlMs));
+    const applied = await node.replica().change(register, change, deadline);
     if ("found" in applied.output) throw conditionFailed(nameOfKey(key), condition, applied.output.found);
     return written(applied, applied.output.created);
   }
-  const command = compareAndSetCommand(condition, checked);
-  const applied = await node.replica().change(register, compareAndSetChange(condition, checked), deadline, command);
+  const change = changeWithTtl(compareAndSetChange(condition, checked), ttlMs);
+  const command = commandWithTtl(compareAndSetCommand(condition, checked), ttlMs);
+  const applied = await node.replica().change(register, change, deadline, command);
   if (applied.output.kind === "set") return written(applied, applied.output.created);
   const refusal = applied.output.kind === "key-exists" ? "KEY_EXISTS" : "REVISION_MISMATCH";
   throw conditionFailed(nameOfKey(key), { refusal }, applied.output.current);

@@ -1,7 +1,7 @@
 import { crc32 } from "node:zlib";
 import type { Clock } from "@quorate/replica";
 
-/** The last renewal of a lease, and when this node first saw it. The time may precede the start of the process. */
+/** The last renewal of a lease or write of a key with a TTL, and when this node first saw it. The time may precede the start of the process. */
 export interface Seen {
   readonly renewal: string;
   readonly ttlMs: number;
@@ -15,7 +15,8 @@ export interface AgeLog {
   readonly replace: (lines: Iterable<string>) => Promise<void>;
 }
 
-type Entry = readonly [register: string, renewal: string, atMs: number];
+/** An entry with only the register cancels the earlier ones. */
+type Entry = readonly [register: string, renewal: string, atMs: number, ttlMs: number] | readonly [register: string];
 
 /** A restart loses at most this much of a lease's age. */
 const saveMs = 500;
@@ -23,8 +24,6 @@ const saveMs = 500;
 const entriesPerLine = 500;
 /** The log is rewritten when it has this many more entries than twice the number of leases. */
 const surplusMax = 5_000;
-/** The store reports its leases within this time after a start; the other inherited ages are of deleted leases. */
-const inheritMs = 60_000;
 
 /**
  * How long this node has seen each lease's last renewal, summed over its runs (R24). Without the sum, restarting each member once
@@ -33,8 +32,6 @@ const inheritMs = 60_000;
 export class LeaseAges {
   readonly #clock: Clock;
   readonly #seen = new Map<string, Seen>();
-  readonly #inherited = new Map<string, Omit<Seen, "ttlMs">>();
-  #inheritedUntil = 0;
   #log: AgeLog | undefined;
   #unsaved = new Set<string>();
   /** Entries and lines in the log; infinite if it must be rewritten, as the times of an earlier run must. */
@@ -50,18 +47,21 @@ export class LeaseAges {
     return this.#seen.size;
   }
 
-  /** Takes over the ages in `text`, the log of the previous run, and saves to `log` from now on. Only the first call counts. */
+  /**
+   * Takes over the ages in `text`, the log of the previous run, and saves to `log` from now on. Only the first call counts.
+   * An age may be obsolete. That is harmless, because the deletion is conditional on its renewal.
+   */
   resume(text: string, log: AgeLog): void {
     if (this.#log !== undefined || this.#isStopped) return;
     const lines = text.split("\n").flatMap(decoded);
     const lastMs = lines.at(-1)?.[0] ?? 0;
     const nowMs = this.#clock.now();
     for (const [, entries] of lines) {
-      for (const [register, renewal, atMs] of entries) {
-        this.#inherited.set(register, { renewal, atMs: nowMs - (lastMs - atMs) });
+      for (const [register, renewal, atMs, ttlMs] of entries) {
+        if (renewal === undefined || atMs === undefined || ttlMs === undefined) this.#seen.delete(register);
+        else this.#seen.set(register, { renewal, ttlMs, atMs: nowMs - (lastMs - atMs) });
       }
     }
-    this.#inheritedUntil = nowMs + inheritMs;
     this.#log = log;
     this.#saveLater(log);
   }
@@ -75,19 +75,21 @@ export class LeaseAges {
     return this.#seen.get(register);
   }
 
+  entries(): Iterable<readonly [register: string, seen: Seen]> {
+    return this.#seen;
+  }
+
   /** Records a renewal. One that was seen before keeps its time. */
   see(register: string, renewal: string, ttlMs: number): Seen {
-    const known = this.#seen.get(register) ?? this.#inherited.get(register);
+    const known = this.#seen.get(register);
     const seen = { renewal, ttlMs, atMs: known?.renewal === renewal ? known.atMs : this.#clock.now() };
-    this.#inherited.delete(register);
     this.#seen.set(register, seen);
     if (this.#log !== undefined) this.#unsaved.add(register);
     return seen;
   }
 
   forget(register: string): void {
-    this.#seen.delete(register);
-    this.#unsaved.delete(register);
+    if (this.#seen.delete(register) && this.#log !== undefined) this.#unsaved.add(register);
   }
 
   #saveLater(log: AgeLog): void {
@@ -96,14 +98,13 @@ export class LeaseAges {
   }
 
   async #save(log: AgeLog): Promise<void> {
-    if (this.#clock.now() > this.#inheritedUntil) this.#inherited.clear();
-    if (this.#seen.size === 0) return;
+    if (this.#seen.size === 0 && this.#unsaved.size === 0) return;
     const unsaved = this.#unsaved;
     this.#unsaved = new Set();
     try {
       if (this.#logged <= 2 * this.#seen.size + surplusMax) return await log.append(this.#lines(unsaved));
       this.#logged = 0;
-      await log.replace(this.#lines([...this.#inherited.keys(), ...this.#seen.keys()]));
+      await log.replace(this.#lines([...this.#seen.keys()]));
     } catch {
       this.#logged = Number.POSITIVE_INFINITY;
     }
@@ -113,8 +114,8 @@ export class LeaseAges {
   *#lines(registers: Iterable<string>): Generator<string> {
     let entries: Entry[] = [];
     for (const register of registers) {
-      const seen = this.#seen.get(register) ?? this.#inherited.get(register);
-      if (seen !== undefined) entries.push([register, seen.renewal, Math.ceil(seen.atMs)]);
+      const seen = this.#seen.get(register);
+      entries.push(seen === undefined ? [register] : [register, seen.renewal, Math.ceil(seen.atMs), seen.ttlMs]);
       if (entries.length < entriesPerLine) continue;
       yield this.#line(entries);
       entries = [];

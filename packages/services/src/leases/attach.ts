@@ -1,6 +1,8 @@
 import { createHash } from "node:crypto";
+import { levelOf } from "@quorate/membership";
 import type { Contents, Current, Resolution } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
+import { ttlTag, ttlTagLevel } from "../kv/ttl.ts";
 import { type Lease, amended, encoded, leaseIn, leasePrefix, withRegister } from "./content.ts";
 import { attachedAmong, checkTtl, noSuchLease, ttlLeasePrefix, registerOfLease } from "./lease.ts";
 import { type LeaseContext, checkAttach } from "./permissions.ts";
@@ -17,7 +19,29 @@ export interface LeaseTarget {
   readonly ttlMs?: number;
 }
 
-/** Validates the expiry of a key. */
+/** How the expiry of a key is stored: the tag of its register, and the lease to write with it, if there is one. */
+export interface StoredExpiry {
+  readonly tag: string;
+  readonly lease?: LeaseTarget;
+}
+
+/** Validates the expiry of a key, and chooses its stored form by the format level. */
+export function storedExpiry(node: LeaseContext, key: string, expiry: Expiry): StoredExpiry {
+  const ttlMs = ttlForTag(node, expiry);
+  if (ttlMs !== undefined) return { tag: ttlTag(ttlMs) };
+  const lease = leaseFor(key, expiry);
+  return { tag: lease.id, lease };
+}
+
+/** The validated TTL, if it can be stored in the key's tag. Undefined if the key needs a lease. */
+export function ttlForTag(node: LeaseContext, expiry: Expiry): number | undefined {
+  if ("lease" in expiry) return undefined;
+  checkTtl(expiry.ttlMs);
+  const { configuration } = node.replica().status();
+  return configuration !== undefined && levelOf(configuration) >= ttlTagLevel ? expiry.ttlMs : undefined;
+}
+
+/** Validates the expiry of a key, and returns its lease. A TTL needs one only below {@link ttlTagLevel}. */
 export function leaseFor(key: string, expiry: Expiry): LeaseTarget {
   if ("lease" in expiry) {
     registerOfLease(expiry.lease);

@@ -1,10 +1,12 @@
 import type { Clock, Current } from "@quorate/replica";
-import { LeaseAges } from "./ages.ts";
+import { ttlIn } from "../kv/ttl.ts";
+import { LeaseAges, type Seen } from "./ages.ts";
 import { leaseIn, leasePrefix, renewalOf } from "./content.ts";
 import { Scheduler, type SchedulerOptions } from "../base/scheduler.ts";
 
 /**
- * Deletes an expired lease. Resolves with undefined if the lease is gone, or with its current value if it was renewed.
+ * Deletes an expired lease or key. Resolves with undefined if it is gone, or with its current value if it was renewed or
+ * overwritten.
  */
 export type EndLease = (register: string, renewal: string) => Promise<Current | undefined>;
 
@@ -24,6 +26,8 @@ export interface Wakeup {
  * Deletes the leases that are not renewed (R24). A holder counts the TTL from when it sent its last renewal. A node
  * counts on its monotonic clock from when it stored that renewal, which is later. The deletion is conditional on that
  * renewal, so a later one that this store missed prevents it.
+ *
+ * A key with a TTL in its tag expires in the same way. Its renewal is the write that stored it.
  */
 export class LeaseExpiry {
   readonly ages: LeaseAges;
@@ -38,14 +42,21 @@ export class LeaseExpiry {
     this.#tasks = new Scheduler(clock);
   }
 
-  /** The number of leases in the local store. */
+  /** The number of leases and keys with a TTL in the local store. */
   get leases(): number {
     return this.ages.size;
   }
 
-  /** Starts deleting expired leases. */
+  /** Whether the register is counting down, so that its next write must be passed to {@link stored}. */
+  tracks(register: string): boolean {
+    return this.ages.get(register) !== undefined;
+  }
+
+  /** Starts deleting expired leases and keys. */
   begin({ rankOf, end }: LeaseExpiryOptions): void {
     this.#tasks.begin({ rankOf, act: (register) => this.#end(register, end) });
+    // The ages of the previous run apply at once, because the scan of a large store takes minutes to reach them all.
+    for (const [register, seen] of this.ages.entries()) this.#schedule(register, seen);
   }
 
   /** Stops deleting leases and wakes all waiters. */
@@ -60,12 +71,13 @@ export class LeaseExpiry {
     return this.#isStopped;
   }
 
-  /** Must be called when the local store writes a lease or a lock. */
+  /** Must be called when the local store writes a lease, a lock, or a key that has or had a TTL. */
   stored(register: string, current: Current | undefined): void {
     for (const wake of this.#waiting.get(register) ?? []) wake(register, current);
-    if (!register.startsWith(leasePrefix) || this.#isStopped) return;
-    if (current === undefined) this.#forget(register);
-    else if (this.ages.get(register)?.renewal !== renewalOf(current)) this.#see(register, current);
+    if (this.#isStopped) return;
+    const countdown = countdownOf(register, current);
+    if (countdown === undefined) this.#forget(register);
+    else if (this.ages.get(register)?.renewal !== countdown.renewal) this.#see(register, countdown);
   }
 
   /** The remaining TTL according to this node; undefined if it has not seen this renewal. */
@@ -110,9 +122,11 @@ export class LeaseExpiry {
     if (waiting?.size === 0) this.#waiting.delete(register);
   }
 
-  #see(register: string, current: Current): void {
-    const lease = leaseIn(current);
-    const { atMs, ttlMs } = this.ages.see(register, renewalOf(current, lease), lease.ttlMs);
+  #see(register: string, { renewal, ttlMs }: Countdown): void {
+    this.#schedule(register, this.ages.see(register, renewal, ttlMs));
+  }
+
+  #schedule(register: string, { atMs, ttlMs }: Seen): void {
     this.#tasks.set(register, atMs + ttlMs - this.#clock.now(), atMs + ttlMs);
   }
 
@@ -124,9 +138,24 @@ export class LeaseExpiry {
   async #end(register: string, end: EndLease): Promise<void> {
     const seen = this.ages.get(register);
     if (seen === undefined) return;
-    const current = await end(register, seen.renewal);
-    if (current === undefined) this.#forget(register);
+    const countdown = countdownOf(register, await end(register, seen.renewal));
+    // The local store has reported a write meanwhile, which may be newer than this response.
+    if (this.ages.get(register) !== seen) return;
+    if (countdown === undefined) this.#forget(register);
     // The local store missed the renewal, so the TTL counts from this response.
-    else this.#see(register, current);
+    else this.#see(register, countdown);
   }
+}
+
+type Countdown = Pick<Seen, "renewal" | "ttlMs">;
+
+/** Undefined if the register does not expire by itself. */
+function countdownOf(register: string, current: Current | undefined): Countdown | undefined {
+  if (current === undefined) return undefined;
+  if (register.startsWith(leasePrefix)) {
+    const lease = leaseIn(current);
+    return { renewal: renewalOf(current, lease), ttlMs: lease.ttlMs };
+  }
+  const ttlMs = ttlIn(current.tag);
+  return ttlMs === undefined ? undefined : { renewal: current.revision, ttlMs };
 }

@@ -1,6 +1,7 @@
 import type { ListedKey } from "@quorate/protos/codecs";
 import { invalid } from "../base/error.ts";
 import { type Page, type PageQuery, keyEntry, keyPrefix, listPage } from "../kv/list.ts";
+import { ttlIn } from "../kv/ttl.ts";
 import { leaseIn, leasePrefix, renewalOf } from "./content.ts";
 import type { LeaseContext } from "./permissions.ts";
 
@@ -17,13 +18,20 @@ export async function listKeysWithTtl(
     throw invalid("withTtl", "`with_ttl` cannot be combined with `keys` or `keys_only`");
   }
   return await listPage(node, { ...query, room: keyPrefix }, deadline, async (entries) => {
-    const ids = [...new Set(entries.flatMap(({ current }) => current.tag ?? []))];
+    const ids = [
+      ...new Set(entries.flatMap(({ current }) => (ttlIn(current.tag) === undefined ? (current.tag ?? []) : []))),
+    ];
     const remaining = new Map<string | undefined, number>();
     for (let from = 0; from < ids.length; from += readsMax) {
       const batch = ids.slice(from, from + readsMax);
       await Promise.all(batch.map(async (id) => remaining.set(id, await remainingMs(node, id, deadline))));
     }
-    return entries.map((entry) => ({ ...keyEntry(entry, false), ttlMs: remaining.get(entry.current.tag) ?? 0 }));
+    return entries.map((entry) => {
+      const { tag, revision } = entry.current;
+      const ownMs = ttlIn(tag);
+      const ttlMs = ownMs === undefined ? (remaining.get(tag) ?? 0) : leftMs(node, entry.key, revision, ownMs);
+      return { ...keyEntry(entry, false), ttlMs };
+    });
   });
 }
 
@@ -33,5 +41,10 @@ async function remainingMs(node: LeaseContext, id: string, deadline: number): Pr
   const current = await node.replica().read(register, deadline);
   if (current === undefined) return 1;
   const lease = leaseIn(current);
-  return Math.max(1, Math.round(node.leaseExpiry.leftMs(register, renewalOf(current, lease)) ?? lease.ttlMs));
+  return leftMs(node, register, renewalOf(current, lease), lease.ttlMs);
+}
+
+/** At least 1. It is the whole TTL if the local store has missed the write. */
+function leftMs(node: LeaseContext, register: string, renewal: string, ttlMs: number): number {
+  return Math.max(1, Math.round(node.leaseExpiry.leftMs(register, renewal) ?? ttlMs));
 }

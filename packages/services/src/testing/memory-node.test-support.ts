@@ -81,7 +81,7 @@ export function memoryNode(replica: Replica, { machines, ...changes }: NodeChang
   });
   const { leaseExpiry, log } = services;
   if (replica instanceof MemoryReplica) {
-    replica.attention = { prefix: "time/", stored: (key, current) => leaseExpiry.stored(key, current) };
+    replica.attention = { prefix: "", stored: (key, current) => leaseExpiry.stored(key, current) };
   }
   const read = async (deadline: number): Promise<Current | undefined> => replica.read(accessRegister, deadline);
   const access = changes.access ?? new Access({ clock: realClock, log, read, isMember: () => true, askMs: 2_000 });

@@ -17,7 +17,14 @@ import {
 } from "../machines/execute.ts";
 import type { MachineContext } from "../transitions/context.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
-import { type Expiry, type LeaseTarget, type LeaseChanges, pruneLease, leaseFor, leaseFull } from "../leases/attach.ts";
+import {
+  type Expiry,
+  type LeaseTarget,
+  type LeaseChanges,
+  pruneLease,
+  storedExpiry,
+  leaseFull,
+} from "../leases/attach.ts";
 
 /** The dependencies of transactions. */
 export type TxnContext = MachineContext & LeaseContext;
@@ -181,7 +188,7 @@ async function operationOf(
 
 function putOf(node: TxnContext, key: string, value: Uint8Array, expiry: Expiry | undefined): Operation {
   const [register, payload] = [registerOfKey(key), checkedValue(node, value)];
-  const lease = expiry && leaseFor(key, expiry);
+  const { lease, tag } = expiry === undefined ? {} : storedExpiry(node, key, expiry);
   return {
     register,
     mayChange: true,
@@ -191,7 +198,7 @@ function putOf(node: TxnContext, key: string, value: Uint8Array, expiry: Expiry 
       if (lease !== undefined && refusal !== undefined)
         return () => (refusal === "full" ? leaseFull(lease.id) : refusal);
       const answer = { kind: "put", revision: "", version: 0, created: current === undefined } as const;
-      return { answer, write: { payload, tag: lease?.id } };
+      return { answer, write: { payload, tag } };
     },
   };
 }

@@ -2,7 +2,7 @@ import type { Expected } from "@quorate/machine";
 import type { Txn, TxnStep } from "@quorate/protos/codecs";
 import { type Precondition, runStep, transactOnce } from "../idempotency/idempotency.ts";
 import { type Written, deleteKey, putKey, putKeyIf } from "../kv/kv.ts";
-import type { Expiry } from "../leases/attach.ts";
+import { type Expiry, ttlForTag } from "../leases/attach.ts";
 import { putWithLease } from "../leases/put.ts";
 import { type Executed, type Execution, deleteState, execute } from "../machines/execute.ts";
 import { type Answer, transact } from "../txn/txn.ts";
@@ -37,10 +37,23 @@ export function put(node: TxnContext, request: Put, deadline: number): Promise<W
         : ({ kind: "ttlMs", ttlMs: expiry.ttlMs } as const);
     return runStep(node, { kind: "expiringPut", key, value, expiry: tagged }, options, deadline);
   }
-  if (expiry !== undefined) {
-    return putWithLease(node, { key, value, expiry, condition: preconditionOf(condition) }, deadline);
-  }
+  if (expiry !== undefined) return putExpiring(node, request, expiry, deadline);
   return condition === undefined ? putKey(node, key, value, deadline) : putKeyIf(node, key, condition, value, deadline);
+}
+
+async function putExpiring(
+  node: TxnContext,
+  { key, value, condition }: Put,
+  expiry: Expiry,
+  deadline: number,
+): Promise<Written> {
+  const ttlMs = ttlForTag(node, expiry);
+  if (ttlMs === undefined) {
+    return await putWithLease(node, { key, value, expiry, condition: preconditionOf(condition) }, deadline);
+  }
+  return await (condition === undefined
+    ? putKey(node, key, value, deadline, ttlMs)
+    : putKeyIf(node, key, condition, value, deadline, ttlMs));
 }
 
 /** Deletes a key. Resolves with 1 if it existed. */
