@@ -124,6 +124,16 @@ export const cases: Readonly<Record<string, readonly Case[]>> = {
       ),
     ),
   ],
+  // A later write through a transaction or with an idempotency key replaces the TTL. Other requests keep it.
+  TTLs: [
+    inTransaction(put),
+    inTransaction({ ...put, ttlMs: leaseTtlMs }),
+    inTransaction({ ...put, ifAbsent: true }),
+    { ...put, ...once },
+    { ...put, ifRevision: stale },
+    { kind: "delete", ...key } as const,
+    { kind: "revokeLease", ...lease } as const,
+  ].map((next) => sequence({ ...put, ...lease }, { ...put, ttlMs: leaseTtlMs }, next)),
   "invalid input": [
     ...invalidWrites.flatMap((write) => [write, { ...write, ...once }, inTransaction(write)].map(alone)),
     ...writes.flatMap((write) => ["", "k".repeat(256)].map((idempotencyKey) => alone({ ...write, idempotencyKey }))),

@@ -584,7 +584,6 @@ export const schema: Namespace = {
                 "Revoke": { "requestType": "LeaseRevokeRequest", "responseType": "LeaseRevokeResponse" },
                 "TimeToLive": { "requestType": "LeaseTimeToLiveRequest", "responseType": "LeaseTimeToLiveResponse" },
                 "Put": { "requestType": "LeasePutRequest", "responseType": "PutResponse" },
-                "PutOnce": { "requestType": "LeasePutOnceRequest", "responseType": "PutResponse" },
                 "List": { "requestType": "LeaseListRequest", "responseType": "LeaseListResponse" }
               }
             },
@@ -632,12 +631,6 @@ export const schema: Namespace = {
                 "value": { "type": "bytes", "id": 2 },
                 "lease": { "type": "string", "id": 3 },
                 "ttlMs": { "type": "uint64", "id": 4 }
-              }
-            },
-            "LeasePutOnceRequest": {
-              "fields": {
-                "idempotencyKey": { "type": "string", "id": 1 },
-                "put": { "type": "LeasePutRequest", "id": 2 }
               }
             },
             "LeaseTimeToLiveRequest": {
