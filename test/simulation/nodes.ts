@@ -34,6 +34,8 @@ export class Nodes {
   readonly #plan: Plan;
   /** The latest process of each node, by URL. */
   readonly #processes = new Map<string, Server & { readonly services: Services }>();
+  /** The ages of leases and TTLs that each node has saved, by name. */
+  readonly #ageLogs = new Map<string, string>();
 
   constructor(simulation: Simulation, plan: Plan) {
     this.#simulation = simulation;
@@ -59,6 +61,11 @@ export class Nodes {
       log: { debug: ignore, info: ignore, warn: ignore, error },
       machines: sandboxMs === 0 ? inlineMachines([account]) : sandboxed(account, delay),
       requestTimeoutMs,
+    });
+    const ageLogs = this.#ageLogs;
+    services.leaseExpiry.ages.resume(ageLogs.get(name) ?? "", {
+      append: async (lines) => void ageLogs.set(name, [ageLogs.get(name), ...lines].join("")),
+      replace: async (lines) => void ageLogs.set(name, [...lines].join("")),
     });
     const server = new RpcServer(services);
     const connection = inProcessConnection(server);

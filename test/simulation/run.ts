@@ -157,6 +157,7 @@ class Run {
       await store.checkUnusedKeys(auditor);
       if (plan.producers > 0) await log.check(auditor);
       if (plan.lockers > 0) await locks.checkFree(auditor);
+      await this.#eventually("every key with a TTL or lease expires", () => store.unexpired(auditor));
       if (plan.watchers === 0) return;
       await this.#eventually("a watch delivers the last value of every key", async () => {
         const values = await store.readAll(auditor);

@@ -23,6 +23,7 @@ import { time } from "./time.ts";
 import { tls } from "./tls.ts";
 import { transactions } from "./transactions.ts";
 import { truncation } from "./truncation.ts";
+import { ttl } from "./ttl.ts";
 
 /** Every mutant, in the order of the table. */
 export const mutants: readonly Mutant[] = [
@@ -45,6 +46,7 @@ export const mutants: readonly Mutant[] = [
   ...machines,
   ...transactions,
   ...time,
+  ...ttl,
   ...archive,
   ...cuts,
   ...access,

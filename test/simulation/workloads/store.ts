@@ -45,6 +45,8 @@ export class StoreWorkload {
   /** For each lease, when its last acknowledged renewal was sent. */
   readonly #renewedAt = new Map<string, number>();
   readonly #keyed: Request[] = [];
+  /** `KEY=VALUE` for each value that was written with a TTL or a lease. */
+  readonly #expiring = new Set<string>();
   #left: number;
 
   constructor(context: Context) {
@@ -94,6 +96,14 @@ export class StoreWorkload {
     }
   }
 
+  /** Describes a value that was written with a TTL or a lease and still exists; undefined if there is none. */
+  async unexpired(process: ClientProcess): Promise<string | undefined> {
+    if (this.#expiring.size === 0) return undefined;
+    const values = [...(await this.readAll(process))].map(([subject, value]) => `${subject}=${value}`);
+    const found = values.find((each) => this.#expiring.has(each));
+    return found && `${found} has not expired`;
+  }
+
   /** Tells the history from when each lease may expire. Call it after the last renewal. */
   allowExpiry(): void {
     for (const [lease, atMs] of this.#renewedAt) this.#context.history.allowExpiry(lease, atMs + guaranteedMs);
@@ -115,6 +125,11 @@ export class StoreWorkload {
     const steps = [...request.success, ...request.failure];
     for (const step of steps) {
       if ("ttlMs" in step) history.allowExpiry(ttlLeaseOf(request, step.subject), simulation.time.nowMs + guaranteedMs);
+    }
+    const puts = steps.filter((step) => step.kind === "put");
+    for (const [subject, ofKey] of Map.groupBy(puts, (step) => step.subject)) {
+      // All puts of a request write the same value.
+      if (ofKey.every((step) => "ttlMs" in step || "lease" in step)) this.#expiring.add(`${subject}=${request.id}`);
     }
     for (;;) {
       const sentAt = simulation.time.nowMs;

@@ -27,7 +27,11 @@ function start(disk: { text: string; isFull?: boolean }) {
     append: (lines) => write(disk.text + [...lines].join("")),
     replace: (lines) => write([...lines].join("")),
   });
-  return { clock, ageOf: (register: string, renewal = "r1") => clock.now() - ages.see(register, renewal, 20_000).atMs };
+  return {
+    clock,
+    ages,
+    ageOf: (register: string, renewal = "r1") => clock.now() - ages.see(register, renewal, 20_000).atMs,
+  };
 }
 
 it("R24: the age of a lease adds up over restarts, and restarts at a renewal", async () => {
@@ -37,6 +41,17 @@ it("R24: the age of a lease adds up over restarts, and restarts at a renewal", a
     expect([ageOf("a"), ageOf("b", `r${run}`)]).toEqual([run * 3_000, 0]);
     await clock.move(3_400);
   }
+});
+
+it("a deleted lease or key is not counted again after a restart", async () => {
+  const disk = { text: "" };
+  const { clock, ages, ageOf } = start(disk);
+  ageOf("a");
+  await clock.move(500);
+  expect(start({ ...disk }).ages.size).toBe(1);
+  ages.forget("a");
+  await clock.move(500);
+  expect(start(disk).ages.size).toBe(0);
 });
 
 it("no damage to the log makes a lease older", async () => {

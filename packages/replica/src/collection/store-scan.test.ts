@@ -45,6 +45,20 @@ describe("the look through a store", () => {
     expect(found).toEqual(keys);
   });
 
+  it("skips a register that is written while its page is being read", async () => {
+    const { clock, store, scan, keys, found } = await start();
+    const list = store.list.bind(store);
+    store.list = async (...query) => {
+      const page = await list(...query);
+      scan.written("k1");
+      return page;
+    };
+    scan.written("k0");
+    scan.begin(0);
+    await clock.advance(10_000);
+    expect(found).toEqual(keys.filter((key) => key !== "k1"));
+  });
+
   it("waits while there is no room, and goes on where it was", async () => {
     const { clock, scan, keys, found, room } = await start();
     scan.begin(0);

@@ -1,5 +1,6 @@
 import type { Current } from "@quorate/replica";
 import { expect, it } from "vitest";
+import { ttlTag } from "../kv/ttl.ts";
 import { encoded, leasePrefix } from "./content.ts";
 import { LeaseExpiry } from "./expiry.ts";
 import { MovedClock } from "../base/manual-clock.test-support.ts";
@@ -151,4 +152,23 @@ it("whoever waits for news is woken by what it waits for, by time, and by the en
   wait("fourth", "r4");
   await clock.move(0);
   expect(woken).toEqual(["first", "second", "third", "fourth"]);
+});
+
+it("R24: keeps counting for a key that is written again before its deletion is acknowledged", async () => {
+  const clock = new MovedClock();
+  const leaseExpiry = new LeaseExpiry(clock);
+  const key = (revision: string): Current => ({ payload: new Uint8Array(), revision, version: 1, tag: ttlTag(1_000) });
+  const ended: string[] = [];
+  leaseExpiry.begin({
+    rankOf: () => 0,
+    end: async (_, revision) => {
+      ended.push(revision);
+      leaseExpiry.stored("kv/k", undefined);
+      if (revision === "r1") leaseExpiry.stored("kv/k", key("r2"));
+      return undefined;
+    },
+  });
+  leaseExpiry.stored("kv/k", key("r1"));
+  await clock.move(5_000);
+  expect([ended, leaseExpiry.leases]).toEqual([["r1", "r2"], 0]);
 });

@@ -1,0 +1,266 @@
+import { readTxnDocument } from "@quorate/protos/calls";
+import { type Kept, Settling, type WatchEvent, withPrefix } from "@quorate/replica";
+import { describe, expect, it, vi } from "vitest";
+import type { RequestContext } from "../assembly/services.ts";
+import { getKey } from "../kv/kv.ts";
+import { ttlTag } from "../kv/ttl.ts";
+import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
+import { type Put, put, remove, runTxn } from "../writes/write.ts";
+import { leasePrefix } from "./content.ts";
+import { grantLease, revokeLease } from "./lease.ts";
+import { listKeysWithTtl } from "./list-with-ttl.ts";
+
+const names = ["n1", "n2", "n3"] as const;
+const ttlMs = 5_000;
+const expiry = { ttlMs };
+const value = Buffer.from("v");
+
+const soon = ({ clock }: RequestContext): number => clock.now() + 5_000;
+const write = (node: RequestContext, key: string, options: Partial<Put> = {}) =>
+  put(node, { key, value, ...options }, soon(node));
+const read = (node: RequestContext, key: string) => getKey(node, key, soon(node));
+const txn = (node: RequestContext, document: object) =>
+  runTxn(node, { txn: readTxnDocument(document, JSON.stringify) }, soon(node));
+
+async function registersOf(node: RequestContext, prefix: string): Promise<readonly string[]> {
+  const query = { ...withPrefix(prefix), entriesMax: 1_000, bytesMax: 1_000_000, keysOnly: true };
+  return (await node.replica().list(query, soon(node))).entries.map(({ key }) => key);
+}
+
+async function ttlsOf(node: RequestContext): Promise<Readonly<Record<string, number | undefined>>> {
+  const query = {
+    prefix: "",
+    after: "",
+    limit: 0,
+    reverse: false,
+    snapshot: false,
+    mark: "",
+    keys: [],
+    keysOnly: false,
+  };
+  const { entries } = await listKeysWithTtl(node, query, soon(node));
+  return Object.fromEntries(entries.map((entry) => [entry.key, entry.ttlMs]));
+}
+
+/** Asserts that the key is deleted no earlier than `dueMs`, and at most `lateMs` later. */
+async function expectExpiry(
+  cluster: VirtualCluster,
+  via: string,
+  key: string,
+  dueMs: number,
+  lateMs = 1_000,
+): Promise<void> {
+  const goneMs = await cluster.until(async () => (await read(cluster.node(via), key)) === undefined);
+  expect(goneMs - dueMs).toBeGreaterThanOrEqual(0);
+  expect(goneMs - dueMs).toBeLessThanOrEqual(lateMs);
+}
+
+describe("R24: a put with a TTL", () => {
+  const kinds: Readonly<Record<string, (node: RequestContext) => Promise<unknown>>> = {
+    plain: (node) => write(node, "k", { expiry }),
+    "with a compare-and-set": (node) => write(node, "k", { expiry, condition: { kind: "absent" } }),
+    "with an HTTP precondition": (node) =>
+      write(node, "k", { expiry, condition: { holds: () => true, refusal: "KEY_EXISTS", text: "" } }),
+    "with an idempotency key": (node) => write(node, "k", { expiry, idempotencyKey: "once" }),
+    "in a transaction": (node) =>
+      txn(node, { then: [{ put: { key: "k", value: "v", ttlMs } }, { put: { key: "other", value: "v" } }] }),
+  };
+
+  it.each(Object.keys(kinds))("needs no lease and expires on time, %s", async (kind) => {
+    const cluster = await VirtualCluster.of(names);
+    const dueMs = cluster.now() + ttlMs;
+    await kinds[kind]!(cluster.node("n1"));
+    expect((await read(cluster.node("n2"), "k"))?.tag).toBe(ttlTag(ttlMs));
+    expect((await registersOf(cluster.node("n2"), leasePrefix)).filter((key) => !key.includes("~done"))).toEqual([]);
+    await expectExpiry(cluster, "n2", "k", dueMs);
+  });
+
+  it("sends the same peer messages as a put without one", async () => {
+    const messagesOf = async (options: Partial<Put>): Promise<readonly string[]> => {
+      const cluster = await VirtualCluster.of(names);
+      const sent: string[] = [];
+      cluster.network.filter(({ messages }, from) => {
+        for (const { body } of messages) if ("key" in body && body.key === "kv/k") sent.push(`${from} ${body.kind}`);
+        return "deliver";
+      });
+      for (const name of [...names, ...names]) await write(cluster.node(name), "k", options);
+      return [...sent];
+    };
+    const plain = await messagesOf({});
+    expect(plain).toContain("n1 accept");
+    expect(await messagesOf({ expiry })).toEqual(plain);
+  });
+
+  it.each([undefined, { kind: "absent" } as const])(
+    "keeps it when it is forwarded, condition %j",
+    async (condition) => {
+      const node = (await VirtualCluster.of(["n1"])).node("n1");
+      const change = vi.spyOn(node.replica(), "change");
+      await write(node, "k", { expiry, condition });
+      const command = change.mock.calls[0]![3]!;
+      const decision = node.replicaOptions.commands(command.encode())!(undefined);
+      expect(decision).toMatchObject({ kind: "write", payload: value, tag: ttlTag(ttlMs) });
+      expect(command.decode(decision.output)).toMatchObject({ created: true });
+    },
+  );
+
+  it("is replaced by the next write, and kept by a failed condition, a replay or a transaction that only reads it", async () => {
+    const cluster = await VirtualCluster.of(names);
+    const [n1, n2] = [cluster.node("n1"), cluster.node("n2")];
+    const { id: lease } = await grantLease(n1, { id: "", ttlMs: 60_000 }, soon(n1));
+    const startMs = cluster.now();
+    await Promise.all(["plain", "leased", "renewed", "recreated"].map((key) => write(n1, key, { expiry })));
+    await write(n1, "kept", { expiry, idempotencyKey: "once" });
+    await cluster.sleep(3_000);
+    await write(n2, "plain");
+    await write(n2, "leased", { expiry: { lease } });
+    await write(n2, "renewed", { expiry });
+    await remove(n2, { key: "recreated" }, soon(n2));
+    await write(n2, "recreated");
+    await write(n2, "kept", { expiry, idempotencyKey: "once" });
+    await expect(write(n2, "kept", { expiry, condition: { kind: "absent" } })).rejects.toMatchObject({
+      reason: "KEY_EXISTS",
+    });
+    await txn(n2, { compare: [{ key: "kept", version: 1 }], then: [{ put: { key: "other", value: "v" } }] });
+    const about = (ms: number): unknown => expect.closeTo(ms, -3);
+    const permanent = { plain: 0, recreated: 0, other: 0 };
+    expect(await ttlsOf(n1)).toEqual({
+      ...permanent,
+      leased: about(57_000),
+      renewed: about(5_000),
+      kept: about(2_000),
+    });
+    await expectExpiry(cluster, "n3", "kept", startMs + ttlMs);
+    await expectExpiry(cluster, "n3", "renewed", startMs + 3_000 + ttlMs);
+    await revokeLease(n1, lease, soon(n1));
+    expect(await ttlsOf(n1)).toEqual(permanent);
+    for (const name of names) expect(cluster.node(name).leaseExpiry.tracks("kv/plain")).toBe(false);
+  });
+
+  it("ends with a delete that watchers see", async () => {
+    const cluster = await VirtualCluster.of(names);
+    const watch = cluster.node("n3").replica().watch(withPrefix("kv/"));
+    const kinds: WatchEvent["kind"][] = [];
+    const readUntil = async (kind: WatchEvent["kind"]): Promise<void> => {
+      while (!kinds.includes(kind)) kinds.push(...(await watch.next())!.map((event) => event.kind));
+    };
+    await readUntil("synced");
+    await write(cluster.node("n1"), "k", { expiry });
+    await readUntil("delete");
+    watch.close();
+    expect(kinds.filter((kind) => kind === "put" || kind === "delete")).toEqual(["put", "delete"]);
+  });
+
+  it("is rejected while the disks are full, and earlier keys still expire", async () => {
+    const cluster = await VirtualCluster.of(names);
+    const dueMs = cluster.now() + ttlMs;
+    await write(cluster.node("n1"), "k", { expiry });
+    for (const name of names) cluster.host(name).room = "low";
+    await cluster.sleep(2_000);
+    const rejected = { reason: "NOSPACE", outcome: "not-applied" };
+    await expect(write(cluster.node("n1"), "k", { expiry })).rejects.toMatchObject(rejected);
+    await expectExpiry(cluster, "n2", "k", dueMs);
+  });
+});
+
+describe("R24: the expiry of a key", () => {
+  it("ignores wall clocks", async () => {
+    const cluster = await VirtualCluster.of(names);
+    const dueMs = cluster.now() + ttlMs;
+    await write(cluster.node("n1"), "k", { expiry });
+    cluster.host("n1").wallErrorMs = 3_600_000;
+    cluster.host("n2").wallErrorMs = -3_600_000;
+    await expectExpiry(cluster, "n3", "k", dueMs);
+  });
+
+  it("spares a value that the expiring member has missed", async () => {
+    const cluster = await VirtualCluster.of(names);
+    const [n1, n3] = [cluster.node("n1"), cluster.node("n3")];
+    await Promise.all(["plain", "renewed"].map((key) => write(n1, key, { expiry })));
+    await cluster.sleep(4_000);
+    // Only n3 expires keys, and it learns of the later writes only from its own rounds.
+    for (const name of ["n1", "n2"]) cluster.node(name).leaseExpiry.stop();
+    vi.spyOn(n3.leaseExpiry, "stored").mockReturnValue();
+    const dueMs = cluster.now() + ttlMs;
+    await write(n1, "plain");
+    await write(n1, "renewed", { expiry });
+    await expectExpiry(cluster, "n1", "renewed", dueMs, 3_000);
+    expect(await ttlsOf(n1)).toEqual({ plain: 0 });
+  });
+
+  it("is taken over by a member that was down during the write", async () => {
+    const cluster = await VirtualCluster.of(names);
+    await cluster.stop("n3");
+    const dueMs = cluster.now() + ttlMs;
+    await write(cluster.node("n1"), "k", { expiry });
+    for (const name of ["n1", "n2"]) cluster.node(name).leaseExpiry.stop();
+    await cluster.start("n3");
+    // A read through n3 could copy the key to it.
+    await expectExpiry(cluster, "n1", "k", dueMs, 5_000);
+  });
+
+  it("continues on new members after all the old ones are replaced", async () => {
+    const cluster = await VirtualCluster.of(names);
+    await write(cluster.node("n1"), "k", { expiry: { ttlMs: 20_000 } });
+    const dueMs = cluster.now() + 20_000;
+    const others = ["n4", "n5", "n6"];
+    for (const name of others) await cluster.start(name);
+    await cluster.reconfigure("n1", others);
+    for (const name of names) await cluster.stop(name);
+    await expectExpiry(cluster, "n4", "k", dueMs, cluster.now() - (dueMs - 20_000) + 1_000);
+  });
+
+  it("is not postponed by restarts that come before the store scan finds the key", async () => {
+    // The scan reads 4,000 registers per second, and "k" is the last.
+    const restore = Array.from({ length: 10_000 }, (_, index) => ({ key: `kv/${index}`, payload: value, version: 1 }));
+    const cluster = await VirtualCluster.of(["n1"], { restore });
+    const dueMs = cluster.now() + ttlMs;
+    await write(cluster.node("n1"), "k", { expiry });
+    let restarts = 0;
+    for (; restarts < 10 && (await registersOf(cluster.node("n1"), "kv/k")).length > 0; restarts++) {
+      await cluster.sleep(1_100);
+      await cluster.stop("n1");
+      await cluster.start("n1");
+    }
+    expect(cluster.now()).toBeGreaterThanOrEqual(dueMs);
+    expect(restarts).toBeLessThanOrEqual(6);
+  });
+
+  it("restarts if the saved ages are lost", async () => {
+    const cluster = await VirtualCluster.of(["n1"]);
+    await write(cluster.node("n1"), "k", { expiry });
+    await cluster.sleep(3_000);
+    await cluster.stop("n1");
+    cluster.host("n1").ageLog = "";
+    await cluster.start("n1");
+    await expectExpiry(cluster, "n1", "k", cluster.now() + ttlMs, 3_000);
+  });
+
+  it("restarts in a cluster that is restored from a backup", async () => {
+    const node = (await VirtualCluster.of(names)).node("n1");
+    await write(node, "k", { expiry });
+    const cut = await node.replica().cut(soon(node));
+    const [settling, restore] = [new Settling(), [] as Kept[]];
+    for await (const page of cut.pages())
+      restore.push(...page.flatMap(({ key, content }) => settling.settle(key, content) ?? []));
+    await cut.close();
+    const restored = await VirtualCluster.of(["n1"], { restore });
+    await expectExpiry(restored, "n1", "k", ttlMs, 3_000);
+  });
+});
+
+it("R26: below format level 4 a TTL is a lease, which still works after the upgrade", async () => {
+  const cluster = await VirtualCluster.of(names, { level: 3 });
+  const n1 = cluster.node("n1");
+  const dueMs = cluster.now() + ttlMs;
+  await write(n1, "old", { expiry });
+  await txn(n1, { then: [{ put: { key: "rewritten", value: "v", ttlMs } }] });
+  expect(await registersOf(n1, leasePrefix)).toHaveLength(2);
+  await cluster.reconfigure("n1", names, { upgrade: true });
+  const laterMs = cluster.now() + 2 * ttlMs;
+  await write(n1, "rewritten", { expiry: { ttlMs: 2 * ttlMs } });
+  expect((await read(n1, "rewritten"))?.tag).toBe(ttlTag(2 * ttlMs));
+  await expectExpiry(cluster, "n2", "old", dueMs);
+  await expectExpiry(cluster, "n2", "rewritten", laterMs);
+  expect(await registersOf(n1, leasePrefix)).toEqual([]);
+});

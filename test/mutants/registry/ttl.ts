@@ -1,0 +1,78 @@
+import { type Mutant, scripted } from "../mutant.ts";
+
+const services = "packages/services/src";
+const keyTtlTest = `${services}/leases/key-ttl.test.ts`;
+
+/** Keys whose TTL is stored in their own register. */
+export const ttl: readonly Mutant[] = [
+  {
+    name: "ttl-deletes-later-write",
+    rule: "R24",
+    breaks: "an expired key is deleted without a check of its revision",
+    rewrites: [
+      {
+        file: `${services}/leases/delete-expired.ts`,
+        from: "current?.revision === renewal",
+        to: "current !== undefined",
+      },
+    ],
+    killer: scripted(keyTtlTest, "spares a value that the expiring member has missed"),
+  },
+  {
+    name: "ttl-halved",
+    rule: "R24",
+    breaks: "a key expires after half of its TTL",
+    rewrites: [
+      {
+        file: `${services}/leases/expiry.ts`,
+        from: "{ renewal: current.revision, ttlMs }",
+        to: "{ renewal: current.revision, ttlMs: ttlMs / 2 }",
+      },
+    ],
+    killer: { by: "client-simulation", seeds: 2_000 },
+  },
+  {
+    name: "ttl-lost-in-forwarding",
+    rule: "R24",
+    breaks: "a forwarded put loses its TTL",
+    rewrites: [{ file: `${services}/kv/commands.ts`, from: "change && changeWithTtl(change, ttlMs)", to: "change" }],
+    killer: { by: "client-simulation", seeds: 2_000 },
+  },
+  {
+    name: "ttl-tag-before-upgrade",
+    rule: "R26",
+    breaks: "a TTL is stored in a tag while a member may not expire it",
+    rewrites: [{ file: `${services}/kv/ttl.ts`, from: "ttlTagLevel = 4", to: "ttlTagLevel = 3" }],
+    killer: scripted(keyTtlTest, "below format level 4 a TTL is a lease"),
+  },
+  {
+    name: "ttl-waits-for-scan",
+    rule: "R24",
+    breaks: "the ages that a node saved before a restart are not scheduled",
+    rewrites: [{ file: `${services}/leases/expiry.ts`, from: "of this.ages.entries())", to: "of [])" }],
+    killer: scripted(keyTtlTest, "is not postponed by restarts"),
+  },
+  {
+    name: "expiry-forgets-next-write",
+    rule: "R24",
+    breaks: "the response to an expiry cancels the TTL of a later write",
+    rewrites: [{ file: `${services}/leases/expiry.ts`, from: "if (this.ages.get(register) !== seen) return;", to: "" }],
+    killer: scripted(`${services}/leases/expiry.test.ts`, "written again before its deletion is acknowledged"),
+  },
+  {
+    name: "scan-reports-overwritten-register",
+    rule: "R24",
+    breaks: "the store scan reports a value after the write that replaced it",
+    rewrites: [{ file: "packages/replica/src/collection/store-scan.ts", from: "if (!overwritten.has(key)) ", to: "" }],
+    killer: scripted("packages/replica/src/collection/store-scan.test.ts", "is written while its page is being read"),
+  },
+  {
+    name: "pruning-rejects-written-put",
+    rule: "R16",
+    breaks: "a written put is reported as not applied because pruning its lease failed",
+    rewrites: [
+      { file: `${services}/leases/put.ts`, from: "of unsettled) reject(error)", to: "of puts) reject(error)" },
+    ],
+    killer: scripted(`${services}/leases/put.test.ts`, "when pruning its lease fails"),
+  },
+];
