@@ -27,6 +27,13 @@ describe("what is kept of registers", () => {
     expect(settling.settle("c", stored(undefined))).toBeUndefined();
   });
 
+  it("has the version that a group assigned to a key that is still locked", () => {
+    const settling = new Settling();
+    const write = { payload: encodeText("new"), assigned: { ballot, index: 4, version: 7 } };
+    settling.settle("a", stored("home", noted("t", [{ key: "b", write }])));
+    expect(settling.settle("b", stored("old", heldBy("t")))).toEqual({ key: "b", payload: write.payload, version: 7 });
+  });
+
   it("has a decided transaction as a whole: what it wrote, deleted and only read, in keys that still wait for it", () => {
     const settling = new Settling();
     const write = (text: string) => ({ payload: encodeText(text) });

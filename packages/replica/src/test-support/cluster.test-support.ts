@@ -1,7 +1,7 @@
 import type { Member, NodeId, Target } from "@quorate/membership";
 import { type MemoryNetwork, createMemoryDisk, createMemoryNetwork, createMemoryStore } from "../memory/index.ts";
 import { openReplica } from "../open-replica.ts";
-import type { AcceptorStore, Clock, Random, ReplicaEvent, Transport } from "../api/ports.ts";
+import type { AcceptorStore, Clock, Failpoint, Random, ReplicaEvent, Transport } from "../api/ports.ts";
 import type { Commands } from "../api/command.ts";
 import type { Delays } from "../api/delays.ts";
 import type { Attention, Replica, ReplicaLimits } from "../api/replica.ts";
@@ -86,6 +86,8 @@ export interface TestClusterOptions {
   readonly commands?: Commands;
   readonly attention?: Attention;
   readonly delays?: Delays;
+  /** The failpoint of every node. */
+  readonly failpoint?: Failpoint;
 }
 
 /** Nodes over the in-memory store and network, the first one formed, the others committed as members. */

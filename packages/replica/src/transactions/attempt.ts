@@ -4,11 +4,11 @@ import type { Finish, Hold, Write } from "../content/marks.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { type Holding, type Locked, decide, end, finish, holdFor } from "./interventions.ts";
 import { type OnKey, type Settler, effortMs } from "./settler.ts";
-import { type Blocker, type Turns, processOf, transactionOf } from "./turns.ts";
+import type { Turns } from "./turns.ts";
 
 export interface AttemptOptions {
   readonly proposer: Pick<Proposer, "intervene">;
-  readonly settler: Pick<Settler, "released" | "unnoted" | "finishAll">;
+  readonly settler: Pick<Settler, "finishAll">;
   readonly turns: Turns;
   readonly clock: Clock;
   readonly failpoint: Failpoint;
@@ -27,8 +27,6 @@ export class Attempt {
   readonly locked: Map<string, Locked> = new Map();
   /** The keys whose lock requests failed, with the errors. */
   readonly failed: Map<string, unknown> = new Map();
-  /** Whether it has waited for a transaction of another node. */
-  hasWaited = false;
   readonly #options: AttemptOptions;
   readonly #hold: Hold;
   /** The commit record's updates, once a commit record has been sent. */
@@ -46,7 +44,9 @@ export class Attempt {
   async lock(key: string, mayWait: boolean, deadline: number): Promise<void> {
     try {
       const holding = await (mayWait ? this.#waitFor(key, deadline) : this.#ask(key, deadline));
-      if (holding.kind === "held") this.locked.set(key, holding);
+      if (holding.kind !== "held") return;
+      this.locked.set(key, holding);
+      this.#options.turns.locked(key);
     } catch (error) {
       // Whether or not the lock was taken, the commit will not use it.
       this.failed.set(key, unchanged(error));
@@ -114,34 +114,16 @@ export class Attempt {
    * applied (R17).
    */
   async #waitFor(key: string, deadline: number): Promise<Holding> {
-    const { turns, clock } = this.#options;
+    const { turns } = this.#options;
     const isHome = key === this.#hold.home;
-    const passed = new Set<string>();
-    for (let shown = turns.blockerOf(key, isHome); ; ) {
-      const blocker = shown ?? (await this.#ask(key, deadline));
-      if (blocker.kind === "held") return blocker;
-      const transaction = transactionOf(blocker);
-      await this.#ended(key, blocker, deadline);
-      shown = turns.blockerOf(key, isHome);
-      // The transaction has committed, and its commit record has replaced its lock.
-      if (blocker.kind === "refused" && shown?.kind === "noted" && shown.note.transaction === transaction) continue;
-      if (turns.isForeign(transaction)) {
-        this.hasWaited = true;
-        const delayMs = turns.delayMs(passed.add(transaction).size);
-        if (shown === undefined && delayMs > 0)
-          await new Promise<void>((resolve) => void clock.after(delayMs, resolve));
-        shown = turns.blockerOf(key, isHome);
-      }
-      // A node that locks the key twice does not know that this one is waiting. A round on the key tells it.
-      const process = shown && processOf(transactionOf(shown));
-      if ([...passed].some((earlier) => processOf(earlier) === process)) shown = undefined;
+    // The group has already waited for its turn on the primary key.
+    if (!isHome) await turns.wait(key, isHome, [], deadline);
+    for (;;) {
+      const holding = await this.#ask(key, deadline);
+      if (holding.kind === "held") return holding;
+      await turns.ended(key, holding, deadline);
+      await turns.wait(key, isHome, [key], deadline);
     }
-  }
-
-  #ended(key: string, blocker: Blocker, deadline: number): Promise<void> {
-    const { settler } = this.#options;
-    if (blocker.kind === "refused") return settler.released(key, blocker.hold, deadline);
-    return settler.unnoted(key, blocker.note, deadline);
   }
 
   async #ask(key: string, deadline: number): Promise<Holding> {

@@ -39,30 +39,25 @@ export class Group {
    * Otherwise the group ends with its first writer.
    */
   readonly #isChaining: boolean;
-  readonly #attempt: Attempt;
-  readonly #home: string;
+  readonly #transaction: string;
+  /** The lowest key. The commit record must be on it, because a backup reads the keys in order (R25). */
+  #home: string;
+  /** Undefined until the group asks for its first lock. From then on, its primary key is fixed. */
+  #attempt: Attempt | undefined;
   #members: Member[] = [];
   #sizeMax = membersMax;
   #keysBytes = 0;
-  #wanted: string | undefined;
   #isReleased = false;
 
   /** Forms a group from a ready transaction and those that conflict with it. */
   constructor(options: GroupOptions, first: Member, transaction: string, mayChain: boolean) {
     this.#options = options;
+    this.#transaction = transaction;
     this.#isChaining = mayChain && this.#bytesOf(first) <= keysBytesMax;
+    this.#home = first.keys[0];
     options.queue.assign(first, this);
     this.#add(first);
-    // Without chaining, a caller learns its primary key's revision only from the commit, so all must share that key.
-    this.#gather(({ keys }) => this.#isChaining || keys[0] === first.keys[0]);
-    this.#home = this.#members.map(({ keys }) => keys[0]).reduce((a, b) => (compareKeys(a, b) <= 0 ? a : b));
-    const attempt = Math.max(...this.#members.map(({ aborts }) => aborts));
-    this.#attempt = new Attempt(options, { transaction, home: this.#home, attempt });
-  }
-
-  /** Called when another node has run a round on one of the group's keys. */
-  wanted(key: string): void {
-    if (this.#wanted === undefined || compareKeys(key, this.#wanted) < 0) this.#wanted = key;
+    this.#gather();
   }
 
   /** Runs the group to its end. Never rejects. */
@@ -71,7 +66,7 @@ export class Group {
       // A transaction that wrote nothing has no effect even if the group has committed.
       for (const member of this.#members) member.reject(member.stage === "committing" ? error : unchanged(error));
       // If the commit's outcome is unknown, keep the locks. Other operations resolve them from the primary key.
-      return isUnknown(error) ? undefined : () => this.#attempt.abandon();
+      return isUnknown(error) ? undefined : async () => await this.#attempt?.abandon();
     });
     // Locks that cannot be released now are removed by the next operation that meets them.
     await cleanUp?.().catch(() => undefined);
@@ -80,10 +75,20 @@ export class Group {
 
   /** Ends or requeues every member, and returns the cleanup that remains. */
   async #commit(): Promise<() => Promise<void>> {
-    const attempt = this.#attempt;
+    const { turns } = this.#options;
+    // Transactions that arrive during the wait may bring a lower key, which needs its own turn.
+    for (let awaited: string | undefined; awaited !== this.#home; this.#gather()) {
+      awaited = this.#home;
+      const turn = turns.wait(awaited, true, this.#keys, this.#deadline());
+      if (turn === undefined) break;
+      await turn;
+    }
+    const aborts = Math.max(...this.#members.map((member) => member.aborts));
+    const attempt = new Attempt(this.#options, { transaction: this.#transaction, home: this.#home, attempt: aborts });
+    this.#attempt = attempt;
     const abandon = () => attempt.abandon();
-    await this.#lock();
-    const evaluation = await this.#evaluate();
+    await this.#lock(attempt);
+    const evaluation = await this.#evaluate(attempt);
     if (evaluation === undefined) return abandon;
     const { draft, results } = evaluation;
     const writer = this.#isChaining ? undefined : results.find(({ isWriting }) => isWriting)?.member;
@@ -102,15 +107,13 @@ export class Group {
   }
 
   /** Locks the keys, and keeps only the members whose keys are all locked. */
-  async #lock(): Promise<void> {
-    const attempt = this.#attempt;
+  async #lock(attempt: Attempt): Promise<void> {
     const home = this.#home;
     await attempt.lock(home, true, this.#deadline());
     if (attempt.locked.has(home)) {
       await this.#reach("txn-home-held");
-      // The commit record must be on the lowest key, because a backup reads the keys in order (R25).
-      this.#gather(({ keys }) => (this.#isChaining ? compareKeys(keys[0], home) >= 0 : keys[0] === home));
-      if (this.#members.some((member) => !member.isDone())) await this.#lockOthers();
+      this.#gather(({ keys }) => compareKeys(keys[0], home) >= 0);
+      if (this.#members.some((member) => !member.isDone())) await this.#lockOthers(attempt);
     }
     const isLocked = ({ keys }: Member) => keys.every((key) => attempt.locked.has(key));
     for (const member of this.#members) {
@@ -121,13 +124,12 @@ export class Group {
     this.#keep(isLocked);
     if (this.#members.length === 0) return;
     await this.#reach("txn-held");
-    this.#gather((member) => isLocked(member) && (this.#isChaining || member.keys[0] === home));
+    this.#gather(isLocked);
   }
 
   /** Locks the secondary keys in parallel, except that it waits for a contended key before it locks any higher one. */
-  async #lockOthers(): Promise<void> {
+  async #lockOthers(attempt: Attempt): Promise<void> {
     const { turns } = this.#options;
-    const attempt = this.#attempt;
     const deadline = this.#deadline();
     const refused = new Set(this.#members.flatMap(({ keys, refusals }) => (refusals >= refusalsMax ? keys : [])));
     let asked: Promise<void>[] = [];
@@ -146,11 +148,11 @@ export class Group {
   /**
    * Evaluates the members, and keeps those that the group will decide. Resolves with undefined if there are none.
    */
-  async #evaluate(): Promise<Evaluation | undefined> {
+  async #evaluate({ locked }: Attempt): Promise<Evaluation | undefined> {
     const { queue, clock, expire } = this.#options;
     const isAwaited = () => queue.isAwaited(this.#keys);
     while (this.#members.length > 0) {
-      const group = { members: this.#members, locked: this.#attempt.locked, isChaining: this.#isChaining, isAwaited };
+      const group = { members: this.#members, locked, isChaining: this.#isChaining, isAwaited };
       const evaluation = new Evaluation(this.#options, group);
       await evaluation.run();
       const { results } = evaluation;
@@ -169,13 +171,15 @@ export class Group {
   }
 
   /** Admits the waiting transactions that are `suitable` and fit into the group. */
-  #gather(suitable: (member: Member) => boolean): void {
+  #gather(suitable: (member: Member) => boolean = () => true): void {
     if (this.#members.length >= this.#sizeMax) return;
     this.#options.queue.gather(this, this.#keys, (member) => {
       if (this.#members.length >= Math.min(this.#sizeMax, member.groupSizeMax) || !suitable(member)) return false;
       const bytes = this.#bytesOf(member);
-      // Without chaining, few members get to run, so further keys would mostly be locked in vain.
-      if (bytes > 0 && (!this.#isChaining || this.#keysBytes + bytes > keysBytesMax)) return false;
+      if (bytes > 0 && this.#keysBytes + bytes > keysBytesMax) return false;
+      // Without chaining, few members get to run, so further keys would be locked in vain. And a writer learns the
+      // revision of its lowest key in time only if that is the group's primary key.
+      if (!this.#isChaining && (bytes > 0 || member.keys[0] !== this.#home)) return false;
       this.#add(member);
       return true;
     });
@@ -187,6 +191,7 @@ export class Group {
     this.#sizeMax = Math.min(this.#sizeMax, member.groupSizeMax);
     this.#keysBytes += this.#bytesOf(member);
     for (const key of member.keys) this.#keys.add(key);
+    if (compareKeys(member.keys[0], this.#home) < 0) this.#home = member.keys[0];
   }
 
   /** The size of the keys that a transaction would add to the group. */
@@ -209,10 +214,7 @@ export class Group {
   #release(): void {
     if (this.#isReleased) return;
     this.#isReleased = true;
-    const { turns, clock, release } = this.#options;
-    const pauseMs = turns.pauseMs(this.#attempt.hasWaited, this.#wanted);
-    if (pauseMs === 0) release(this.#keys);
-    else clock.after(pauseMs, () => release(this.#keys));
+    this.#options.release(this.#keys);
   }
 
   #reach(name: TransactionFailpoint): Promise<void> {

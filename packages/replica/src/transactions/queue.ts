@@ -78,9 +78,9 @@ export class TransactionQueue<Member extends Waiter, Group> {
     }
   }
 
-  /** Returns the group that is using a key. */
-  groupOf(key: string): Group | undefined {
-    return this.#lines.size === 0 ? undefined : this.#lines.get(key)?.group;
+  /** Whether a group is using a key, or a transaction waits for it. */
+  isInUse(key: string): boolean {
+    return this.#lines.size > 0 && this.#lines.has(key);
   }
 
   /** Whether any transaction waits for one of these keys. */

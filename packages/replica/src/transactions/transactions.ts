@@ -18,7 +18,7 @@ import { Turns, type TurnsOptions } from "./turns.ts";
 
 export interface TransactionsOptions
   extends SettlerOptions,
-    TurnsOptions,
+    Omit<TurnsOptions, "settler">,
     Omit<TransactionRecoveryOptions, "settler">,
     ResolutionBounds {
   readonly proposer: Pick<Proposer, "intervene" | "overload">;
@@ -31,6 +31,7 @@ export class Transactions {
   readonly #options: TransactionsOptions;
   readonly #settler: Settler;
   readonly #recovery: TransactionRecovery;
+  readonly #turns: Turns;
   readonly #queue = new TransactionQueue<Member, Group>();
   readonly #groupOptions: GroupOptions;
   /** The running transactions, each with the function that cancels its timer. */
@@ -44,10 +45,11 @@ export class Transactions {
     this.#options = options;
     this.#settler = new Settler(options);
     this.#recovery = new TransactionRecovery({ ...options, settler: this.#settler });
+    this.#turns = new Turns({ ...options, settler: this.#settler });
     this.#groupOptions = {
       ...options,
       settler: this.#settler,
-      turns: new Turns(options),
+      turns: this.#turns,
       queue: this.#queue,
       requeue: (member) => this.#enqueue(member),
       expire: (member) => member.reject(this.#lateness(member)),
@@ -108,8 +110,7 @@ export class Transactions {
   written(key: string, register: Register | undefined): void {
     this.#settler.written(key, register);
     this.#recovery.has(key, register);
-    const group = this.#queue.groupOf(key);
-    if (group !== undefined && register?.promised.proposer !== this.#options.process) group.wanted(key);
+    if (register !== undefined && this.#queue.isInUse(key)) this.#turns.written(key, register);
   }
 
   /** Called for each register that a scan of the local store finds. */

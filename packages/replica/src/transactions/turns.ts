@@ -1,24 +1,39 @@
+import type { Register } from "@quorate/synod";
 import type { Holding } from "./interventions.ts";
-import { type SettlerOptions, marksIn } from "./settler.ts";
+import { type Settler, type SettlerOptions, marksIn } from "./settler.ts";
 
 export interface TurnsOptions extends Pick<SettlerOptions, "heldOf" | "phaseMs" | "clock"> {
-  /** The prefix of this process's transaction ids. */
+  readonly settler: Pick<Settler, "released" | "unnoted">;
+  /** This process's proposer id, which is also the prefix of its transaction ids. */
   readonly process: string;
 }
 
 /** The lock or commit record that prevents locking a key. */
 export type Blocker = Exclude<Holding, { readonly kind: "held" }>;
 
-/** A slot is the time in which a waiting node takes a free lock and the others see it: a prepare, an accept, a margin. */
+/** What other nodes have recently done to a key that this node locks. */
+interface Contention {
+  /** Their latest transaction on the key, and when this node first saw it. */
+  rival: { readonly transaction: string; readonly seenAtMs: number } | undefined;
+  /** The number of their transactions since this node last locked the key. */
+  passes: number;
+  /** When they first ran a round on the key, since this node last left it to them. */
+  wantedAtMs: number;
+}
+
+/** A slot is the time in which a node takes a free lock and the others see that: a prepare, an accept and a margin. */
 const slotPhases = 3;
 
-/** A waiting node lets this many transactions of other nodes pass before it asks for a free lock without delay. */
+/** A node asks for a free lock without delay once this many transactions of other nodes have had their turn. */
 const passesMax = 2;
 
-/** A node whose keys other nodes only read or write directly keeps them for this many pauses between two pauses. */
-const tenurePauses = 4;
+/**
+ * For this many slots, a node keeps taking turns after it has seen a rival transaction. It is also the longest time for
+ * which a node locks a key without a gap while other nodes run rounds on it.
+ */
+const tenureSlots = 12;
 
-/** The maximum number of keys for which the start of a tenure is remembered. */
+/** The maximum number of keys whose contention is remembered. */
 const knownMax = 4_096;
 
 /**
@@ -31,58 +46,126 @@ const knownMax = 4_096;
  */
 export class Turns {
   readonly #options: TurnsOptions;
-  /** When another node first ran a round on a key that this node keeps locking. */
-  readonly #wantedAtMs = new Map<string, number>();
+  readonly #contended = new Map<string, Contention>();
 
   constructor(options: TurnsOptions) {
     this.#options = options;
   }
 
+  /** Called when the local store has written a key that one of this node's groups uses. */
+  written(key: string, register: Register): void {
+    if (register.promised.proposer === this.#options.process) return;
+    this.#saw(key, marksIn(register)?.hold?.transaction);
+  }
+
+  /** Called when this node has locked a key. */
+  locked(key: string): void {
+    const contention = this.#contended.get(key);
+    if (contention !== undefined) contention.passes = 0;
+  }
+
   /** Returns the transaction of another process that blocks a key, according to the local store. */
   blockerOf(key: string, isHome: boolean): Blocker | undefined {
     const { hold, note } = marksIn(this.#options.heldOf(key)) ?? {};
-    if (hold !== undefined) return this.isForeign(hold.transaction) ? { kind: "refused", hold } : undefined;
-    return isHome && note !== undefined && this.isForeign(note.transaction) ? { kind: "noted", note } : undefined;
-  }
-
-  isForeign(transaction: string): boolean {
-    return processOf(transaction) !== this.#options.process;
-  }
-
-  /** How long to leave a free lock to nodes that have waited longer, after waiting for `passes` transactions. */
-  delayMs(passes: number): number {
-    return Math.max(0, passesMax - passes) * this.#slotMs();
+    if (hold !== undefined) return this.#isForeign(hold.transaction) ? { kind: "refused", hold } : undefined;
+    return isHome && note !== undefined && this.#isForeign(note.transaction) ? { kind: "noted", note } : undefined;
   }
 
   /**
-   * How long a group's keys stay unlocked after it. `hasWaited` tells whether it waited for another node's transaction,
-   * and `wanted` is one of its keys on which another node ran a round meanwhile.
+   * Returns a promise that resolves when this node should ask for the lock on `key`, or undefined if it should ask now.
+   * `keys` are all the keys that it is about to lock. The promise rejects if the key is still locked at the deadline.
    */
-  pauseMs(hasWaited: boolean, wanted: string | undefined): number {
-    const pauseMs = (passesMax + 1) * this.#slotMs();
-    if (hasWaited) return pauseMs;
-    if (wanted === undefined) return 0;
-    const nowMs = this.#options.clock.now();
-    const sinceMs = this.#wantedAtMs.get(wanted);
-    if (sinceMs === undefined) {
-      if (this.#wantedAtMs.size >= knownMax) this.#wantedAtMs.clear();
-      this.#wantedAtMs.set(wanted, nowMs);
+  wait(key: string, isHome: boolean, keys: Iterable<string>, deadline: number): Promise<void> | undefined {
+    const delayMs = this.#delayMs(keys);
+    const isFree = delayMs === 0 && this.blockerOf(key, isHome) === undefined && !this.#isBeingTaken(key);
+    return isFree ? undefined : this.#wait(key, isHome, delayMs, deadline);
+  }
+
+  /** Resolves when a blocking transaction may have ended, and aborts it if it takes too long. */
+  ended(key: string, blocker: Blocker, deadline: number): Promise<void> {
+    const { settler } = this.#options;
+    this.#saw(key, transactionOf(blocker));
+    if (blocker.kind === "refused") return settler.released(key, blocker.hold, deadline);
+    return settler.unnoted(key, blocker.note, deadline);
+  }
+
+  async #wait(key: string, isHome: boolean, firstDelayMs: number, deadline: number): Promise<void> {
+    const met = new Set<string>();
+    for (let delayMs = firstDelayMs; ; delayMs = this.#delayMs([key])) {
+      if (delayMs > 0 && this.blockerOf(key, isHome) === undefined) await this.#sleep(delayMs);
+      if (this.#isBeingTaken(key) && this.blockerOf(key, isHome) === undefined) await this.#sleep(this.#slotMs());
+      const blocker = this.blockerOf(key, isHome);
+      if (blocker === undefined) return;
+      // If a process blocks the key twice, either it does not know that this node waits, or the local store is stale.
+      // A round on the key cures both.
+      const obstacle = `${blocker.kind} ${processOf(transactionOf(blocker))}`;
+      if (met.has(obstacle)) return;
+      met.add(obstacle);
+      await this.ended(key, blocker, deadline);
     }
-    if (sinceMs === undefined || nowMs - sinceMs < tenurePauses * pauseMs) return 0;
-    this.#wantedAtMs.delete(wanted);
-    return pauseMs;
+  }
+
+  /** How long to leave free keys to other nodes. */
+  #delayMs(keys: Iterable<string>): number {
+    if (this.#contended.size === 0) return 0;
+    const nowMs = this.#options.clock.now();
+    const longAgoMs = nowMs - tenureSlots * this.#slotMs();
+    let slots = 0;
+    for (const key of keys) {
+      const contention = this.#contended.get(key);
+      if (contention === undefined) continue;
+      if (contention.rival !== undefined && contention.rival.seenAtMs > longAgoMs) {
+        slots = Math.max(slots, passesMax - contention.passes);
+      } else if (contention.wantedAtMs <= longAgoMs) {
+        this.#contended.delete(key);
+        slots = passesMax;
+      }
+    }
+    return slots * this.#slotMs();
+  }
+
+  /** Whether the local store shows another node between the prepare and the accept of a round. */
+  #isBeingTaken(key: string): boolean {
+    const register = this.#options.heldOf(key);
+    const proposer = register?.promised.proposer;
+    return (
+      register?.value !== undefined && proposer !== this.#options.process && proposer !== register.accepted.proposer
+    );
+  }
+
+  /** Records that another node has run a round on a key, which `transaction` has locked. */
+  #saw(key: string, transaction: string | undefined): void {
+    const nowMs = this.#options.clock.now();
+    let contention = this.#contended.get(key);
+    if (contention === undefined) {
+      if (this.#contended.size >= knownMax) this.#contended.clear();
+      contention = { rival: undefined, passes: 0, wantedAtMs: nowMs };
+      this.#contended.set(key, contention);
+    }
+    if (transaction === undefined || transaction === contention.rival?.transaction) return;
+    if (!this.#isForeign(transaction)) return;
+    contention.rival = { transaction, seenAtMs: nowMs };
+    contention.passes++;
+  }
+
+  #isForeign(transaction: string): boolean {
+    return processOf(transaction) !== this.#options.process;
   }
 
   #slotMs(): number {
     return Math.max(1, slotPhases * this.#options.phaseMs());
   }
+
+  #sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => void this.#options.clock.after(ms, resolve));
+  }
 }
 
-export function transactionOf(blocker: Blocker): string {
+function transactionOf(blocker: Blocker): string {
   return (blocker.kind === "refused" ? blocker.hold : blocker.note).transaction;
 }
 
 /** Returns the process that coordinates a transaction. */
-export function processOf(transaction: string): string {
+function processOf(transaction: string): string {
   return transaction.slice(0, transaction.lastIndexOf("."));
 }

@@ -1,0 +1,267 @@
+import { describe, expect, it, onTestFinished } from "vitest";
+import type { Failpoint } from "../api/ports.ts";
+import type { Contents, Resolution, Transform } from "../api/transaction.ts";
+import { decodeText, encodeText } from "../content/text.ts";
+import type { TestNode } from "../test-support/cluster.test-support.ts";
+import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
+import { evaluationMs } from "./evaluation.ts";
+import { membersMax } from "./group.ts";
+import { transactionFailpoints } from "./settler.ts";
+
+/** Three nodes. Groups are coordinated by `n3`, which calls `hooks.at` at each failpoint. */
+async function start(options: Parameters<typeof startVirtualCluster>[2] = {}) {
+  const reached: string[] = [];
+  const hooks: { at: Failpoint } = { at: () => Promise.resolve() };
+  const failpoint = (name: string): Promise<void> => {
+    reached.push(name);
+    return hooks.at(name);
+  };
+  const cluster = await startVirtualCluster(["n1", "n2", "n3"], 1, { ...options, failpoint });
+  onTestFinished(() => cluster.close());
+  const [n1, n2, n3] = cluster.nodes as [TestNode, TestNode, TestNode];
+  const transact = <Output>(keys: readonly string[], transform: Transform<Output>, timeoutMs = 5_000) =>
+    n3.replica.transact(keys, transform, cluster.now() + timeoutMs);
+  const append = (keys: string, letter: string, timeoutMs?: number) =>
+    transact(keys.split(""), appending(letter), timeoutMs);
+  const texts = (keys: string) => Promise.all(keys.split("").map((key) => cluster.get(n1, key)));
+  const commits = () => reached.filter((name) => name === "txn-decided").length;
+  return { cluster, n1, n2, n3, hooks, transact, append, texts, commits };
+}
+
+function textIn(contents: Contents, key: string): string {
+  return decodeText(contents.get(key)?.payload ?? new Uint8Array());
+}
+
+/** Appends a letter to all keys, and returns their earlier values. */
+function appending(letter: string): (contents: Contents) => Resolution<string[]> {
+  return (contents) => {
+    const keys = [...contents.keys()];
+    const writes = new Map(keys.map((key) => [key, encodeText(textIn(contents, key) + letter)]));
+    return { writes, output: keys.map((key) => textIn(contents, key)) };
+  };
+}
+
+const reading = (contents: Contents): Resolution<Contents> => ({ writes: new Map(), output: contents });
+const never = (): Promise<never> => new Promise(() => {});
+const failure = (task: Promise<unknown>): Promise<unknown> => task.catch((error: unknown) => error);
+
+describe("a group", () => {
+  it("commits conflicting transactions with one decision, in arrival order", async () => {
+    const { append, texts, commits } = await start();
+    const outputs = await Promise.all([append("ab", "1"), append("bc", "2"), append("ac", "3")]);
+    expect(outputs).toEqual([
+      ["", ""],
+      ["1", ""],
+      ["1", "2"],
+    ]);
+    expect(await texts("abc")).toEqual(["13", "12", "23"]);
+    expect(commits()).toBe(1);
+  });
+
+  it("shows each member the final revision and version of the earlier writes", async () => {
+    const { cluster, n1, n3, append, transact, commits } = await start();
+    const before = await cluster.put(n1, "b", "0");
+    const told = new Map<string, unknown>();
+    const [, first, , , last] = await Promise.all([
+      append("ab", "1"),
+      transact(["a", "b"], reading),
+      append("ab", "2"),
+      n3.replica.transact(["a", "b"], appending("3"), cluster.now() + 5_000, undefined, told.set.bind(told)),
+      transact(["a", "b"], reading),
+    ]);
+    expect(commits()).toBe(1);
+    for (const key of ["a", "b"]) {
+      const stored = await n1.replica.read(key, cluster.now() + 5_000);
+      expect(last.get(key)).toEqual(stored);
+      expect(told.get(key)).toEqual({ revision: stored?.revision, version: key === "a" ? 3 : 4 });
+    }
+    const after = await cluster.put(n1, "b", "4");
+    const states = [before, first.get("b"), last.get("b"), after];
+    expect(states.map((state) => state?.version)).toEqual([1, 2, 4, 5]);
+    expect(new Set(states.map((state) => state?.revision)).size).toBe(4);
+  });
+
+  it("lets only the first of several comparisons with one revision succeed", async () => {
+    const { cluster, n1, transact, commits } = await start();
+    const { revision } = await cluster.put(n1, "b", "same");
+    const swap: Transform<boolean> = (contents) => {
+      const isEqual = contents.get("b")?.revision === revision;
+      return { writes: new Map(isEqual ? [["b", encodeText("same")]] : []), output: isEqual };
+    };
+    expect(await Promise.all([1, 2, 3].map(() => transact(["a", "b"], swap)))).toEqual([true, false, false]);
+    expect(commits()).toBe(1);
+  });
+
+  it("restarts the version of a key that one member deletes and the next creates", async () => {
+    const { cluster, n1, append, transact } = await start();
+    await append("ab", "0");
+    const remove = () => ({ writes: new Map([["b", undefined]]), output: undefined });
+    await Promise.all([append("ab", "1"), transact(["a", "b"], remove), append("ab", "2")]);
+    expect(await n1.replica.read("b", cluster.now() + 5_000)).toMatchObject({ version: 1, payload: encodeText("2") });
+  });
+
+  it("confines a member's error, invalid write, modified input or failing callback to that member", async () => {
+    const { cluster, n3, append, transact, texts, commits } = await start();
+    const error = new Error("refused");
+    const fail = (): never => {
+      throw error;
+    };
+    const scribble: Transform<never> = (contents) => (contents.get("a")?.payload.fill(0), fail());
+    const results = await Promise.all([
+      append("ab", "1"),
+      failure(transact(["a", "b"], scribble)),
+      failure(transact(["a", "b"], () => Promise.reject(error))),
+      failure(transact(["a", "b"], () => ({ writes: new Map([["c", encodeText("x")]]), output: 0 }))),
+      failure(n3.replica.transact(["a", "b"], reading, cluster.now() + 5_000, fail)),
+      append("ac", "2"),
+    ]);
+    expect(results.slice(1)).toMatchObject([error, error, { reason: "INVALID_ARGUMENT" }, error, ["1", ""]]);
+    expect(await texts("abc")).toEqual(["12", "1", "2"]);
+    expect(commits()).toBe(1);
+  });
+
+  it("returns no result or error that depends on an aborted write", async () => {
+    const { cluster, n1, hooks, append, transact } = await start();
+    // The put aborts the group before it is evaluated.
+    hooks.at = async (name) => {
+      if (name !== "txn-held") return;
+      hooks.at = () => Promise.resolve();
+      await cluster.put(n1, "b", "w");
+    };
+    const results = await Promise.all([
+      append("ab", "1"),
+      transact(["a", "b"], reading).then((contents) => textIn(contents, "b")),
+      failure(transact(["a", "b"], (contents) => Promise.reject(new Error(textIn(contents, "b"))))),
+    ]);
+    expect(results).toEqual([["", "w"], "w1", new Error("w1")]);
+  });
+
+  it("does not apply a member that timed out after its evaluation and before the decision", async () => {
+    const { cluster, append, transact, texts } = await start();
+    const slow: Transform<string[]> = (contents) => cluster.pause(15).then(() => appending("2")(contents));
+    const results = await Promise.all([failure(append("ab", "1", 10)), transact(["a", "b"], slow)]);
+    expect(results).toMatchObject([{ outcome: "not-applied" }, ["", ""]]);
+    expect(await texts("ab")).toEqual(["2", "2"]);
+  });
+
+  it("reports an unknown outcome only to the writers when its commit is not answered", async () => {
+    const { cluster, n1, n2, hooks, append, transact } = await start();
+    hooks.at = async (name) => {
+      if (name === "txn-held") for (const node of [n1, n2]) node.crash();
+    };
+    const startedAt = cluster.now();
+    const short = failure(append("ab", "1", 100)).then((error) => ({ error, tookMs: cluster.now() - startedAt }));
+    const results = await Promise.all([short, failure(transact(["a", "b"], reading)), failure(append("ab", "2"))]);
+    expect(results).toMatchObject([
+      { error: { outcome: "unknown" }, tookMs: 1_100 },
+      { outcome: "not-applied" },
+      { outcome: "unknown" },
+    ]);
+  });
+
+  it("is delayed only once by a transform that never ends", async () => {
+    const { cluster, append, transact, texts } = await start();
+    const startedAt = cluster.now();
+    const [first, stuck, last] = [append("ab", "1"), failure(transact(["a", "b"], never, 500)), append("ab", "2")];
+    await Promise.all([first, last]);
+    await append("ab", "3");
+    expect(cluster.now() - startedAt).toBeLessThan(2 * evaluationMs);
+    expect(await stuck).toMatchObject({ reason: "NO_QUORUM", outcome: "not-applied" });
+    expect(await texts("ab")).toEqual(["123", "123"]);
+  });
+
+  it("gives a slow transform the time it needs on its second run, although its keys stay busy", async () => {
+    const { cluster, append, transact, texts } = await start();
+    let [runs, isOver] = [0, false];
+    const slow = transact(["a", "b"], async (contents) => {
+      runs++;
+      await cluster.pause(300);
+      return appending("s")(contents);
+    }).finally(() => (isOver = true));
+    let expected = 1;
+    for (; !isOver; expected++) await append("ab", ".").then(() => cluster.pause(20));
+    await slow;
+    expect(runs).toBe(2);
+    expect((await texts("a"))[0]).toMatch(/^\.{5,}s\.?$/);
+    expect((await texts("b"))[0]).toHaveLength(expected);
+  });
+
+  it("has a bounded number of members", async () => {
+    const { append, texts, commits } = await start();
+    await Promise.all(Array.from({ length: membersMax + 1 }, () => append("ab", ".")));
+    expect((await texts("b"))[0]).toHaveLength(membersMax + 1);
+    expect(commits()).toBe(2);
+  });
+
+  it("has a bounded size of keys", async () => {
+    const { transact, commits } = await start();
+    const keys = Array.from({ length: 30 }, (_, index) => `k${index}`.padEnd(1_000, "."));
+    await Promise.all(keys.map((key) => transact(["a", key], appending("."))));
+    expect(commits()).toBe(2);
+  });
+
+  it("leaves the writes that do not fit into its commit record to the next group", async () => {
+    const { transact, texts, commits } = await start({ limits: { payloadBytesMax: 1_000 } });
+    const large = (key: string) => () => ({ writes: new Map([[key, encodeText("x".repeat(400))]]), output: key });
+    const keys = ["b", "c", "d", "e", "f"];
+    expect(await Promise.all(keys.map((key) => transact(["a", key], large(key))))).toEqual(keys);
+    expect((await texts("bcdef")).map((text) => text?.length)).toEqual(keys.map(() => 400));
+    expect(commits()).toBe(3);
+  });
+
+  it("keeps its commit record on its lowest key when a transaction with a lower key arrives", async () => {
+    const { n3, hooks, append } = await start();
+    const records: string[][] = [];
+    hooks.at = async (name) => {
+      if (name !== "txn-decided") return;
+      const { registers } = await n3.replica.inspect({ prefix: "", after: undefined, entriesMax: 10 });
+      records.push(...registers.flatMap(({ key, note }) => (note === undefined ? [] : [[key, ...note.keys]])));
+    };
+    await Promise.all([append("bc", "1"), append("ac", "2")]);
+    expect(records).toEqual([
+      ["b", "c"],
+      ["a", "c"],
+    ]);
+  });
+
+  it("below format level 4 has one writer, and stores the commit record that release 0.2.0 reads", async () => {
+    const { cluster, n1, n3, append, transact, commits } = await start({ firstLevel: 3 });
+    const told: unknown[] = [];
+    const [, , seen] = await Promise.all([
+      append("ab", "1"),
+      n3.replica.transact(["a", "b"], appending("2"), cluster.now() + 5_000, (home) => told.push(home)),
+      transact(["a", "b"], reading),
+    ]);
+    expect(commits()).toBe(3);
+    const [a, b] = await Promise.all(["a", "b"].map((key) => n1.replica.read(key, cluster.now() + 5_000)));
+    expect([seen.get("a"), seen.get("b")]).toEqual([a, b]);
+    expect(told).toEqual([{ revision: a?.revision, version: 2 }]);
+    // An assigned revision would follow the position of the lock.
+    expect(b).toMatchObject({ version: 2, revision: expect.stringMatching(/\.0$/) });
+  });
+
+  it.each(transactionFailpoints)("loses nothing and frees its keys if its coordinator dies at %s", async (point) => {
+    const { cluster, n1, n2, n3, hooks, append } = await start();
+    const reached = Promise.withResolvers<void>();
+    hooks.at = (name) => (name === point ? (reached.resolve(), never()) : Promise.resolve());
+    const calls = [append("ab", "1"), append("bc", "2"), append("ac", "3")].map(failure);
+    await reached.promise;
+    n3.crash();
+    hooks.at = () => Promise.resolve();
+    const diedAtMs = cluster.now();
+    const deadline = diedAtMs + 5_000;
+    const [found] = await Promise.all([
+      n1.replica.transact(["a", "b", "c"], reading, deadline),
+      n2.replica.transact(["b", "c"], reading, deadline),
+    ]);
+    const { version } = await cluster.put(n2, "c", "free");
+    expect(cluster.now() - diedAtMs).toBeLessThan(1_000);
+    const isDecided = point === "txn-decided" || point === "txn-finished";
+    expect(["a", "b", "c"].map((key) => textIn(found, key))).toEqual(isDecided ? ["13", "12", "23"] : ["", "", ""]);
+    expect(version).toBe(isDecided ? 3 : 1);
+    for (const result of await Promise.all(calls)) {
+      if (point === "txn-finished") expect(result).toBeInstanceOf(Array);
+      else expect(result).toMatchObject({ outcome: isDecided ? "unknown" : "not-applied" });
+    }
+  });
+});

@@ -1,0 +1,86 @@
+import { describe, expect, it, onTestFinished } from "vitest";
+import type { Clock, Link, Transport } from "../api/ports.ts";
+import type { Transform } from "../api/transaction.ts";
+import { decodeText, encodeText } from "../content/text.ts";
+import { type TestNode, seededRandom } from "../test-support/cluster.test-support.ts";
+import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
+
+const seed = Number(process.env["SEED"]);
+console.info(`hot key tests: SEED=${seed}`);
+
+const keys = ["a", "b", "c", "d"];
+
+/** Delays every frame by 1 ms, so that a round takes 2 ms. */
+function delayed(transport: Transport, clock: Clock): Transport {
+  const slow = (link: Link): Link => ({ send: (frame) => void clock.after(1, () => link.send(frame)) });
+  return {
+    connect: (to) => slow(transport.connect(to)),
+    listen: (receive) => transport.listen((frame, from) => receive(frame, slow(from))),
+    close: () => transport.close(),
+  };
+}
+
+const increment: Transform<void> = (contents) => {
+  const next = (payload?: Uint8Array) => encodeText(String(Number(payload ? decodeText(payload) : 0) + 1));
+  return { writes: new Map([...contents].map(([key, current]) => [key, next(current?.payload)])), output: undefined };
+};
+
+async function start(runMs: number) {
+  const cluster = await startVirtualCluster(["n1", "n2", "n3"], seed, { transport: delayed });
+  onTestFinished(() => cluster.close());
+  const random = seededRandom(seed);
+  const endMs = cluster.now() + runMs;
+  /** Repeats an operation until the end, and returns its latencies. */
+  const repeat = async (operate: () => Promise<unknown>): Promise<number[]> => {
+    const latencies: number[] = [];
+    while (cluster.now() < endMs) {
+      const startedAt = cluster.now();
+      await operate();
+      latencies.push(cluster.now() - startedAt);
+    }
+    return latencies;
+  };
+  const transact = ({ replica }: TestNode) => {
+    const from = random.uint32() % 4;
+    const pair = [keys[from], keys[(from + 1 + (random.uint32() % 3)) % 4]] as string[];
+    return replica.transact(pair, increment, cluster.now() + 5_000);
+  };
+  return { cluster, repeat, transact };
+}
+
+describe("hot keys", () => {
+  it("are shared fairly by 64 clients at three nodes, with few lost ballots", async () => {
+    const { cluster, repeat, transact } = await start(5_000);
+    const { nodes } = cluster;
+    const clients = await Promise.all(
+      Array.from({ length: 64 }, (_, client) => repeat(() => transact(cluster.node(`n${1 + (client % 3)}`)))),
+    );
+    const counts = clients.map(({ length }) => length);
+    const total = counts.reduce((sum, count) => sum + count);
+    const values = await Promise.all(keys.map((key) => cluster.get(cluster.node("n1"), key)));
+    expect(values.reduce((sum, value) => sum + Number(value), 0)).toBe(2 * total);
+    const lostBallots = nodes.flatMap(({ events }) => events).filter(({ kind }) => kind === "conflict").length;
+    expect(Math.max(...clients.flat())).toBeLessThan(300);
+    expect(Math.min(...counts)).toBeGreaterThan(Math.max(...counts) / 2);
+    expect(lostBallots / total).toBeLessThan(0.02);
+  });
+
+  it.each(["transaction", "put", "read"] as const)(
+    "let a %s through from another node while one node commits groups without a gap",
+    async (kind) => {
+      const { cluster, repeat, transact } = await start(3_000);
+      const [n1, n2] = cluster.nodes as [TestNode, TestNode];
+      const operations = {
+        transaction: (key: string) => n2.replica.transact([key, "d"], increment, cluster.now() + 5_000),
+        put: (key: string) => cluster.put(n2, key, "0"),
+        read: (key: string) => cluster.get(n2, key),
+      };
+      let turn = 0;
+      const [latencies] = await Promise.all([
+        repeat(() => cluster.pause(7).then((): Promise<unknown> => operations[kind]("abc".charAt(turn++ % 3)))),
+        ...Array.from({ length: 24 }, () => repeat(() => transact(n1))),
+      ]);
+      expect(Math.max(...latencies)).toBeLessThan(300);
+    },
+  );
+});
