@@ -5,6 +5,8 @@ import {
   cutSystem,
   engineSystem,
   explore,
+  groupScopes,
+  groupSystem,
   repairedTeachingEngine,
   scopes,
   shippedCore,
@@ -56,6 +58,15 @@ export const runs: readonly ExploreRun[] = [
       isWrong: false,
       good: "no violation in the production code",
       run: (bound) => explore(transactionSystem(scope), { statesMax: bound, depthMax }),
+    }),
+  ),
+  ...groupScopes.map(
+    (scope): ExploreRun => ({
+      ...scope,
+      ends: "fixpoint",
+      isWrong: false,
+      good: "no violation in the production code",
+      run: (bound) => explore(groupSystem(scope), { statesMax: bound, depthMax }),
     }),
   ),
   ...cutScopes.map(

@@ -1,5 +1,13 @@
 import type { Operation } from "@quorate/linearizability";
-import { type Current, OperationError, type Replica, withPrefix } from "@quorate/replica";
+import {
+  type Contents,
+  type Current,
+  OperationError,
+  type Replica,
+  type Resolution,
+  withPrefix,
+} from "@quorate/replica";
+import { Revisions, type Sighting } from "./bank-revisions.ts";
 import { bytesOf, textOf } from "./text.ts";
 import type { Stream } from "./random.ts";
 import { type BankInput, type BankOutput, after, placesIn } from "./watching/bank-model.ts";
@@ -11,10 +19,24 @@ const accounts = ["account-a", "account-b", "account-c"] as const;
 
 const clients = 3;
 
+/** The number of operations that a client sometimes sends to one node at once, so that they form a group. */
+const burst = 3;
+
+/** How one operation is run. */
+interface Call {
+  /** Unique. A transaction stores it as the tag of its writes. */
+  readonly name: string;
+  readonly deadline: number;
+  /** Makes the transform asynchronous and slow. */
+  readonly delay: (() => Promise<void>) | undefined;
+  readonly see: (sighting: Sighting) => void;
+}
+
 /** Clients that move money between accounts, in transactions and beside them (R23). */
 export class Bank {
   readonly history: Operation<BankInput, BankOutput>[] = [];
   readonly #options: ActorOptions;
+  readonly #revisions = new Revisions();
   #stamps = 0;
   #left: number;
   #waiting = 0;
@@ -65,10 +87,23 @@ export class Bank {
       if (up.length > 0) {
         const [client, node] = [`teller ${index}`, stream.pick(up)];
         if (stream.chance(0.1)) await this.#list(client, node);
+        else if (stream.chance(0.3)) await this.#burst(client, node, stream);
         else await this.#operate(client, node, draw(stream), 2 * plan.deadlineMs);
       }
       await time.sleep(stream.between(1, 2 * plan.thinkMs));
     }
+  }
+
+  /** Some transforms of a burst are slow and some deadlines short, so that members time out while their group runs. */
+  async #burst(client: string, node: SimNode, stream: Stream): Promise<void> {
+    const { plan } = this.#options;
+    this.#left = Math.max(0, this.#left - (burst - 1));
+    const calls = Array.from({ length: burst }, (_, index) => {
+      const timeoutMs = stream.chance(0.3) ? stream.between(5, 100) : 2 * plan.deadlineMs;
+      const delayMs = stream.chance(0.3) ? stream.between(1, 60) : undefined;
+      return this.#operate(`${client}.${index}`, node, draw(stream), timeoutMs, delayMs);
+    });
+    await Promise.all(calls);
   }
 
   /** Each account of a list was read at some moment during the call (R21). */
@@ -88,13 +123,23 @@ export class Bank {
     }
   }
 
-  async #operate(client: string, node: SimNode, input: BankInput, patienceMs: number): Promise<BankOutput | undefined> {
-    const { cluster, trace, watch } = this.#options;
+  async #operate(
+    client: string,
+    node: SimNode,
+    input: BankInput,
+    timeoutMs: number,
+    delayMs?: number,
+  ): Promise<BankOutput | undefined> {
+    const { cluster, trace, watch, time } = this.#options;
     const call = this.#stamps++;
     this.#waiting++;
     trace.note("call", client, call, () => `#${call} ${node.name} bank: ${JSON.stringify(input)}`);
+    const delay = delayMs === undefined ? undefined : () => time.sleep(delayMs);
+    const see = (sighting: Sighting) => this.#see(sighting);
     const result = await cluster
-      .call(node, (replica, nowMs) => ask(replica, input, nowMs + patienceMs))
+      .call(node, (replica, nowMs) =>
+        ask(replica, input, { name: `#${call}`, deadline: nowMs + timeoutMs, delay, see }),
+      )
       .catch((error: unknown) => (isNotApplied(error) ? "not-applied" : "unknown"));
     this.#waiting--;
     trace.note("return", client, call, () => `#${call} bank: ${String(result)}`);
@@ -105,6 +150,14 @@ export class Bank {
     this.history.push({ client, input, output: result, call, return: this.#stamps++, outcome: "applied" });
     if (input.kind === "transfer") watch.reach("a transaction was applied");
     return result;
+  }
+
+  #see(sighting: Sighting): void {
+    const { watch } = this.#options;
+    const problem = this.#revisions.add(sighting);
+    if (problem !== undefined) watch.accuse("a write has one revision and one version", "R15, R23", problem);
+    // A key's lock has index 0 in nearly every round, so its second write in one group has index 2.
+    if (Number(sighting.revision?.split(".").at(-1)) >= 2) watch.reach("several transactions shared a group");
   }
 }
 
@@ -123,7 +176,7 @@ function draw(stream: Stream): BankInput {
   ]);
 }
 
-async function ask(replica: Replica, input: BankInput, deadline: number): Promise<BankOutput> {
+async function ask(replica: Replica, input: BankInput, { name, deadline, delay, see }: Call): Promise<BankOutput> {
   const places = placesIn(input, accounts.length);
   const keys = places.map((place) => accounts[place] as string);
   const [first = ""] = keys;
@@ -139,24 +192,28 @@ async function ask(replica: Replica, input: BankInput, deadline: number): Promis
     );
     return [output];
   }
-  return await replica.transact(
-    keys,
-    (contents) => {
-      const amounts = accounts.map((key) => amountOf(contents.get(key)));
-      const next = after(amounts, input);
-      const writes = input.kind === "sum" ? [] : places;
-      return {
-        writes: new Map(
-          writes.map((place) => {
-            const isClosed = input.kind === "close" && place === input.from;
-            return [accounts[place] as string, isClosed ? undefined : bytesOf(String(next[place]))];
-          }),
-        ),
-        output: places.map((place) => amounts[place] ?? 0),
-      };
-    },
-    deadline,
-  );
+  const wrote = input.kind === "sum" ? [] : places;
+  const tags = new Map(keys.map((key) => [key, name]));
+  const resolve = (contents: Contents): Resolution<Contents> => {
+    const next = after(
+      accounts.map((key) => amountOf(contents.get(key))),
+      input,
+    );
+    const writes = wrote.map((place) => {
+      const isClosed = input.kind === "close" && place === input.from;
+      return [accounts[place] as string, isClosed ? undefined : bytesOf(String(next[place]))] as const;
+    });
+    return { writes: new Map(writes), tags, output: contents };
+  };
+  const transform = delay === undefined ? resolve : (contents: Contents) => delay().then(() => resolve(contents));
+  const contents = await replica.transact(keys, transform, deadline, undefined, (key, became) => {
+    if (wrote.length > 0 && became?.revision !== undefined) see({ key, write: name, ...became });
+  });
+  for (const [key, current] of contents) {
+    if (current?.tag !== undefined)
+      see({ key, write: current.tag, revision: current.revision, version: current.version });
+  }
+  return keys.map((key) => amountOf(contents.get(key)));
 }
 
 function amountOf(current: Current | undefined): number {

@@ -1,4 +1,5 @@
 import { type Mutant, scripted, simulated } from "../mutant.ts";
+import { groups } from "./groups.ts";
 
 const room = "packages/replica/src/transactions/";
 
@@ -167,4 +168,5 @@ export const transactions: readonly Mutant[] = [
     ],
     killer: simulated(2_000),
   },
+  ...groups,
 ];

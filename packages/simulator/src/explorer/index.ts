@@ -7,6 +7,8 @@ export type { RegisterState } from "./model/register-system.ts";
 export { scopes } from "./scopes/index.ts";
 export { type CutScope, type CutState, cutSystem } from "./cuts.ts";
 export { cutScopes } from "./scopes/cuts.ts";
+export { type GroupScope, type GroupState, groupSystem } from "./groups.ts";
+export { groupScopes } from "./scopes/groups.ts";
 export { transactionScopes } from "./scopes/transactions.ts";
 export type { Scope } from "./scopes/scope.ts";
 export { type TransactionScope, type TransactionState, transactionSystem } from "./transactions.ts";

@@ -60,6 +60,7 @@ const situations = [
   "all keys were watched",
   "a watcher asked how far it is",
   "a transaction was applied",
+  "several transactions shared a group",
   "a snapshot was taken",
   "a cut was taken",
   "a cut was given up",

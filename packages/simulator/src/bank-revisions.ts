@@ -1,0 +1,29 @@
+/** A revision and version that a caller was told for the value of one write. */
+export interface Sighting {
+  readonly key: string;
+  /** Identifies the write. It is stored as the value's tag. */
+  readonly write: string;
+  readonly revision: string | undefined;
+  readonly version: number;
+}
+
+/**
+ * Checks that every caller is told the same revision and version for a write, whether it saw the write inside its group
+ * or in the register, and that no revision names two writes (R15, R23).
+ */
+export class Revisions {
+  readonly #byWrite = new Map<string, string>();
+  readonly #byRevision = new Map<string, string>();
+
+  /** Records a sighting, and describes the contradiction if there is one. */
+  add({ key, write, revision, version }: Sighting): string | undefined {
+    const told = `revision ${revision} and version ${version}`;
+    const earlier = this.#byWrite.get(`${key} ${write}`) ?? told;
+    if (earlier !== told) return `write ${write} to ${key} was reported with ${earlier}, and with ${told}`;
+    const other = this.#byRevision.get(`${key} ${revision}`) ?? write;
+    if (other !== write) return `revision ${revision} of ${key} names the writes ${other} and ${write}`;
+    this.#byWrite.set(`${key} ${write}`, told);
+    this.#byRevision.set(`${key} ${revision}`, write);
+    return undefined;
+  }
+}

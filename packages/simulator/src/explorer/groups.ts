@@ -1,0 +1,312 @@
+import type { Envelope, Finish, Intervention, Locked } from "@quorate/replica/steps";
+import { Draft, applyChain, decide, dropNote, emptyEnvelope, end, finish, holdFor } from "@quorate/replica/steps";
+import { type ProposerId, compareBallots } from "@quorate/synod";
+import { bytesOf, textOf } from "../text.ts";
+import type { Emit, System } from "./system.ts";
+
+/** An ideal linearizable register. Each operation that changes it is a round of its own. */
+interface Register {
+  readonly rounds: number;
+  readonly envelope: Envelope;
+}
+
+/** The state of a key as a caller was told it. `text` has one letter for each write. */
+interface Report {
+  readonly key: string;
+  readonly text: string;
+  readonly revision: string;
+  readonly version: number;
+}
+
+/** The coordinator of a group. It may stop at any step, which is the same as being slow forever. */
+interface Coordinator {
+  readonly name: string;
+  /** The keys whose lock requests are in flight. They may take effect at any time, even after the group has ended. */
+  readonly asked: string;
+  readonly locked: Readonly<Record<string, Locked>>;
+  readonly step: "home" | "others" | "decide" | "finish" | "abort" | "over";
+  /** The members that it is deciding, and their results. */
+  readonly members: string;
+  readonly reports: readonly Report[];
+  readonly updates: readonly Finish[];
+}
+
+/** A state of the group commit model. */
+export interface GroupState {
+  readonly registers: Readonly<Record<string, Register>>;
+  readonly coordinators: readonly Coordinator[];
+  /** A blocked operation that has read a group's outcome and is about to unlock a key. */
+  readonly settler: (Finish & { readonly group: string }) | undefined;
+  /** The outcome that each transaction and plain write has been told, by its letter. */
+  readonly told: Readonly<Record<string, "applied" | "not-applied">>;
+  readonly reports: readonly Report[];
+}
+
+/** The groups and writes to explore. */
+export interface GroupScope {
+  /** The members of each group in arrival order: a letter, and the keys to which the member appends it. */
+  readonly groups: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  /** Plain writes: a key and the letter to append to it. */
+  readonly writes: readonly (readonly [key: string, letter: string])[];
+  /** Whether a member may time out as not applied after the commit was sent, which is unsafe. */
+  readonly mayWithdrawLate?: boolean;
+}
+
+const proposer = "p" as ProposerId;
+
+/**
+ * Builds the model of group commit (R23). A group commits any subset of its members whose keys it has locked: the others
+ * were refused a lock, timed out or did not fit. Blocked operations may abort or complete a group at any time.
+ */
+export function groupSystem(scope: GroupScope): System<GroupState> {
+  const names = Object.keys(scope.groups);
+  const keys = names.flatMap((name) => keysOf(scope, name));
+  const registers = Object.fromEntries(keys.map((key) => [key, { rounds: 0, envelope: emptyEnvelope }]));
+  const coordinators = names.map((name): Coordinator => ({ ...idle, name, asked: "", step: "home" }));
+  return {
+    initial: [{ registers, coordinators, settler: undefined, told: {}, reports: [] }],
+    expand: (state, emit) => new Moves(scope, state, emit).all(),
+    key: keyOf,
+    invariant: (state) => outcomeProblem(scope, state) ?? revisionProblem(state),
+    isGoal: (state) => Object.values(state.registers).every(({ envelope }) => envelope.marks === undefined),
+  };
+}
+
+const idle = { locked: {}, members: "", reports: [], updates: [] } as const;
+
+function keysOf({ groups }: GroupScope, name: string): readonly string[] {
+  return [...new Set(Object.values(groups[name] ?? {}).join(""))].toSorted();
+}
+
+function keyOf(state: GroupState): string {
+  const reports = state.reports.map((report) => Object.values(report).join(" ")).toSorted();
+  const told = Object.entries(state.told).map(String).toSorted();
+  const coordinators = state.coordinators.map((each) => ({
+    ...each,
+    locked: Object.entries(each.locked)
+      .map(([key, { current, position }]) => `${key} ${current?.revision} ${position.ballot.counter}`)
+      .toSorted(),
+  }));
+  return JSON.stringify({ ...state, coordinators, reports, told }, (_, value: unknown) =>
+    value instanceof Uint8Array ? textOf(value) : value,
+  );
+}
+
+class Moves {
+  readonly #scope: GroupScope;
+  readonly #state: GroupState;
+  readonly #emit: Emit<GroupState>;
+
+  constructor(scope: GroupScope, state: GroupState, emit: Emit<GroupState>) {
+    this.#scope = scope;
+    this.#state = state;
+    this.#emit = emit;
+  }
+
+  all(): void {
+    for (const group of this.#state.coordinators) {
+      const [home = "", ...others] = keysOf(this.#scope, group.name);
+      for (const key of group.step === "home" ? home : group.asked) this.#lock(group, key, home, others.join(""));
+      if (group.step === "others") this.#evaluate(group);
+      if (group.step === "decide") this.#decide(group, home);
+      if (group.step === "finish" || group.step === "abort") this.#finish(group, home);
+    }
+    this.#settle();
+    this.#write();
+  }
+
+  #lock(group: Coordinator, key: string, home: string, others: string): void {
+    const { output, registers } = this.#apply(
+      key,
+      holdFor({ transaction: group.name, home, attempt: 0 }, key === home),
+    );
+    const isHeld = output.kind === "held";
+    // The group waits for its primary key.
+    if (key === home && !isHeld) return;
+    const isInTime = group.step === "home" || group.step === "others";
+    const locked = isHeld && isInTime ? { ...group.locked, [key]: output } : group.locked;
+    const next: Coordinator =
+      key === home
+        ? { ...group, step: "others", asked: others, locked }
+        : { ...group, asked: group.asked.replace(key, ""), locked };
+    this.#to(`${group.name} ${isHeld ? "locks" : "is refused"} ${key}`, { registers }, next);
+  }
+
+  /** The coordinator need not wait for every lock: an unanswered request is one that failed. */
+  #evaluate(group: Coordinator): void {
+    const members = Object.entries(this.#scope.groups[group.name] ?? {});
+    const ready = members.filter(([, keys]) => keys.split("").every((key) => key in group.locked));
+    for (let subset = 1; subset < 2 ** ready.length; subset++) {
+      const chosen = ready.filter((_, index) => (subset >> index) % 2 === 1);
+      const draft = new Draft(new Map(Object.entries(group.locked)));
+      const reports = chosen.flatMap(([letter, keys]) => appended(draft, keys.split(""), letter));
+      const locked = Object.keys(group.locked).toSorted();
+      const updates = locked.map((key) => ({ key, write: draft.writeOf(key) }));
+      const letters = chosen.map(([letter]) => letter).join("");
+      const left = members.filter(([letter]) => !letters.includes(letter)).map(([letter]) => letter);
+      const next: Coordinator = { ...group, step: "decide", locked: {}, members: letters, reports, updates };
+      this.#to(`${group.name} sends the commit of ${letters}`, { told: this.#told(left, "not-applied") }, next);
+    }
+  }
+
+  #decide(group: Coordinator, home: string): void {
+    const [first, ...rest] = group.updates;
+    const members = group.members.split("");
+    if (this.#scope.mayWithdrawLate === true) {
+      this.#to(`${members[0]} times out`, { told: this.#told(members.slice(0, 1), "not-applied") });
+    }
+    const { output, registers } = this.#apply(home, decide(group.name, first?.write, rest));
+    const next = { ...group, ...idle, updates: rest };
+    if (output === "lost") {
+      const told = this.#told(members, "not-applied");
+      return this.#to(`${group.name} finds itself aborted`, { told }, { ...next, step: "abort" });
+    }
+    const reports = [...this.#state.reports, ...group.reports];
+    const told = this.#told(members, "applied");
+    this.#to(`${group.name} commits`, { registers, reports, told }, { ...next, step: "finish" });
+  }
+
+  #finish(group: Coordinator, home: string): void {
+    for (const update of group.updates) {
+      const write = group.step === "finish" ? update.write : undefined;
+      const { registers } = this.#apply(update.key, finish(group.name, write));
+      const updates = group.updates.filter((other) => other !== update);
+      this.#to(`${group.name} unlocks ${update.key}`, { registers }, { ...group, updates });
+    }
+    if (group.updates.length > 0) return;
+    const { registers } = this.#apply(home, dropNote(group.name));
+    this.#to(`${group.name} ends`, { registers }, { ...group, step: "over" });
+  }
+
+  #settle(): void {
+    const { settler } = this.#state;
+    if (settler !== undefined) {
+      const { registers } = this.#apply(settler.key, finish(settler.group, settler.write));
+      return this.#to(`a blocked operation unlocks ${settler.key}`, { registers, settler: undefined });
+    }
+    for (const [key, { envelope }] of Object.entries(this.#state.registers)) {
+      const hold = envelope.marks?.hold;
+      if (hold === undefined) continue;
+      const { output: fate, registers } = this.#apply(hold.home, end(hold.transaction));
+      const write = fate.kind === "decided" ? fate.note.rest.find((each) => each.key === key)?.write : undefined;
+      const next = key === hold.home ? undefined : { key, write, group: hold.transaction };
+      this.#to(`an operation blocked on ${key} finds ${hold.transaction} ${fate.kind}`, { registers, settler: next });
+    }
+  }
+
+  #write(): void {
+    for (const [key, letter] of this.#scope.writes) {
+      const { marks, payload } = this.#at(key).envelope;
+      if (letter in this.#state.told || marks?.hold !== undefined) continue;
+      const text = textIn(payload) + letter;
+      const write = { payload: bytesOf(text) };
+      const { registers, revision = "", version } = this.#apply(key, () => ({ kind: "mark", marks, write, output: 0 }));
+      const reports = [...this.#state.reports, { key, text, revision, version }];
+      this.#to(`${letter} is written to ${key}`, { registers, reports, told: this.#told([letter], "applied") });
+    }
+  }
+
+  /** Runs one production step in a round of its own. */
+  #apply<Output>(key: string, intervention: Intervention<Output>) {
+    const before = this.#at(key);
+    const rounds = before.rounds + 1;
+    const ballot = { epoch: 1, counter: rounds, proposer };
+    const operation = { change: () => ({ kind: "keep", output: undefined }) as const, intervention, doubt: undefined };
+    const input = { envelope: before.envelope, floor: ballot, ballot, origin: proposer, lastNumber: 0 };
+    const { envelope, changed, steps } = applyChain([operation], input);
+    const [step] = steps;
+    if (step?.kind !== "answer") throw new Error("an operation that is not in doubt must have a result");
+    const after = changed ? { rounds, envelope: { ...envelope, entries: [] } } : before;
+    const registers = { ...this.#state.registers, [key]: after };
+    return { ...step.answer, output: step.answer.output as Output, registers };
+  }
+
+  #at(key: string): Register {
+    return this.#state.registers[key] as Register;
+  }
+
+  /** A caller hears only its first outcome. */
+  #told(letters: readonly string[], outcome: "applied" | "not-applied"): GroupState["told"] {
+    return { ...Object.fromEntries(letters.map((letter) => [letter, outcome])), ...this.#state.told };
+  }
+
+  #to(label: string, change: Partial<GroupState>, group?: Coordinator): void {
+    const coordinators = this.#state.coordinators.map((each) => (each.name === group?.name ? group : each));
+    this.#emit({ ...this.#state, ...change, coordinators }, label);
+  }
+}
+
+function textIn(payload: Uint8Array | undefined): string {
+  return payload === undefined ? "" : textOf(payload);
+}
+
+/** Evaluates one member, and returns what it will be told about its keys. */
+function appended(draft: Draft, keys: readonly string[], letter: string): readonly Report[] {
+  const writes = new Map(keys.map((key) => [key, bytesOf(textIn(draft.currentOf(key)?.payload) + letter)]));
+  draft.apply({ writes, output: undefined });
+  return keys.map((key) => {
+    const { payload, revision = "", version = 0 } = draft.currentOf(key) ?? {};
+    return { key, text: textIn(payload), revision, version };
+  });
+}
+
+/** The value that a read of the key would return. */
+function shown({ registers }: GroupState, key: string): string {
+  const { payload, marks } = registers[key]?.envelope ?? {};
+  const note = marks?.hold && registers[marks.hold.home]?.envelope.marks?.note;
+  const update = note?.transaction === marks?.hold?.transaction ? note?.rest.find((one) => one.key === key) : undefined;
+  return textIn(update?.write?.payload ?? payload);
+}
+
+/** Checks that each member is atomic and has the outcome that it was told, and that all keys agree on their order. */
+function outcomeProblem({ groups, writes }: GroupScope, state: GroupState): string | undefined {
+  const members = Object.values(groups).flatMap((group) => Object.entries(group));
+  for (const [letter, keys] of [...members, ...writes.map(([key, letter]) => [letter, key] as const)]) {
+    const having = keys.split("").filter((key) => shown(state, key).includes(letter));
+    const told = state.told[letter];
+    if (having.length > 0 && having.length < keys.length) return `${letter} was applied only to ${having.join(", ")}`;
+    if (told === "applied" && having.length === 0) return `${letter} was acknowledged but lost`;
+    if (told === "not-applied" && having.length > 0) return `${letter} was reported as not applied but took effect`;
+  }
+  const texts = Object.keys(state.registers).map((key) => shown(state, key));
+  const pairs = texts.flatMap((text) =>
+    text.split("").flatMap((a, at) =>
+      text
+        .slice(at + 1)
+        .split("")
+        .map((b) => a + b),
+    ),
+  );
+  const crossed = pairs.find((pair) => pairs.includes(`${pair[1]}${pair[0]}`));
+  return crossed && `${crossed[0]} and ${crossed[1]} were applied in different orders on different keys`;
+}
+
+/** Checks that the reported and the stored revisions and versions describe one history for each key. */
+function revisionProblem(state: GroupState): string | undefined {
+  const stored = Object.entries(state.registers).flatMap(([key, { envelope }]) => {
+    const { payload, ballot, index, version } = envelope;
+    const revision = `${ballot.epoch}.${ballot.counter}.${ballot.proposer}.${index}`;
+    return payload === undefined ? [] : [{ key, text: textOf(payload), revision, version }];
+  });
+  const all = [...state.reports, ...stored];
+  for (const { key, text, revision, version } of all) {
+    if (!shown(state, key).startsWith(text)) return `${key} was reported as "${text}", which it never was`;
+    if (version !== text.length) return `${key} has version ${version} after ${text.length} writes`;
+    const other = all.find(
+      (each) =>
+        each.key === key && Math.sign(compareRevisions(each.revision, revision)) !== Math.sign(each.version - version),
+    );
+    if (other !== undefined) return `${key} is "${text}" at ${revision}, and "${other.text}" at ${other.revision}`;
+  }
+  return undefined;
+}
+
+function compareRevisions(a: string, b: string): number {
+  const [left, right] = [positionOf(a), positionOf(b)];
+  return compareBallots(left.ballot, right.ballot) || left.index - right.index;
+}
+
+function positionOf(revision: string): Locked["position"] {
+  const [epoch = 0, counter = 0, , index = 0] = revision.split(".").map(Number);
+  return { ballot: { epoch, counter, proposer }, index };
+}

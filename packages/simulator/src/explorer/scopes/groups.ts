@@ -1,0 +1,26 @@
+import type { GroupScope } from "../groups.ts";
+
+/** Scopes that check group commit using the production step functions (R23), each explored to a fixpoint. */
+export const groupScopes: readonly (GroupScope & {
+  readonly name: string;
+  readonly about: string;
+  readonly statesMax: number;
+})[] = [
+  {
+    name: "S9 group",
+    about: "a group of three transactions that write each other's keys, and plain writes to two keys",
+    statesMax: 1_000_000,
+    groups: { G: { "1": "ab", "2": "bc", "3": "ab" } },
+    writes: [
+      ["a", "u"],
+      ["b", "v"],
+    ],
+  },
+  {
+    name: "S9 rival groups",
+    about: "two groups with different primary keys that compete for two keys, and a plain write",
+    statesMax: 1_000_000,
+    groups: { G: { "1": "ab", "2": "ac" }, H: { "3": "bc", "4": "bc" } },
+    writes: [["c", "w"]],
+  },
+];

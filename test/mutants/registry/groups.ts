@@ -1,0 +1,108 @@
+import { type Mutant, scripted, simulated } from "../mutant.ts";
+
+const folder = "packages/replica/src/transactions/";
+const tests = `${folder}group.test.ts`;
+const modelChecked = scripted("packages/simulator/src/explorer/groups.test.ts", "in every state of a small group");
+
+/** Group commit. */
+export const groups: readonly Mutant[] = [
+  {
+    name: "group-revision-reused",
+    rule: "R15, R23",
+    breaks: "all writes of a group to one key get the same revision",
+    rewrites: [{ file: `${folder}draft.ts`, from: "before?.position ?? locked.position", to: "locked.position" }],
+    killer: modelChecked,
+  },
+  {
+    name: "group-version-counted-once",
+    rule: "R23",
+    breaks: "a key's version counts a group's writes as one",
+    rewrites: [
+      { file: `${folder}draft.ts`, from: "(before ?? locked.current)?.version", to: "locked.current?.version" },
+    ],
+    killer: modelChecked,
+  },
+  {
+    name: "group-revision-not-stored",
+    rule: "R15, R23",
+    breaks: "a commit record loses the revisions and versions that the group's members were told",
+    rewrites: [{ file: "packages/replica/src/content/marks.ts", from: "{ ...write, assigned }", to: "write" }],
+    killer: simulated(400),
+  },
+  {
+    name: "group-applies-withdrawn-member",
+    rule: "R16, R23",
+    breaks: "a group commits the writes of a member that has timed out as not applied",
+    rewrites: [{ file: `${folder}group.ts`, from: "isWriting && member.isDone()", to: "isWriting && !member" }],
+    killer: scripted(tests, "does not apply a member that timed out"),
+  },
+  {
+    name: "group-withdraws-sent-member",
+    rule: "R16, R23",
+    breaks: "a member times out as not applied after its group has sent the commit",
+    rewrites: [{ file: `${folder}group.ts`, from: 'isWriting ? "committing" : "locking"', to: '"locking"' }],
+    killer: simulated(400),
+  },
+  {
+    name: "group-answers-reader-early",
+    rule: "R16, R23",
+    breaks: "a member that writes nothing gets its result before its group commits",
+    rewrites: [
+      {
+        file: `${folder}group.ts`,
+        from: "    const { draft, results } = evaluation;\n",
+        to: "    const { draft, results } = evaluation;\n    for (const result of results) if (!result.isWriting) answer(result, true);\n",
+      },
+    ],
+    killer: scripted(tests, "returns no result or error that depends on an aborted write"),
+  },
+  {
+    name: "group-keeps-unlocked-member",
+    rule: "R23",
+    breaks: "a group evaluates a member although one of its keys could not be locked",
+    rewrites: [{ file: `${folder}group.ts`, from: "    this.#keep(isLocked);\n", to: "" }],
+    killer: simulated(400),
+  },
+  {
+    name: "group-admits-lower-key",
+    rule: "R23, R25",
+    breaks: "a group admits a key below the one that it has locked as its primary key",
+    rewrites: [{ file: `${folder}group.ts`, from: "({ keys }) => compareKeys(keys[0], home) >= 0", to: "" }],
+    killer: scripted(tests, "keeps its commit record on its lowest key"),
+  },
+  {
+    name: "group-record-unbounded",
+    rule: "R23",
+    breaks: "a group's commit record may exceed the size limit",
+    rewrites: [{ file: `${folder}evaluation.ts`, from: "if (draft.isChanged && ", to: "if (!draft && " }],
+    killer: scripted(tests, "leaves the writes that do not fit"),
+  },
+  {
+    name: "group-record-before-level",
+    rule: "R26",
+    breaks: "a commit record assigns revisions at a format level at which members cannot read them",
+    rewrites: [{ file: `${folder}transactions.ts`, from: ">= assignedLevel", to: ">= transactionsLevel" }],
+    killer: scripted(tests, "below format level 4"),
+  },
+  {
+    name: "group-reuses-stale-run",
+    rule: "R15, R23",
+    breaks: "the result of a slow transform is committed although its keys have changed since it read them",
+    rewrites: [{ file: `${folder}member.ts`, from: "this.keys.every(", to: "[].every(" }],
+    killer: scripted(tests, "gives a slow transform the time it needs"),
+  },
+  {
+    name: "group-restored-as-one-write",
+    rule: "R23, R25",
+    breaks: "a backup counts a committed group's writes to a locked key as one",
+    rewrites: [{ file: "packages/replica/src/archive/settling.ts", from: "write.assigned?.version ?? ", to: "" }],
+    killer: scripted("packages/replica/src/archive/settling.test.ts", "version that a group assigned"),
+  },
+  {
+    name: "turns-not-taken",
+    rule: "R23",
+    breaks: "a node locks a hot key again at once, although other nodes wait for it",
+    rewrites: [{ file: `${folder}turns.ts`, from: "return slots * this.#slotMs();", to: "return 0;" }],
+    killer: scripted(`${folder}turns.long.test.ts`, "are shared fairly"),
+  },
+];
