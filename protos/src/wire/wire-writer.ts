@@ -164,7 +164,8 @@ export class WireWriter {
   /** Moves the message that is being written to the front of a new chunk. */
   #grow(bytes: number): void {
     const written = this.#position - this.#start;
-    const chunk = Buffer.allocUnsafeSlow(Math.max(chunkBytes, 2 * (written + bytes)));
+    // One large field does not predict another, so only the earlier bytes are doubled.
+    const chunk = Buffer.allocUnsafeSlow(chunkBytes + 2 * written + bytes);
     this.#chunk.copy(chunk, 0, this.#start, this.#position);
     for (let level = 0; level < this.#depth; level++) {
       this.#contents[level] = (this.#contents[level] ?? 0) - this.#start;

@@ -9,6 +9,9 @@ const shortText = 0x7f;
 /** The most memory that a writer keeps for the next record. */
 const keptBytesMax = 64 * 1024;
 
+/** Space for the fields that follow a large payload, so that they do not double the buffer. */
+const spareBytes = 1024;
+
 /** Short ASCII texts that were read last. */
 const recentTexts: string[] = [];
 const recentTextsMax = 8;
@@ -85,18 +88,20 @@ export class ByteWriter {
     return this.#buffer.subarray(0, this.#length);
   }
 
-  /** Returns a copy of the written bytes and resets the writer. */
+  /** Returns the written bytes, which the caller then owns, and resets the writer. */
   finish(): Uint8Array {
-    const bytes = copyOf(this.#buffer.subarray(0, this.#length));
+    const { written } = this;
+    const isLarge = this.#buffer.length > keptBytesMax;
+    const isSnug = this.#buffer.length - this.#length <= spareBytes;
     this.reset();
     // Do not retain the buffer of one large record indefinitely.
-    if (this.#buffer.length > keptBytesMax) this.#buffer = new Uint8Array(256);
-    return bytes;
+    if (isLarge) this.#buffer = new Uint8Array(256);
+    return isLarge && isSnug ? written : copyOf(written);
   }
 
   #reserve(size: number): void {
     if (this.#length + size <= this.#buffer.length) return;
-    const grown = new Uint8Array(Math.max(this.#buffer.length * 2, this.#length + size));
+    const grown = new Uint8Array(Math.max(this.#buffer.length * 2, this.#length + size + spareBytes));
     grown.set(this.#buffer.subarray(0, this.#length));
     this.#buffer = grown;
   }

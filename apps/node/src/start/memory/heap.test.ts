@@ -25,7 +25,7 @@ describe("the heap of a node", () => {
     [128, ["--max-semi-space-size=4", "--no-allocation-site-pretenuring", "--max-old-space-size=51"]],
     [512, ["--max-semi-space-size=16", "--no-allocation-site-pretenuring", "--max-old-space-size=204"]],
     [1_500, ["--max-semi-space-size=32", "--no-allocation-site-pretenuring", "--max-old-space-size=750"]],
-    [65_536, ["--max-semi-space-size=64", "--no-allocation-site-pretenuring"]],
+    [65_536, ["--max-semi-space-size=64", "--no-allocation-site-pretenuring", "--initial-old-space-size=128"]],
   ])("fits into %i MiB", (mebibytes, flags) => {
     expect(heapFlags(mebibytes * mebibyte, "")).toEqual(flags);
   });
@@ -36,6 +36,10 @@ describe("the heap of a node", () => {
     ["--max-semi-space-size=8 --max-heap-size=300", []],
   ])("is the one that was chosen by %s", (chosen, flags) => {
     expect(heapFlags(512 * mebibyte, chosen)).toEqual(flags);
+  });
+
+  it.each(["--max-old-space-size=100", "--initial-heap-size=50"])("gets no initial size beside %s", (chosen) => {
+    expect(heapFlags(8_192 * mebibyte, chosen).join()).not.toContain("initial");
   });
 });
 

@@ -7,6 +7,9 @@ import { replaceProcess } from "./replace-process.ts";
 const mebibyte = 1024 * 1024;
 /** Below this, memory outside the heap takes a larger share. */
 const narrowMebibytes = 1024;
+/** From this on, the heap may grow to `oldMebibytesMin` between full collections. */
+const roomyMebibytes = 2048;
+const oldMebibytesMin = 128;
 /** Above this, V8's default limit for the old generation leaves enough for the rest. */
 const wideMebibytes = 4096;
 
@@ -49,6 +52,11 @@ export function heapFlags(memory: number, chosen: string): string[] {
   }
   if (mebibytes < wideMebibytes && !/--max[-_](old[-_]space|heap)[-_]size/.test(chosen)) {
     flags.push(`--max-old-space-size=${Math.floor(mebibytes * (mebibytes < narrowMebibytes ? 0.4 : 0.5))}`);
+  }
+  if (mebibytes >= roomyMebibytes && !/--(max|initial)[-_](semi[-_]space|old[-_]space|heap)[-_]size/.test(chosen)) {
+    // New buffers count toward the old generation's limit. By default that is so close to a node's small heap that
+    // every value of 1 MB causes a full collection, which doubles its CPU time.
+    flags.push(`--initial-old-space-size=${oldMebibytesMin}`);
   }
   return flags;
 }

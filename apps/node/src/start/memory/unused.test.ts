@@ -1,6 +1,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { freeYoungBuffers } from "./unused.ts";
 
 const mebibyte = 1024 ** 2;
 /** A process in which 60 values come and go, and each lives long enough to be no young object any more. */
@@ -24,4 +25,19 @@ it("large values that are not used any more leave the memory soon", { timeout: 6
   const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "--eval", busy]);
   // What may be unused, four that are used, and those of the moments until somebody looks.
   expect(Number(stdout)).toBeLessThan(24 * mebibyte);
+});
+
+it("new buffers trigger one minor collection, and those that survive it trigger no more", () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const collect = vi.fn<(options: object) => void>();
+  let held = 500 * mebibyte;
+  freeYoungBuffers(collect, () => held);
+  const collectionsAt = (mebibytes: number): number => {
+    held = mebibytes * mebibyte;
+    vi.advanceTimersByTime(1_000);
+    return collect.mock.calls.length;
+  };
+  expect([510, 520, 520, 505, 515, 525].map(collectionsAt)).toEqual([0, 1, 1, 1, 1, 2]);
+  expect(collect).toHaveBeenLastCalledWith({ type: "minor" });
 });

@@ -1,4 +1,4 @@
-import { setFlagsFromString } from "node:v8";
+import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 /** Short enough that little data arrives between checks. */
@@ -9,9 +9,7 @@ const lookMs = 20;
  * collects late: after a burst of large values they reach half the heap limit.
  */
 export function freeUnused(bytesMax: number): void {
-  setFlagsFromString("--expose-gc");
-  const collect = runInNewContext("gc") as (options: { readonly type: "minor" | "major" }) => void;
-  setFlagsFromString("--no-expose-gc");
+  const collect = collector();
   const held = (): number => process.memoryUsage().arrayBuffers;
   let used = held();
   let isYoungFree = false;
@@ -25,4 +23,37 @@ export function freeUnused(bytesMax: number): void {
     isYoungFree = isTooMuch && !isYoungFree;
   };
   setInterval(look, lookMs).unref();
+}
+
+/** Well below the 64 MiB of new buffers at which V8 starts a full collection. */
+const youngBytesMax = 16 * 1024 * 1024;
+const youngLookMs = 50;
+
+/**
+ * Triggers a minor garbage collection when new buffers accumulate. The copies of large values die young, but take
+ * so little heap that V8 would free them with a full collection every few values, which costs more than writing them.
+ */
+export function freeYoungBuffers(
+  collect: Collect = collector(),
+  held: () => number = () => getHeapStatistics().external_memory,
+): void {
+  let least = held();
+  const look = (): void => {
+    const now = held();
+    least = Math.min(least, now);
+    if (now - least <= youngBytesMax) return;
+    collect({ type: "minor" });
+    // Buffers are released in the background, so the next check lowers this to the amount that survived.
+    least = now;
+  };
+  setInterval(look, youngLookMs).unref();
+}
+
+type Collect = (options: { readonly type: "minor" | "major" }) => void;
+
+function collector(): Collect {
+  setFlagsFromString("--expose-gc");
+  const collect = runInNewContext("gc") as Collect;
+  setFlagsFromString("--no-expose-gc");
+  return collect;
 }

@@ -3,14 +3,14 @@ import { leastMemory, plentyBytes } from "../../base/memory-budget.ts";
 import { budget } from "../settings/limits.ts";
 import { memoryBytes } from "../../base/memory-limit.ts";
 import type { StartOptions } from "../settings/options.ts";
-import { freeUnused } from "./unused.ts";
+import { freeUnused, freeYoungBuffers } from "./unused.ts";
 
 const mebibyte = 1024 * 1024;
 
-/** Limits garbage on a node with little memory, and warns if the memory is too small. */
+/** Schedules the garbage collection of buffers for this much memory, and warns if the memory is too small. */
 export function watchMemory(options: StartOptions, log: Logger): void {
   const memory = memoryBytes();
-  if (memory >= plentyBytes) return;
+  if (memory >= plentyBytes) return freeYoungBuffers();
   freeUnused(budget(options).unused);
   const { machineFiles, valueBytesMax } = options;
   const least = leastMemory(valueBytesMax, machineFiles.length > 0);
