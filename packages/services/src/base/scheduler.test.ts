@@ -1,7 +1,7 @@
 import { streamOf } from "@quorate/simulator/services";
 import { expect, it, vi } from "vitest";
 import { MovedClock } from "./manual-clock.test-support.ts";
-import { Scheduler } from "./scheduler.ts";
+import { Scheduler, type SchedulerOptions } from "./scheduler.ts";
 
 it("runs each task once, in order and when it is due, however tasks are replaced and cancelled", async () => {
   const [clock, random] = [new MovedClock(), streamOf(Number(process.env["SEED"] ?? 1))];
@@ -40,7 +40,11 @@ it("advances a bounded number of due tasks in one turn of the event loop", async
     perTimer.push(0);
     task();
   };
-  const scheduler = new Scheduler({ ...clock, after: (ms, task) => clock.after(ms, counting(task)) });
+  const scheduler = new Scheduler({
+    now: clock.now,
+    defer: clock.defer,
+    after: (ms, task) => clock.after(ms, counting(task)),
+  });
   const rankOf = (): number => {
     perTimer.push(perTimer.pop()! + 1);
     return 1;
@@ -57,8 +61,8 @@ it.each([
 ])("does not poll a backlog while the node $state", async ({ rank, callsMax }) => {
   const clock = new MovedClock();
   const scheduler = new Scheduler(clock);
-  const rankOf = vi.fn(() => rank);
-  const act = vi.fn(() => Promise.reject(new Error("no quorum")));
+  const rankOf = vi.fn<SchedulerOptions["rankOf"]>(() => rank);
+  const act = vi.fn<SchedulerOptions["act"]>(() => Promise.reject(new Error("no quorum")));
   scheduler.begin({ rankOf, act });
   for (let index = 0; index < 10_000; index++) scheduler.set(`r${index}`, 0, index);
   await clock.move(10_000);

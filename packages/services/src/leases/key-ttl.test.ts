@@ -19,8 +19,9 @@ const soon = ({ clock }: RequestContext): number => clock.now() + 5_000;
 const write = (node: RequestContext, key: string, options: Partial<Put> = {}) =>
   put(node, { key, value, ...options }, soon(node));
 const read = (node: RequestContext, key: string) => getKey(node, key, soon(node));
-const txn = (node: RequestContext, document: object) =>
-  runTxn(node, { txn: readTxnDocument(document, JSON.stringify) }, soon(node));
+const txn = (node: RequestContext, steps: readonly object[], compare: readonly object[] = []) =>
+  // oxlint-disable-next-line unicorn/no-thenable -- `then` is a field of the transaction document.
+  runTxn(node, { txn: readTxnDocument({ compare, then: steps }, JSON.stringify) }, soon(node));
 
 async function registersOf(node: RequestContext, prefix: string): Promise<readonly string[]> {
   const query = { ...withPrefix(prefix), entriesMax: 1_000, bytesMax: 1_000_000, keysOnly: true };
@@ -63,13 +64,13 @@ describe("R24: a put with a TTL", () => {
       write(node, "k", { expiry, condition: { holds: () => true, refusal: "KEY_EXISTS", text: "" } }),
     "with an idempotency key": (node) => write(node, "k", { expiry, idempotencyKey: "once" }),
     "in a transaction": (node) =>
-      txn(node, { then: [{ put: { key: "k", value: "v", ttlMs } }, { put: { key: "other", value: "v" } }] }),
+      txn(node, [{ put: { key: "k", value: "v", ttlMs } }, { put: { key: "other", value: "v" } }]),
   };
 
-  it.each(Object.keys(kinds))("needs no lease and expires on time, %s", async (kind) => {
+  it.each(Object.entries(kinds))("needs no lease and expires on time, %s", async (_, putWithTtl) => {
     const cluster = await VirtualCluster.of(names);
     const dueMs = cluster.now() + ttlMs;
-    await kinds[kind]!(cluster.node("n1"));
+    await putWithTtl(cluster.node("n1"));
     expect((await read(cluster.node("n2"), "k"))?.tag).toBe(ttlTag(ttlMs));
     expect((await registersOf(cluster.node("n2"), leasePrefix)).filter((key) => !key.includes("~done"))).toEqual([]);
     await expectExpiry(cluster, "n2", "k", dueMs);
@@ -97,7 +98,7 @@ describe("R24: a put with a TTL", () => {
       const node = (await VirtualCluster.of(["n1"])).node("n1");
       const change = vi.spyOn(node.replica(), "change");
       await write(node, "k", { expiry, condition });
-      const command = change.mock.calls[0]![3]!;
+      const command = change.mock.calls.at(0)![3]!;
       const decision = node.replicaOptions.commands(command.encode())!(undefined);
       expect(decision).toMatchObject({ kind: "write", payload: value, tag: ttlTag(ttlMs) });
       expect(command.decode(decision.output)).toMatchObject({ created: true });
@@ -121,7 +122,7 @@ describe("R24: a put with a TTL", () => {
     await expect(write(n2, "kept", { expiry, condition: { kind: "absent" } })).rejects.toMatchObject({
       reason: "KEY_EXISTS",
     });
-    await txn(n2, { compare: [{ key: "kept", version: 1 }], then: [{ put: { key: "other", value: "v" } }] });
+    await txn(n2, [{ put: { key: "other", value: "v" } }], [{ key: "kept", version: 1 }]);
     const about = (ms: number): unknown => expect.closeTo(ms, -3);
     const permanent = { plain: 0, recreated: 0, other: 0 };
     expect(await ttlsOf(n1)).toEqual({
@@ -254,7 +255,7 @@ it("R26: below format level 4 a TTL is a lease, which still works after the upgr
   const n1 = cluster.node("n1");
   const dueMs = cluster.now() + ttlMs;
   await write(n1, "old", { expiry });
-  await txn(n1, { then: [{ put: { key: "rewritten", value: "v", ttlMs } }] });
+  await txn(n1, [{ put: { key: "rewritten", value: "v", ttlMs } }]);
   expect(await registersOf(n1, leasePrefix)).toHaveLength(2);
   await cluster.reconfigure("n1", names, { upgrade: true });
   const laterMs = cluster.now() + 2 * ttlMs;
