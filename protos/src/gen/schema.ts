@@ -672,7 +672,8 @@ export const schema: Namespace = {
                 "lease": { "type": "string", "id": 2 },
                 "waitMs": { "type": "uint32", "id": 3 },
                 "value": { "type": "string", "id": 4 },
-                "by": { "type": "string", "id": 5 }
+                "by": { "type": "string", "id": 5 },
+                "resumeFence": { "type": "uint64", "id": 6 }
               }
             },
             "LockAcquireResponse": {

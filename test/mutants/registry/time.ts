@@ -67,8 +67,8 @@ export const time: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/services/src/leases/queue.ts",
-        from: "{ fence: lock.fence, places }",
-        to: "{ fence: places.length === 0 ? 0 : lock.fence, places }",
+        from: "hadPlace ? { ...lock, places }",
+        to: "hadPlace ? { ...lock, fence: places.length === 0 ? 0 : lock.fence, places }",
       },
     ],
     killer: scripted(handlersTest, "in arrival order, with increasing fencing tokens"),

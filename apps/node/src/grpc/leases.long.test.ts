@@ -28,7 +28,7 @@ beforeEach(async () => {
   onTestFinished(async () => {
     client.close();
     other.close();
-    node.leaseExpiry.stop();
+    node.stop();
     await server.stop(1_000);
   });
 });
@@ -151,7 +151,7 @@ describe("a lock", () => {
       order.push(turn, lock.fence);
       await lock.release();
     });
-    await expect.poll(async () => (await node.replica().read("time/lock/job", 1e9))?.version).toBeGreaterThan(3);
+    await expect.poll(async () => (await node.replica().read("time/lock/job", 1e9))?.version).toBeGreaterThan(4);
     expect(order).toEqual([]);
     await first.release();
     await Promise.all(rest);
@@ -188,8 +188,8 @@ describe("a lock", () => {
       const place = { name: "job", lease: ids[index % ids.length] ?? "", by: String(index), value: "" };
       return acquireLock(node, place, 0);
     };
-    for (let index = 0; index < 999; index++) await join(index);
-    await expect(join(999)).rejects.toMatchObject({ reason: "OVERLOADED" });
+    for (let index = 0; index < 1_000; index++) await join(index);
+    await expect(join(1_000)).rejects.toMatchObject({ reason: "OVERLOADED" });
     await Promise.all(ids.map((id) => client.leases.revoke(id)));
     const next = other.lock("job");
     await expect
@@ -197,7 +197,7 @@ describe("a lock", () => {
       .toBeLessThan(400);
     const before = (await node.replica().read("time/lock/job", 1e9))?.version ?? 0;
     await _held.release();
-    expect((await next).fence).toBe(1_001);
+    expect((await next).fence).toBe(1_002);
     // One release, and the dead in one or two steps.
     expect((await node.replica().read("time/lock/job", 1e9))?.version).toBeLessThanOrEqual(before + 3);
   });

@@ -51,7 +51,7 @@ export async function edgesOf(
   const metrics = createMetrics({ version: "0.0.0", status: () => replica.status(), peers: () => [] });
   const http = createRoutes(node, { metrics, draining: () => false, pageFolder: "/there/is/no/page", crowd });
   onTestFinished(async () => {
-    node.leaseExpiry.stop();
+    node.stop();
     await Promise.all([grpc.stop(500), http.close()]);
   });
   return { replica, node, http, port, url: `http://127.0.0.1:${port}`, change, enable };

@@ -110,7 +110,15 @@ describe("R24: a failed request never releases a lock that another request acqui
     const { attempt, places, release, replica, queue } = await setUp();
     const retry = attempt("a", 60_000);
     await vi.waitFor(() => expect(queue()).toHaveLength(2));
-    const entry = { lease: "a", by: "", value: "", least: 0, grant: places()[1]?.grant, keepsPlace: false };
+    const entry = {
+      lease: "a",
+      by: "",
+      value: "",
+      creation: "",
+      bytesMax: 0,
+      grant: places()[1]?.grant,
+      keepsPlace: false,
+    };
     await replica.change(register, lockChange(["enter", { ...entry, request: "slow" }]), never);
     await release("first");
     expect(await retry.result).toBe(2);
@@ -122,7 +130,15 @@ describe("R24: a failed request never releases a lock that another request acqui
     const { attempt, places, release, replica, queue } = await setUp();
     const waiter = attempt("a", 60_000);
     await vi.waitFor(() => expect(queue()).toHaveLength(2));
-    const entry = { lease: "a", by: "", value: "", least: 0, grant: places()[1]?.grant, keepsPlace: false };
+    const entry = {
+      lease: "a",
+      by: "",
+      value: "",
+      creation: "",
+      bytesMax: 0,
+      grant: places()[1]?.grant,
+      keepsPlace: false,
+    };
     for (const request of ["short", "reset"]) {
       await replica.change(register, lockChange(["enter", { ...entry, request }]), never);
     }
@@ -213,7 +229,7 @@ describe("R24: an expired holder stays expired", () => {
     replica.overrides.configuration = { ...stableOf(["n1"]), level: 3 };
     await grantLease(node, { id: "mixed", ttlMs: 60_000 }, never);
     await release("first");
-    await replica.change(register, lockChange(["join", "mixed", "", ""]), never);
+    await replica.write(register, encoded({ fence: 2, places: [{ lease: "mixed", by: "", fence: 2, value: "" }] }));
     expect(await holderOf(node, { name, otherThan: undefined }, 0)).toMatchObject({ lease: "mixed" });
   });
 });

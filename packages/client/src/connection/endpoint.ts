@@ -41,6 +41,11 @@ export class Endpoint {
     this.transport = transport;
   }
 
+  /** The connection that new calls use, if there is one. */
+  get current(): Connection | undefined {
+    return this.connection;
+  }
+
   /** Records a successful response. */
   worked(): void {
     this.heardAt = now();

@@ -27,6 +27,18 @@ let calls: Call[] = [];
 
 /** A client's runner whose calls do not travel. */
 class Nodes extends Runner {
+  override async open(name: string, options: CallOptions, open: Parameters<Runner["open"]>[2]): Promise<never> {
+    const unary = (_: unknown, request: object) =>
+      this.unary({ name, request } as never, options).then(
+        (response: object) => ({ kind: "answered", response: { ...response, header: null } }),
+        (error: unknown) => ({ kind: "refused", error }),
+      );
+    const endpoint = { current: { ping: (onAlive: () => void) => onAlive() }, unary };
+    const answer = await open(endpoint as never, 1_250, new AbortController().signal);
+    if (answer.kind !== "answered") throw (answer as unknown as { error: Error }).error;
+    return answer.response as never;
+  }
+
   override async unary({ name, request }: never, { timeoutMs = 10_000, signal }: CallOptions): Promise<never> {
     calls.push({ name, request });
     const { afterMs = 1, reason, isFinal = false, answer } = plans[name]?.shift() ?? {};

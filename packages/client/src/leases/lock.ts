@@ -6,6 +6,8 @@ import type { CallOptions, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 import { now, pause } from "../wait.ts";
 import { type Lease, type LeaseOptions, requireTtl, ttlMsDefault } from "./lease.ts";
+import { JoinLimiter } from "./lock-joins.ts";
+import { waitOnNode } from "./lock-wait.ts";
 import { Place } from "./queue-entry.ts";
 import { SharedLeases } from "./shared.ts";
 
@@ -42,9 +44,7 @@ export interface Holder {
   readonly value: string;
 }
 
-/** How long each call waits on the node. It must be shorter than the timeout of a read attempt. */
-const waitMs = 1_000;
-/** The extra time allowed for the response, beyond that wait or the caller's timeout. */
+/** The extra time allowed for the response, beyond the caller's timeout. */
 const answerMs = 1_000;
 /** The pause before a waiter tries again to reach the cluster. */
 const retryMs = 250;
@@ -53,6 +53,7 @@ const retryMs = 250;
 export class Locks {
   private readonly runner: Runner;
   private readonly leases: SharedLeases;
+  private readonly joins = new JoinLimiter();
 
   constructor(runner: Runner) {
     this.runner = runner;
@@ -84,7 +85,7 @@ export class Locks {
       let place: Place | undefined;
       try {
         const loan = await this.leases.borrow(ttlMs, call());
-        place = new Place(this.runner, name, loan);
+        place = new Place(this.runner, this.joins, name, loan);
         const fence = await turnOf(place, name, { value, timeoutMs, endsAt, call });
         return lockOf(name, fence, loan.lease, place.leave.bind(place, {}));
       } catch (error) {
@@ -109,7 +110,7 @@ interface Patience {
 async function turnOf(place: Place, name: string, { value, timeoutMs, endsAt, call }: Patience): Promise<number> {
   for (;;) {
     const leftMs = endsAt - now();
-    const answer = place.wait(value, Math.max(0, Math.floor(Math.min(waitMs, leftMs))), call());
+    const answer = place.wait(value, endsAt, call);
     // The queue entry lasts as long as the lease, regardless of node failures.
     const turn = await patiently(answer, () => place.wasQueued && leftMs > 0 && !place.lease.signal.aborted);
     if (turn === undefined) continue;
@@ -189,20 +190,20 @@ export async function* holders(
   const { signal } = options;
   const request = { name: requireText("name", name) };
   for (let last: string | undefined; ; ) {
-    const asked = last === undefined ? request : { ...request, otherThan: last, waitMs };
+    const method = services.Lock.Holder;
+    const answer: Promise<{ readonly fence: string; readonly value: string }> =
+      last === undefined
+        ? askHolder(runner, request, { signal })
+        : waitOnNode(runner, { name: "holder", method, request: { ...request, otherThan: last } }, { signal });
     // After the first response, keep retrying through outages.
-    const holder = await patiently(askHolder(runner, asked, { signal }), () => last !== undefined);
+    const holder = await patiently(answer, () => last !== undefined);
     if (holder === undefined || holder.fence === last) continue;
     last = holder.fence;
     yield shown(holder);
   }
 }
 
-function askHolder(
-  runner: Runner,
-  request: { readonly name: string; readonly otherThan?: string; readonly waitMs?: number },
-  options: CallOptions,
-) {
+function askHolder(runner: Runner, request: { readonly name: string }, options: CallOptions) {
   return runner.unary({ name: "holder", kind: "read", method: services.Lock.Holder, request }, options);
 }
 

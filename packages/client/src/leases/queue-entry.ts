@@ -3,16 +3,29 @@ import { readAttemptMs } from "../limits.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { now, pause } from "../wait.ts";
 import type { Lease } from "./lease.ts";
+import type { JoinLimiter } from "./lock-joins.ts";
+import { waitOnNode } from "./lock-wait.ts";
 import type { Loan } from "./shared.ts";
 
 /** The interval between repeated releases, as a fraction of the lease's TTL. */
 const againShare = 1 / 3;
 
+/** How long the call that joins the queue waits on the node. Most of the timeout of a read attempt is left for a busy node. */
+const joinMs = 250;
+
+/** The position of an entry in the wait queue. */
+export interface Turn {
+  readonly acquired: boolean;
+  readonly fence: string;
+  readonly ahead: number;
+}
+
 /** An entry in the wait queue of a lock. The first entry holds the lock. */
 export class Place {
-  /** Whether a node has confirmed the entry. */
-  wasQueued = false;
+  /** The fencing token of the entry, once a node has confirmed it. */
+  private fence: string | undefined;
   private readonly runner: Runner;
+  private readonly joins: JoinLimiter;
   private readonly loan: Loan;
   private readonly request: { readonly name: string; readonly lease: string; readonly by: string };
   /**
@@ -22,7 +35,8 @@ export class Place {
   private isDoubtful = false;
   private again: Promise<void> | undefined;
 
-  constructor(runner: Runner, name: string, loan: Loan) {
+  constructor(runner: Runner, joins: JoinLimiter, name: string, loan: Loan) {
+    this.joins = joins;
     this.runner = runner;
     this.loan = loan;
     this.request = { name, lease: loan.lease.id, by: crypto.randomUUID().slice(0, 13) };
@@ -32,20 +46,42 @@ export class Place {
     return this.loan.lease;
   }
 
-  /** Joins the queue if necessary, and waits for the lock. */
-  async wait(
-    value: string,
-    waitMs: number,
-    options: CallOptions,
-  ): Promise<{ readonly acquired: boolean; readonly fence: string; readonly ahead: number }> {
-    const request = { ...this.request, value, waitMs };
+  /** Whether a node has confirmed the entry. */
+  get wasQueued(): boolean {
+    return this.fence !== undefined;
+  }
+
+  /** Joins the queue if necessary, and waits for the lock. It may return before `endsAt` without the lock. */
+  wait(value: string, endsAt: number, call: () => CallOptions): Promise<Turn> {
+    if (this.fence === undefined) {
+      return this.joins.run(this.request.name, endsAt - now(), call().signal, (isBusy) =>
+        this.join(value, isBusy ? 0 : Math.min(joinMs, endsAt - now()), call()),
+      );
+    }
+    // Release 0.2.0 ignores the token and joins the queue, so an abandoned request can create the entry there too.
+    const request = { ...this.request, value, resumeFence: this.fence };
+    const onAbandoned = (): void => void (this.isDoubtful = true);
+    const wait = {
+      name: "lock",
+      method: services.Lock.Acquire,
+      request,
+      endsAt,
+      until: this.lease.signal,
+      onAbandoned,
+    };
+    return waitOnNode(this.runner, wait, call());
+  }
+
+  /** The first call is short, because a node removes the entry if the connection breaks before it has answered. */
+  private async join(value: string, waitMs: number, options: CallOptions): Promise<Turn> {
+    const request = { ...this.request, value, waitMs: Math.max(0, Math.floor(waitMs)) };
     const sentAt = now();
     let isAnswered = false;
     try {
       const method = services.Lock.Acquire;
       const answer = await this.runner.unary({ name: "lock", kind: "read", method, request }, options);
       isAnswered = now() - sentAt < readAttemptMs;
-      this.wasQueued = true;
+      this.fence = answer.fence;
       return answer;
     } finally {
       this.isDoubtful ||= !isAnswered;

@@ -110,6 +110,11 @@ export class Runner implements DirectCallOwner, Operator {
     return judgement;
   }
 
+  /** Whether the client accepts no new operations, and waits for those in flight. */
+  get isDraining(): boolean {
+    return this.drained !== undefined;
+  }
+
   /** The URLs currently in use. */
   urls(): readonly string[] {
     return this.network.pool.urls();

@@ -19,10 +19,13 @@ import type { HostDiagnostics } from "../cluster/host.ts";
 import type { StatusContext } from "../cluster/status.ts";
 import { kvCommands } from "../kv/commands.ts";
 import { lockCommands } from "../leases/commands.ts";
-import { timePrefix } from "../leases/content.ts";
+import { leasePrefix, timePrefix } from "../leases/content.ts";
 import { deleteExpired } from "../leases/delete-expired.ts";
 import { LeaseExpiry } from "../leases/expiry.ts";
 import { rankOf } from "../leases/lease.ts";
+import { type LockFollowers, notifyLockFollowers } from "../leases/lock-events.ts";
+import { LockMaintenance } from "../leases/lock-maintenance.ts";
+import { LockWaiters } from "../leases/lock-waiters.ts";
 import type { LeaseContext } from "../leases/permissions.ts";
 import { transitionCommands } from "../transitions/commands.ts";
 import { FailureLog } from "../transitions/failure-log.ts";
@@ -64,7 +67,7 @@ export interface ServicesOptions {
 }
 
 /** The services of one node. A request also needs a principal: see {@link RequestContext}. */
-export interface Services extends Omit<LeaseContext & WatchContext & StatusContext, "caller"> {
+export interface Services extends Omit<LeaseContext & WatchContext & StatusContext, "caller">, LockFollowers {
   readonly reconfigTimeoutMs: number;
   readonly inFlight: InFlight;
   /** Bounds the memory of large values between their arrival and the response. */
@@ -93,6 +96,11 @@ export function createServices(options: ServicesOptions): Services {
   const base = { name, clock, random, log, replica, requestTimeoutMs, deadlines: new DeadlineTimer(clock) };
   const access = accessFor(base, () => options.hasPeerCa !== true && attached !== undefined);
   const [watchers, leaseExpiry, alarms] = [new Watchers(), new LeaseExpiry(clock), new AlarmScheduler(clock)];
+  const hasLease = (id: string): boolean => leaseExpiry.tracks(leasePrefix + id);
+  const locks = {
+    lockWaiters: new LockWaiters(clock, hasLease),
+    lockMaintenance: new LockMaintenance(clock, hasLease),
+  };
   const health = new HealthMonitor({ ...base, access }, (isServing) => {
     options.onHealth?.(isServing);
     watchers.reach(isServing, clock.now());
@@ -103,6 +111,7 @@ export function createServices(options: ServicesOptions): Services {
     machines,
     watchers,
     leaseExpiry,
+    ...locks,
     alarms,
     health,
     version: options.version ?? "0.0.0",
@@ -115,7 +124,7 @@ export function createServices(options: ServicesOptions): Services {
     answering: new ByteBudget(clock, budgets?.answering ?? defaultBudget),
     tracing: options.tracing,
     host: options.host ?? noDiagnostics,
-    replicaOptions: { commands: commandsOf(machines), attention: attentionOf({ access, leaseExpiry, alarms }) },
+    replicaOptions: { commands: commandsOf(machines), attention: attentionOf({ access, leaseExpiry, alarms }, locks) },
     start(opened) {
       attached = opened;
       startSchedulers(withCaller(services, system));
@@ -124,6 +133,8 @@ export function createServices(options: ServicesOptions): Services {
     stop() {
       health.stop();
       leaseExpiry.stop();
+      locks.lockWaiters.stop();
+      locks.lockMaintenance.stop();
       alarms.stop();
     },
   };
@@ -164,7 +175,10 @@ export function commandsOf(machines: Machines): Commands {
 }
 
 /** Routes the writes of the local store to the services that follow them. */
-function attentionOf({ access, leaseExpiry, alarms }: Pick<Services, "access" | "leaseExpiry" | "alarms">): Attention {
+function attentionOf(
+  { access, leaseExpiry, alarms }: Pick<Services, "access" | "leaseExpiry" | "alarms">,
+  locks: LockFollowers,
+): Attention {
   return {
     prefix: timePrefix,
     key: accessRegister,
@@ -174,6 +188,7 @@ function attentionOf({ access, leaseExpiry, alarms }: Pick<Services, "access" | 
       if (key === accessRegister) access.stored(current);
       else if (key.startsWith(machinePrefix)) alarms.stored(key, current, isOwn);
       else leaseExpiry.stored(key, current);
+      notifyLockFollowers(locks, key, current);
     },
   };
 }
@@ -182,6 +197,7 @@ function attentionOf({ access, leaseExpiry, alarms }: Pick<Services, "access" | 
 function startSchedulers(node: RequestContext): void {
   const ranking = { rankOf: (register: string) => rankOf(node, register) };
   node.leaseExpiry.begin({ ...ranking, end: (register, renewal) => deleteExpired(node, register, renewal) });
+  node.lockMaintenance.begin(node);
   node.alarms.begin({
     ...ranking,
     time: () => node.replica().time?.(),

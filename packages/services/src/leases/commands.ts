@@ -7,15 +7,27 @@ import {
   encodeJson,
   withEncodedOutput,
 } from "../base/commands.ts";
+import type { Pages } from "./queue-pages.ts";
 import { type LockStep, type LockStepped, lockChange } from "./queue.ts";
 
 /** {@link lockChange} as a command that can be forwarded. */
-export function lockCommand(step: LockStep): Command<LockStepped> {
-  const kind = step[0] === "leave" ? commandKind.lock : commandKind.lockQueue;
-  return { encode: () => encodeCommand(kind, encodeJson(step)), decode: decodeJson };
+export function lockCommand(step: LockStep, pages?: Pages): Command<LockStepped> {
+  const encode = (): Uint8Array =>
+    step[0] === "leave" && pages === undefined
+      ? encodeCommand(commandKind.lock, encodeJson(step))
+      : encodeCommand(commandKind.lockQueue, encodeJson({ step, pages }));
+  return { encode, decode: decodeJson };
 }
 
-const handle: CommandHandlers[number] = (content) => withEncodedOutput(lockChange(decodeJson<LockStep>(content)));
-
 /** Executes the lock steps that other nodes forward. */
-export const lockCommands: CommandHandlers = { [commandKind.lock]: handle, [commandKind.lockQueue]: handle };
+export const lockCommands: CommandHandlers = {
+  [commandKind.lock]: (content) => {
+    const step = decodeJson<LockStep>(content);
+    // Release 0.2.0 also sends `join`, which ignores the token floor. It applies a declined step itself.
+    return step[0] === "leave" || step[0] === "end" ? withEncodedOutput(lockChange(step)) : undefined;
+  },
+  [commandKind.lockQueue]: (content) => {
+    const { step, pages } = decodeJson<{ readonly step: LockStep; readonly pages?: Pages }>(content);
+    return withEncodedOutput(lockChange(step, pages));
+  },
+};

@@ -42,12 +42,31 @@ export interface Place {
   readonly requests?: readonly string[] | undefined;
 }
 
-/** A lock is never deleted, because its fencing tokens must keep increasing. */
+/** A free lock is deleted once the token floor has reached its last fencing token (R24). */
 export interface Lock {
   /** The last fencing token issued. */
   readonly fence: number;
-  /** The wait queue in arrival order. The first entry holds the lock. */
+  /** The wait queue in arrival order, except for the entries in `pages`. The first entry holds the lock. */
   readonly places: readonly Place[];
+  /** Set while a new lock has not read the token floor yet. The random id distinguishes it from earlier locks of its name. */
+  readonly creation?: string | undefined;
+  /** The parts of a long queue that are stored in registers of their own. Format level 4. */
+  readonly pages?: readonly PageIndex[] | undefined;
+  /** Pages can be added only in the generation for which they were written. Default: 0. */
+  readonly generation?: number | undefined;
+}
+
+/** What a lock records about one page of its queue. */
+export interface PageIndex {
+  readonly id: string;
+  /** The fencing token of the first entry. */
+  readonly base: number;
+  /** The fencing token of each entry, relative to `base`. */
+  readonly offsets: readonly number[];
+  /** A short hash of each entry's `lease` and `by`, concatenated. */
+  readonly hashes: string;
+  /** The encoded size of the entries. */
+  readonly bytes: number;
 }
 
 const noLock: Lock = { fence: 0, places: [] };

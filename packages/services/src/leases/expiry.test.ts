@@ -131,29 +131,6 @@ it("ends very many leases a few at a time", async () => {
   expect([most, all]).toEqual([128, 1_000]);
 });
 
-it("whoever waits for news is woken by what it waits for, by time, and by the end of the node", async () => {
-  const { clock, leaseExpiry } = keeperOf(0);
-  const woken: string[] = [];
-  const wait = (name: string, revision: string) =>
-    void leaseExpiry
-      .nextChange([register, `${leasePrefix}b`], 1_000, (_, current) => current?.revision === revision)
-      .done.then(() => woken.push(name));
-  wait("first", "r2");
-  wait("second", "r3");
-  leaseExpiry.stored(register, lease("r1"));
-  leaseExpiry.stored(register, lease("r2"));
-  await clock.move(10);
-  expect(woken).toEqual(["first"]);
-  await clock.move(1_000);
-  expect(woken).toEqual(["first", "second"]);
-  wait("third", "r4");
-  leaseExpiry.stop();
-  await clock.move(0);
-  wait("fourth", "r4");
-  await clock.move(0);
-  expect(woken).toEqual(["first", "second", "third", "fourth"]);
-});
-
 it("R24: keeps counting for a key that is written again before its deletion is acknowledged", async () => {
   const clock = new MovedClock();
   const leaseExpiry = new LeaseExpiry(clock);

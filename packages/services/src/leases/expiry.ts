@@ -14,14 +14,6 @@ export interface LeaseExpiryOptions extends Pick<SchedulerOptions, "rankOf"> {
   readonly end: EndLease;
 }
 
-type Wake = (register: string, current: Current | undefined) => void;
-
-/** See {@link LeaseExpiry.nextChange}. */
-export interface Wakeup {
-  readonly done: Promise<void>;
-  readonly end: () => void;
-}
-
 /**
  * Deletes the leases that are not renewed (R24). A holder counts the TTL from when it sent its last renewal. A node
  * counts on its monotonic clock from when it stored that renewal, which is later. The deletion is conditional on that
@@ -32,7 +24,6 @@ export interface Wakeup {
 export class LeaseExpiry {
   readonly ages: LeaseAges;
   readonly #clock: Clock;
-  readonly #waiting = new Map<string, Set<Wake>>();
   readonly #tasks: Scheduler;
   #isStopped = false;
 
@@ -59,21 +50,19 @@ export class LeaseExpiry {
     for (const [register, seen] of this.ages.entries()) this.#schedule(register, seen);
   }
 
-  /** Stops deleting leases and wakes all waiters. */
+  /** Stops deleting leases. */
   stop(): void {
     this.#isStopped = true;
     this.ages.stop();
     this.#tasks.stop();
-    for (const [register, waiting] of this.#waiting) for (const wake of waiting) wake(register, undefined);
   }
 
   get isStopped(): boolean {
     return this.#isStopped;
   }
 
-  /** Must be called when the local store writes a lease, a lock, or a key that has or had a TTL. */
+  /** Must be called when the local store writes a lease, or a key that has or had a TTL. */
   stored(register: string, current: Current | undefined): void {
-    for (const wake of this.#waiting.get(register) ?? []) wake(register, current);
     if (this.#isStopped) return;
     const countdown = countdownOf(register, current);
     if (countdown === undefined) this.#forget(register);
@@ -85,41 +74,6 @@ export class LeaseExpiry {
     const seen = this.ages.get(register);
     if (seen?.renewal !== renewal) return undefined;
     return Math.max(0, seen.atMs + seen.ttlMs - this.#clock.now());
-  }
-
-  /**
-   * Waits until the local store writes one of the registers and `isRelevant` accepts the write, `ms` have passed, or the
-   * node stops. The caller must call `end`.
-   */
-  nextChange(
-    registers: readonly string[],
-    ms: number,
-    isRelevant: (register: string, current: Current | undefined) => boolean,
-  ): Wakeup {
-    let end: () => void = () => {};
-    const done = new Promise<void>((resolve) => {
-      if (this.#isStopped) return resolve();
-      const wake: Wake = (register, current) => {
-        if (this.#isStopped || isRelevant(register, current)) end();
-      };
-      const cancel = this.#clock.after(Math.max(0, ms), () => end());
-      end = () => {
-        cancel();
-        for (const register of registers) this.#unsubscribe(register, wake);
-        resolve();
-      };
-      for (const register of registers) {
-        const waiting = this.#waiting.get(register) ?? new Set();
-        this.#waiting.set(register, waiting.add(wake));
-      }
-    });
-    return { done, end };
-  }
-
-  #unsubscribe(register: string, wake: Wake): void {
-    const waiting = this.#waiting.get(register);
-    waiting?.delete(wake);
-    if (waiting?.size === 0) this.#waiting.delete(register);
   }
 
   #see(register: string, { renewal, ttlMs }: Countdown): void {

@@ -1,27 +1,35 @@
-import type { Kept, Replica } from "@quorate/replica";
+import type { Change, Kept, Replica } from "@quorate/replica";
 import { type Lock, encoded, lockIn, lockPrefix, timePrefix } from "./content.ts";
 
+// A new lock issues tokens above the token floor. The floor is raised to the last token of a lock before that lock is
+// deleted, so the tokens of a name keep increasing (R24).
+//
 // The original cluster may have issued fencing tokens after the backup, also for new locks. A restored cluster
 // therefore starts at the wall-clock time in microseconds. That is above all earlier tokens, which started at 1 or at
-// an earlier restore, because no lock is acquired a million times a second (R24). If the clock is behind the stored
+// an earlier restore, because a cluster does not issue a million tokens a second. If the clock is behind the stored
 // tokens, a fixed gap is added to them instead.
 
-/** Every fencing token is above the value of this register. It is written once, when a cluster is restored. */
+/** The register of the token floor. */
 const register = `${timePrefix}fence`;
 
 /** More tokens than one lock issues in months at 1,000 per second, yet the clock catches up with it within hours. */
 const gap = 1e10;
 
-const known = new WeakMap<Replica, number>();
-
-/** The lower bound of all fencing tokens; 0 in a cluster that was not restored. */
-export async function leastFence(replica: Replica, deadline: number): Promise<number> {
-  const found = known.get(replica);
-  if (found !== undefined) return found;
+/** A linearizable read of the token floor. It is 0 until a lock is deleted or the cluster is restored. */
+export async function readTokenFloor(replica: Replica, deadline: number): Promise<number> {
   const current = await replica.read(register, deadline);
-  const least = current === undefined ? 0 : leastIn(current);
-  known.set(replica, least);
-  return least;
+  return current === undefined ? 0 : leastIn(current);
+}
+
+/** Raises the token floor to at least `fence`, and resolves with the floor. */
+export async function raiseTokenFloor(replica: Replica, fence: number, deadline: number): Promise<number> {
+  const raise: Change<number> = (current) => {
+    const least = current === undefined ? 0 : leastIn(current);
+    return least >= fence
+      ? { kind: "keep", output: least }
+      : { kind: "write", payload: payloadOf(fence), output: fence };
+  };
+  return (await replica.change(register, raise, deadline)).output;
 }
 
 /** Assigns new fencing tokens to the locks of a restored cluster. Registers must be passed in key order. */
@@ -49,11 +57,15 @@ export class RestoredFences {
       return { ...kept, payload: payloadOf(this.#least) };
     }
     if (!kept.key.startsWith(lockPrefix)) return kept;
-    const { fence, places } = lockIn(kept);
+    const { fence, places, pages, generation } = lockIn(kept);
     const least = this.#above(fence);
+    // Pages store tokens relative to their base, so they stay valid if all tokens move by the same amount.
+    const shift = least + 1 - (places[0]?.fence ?? fence + 1);
     const lock: Lock = {
-      fence: least + places.length,
-      places: places.map((place, index) => ({ ...place, fence: least + index + 1 })),
+      fence: fence + shift,
+      places: places.map((place) => ({ ...place, fence: place.fence + shift })),
+      pages: pages?.map((page) => ({ ...page, base: page.base + shift })),
+      generation,
     };
     return { ...kept, payload: encoded(lock) };
   }

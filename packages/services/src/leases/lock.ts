@@ -1,25 +1,18 @@
 import { keyPermission } from "../auth/required-permissions.ts";
 import { allow } from "../auth/context.ts";
-import { lockCommand } from "./commands.ts";
 import { ServiceError } from "../base/error.ts";
 import { checkText } from "../kv/kv.ts";
-import { type Lease, type Lock, type Place, amended, isOfGrant, leaseIn, lockIn, lockPrefix } from "./content.ts";
-import { leastFence } from "./fencing-tokens.ts";
+import { type Lease, type Lock, amended, isOfGrant, leaseIn, lockPrefix } from "./content.ts";
 import { doAllMembersRecord, noSuchLease, readLease, registerOfLease, renewLease, shortId } from "./lease.ts";
+import { enterQueue, isLive, readLiveLock, removeSomeExpired, step, stepDeadline } from "./lock-register.ts";
+import type { Wait } from "./lock-waiters.ts";
 import { checkAttach, checkOwner, isRestricted, spanToRecord, type LeaseContext } from "./permissions.ts";
-import { type LockStep, type LockStepped, type Party, type Standing, lockChange, placesMax } from "./queue.ts";
+import { aheadOf, fencesOf, lengthOf } from "./queue-pages.ts";
+import { type Party, type Standing, waitersMax } from "./queue.ts";
 
 const nameBytesMax = 512;
 const valueBytesMax = 4_096;
 const byBytesMax = 64;
-
-/** A waiter rereads the lock at this interval, in case the local store missed a change. */
-const checkMs = 1_000;
-
-/**
- * The number of waiters whose leases are checked together. It doubles while the holder keeps turning out to be expired.
- */
-const batchMax = 64;
 
 export interface LockRequest extends Party {
   readonly name: string;
@@ -55,6 +48,27 @@ export async function acquireLock(
   }
 }
 
+/**
+ * Continues the wait of an entry whose fencing token an earlier call returned. It writes nothing: that call never withdraws
+ * its claim, so the entry needs no other.
+ */
+export async function resumeLock(
+  node: LeaseContext,
+  acquisition: Acquisition & { readonly fence: number },
+  until: number,
+  cancelled?: AbortSignal,
+): Promise<Standing> {
+  const claim = await claimFor(node, acquisition);
+  const standing = await awaitTurn(node, claim, {
+    fence: acquisition.fence,
+    until,
+    signal: cancelled,
+    failsOver: true,
+  });
+  allow(node, "lock", keyPermission("write", claim.name));
+  return standing;
+}
+
 /** The state of a caller's connection. */
 export interface Connection {
   /** Aborted when the caller closes its side. It may still read the answer. */
@@ -73,7 +87,7 @@ export async function acquireOrLeave(
   waitMs: number,
   { ended, isClosed }: Connection,
 ): Promise<number> {
-  const { clock, leaseExpiry } = node;
+  const { clock, lockWaiters } = node;
   const until = clock.now() + waitMs;
   const claim = await claimFor(node, acquisition);
   try {
@@ -85,7 +99,7 @@ export async function acquireOrLeave(
       standing = await turnOf(node, claim, standing, Math.min(until, renewAt), ended);
       allow(node, "lock", keyPermission("write", claim.name));
       if (isGone()) break;
-      if (standing.ahead > 0 && leaseExpiry.isStopped) throw new ServiceError("DRAINING", `${node.name} is stopping`);
+      if (standing.ahead > 0 && lockWaiters.isStopped) throw new ServiceError("DRAINING", `${node.name} is stopping`);
       if (standing.ahead > 0 && clock.now() >= until) break;
       // After the last wait too, so that the holder starts with a full TTL.
       await renewLease(node, claim.lease, stepDeadline(node), claim.granted);
@@ -104,7 +118,6 @@ interface Claim extends Acquisition {
   readonly register: string;
   readonly request: string;
   readonly granted: Lease;
-  readonly least: number;
 }
 
 /** Throws INVALID_ARGUMENT unless the name and the value of a lock are valid. */
@@ -117,12 +130,11 @@ async function claimFor(node: LeaseContext, acquisition: Acquisition): Promise<C
   const { name, lease, by, value } = acquisition;
   checkLock(acquisition);
   checkSize("by", by, byBytesMax);
-  const least = await leastFence(node.replica(), stepDeadline(node));
   const granted = await readLease(node, lease, stepDeadline(node));
   if (granted === undefined) throw noSuchLease(lease);
   checkAttach(node, "lock", lease, granted, `kv/${name}`);
   if (spanToRecord(node, granted, name) !== undefined) await recordSpan(node, lease, name);
-  return { name, lease, by, value, register: registerOfLock(name), request: shortId(node), granted, least };
+  return { name, lease, by, value, register: registerOfLock(name), request: shortId(node), granted };
 }
 
 /** Records the permission that later keep-alives of the lease must still have. */
@@ -142,40 +154,53 @@ async function recordSpan(node: LeaseContext, id: string, name: string): Promise
 }
 
 async function enter(node: LeaseContext, claim: Claim, keepsPlace: boolean): Promise<Standing> {
-  const { register, lease, by, value, least, request } = claim;
+  const { register, lease, by, value, request } = claim;
   const { grant, strict } = claim.granted;
-  const entry: LockStep = ["enter", { lease, by, value, least, request, grant, strict, keepsPlace }];
-  let { standing } = await step(node, register, entry);
+  // The rest of the register's capacity is left for the page index and for claims on existing entries.
+  const bytesMax = Math.floor(0.95 * node.valueBytesMax);
+  const entry = { lease, by, value, request, grant, strict, keepsPlace, bytesMax };
+  let standing = await enterQueue(node, register, entry);
+  if (standing === undefined && (await removeSomeExpired(node, register)))
+    standing = await enterQueue(node, register, entry);
   if (standing !== undefined) return standing;
-  // Each attempt checks other places, because expired ones may be anywhere in the queue.
-  const { places } = lockIn(await node.replica().read(register, stepDeadline(node)));
-  const from = Math.floor(node.clock.now()) % placesMax;
-  const some = [...places.slice(from), ...places.slice(0, from)].slice(0, batchMax);
-  if (await removeExpired(node, register, places, some)) ({ standing } = await step(node, register, entry));
-  if (standing !== undefined) return standing;
-  throw new ServiceError("OVERLOADED", `the lock already has ${placesMax} waiters`, { limit: String(placesMax) });
+  const limits = `${waitersMax} waiters or ${bytesMax} bytes`;
+  throw new ServiceError("OVERLOADED", `the wait queue of the lock has reached its limit of ${limits}; retry later`, {
+    limit: String(waitersMax),
+  });
 }
 
 /** Waits until the place is first, `until` has passed or the signal fires. */
 async function turnOf(
   node: LeaseContext,
-  { register, lease, granted }: Claim,
+  claim: Claim,
   standing: Standing,
   until: number,
   signal: AbortSignal | undefined,
 ): Promise<Standing> {
-  if (standing.ahead === 0) return standing;
-  const { fence } = standing;
-  const ahead = await pollUntil(node, register, until, signal, ({ places }) => {
-    const found = places.findIndex((place) => place.fence === fence);
-    return { found, isOver: found <= 0, isNear: found === 1 };
-  });
-  if (ahead >= 0) return { fence, ahead };
+  return standing.ahead === 0 ? standing : await awaitTurn(node, claim, { fence: standing.fence, until, signal });
+}
+
+async function awaitTurn(
+  node: LeaseContext,
+  { register, lease, by, granted }: Claim,
+  wait: Wait & { readonly fence: number },
+): Promise<Standing> {
+  const { fence } = wait;
+  const lock = await waitFor(node, register, wait);
+  const [holder] = lock.places;
+  if (holder?.fence === fence) {
+    // The token of a resumed wait comes from the client, and may be that of another entry.
+    if (holder.lease === lease && holder.by === by && isOfGrant(holder, granted)) return { fence, ahead: 0 };
+  } else if (fencesOf(lock).includes(fence)) return { fence, ahead: aheadOf(lock, fence) };
   if (!isLive(granted, await readLease(node, lease, stepDeadline(node)))) throw noSuchLease(lease);
   throw new ServiceError(
     "LOCKED",
     "the lock was not acquired: another request with the same lease released it or stopped waiting for it",
   );
+}
+
+function waitFor(node: LeaseContext, register: string, wait: Wait): Promise<Lock> {
+  return node.lockWaiters.wait(register, wait, () => readLiveLock(node, register));
 }
 
 /** If this fails, the place ends with its lease. */
@@ -211,94 +236,13 @@ export async function holderOf(
   until: number,
   cancelled?: AbortSignal,
 ): Promise<Holder> {
-  return await pollUntil(node, registerOfLock(name), until, cancelled, ({ places: [first, ...others] }) => {
-    const { fence = 0, value = "", lease = "" } = first ?? {};
-    return { found: { fence, value, lease, waiting: others.length }, isOver: fence !== otherThan, isNear: true };
-  });
-}
-
-/** What a waiter concludes from the state of a lock. */
-interface Observation<Found> {
-  readonly found: Found;
-  /** Whether the wait is over. */
-  readonly isOver: boolean;
-  /** Whether the waiter must wake on the next change. Otherwise each change would wake the whole queue. */
-  readonly isNear: boolean;
-}
-
-/** Rereads a lock until `look` is satisfied, `until` has passed or the signal fires. */
-async function pollUntil<Found>(
-  node: LeaseContext,
-  register: string,
-  until: number,
-  signal: AbortSignal | undefined,
-  look: (lock: Lock) => Observation<Found>,
-): Promise<Found> {
-  const { clock, leaseExpiry } = node;
-  for (let subscribed: readonly string[] = [register]; ; ) {
-    // Subscribe before reading, so that no change is missed in between.
-    const nextChange = leaseExpiry.nextChange(
-      subscribed,
-      Math.min(checkMs, until - clock.now()),
-      (changed, current) => {
-        if (current === undefined) return true;
-        if (changed !== register) return false;
-        const { isOver, isNear } = look(lockIn(current));
-        return isOver || isNear;
-      },
-    );
-    signal?.addEventListener("abort", nextChange.end);
-    try {
-      const lock = await readLiveLock(node, register);
-      const { found, isOver, isNear } = look(lock);
-      if (isOver || clock.now() >= until || leaseExpiry.isStopped || signal?.aborted === true) return found;
-      const [holder] = lock.places;
-      const wanted = isNear && holder !== undefined ? [register, registerOfLease(holder.lease)] : [register];
-      const isSubscribed = wanted.every((each) => subscribed.includes(each));
-      subscribed = wanted;
-      if (isSubscribed) await nextChange.done;
-    } finally {
-      signal?.removeEventListener("abort", nextChange.end);
-      nextChange.end();
-    }
-  }
-}
-
-/** Reads a lock after removing any holder whose lease has expired. */
-async function readLiveLock(node: LeaseContext, register: string): Promise<Lock> {
-  for (let limit = batchMax; ; limit *= 2) {
-    const lock = lockIn(await node.replica().read(register, stepDeadline(node)));
-    const [holder] = lock.places;
-    if (holder === undefined || isLive(holder, await readLease(node, holder.lease, stepDeadline(node)))) return lock;
-    // Hundreds of waiters may have crashed, together or one by one.
-    await removeExpired(node, register, lock.places, lock.places.slice(0, limit));
-  }
-}
-
-/** Reads the leases of `sample`, and removes all places of those that have ended; resolves with whether there were any. */
-async function removeExpired(
-  node: LeaseContext,
-  register: string,
-  places: readonly Place[],
-  sample: readonly Place[],
-): Promise<boolean> {
-  const ids = [...new Set(sample.map(({ lease }) => lease))];
-  const leases = new Map(
-    await Promise.all(ids.map(async (id) => [id, await readLease(node, id, stepDeadline(node))] as const)),
-  );
-  // By token: the lease id may be granted again and take a new place before this step is applied.
-  const fences = places
-    .filter((place) => leases.has(place.lease) && !isLive(place, leases.get(place.lease)))
-    .map(({ fence }) => fence);
-  return fences.length > 0 && (await step(node, register, ["expire", ...fences])).hadPlace;
-}
-
-function isLive(place: Pick<Place, "grant">, lease: Lease | undefined): boolean {
-  return lease !== undefined && isOfGrant(place, lease);
-}
-
-async function step(node: LeaseContext, register: string, taken: LockStep): Promise<LockStepped> {
-  return (await node.replica().change(register, lockChange(taken), stepDeadline(node), lockCommand(taken))).output;
+  const register = registerOfLock(name);
+  const lock =
+    otherThan === undefined
+      ? await readLiveLock(node, register)
+      : await waitFor(node, register, { otherThan, until, signal: cancelled });
+  const { fence = 0, value = "", lease = "" } = lock.places[0] ?? {};
+  return { fence, value, lease, waiting: Math.max(0, lengthOf(lock) - 1) };
 }
 
 function checkSize(field: string, text: string, limit: number): void {
@@ -316,9 +260,4 @@ function checkSize(field: string, text: string, limit: number): void {
 function registerOfLock(name: string): string {
   checkText("name", name, nameBytesMax);
   return lockPrefix + name;
-}
-
-/** Each step of a wait gets the full request timeout. */
-function stepDeadline({ clock, requestTimeoutMs }: LeaseContext): number {
-  return clock.now() + requestTimeoutMs;
 }

@@ -6,12 +6,15 @@ import { ServiceError } from "../base/error.ts";
 import { type Lease, isOfGrant, lockIn, lockPrefix } from "./content.ts";
 import type { KvContext } from "../kv/kv.ts";
 import type { LeaseExpiry } from "./expiry.ts";
+import { readAllPlaces } from "./lock-pages.ts";
+import type { LockWaiters } from "./lock-waiters.ts";
 
 // Authorization of leases (R27).
 
 /** The dependencies of leases and locks. */
 export interface LeaseContext extends KvContext, AuthContext {
   readonly leaseExpiry: LeaseExpiry;
+  readonly lockWaiters: LockWaiters;
 }
 
 const keyPrefix = "kv/";
@@ -90,7 +93,8 @@ async function* locksOf(
     const query = { from, end, entriesMax: 1_000, bytesMax: 1024 * 1024, keysOnly: false };
     const page: Listing = await node.replica().list(query, deadline);
     for (const { key, current } of page.entries) {
-      const hasPlace = lockIn(current).places.some((place) => place.lease === id && isOfGrant(place, lease));
+      const places = await readAllPlaces(node.replica(), key, lockIn(current), deadline);
+      const hasPlace = places.some((place) => place.lease === id && isOfGrant(place, lease));
       if (hasPlace) yield key.slice(lockPrefix.length);
     }
     from = page.next === undefined ? undefined : keyAfter(page.next);

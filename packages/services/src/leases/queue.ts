@@ -1,10 +1,21 @@
-import type { Change } from "@quorate/replica";
-import { type Lease, type Lock, type Place, encoded, isOfGrant, lockIn } from "./content.ts";
+import type { Change, Decision } from "@quorate/replica";
+import { type Lease, type Lock, type Place, isOfGrant } from "./content.ts";
+import { bytesOf, decodeLock, encodeLock } from "./queue-encoding.ts";
+import {
+  type Pages,
+  aheadOf,
+  lengthOf,
+  pagesAhead,
+  pagesOf,
+  pagesWith,
+  withPagesLoaded,
+  withPagesStored,
+} from "./queue-pages.ts";
 
 // The changes to the wait queue of a lock. Pure, and each is safe to repeat.
 
-/** The length limit of a wait queue, including the holder. */
-export const placesMax = 1_000;
+/** The length limit of a wait queue, excluding the holder. */
+export const waitersMax = 1_000;
 
 /** A place that more requests claim stops tracking them. */
 const requestsMax = 16;
@@ -15,10 +26,14 @@ export type Party = Pick<Place, "lease" | "by">;
 /** Appends a place to the queue, or claims the one that the party already has. */
 export interface Entry extends Party, Pick<Lease, "grant" | "strict"> {
   readonly value: string;
-  /** The fencing token must be higher than this. */
-  readonly least: number;
+  /** The {@link Lock.creation} id to use if the lock does not exist. It must differ for every step. */
+  readonly creation: string;
+  /** The token floor, as read after the lock with this {@link Lock.creation} id was created. */
+  readonly floor?: { readonly creation: string; readonly least: number } | undefined;
+  /** The size limit of a queue that has pages. Any number of them must fit back into the register. */
+  readonly bytesMax: number;
   /** The id with which the request can withdraw. */
-  readonly request?: string;
+  readonly request: string;
   /** Whether a place that already exists must outlast this request and all earlier ones. */
   readonly keepsPlace: boolean;
 }
@@ -30,20 +45,25 @@ export interface Withdrawal extends Party {
   readonly isFinal: boolean;
 }
 
-/** Release 0.2.0 forwards and understands `join`, `leave` and `end` only. */
+/** Release 0.2.0 forwards and understands `leave` and `end` only. */
 export type LockStep =
   | readonly ["enter", entry: Entry]
   | readonly ["withdraw", withdrawal: Withdrawal]
   | readonly ["leave", lease: string, by: string, fence?: number]
   | readonly ["expire", ...fences: readonly number[]]
-  | readonly ["join", lease: string, by: string, value: string, least?: number]
-  | readonly ["end", ...leases: readonly string[]];
+  | readonly ["end", ...leases: readonly string[]]
+  | readonly ["store", generation: number, pages: Pages]
+  | readonly ["reclaim", floor: number];
 
 export interface LockStepped {
   /** Undefined after a removal, and if the queue was full. */
   readonly standing: Standing | undefined;
   /** Whether the step found the place that it was about. */
   readonly hadPlace: boolean;
+  /** The entry was not added: repeat the step with the token floor for this {@link Lock.creation} id. */
+  readonly needsFloor?: string;
+  /** Nothing was changed: repeat the step with the content of these pages. */
+  readonly needsPages?: readonly string[];
 }
 
 /** A position in the queue. */
@@ -58,16 +78,46 @@ interface Result extends LockStepped {
   readonly lock: Lock;
 }
 
-/** The step as a change of the lock's register. */
-export function lockChange(step: LockStep): Change<LockStepped> {
+/** The step as a change of the lock's register. `pages` holds the pages that an earlier attempt asked for. */
+export function lockChange(step: LockStep, pages: Pages = {}): Change<LockStepped> {
   return (current) => {
-    const before = lockIn(current);
+    if (current === undefined && step[0] === "enter") return created(step[1]);
+    const stored = decodeLock(current);
+    const nothing = { standing: undefined, hadPlace: false };
+    if (step[0] === "reclaim") {
+      const isReclaimable = current !== undefined && stored.places.length === 0 && stored.fence <= step[1];
+      return { kind: isReclaimable ? "delete" : "keep", output: nothing };
+    }
+    const affected = pagesAffected(stored, step);
+    if (affected.some((id) => pages[id] === undefined))
+      return { kind: "keep", output: { ...nothing, needsPages: affected } };
+    const before = withPagesLoaded(stored, affected, pages);
     const { lock, ...output } = stepped(before, step);
-    return lock === before ? { kind: "keep", output } : { kind: "write", payload: encoded(lock), output };
+    if (lock === before) return { kind: "keep", output };
+    // The holder is never in a page, so that one read finds it.
+    const next = pagesAhead(lock, pages);
+    if (next.some((id) => pages[id] === undefined)) return { kind: "keep", output: { ...nothing, needsPages: next } };
+    return { kind: "write", payload: encodeLock(withPagesLoaded(lock, next, pages)), output };
   };
 }
 
-function stepped(lock: Lock, step: LockStep): Result {
+/**
+ * A lock of this name may have been deleted at any time before this step. Only a token floor that is read afterwards is
+ * certain to cover its tokens, so the new lock issues none yet (R24).
+ */
+function created({ creation }: Entry): Decision<LockStepped> {
+  const payload = encodeLock({ fence: 0, places: [], creation });
+  return { kind: "write", payload, output: { standing: undefined, hadPlace: false, needsFloor: creation } };
+}
+
+/** The pages that may contain an entry that the step is about. */
+function pagesAffected(lock: Lock, step: LockStep): readonly string[] {
+  if (step[0] === "enter" || step[0] === "withdraw") return pagesOf(lock, step[1]);
+  if (step[0] === "leave") return pagesOf(lock, { lease: step[1], by: step[2] });
+  return step[0] === "expire" ? pagesWith(lock, new Set(step.slice(1) as number[])) : [];
+}
+
+function stepped(lock: Lock, step: Exclude<LockStep, readonly ["reclaim", number]>): Result {
   switch (step[0]) {
     case "enter":
       return entered(lock, step[1]);
@@ -82,11 +132,8 @@ function stepped(lock: Lock, step: LockStep): Result {
       const fences = new Set(step.slice(1));
       return without(lock, ({ fence }) => fences.has(fence));
     }
-    case "join": {
-      const [, lease, by, value, least = 0] = step;
-      const grant = lock.places.findLast((place) => isOf(place, { lease, by }))?.grant;
-      return entered(lock, { lease, by, value, least, grant, keepsPlace: true });
-    }
+    case "store":
+      return { lock: withPagesStored(lock, step[1], step[2]), standing: undefined, hadPlace: false };
     case "end": {
       const leases = new Set(step.slice(1));
       return without(lock, ({ lease }) => leases.has(lease));
@@ -95,21 +142,26 @@ function stepped(lock: Lock, step: LockStep): Result {
 }
 
 function entered(lock: Lock, entry: Entry): Result {
-  const { lease, by, value, least, grant, request, keepsPlace } = entry;
-  const { places } = lock;
-  const ahead = places.findIndex((place) => isOf(place, entry) && isOfGrant(place, entry));
-  const place = places[ahead];
-  if (place === undefined) {
-    if (places.length >= placesMax) return { lock, standing: undefined, hadPlace: false };
-    const fence = Math.max(lock.fence, least) + 1;
-    const added = { lease, by, fence, value, grant, requests: request === undefined ? undefined : [request] };
-    return { lock: { fence, places: [...places, added] }, standing: { fence, ahead: places.length }, hadPlace: false };
-  }
-  const found = { standing: { fence: place.fence, ahead }, hadPlace: true };
+  const { request, keepsPlace } = entry;
+  const place = lock.places.find((each) => isOf(each, entry) && isOfGrant(each, entry));
+  if (place === undefined) return appended(lock, entry);
+  const found = { standing: { fence: place.fence, ahead: aheadOf(lock, place.fence) }, hadPlace: true };
   const { requests } = place;
-  if (requests === undefined || (request !== undefined && requests.includes(request))) return { lock, ...found };
-  const isTracked = request !== undefined && !keepsPlace && requests.length < requestsMax;
+  if (requests === undefined || requests.includes(request)) return { lock, ...found };
+  const isTracked = !keepsPlace && requests.length < requestsMax;
   return { lock: withRequests(lock, place, isTracked ? [...requests, request] : undefined), ...found };
+}
+
+function appended(lock: Lock, { lease, by, value, grant, request, floor, bytesMax }: Entry): Result {
+  const { creation } = lock;
+  const refused = { lock, standing: undefined, hadPlace: false };
+  if (creation !== undefined && floor?.creation !== creation) return { ...refused, needsFloor: creation };
+  const ahead = lengthOf(lock);
+  const fence = Math.max(lock.fence, floor?.least ?? 0) + 1;
+  const places = [...lock.places, { lease, by, fence, value, grant, requests: [request] }];
+  const bytes = lock.pages?.reduce((sum, page) => sum + page.bytes, bytesOf(places)) ?? 0;
+  if (ahead > waitersMax || bytes > bytesMax) return refused;
+  return { lock: { ...lock, fence, places, creation: undefined }, standing: { fence, ahead }, hadPlace: false };
 }
 
 function withdrawn(lock: Lock, withdrawal: Withdrawal): Result {
@@ -133,7 +185,7 @@ function withRequests(lock: Lock, place: Place, requests: readonly string[] | un
 function without(lock: Lock, isRemoved: (place: Place) => boolean): Result {
   const places = lock.places.filter((place) => !isRemoved(place));
   const hadPlace = places.length < lock.places.length;
-  return { lock: hadPlace ? { fence: lock.fence, places } : lock, standing: undefined, hadPlace };
+  return { lock: hadPlace ? { ...lock, places } : lock, standing: undefined, hadPlace };
 }
 
 function isOf(place: Place, { lease, by }: Party): boolean {

@@ -8,6 +8,7 @@ import { accessRegister } from "../auth/content.ts";
 import { travellingMachines } from "../transitions/inline.test-support.ts";
 import type { HostReport } from "../cluster/host.ts";
 import { type RequestContext, createServices } from "../assembly/services.ts";
+import { notifyLockFollowers } from "../leases/lock-events.ts";
 import { MemoryReplica, initialStatus } from "./memory-replica.test-support.ts";
 import { realClock, realRandom, silentLog } from "./platform.test-support.ts";
 
@@ -81,7 +82,11 @@ export function memoryNode(replica: Replica, { machines, ...changes }: NodeChang
   });
   const { leaseExpiry, log } = services;
   if (replica instanceof MemoryReplica) {
-    replica.attention = { prefix: "", stored: (key, current) => leaseExpiry.stored(key, current) };
+    const stored = (key: string, current: Current | undefined): void => {
+      leaseExpiry.stored(key, current);
+      notifyLockFollowers(services, key, current);
+    };
+    replica.attention = { prefix: "", stored };
   }
   const read = async (deadline: number): Promise<Current | undefined> => replica.read(accessRegister, deadline);
   const access = changes.access ?? new Access({ clock: realClock, log, read, isMember: () => true, askMs: 2_000 });

@@ -2,7 +2,15 @@ import type { RequestContext, Services } from "../../assembly/services.ts";
 import { allow } from "../../auth/context.ts";
 import { keyPermission } from "../../auth/required-permissions.ts";
 import { grantLease, readLease, revokeLease } from "../../leases/lease.ts";
-import { type Holder, acquireLock, acquireOrLeave, checkLock, holderOf, releaseLock } from "../../leases/lock.ts";
+import {
+  type Holder,
+  acquireLock,
+  acquireOrLeave,
+  checkLock,
+  holderOf,
+  releaseLock,
+  resumeLock,
+} from "../../leases/lock.ts";
 import { isRestricted } from "../../leases/permissions.ts";
 import type { AccessRule, Operation, Service } from "../operation.ts";
 import { type Uint64, integer } from "./fields.ts";
@@ -80,8 +88,11 @@ export const Lock: Service<"Lock"> = {
   Acquire: {
     ...writer,
     ...polling,
-    async run(context, { waitMs, ...request }, { deadline, signal }) {
-      const { fence, ahead } = await acquireLock(context, request, pollEnd(context, waitMs, deadline), signal);
+    async run(context, { waitMs, resumeFence, ...request }, { deadline, signal }) {
+      const [resumed, until] = [integer("resume_fence", resumeFence), pollEnd(context, waitMs, deadline)];
+      const { fence, ahead } = await (resumed === 0
+        ? acquireLock(context, request, until, signal)
+        : resumeLock(context, { ...request, fence: resumed }, until, signal));
       return { acquired: ahead === 0, fence, ahead };
     },
   },

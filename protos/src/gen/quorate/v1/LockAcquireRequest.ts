@@ -1,5 +1,6 @@
 // Original file: quorate/v1/lock.proto
 
+import type { Long } from '@grpc/proto-loader';
 
 export interface LockAcquireRequest {
   'name'?: (string);
@@ -7,6 +8,7 @@ export interface LockAcquireRequest {
   'waitMs'?: (number);
   'value'?: (string);
   'by'?: (string);
+  'resumeFence'?: (number | string | Long);
 }
 
 export interface LockAcquireRequest__Output {
@@ -15,4 +17,5 @@ export interface LockAcquireRequest__Output {
   'waitMs': (number);
   'value': (string);
   'by': (string);
+  'resumeFence': (string);
 }

@@ -1,0 +1,63 @@
+import { isTransient } from "../error.ts";
+import { timeoutMsMax } from "../limits.ts";
+import { within } from "../wait.ts";
+
+/** The number of calls that join the queue of one lock at the same time. */
+const joinsMax = 32;
+
+interface Joins {
+  active: number;
+  /** Starts a delayed call; in arrival order. */
+  readonly delayed: Set<() => void>;
+}
+
+/**
+ * Paces the calls that join a lock's wait queue. If hundreds arrived together, they would all exceed the timeout of an attempt,
+ * and their retries would keep the node overloaded.
+ */
+export class JoinLimiter {
+  private readonly locks = new Map<string, Joins>();
+
+  /**
+   * Runs `join` when there is room, after `limitMs`, or when the signal is aborted. Its argument tells whether other calls are
+   * delayed. If it fails, all delayed calls start, so that an outage does not fail them one batch at a time.
+   */
+  async run<Result>(
+    name: string,
+    limitMs: number,
+    signal: AbortSignal | undefined,
+    join: (isBusy: boolean) => Promise<Result>,
+  ): Promise<Result> {
+    const joins = this.locks.get(name) ?? { active: 0, delayed: new Set() };
+    this.locks.set(name, joins);
+    if (joins.active < joinsMax || limitMs <= 0) joins.active++;
+    else await admission(joins, limitMs, signal);
+    let room = joinsMax;
+    try {
+      return await join(joins.delayed.size > 0);
+    } catch (error) {
+      if (isTransient(error)) room = Number.POSITIVE_INFINITY;
+      throw error;
+    } finally {
+      joins.active--;
+      for (const start of joins.delayed) {
+        if (joins.active >= room) break;
+        start();
+      }
+      if (joins.active === 0) this.locks.delete(name);
+    }
+  }
+}
+
+async function admission(joins: Joins, limitMs: number, signal: AbortSignal | undefined): Promise<void> {
+  let start = (): void => {};
+  const started = new Promise<void>((resolve) => {
+    start = () => {
+      if (joins.delayed.delete(start)) joins.active++;
+      resolve();
+    };
+  });
+  joins.delayed.add(start);
+  await within(started, Math.min(limitMs, timeoutMsMax), signal ?? new AbortController().signal);
+  start();
+}

@@ -1,0 +1,103 @@
+import type { ResponseHeaderReceived } from "@quorate/protos/contract";
+import { offAbort, onAbort } from "../abort.ts";
+import type { Endpoint } from "../connection/endpoint.ts";
+import type { Answer, Method } from "../connection/method.ts";
+import type { Connection } from "../connection/transport.ts";
+import { headerOf } from "../connection/unary-call.ts";
+import { heartbeatMs } from "../limits.ts";
+import type { CallOptions, Runner } from "../operations/runner.ts";
+import { now } from "../wait.ts";
+
+/** How long one call waits on the node, which is the most that a node allows. */
+const waitMsMax = 30_000;
+
+/** A proxy answers pings itself, so only the end of a call shows that the node behind it is alive. */
+const proxiedWaitMs = 1_000;
+
+/** A read that the node answers when a lock changes. */
+export interface NodeWait<Request, Response> {
+  readonly name: string;
+  readonly method: Method<Request & { readonly waitMs: number }, Response>;
+  readonly request: Request;
+  /** The time, by {@link now}, at which the node should answer at the latest. */
+  readonly endsAt?: number;
+  /** Ends the wait with the reason of the signal. */
+  readonly until?: AbortSignal;
+  /** Called for each request that was sent and got no successful response. */
+  readonly onAbandoned?: () => void;
+}
+
+/**
+ * Makes a call that waits on the node, with failover. `options.timeoutMs` limits the search for a node, not the wait. A
+ * timeout would notice a frozen node too late, so the connection is pinged instead.
+ */
+export async function waitOnNode<Request, Response extends { readonly header: ResponseHeaderReceived | null }>(
+  runner: Runner,
+  wait: NodeWait<Request, Response>,
+  options: CallOptions,
+): Promise<Response> {
+  const { response } = await runner.open(wait.name, options, async (endpoint, limitMs, stop) => {
+    wait.until?.throwIfAborted();
+    const answer = await attempt(runner, wait, endpoint, limitMs, stop);
+    if (answer.kind !== "answered" && answer.kind !== "unsent") wait.onAbandoned?.();
+    wait.until?.throwIfAborted();
+    if (answer.kind !== "answered") return answer;
+    return { kind: "answered", response: { header: headerOf(answer.response.header), response: answer.response } };
+  });
+  return response;
+}
+
+async function attempt<Request, Response>(
+  runner: Runner,
+  { method, request, endsAt = Number.POSITIVE_INFINITY, until }: NodeWait<Request, Response>,
+  endpoint: Endpoint,
+  limitMs: number,
+  stop: AbortSignal,
+): Promise<Answer<Response>> {
+  const connection = endpoint.current;
+  if (connection === undefined || stop.aborted) return { kind: "unsent" };
+  const waitMs = Math.max(0, Math.floor(Math.min(connection.isProxied ? proxiedWaitMs : waitMsMax, endsAt - now())));
+  const call = new AbortController();
+  const cancel = (): void => call.abort();
+  let isLate = false;
+  const stopWatching = watchConnection(connection, (isSilent) => {
+    isLate = isSilent;
+    if (isSilent || runner.isDraining) cancel();
+  });
+  const signals = until === undefined ? [stop] : [stop, until];
+  for (const signal of signals) onAbort(signal, cancel);
+  const answer = await endpoint.unary(method, { ...request, waitMs }, waitMs + limitMs, call.signal);
+  for (const signal of signals) offAbort(signal, cancel);
+  stopWatching();
+  return isLate && answer.kind === "stopped" ? { kind: "late" } : answer;
+}
+
+/** Is told after each heartbeat interval whether the last ping is still unanswered. */
+type Listener = (isSilent: boolean) => void;
+
+const heartbeats = new WeakMap<Connection, { readonly listeners: Set<Listener>; readonly timer: NodeJS.Timeout }>();
+
+/** Pings a connection until the returned function is called. All waits on a connection share the pings. */
+function watchConnection(connection: Connection, listener: Listener): () => void {
+  const heartbeat = heartbeats.get(connection) ?? startHeartbeat(connection);
+  heartbeats.set(connection, heartbeat);
+  heartbeat.listeners.add(listener);
+  return () => {
+    heartbeat.listeners.delete(listener);
+    if (heartbeat.listeners.size > 0) return;
+    clearInterval(heartbeat.timer);
+    heartbeats.delete(connection);
+  };
+}
+
+function startHeartbeat(connection: Connection): { readonly listeners: Set<Listener>; readonly timer: NodeJS.Timeout } {
+  const listeners = new Set<Listener>();
+  let isSilent = false;
+  const timer = setInterval(() => {
+    for (const listener of listeners) listener(isSilent);
+    if (isSilent) return;
+    isSilent = true;
+    connection.ping(() => (isSilent = false));
+  }, heartbeatMs);
+  return { listeners, timer: timer.unref() };
+}

@@ -1,0 +1,168 @@
+import type { Clock } from "@quorate/replica";
+import { Scheduler } from "../base/scheduler.ts";
+import type { Lock } from "./content.ts";
+import { raiseTokenFloor } from "./fencing-tokens.ts";
+import { doAllMembersRecord, rankOf, shortId } from "./lease.ts";
+import { HolderIndex } from "./lock-holders.ts";
+import { deletePage, pagePrefix, readPage, writePage } from "./lock-pages.ts";
+import { readLiveLock, readLock, step, stepDeadline } from "./lock-register.ts";
+import type { LeaseContext } from "./permissions.ts";
+import { isCrowded, shifted, splitIntoPages } from "./queue-pages.ts";
+
+/** A free lock or an unused page is kept this long. Creating a lock costs an extra write, which a busy lock should not pay. */
+const idleMs = 5_000;
+
+/**
+ * The background work on locks, from format level 4: it deletes free locks, removes expired holders that nobody waits for,
+ * moves long queues to pages and deletes unused pages (R24). The members take turns.
+ */
+export class LockMaintenance {
+  readonly #clock: Clock;
+  readonly #hasLease: (id: string) => boolean;
+  readonly #tasks: Scheduler;
+  /** Held locks need no task until the lease of their holder ends. */
+  readonly #holders = new HolderIndex();
+  /** The locks whose task moves entries to pages. Further writes must not postpone it. */
+  readonly #crowded = new Set<string>();
+  /** The locks whose task is running, and that the local store has not written since it began. */
+  readonly #undisturbed = new Set<string>();
+  /** The registers whose tasks wait for format level 4; undefined from then on. */
+  #deferred: Set<string> | undefined = new Set();
+  #node: LeaseContext | undefined;
+  #cancelLevelCheck: (() => void) | undefined;
+  /** A token floor that is known to be committed. */
+  #floor = 0;
+
+  /** `hasLease` tells whether the local store has a lease. */
+  constructor(clock: Clock, hasLease: (id: string) => boolean) {
+    this.#clock = clock;
+    this.#hasLease = hasLease;
+    this.#tasks = new Scheduler(clock);
+  }
+
+  begin(node: LeaseContext): void {
+    this.#node = node;
+    this.#tasks.begin({
+      rankOf: (register) => rankOf(node, register),
+      act: (register) =>
+        register.startsWith(pagePrefix) ? this.#tidyPage(node, register) : this.#tidyLock(node, register),
+    });
+    this.#awaitLevel();
+  }
+
+  stop(): void {
+    this.#node = undefined;
+    this.#cancelLevelCheck?.();
+    this.#tasks.stop();
+  }
+
+  /** Must be called when the local store writes a lock. */
+  lockStored(register: string, lock: Lock | undefined): void {
+    this.#undisturbed.delete(register);
+    if (lock !== undefined && isCrowded(lock)) {
+      if (!this.#crowded.has(register)) this.#schedule(register, 0);
+      this.#crowded.add(register);
+      this.#holders.set(register, undefined);
+      return;
+    }
+    this.#crowded.delete(register);
+    const lease = lock?.places[0]?.lease;
+    const isHeld = lease !== undefined && this.#hasLease(lease);
+    this.#holders.set(register, isHeld ? lease : undefined);
+    if (lock === undefined || isHeld) this.#cancel(register);
+    else this.#schedule(register, idleMs);
+  }
+
+  /** Must be called when the local store writes a page. */
+  pageStored(register: string, exists: boolean): void {
+    if (exists) this.#schedule(register, idleMs);
+    else this.#cancel(register);
+  }
+
+  /** Must be called when the local store deletes a lease. */
+  leaseEnded(id: string): void {
+    for (const register of this.#holders.heldBy(id)) {
+      this.#holders.set(register, undefined);
+      this.#schedule(register, idleMs);
+    }
+  }
+
+  #schedule(register: string, inMs: number): void {
+    if (this.#deferred === undefined) return this.#tasks.set(register, inMs, this.#clock.now() + inMs);
+    this.#deferred.add(register);
+    this.#awaitLevel();
+  }
+
+  #cancel(register: string): void {
+    this.#deferred?.delete(register);
+    this.#tasks.clear(register);
+  }
+
+  /** Release 0.2.0 cannot read pages, and would issue the tokens of a deleted lock again. */
+  #awaitLevel(): void {
+    const [node, deferred] = [this.#node, this.#deferred];
+    if (node === undefined || deferred === undefined || deferred.size === 0 || this.#cancelLevelCheck !== undefined)
+      return;
+    if (doAllMembersRecord(node)) {
+      this.#deferred = undefined;
+      for (const register of deferred) this.#schedule(register, this.#crowded.has(register) ? 0 : idleMs);
+      return;
+    }
+    this.#cancelLevelCheck = this.#clock.after(idleMs, () => {
+      this.#cancelLevelCheck = undefined;
+      this.#awaitLevel();
+    });
+  }
+
+  async #tidyLock(node: LeaseContext, register: string): Promise<void> {
+    this.#crowded.delete(register);
+    this.#undisturbed.add(register);
+    const lock = await readLiveLock(node, register);
+    const isFree = lock.places.length === 0;
+    if (isFree) await this.#reclaim(node, register, lock);
+    else if (isCrowded(lock)) await moveToPages(node, register, lock);
+    // The local store may have missed writes, so the read decides the next task unless the store has reported since.
+    if (this.#undisturbed.has(register)) this.lockStored(register, isFree ? undefined : lock);
+  }
+
+  async #reclaim(node: LeaseContext, register: string, { fence }: Lock): Promise<void> {
+    if (fence > this.#floor) {
+      const floor = await raiseTokenFloor(node.replica(), fence, stepDeadline(node));
+      this.#floor = Math.max(this.#floor, floor);
+    }
+    await step(node, register, ["reclaim", fence]);
+  }
+
+  async #tidyPage(node: LeaseContext, register: string): Promise<void> {
+    if (await deleteUnlessListed(node, register.slice(pagePrefix.length))) return;
+    this.#schedule(register, idleMs);
+  }
+}
+
+/** Moves the middle of a long queue to pages. */
+export async function moveToPages(node: LeaseContext, register: string, lock: Lock): Promise<void> {
+  const { generation = 0 } = lock;
+  const pages = splitIntoPages(lock).map((places) => [shortId(node) + shortId(node), places] as const);
+  await Promise.all(
+    pages.map(([id, places]) => {
+      const page = { lock: register, generation, places: shifted(places, -(places[0]?.fence ?? 0)) };
+      return writePage(node.replica(), id, page, stepDeadline(node));
+    }),
+  );
+  await step(node, register, ["store", generation, Object.fromEntries(pages)]);
+}
+
+/** Deletes a page that its lock does not list; resolves with whether the page is gone. */
+export async function deleteUnlessListed(node: LeaseContext, id: string): Promise<boolean> {
+  const page = await readPage(node.replica(), id, stepDeadline(node));
+  if (page === undefined) return true;
+  let lock = await readLock(node, page.lock);
+  if ((lock.generation ?? 0) === page.generation) {
+    // The node that wrote the page may be only slow. Ending the generation stops it from adding the page later.
+    await step(node, page.lock, ["store", page.generation, {}]);
+    lock = await readLock(node, page.lock);
+  }
+  if (lock.pages?.some((each) => each.id === id) === true) return false;
+  await deletePage(node.replica(), id, stepDeadline(node));
+  return true;
+}

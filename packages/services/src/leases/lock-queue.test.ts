@@ -1,0 +1,306 @@
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { MovedClock } from "../base/manual-clock.test-support.ts";
+import { MemoryReplica, memoryNode, stableOf } from "../testing/memory-node.test-support.ts";
+import { lockCommands } from "./commands.ts";
+import { encoded, leasePrefix, lockIn, lockPrefix } from "./content.ts";
+import { RestoredFences } from "./fencing-tokens.ts";
+import { grantLease, revokeLease } from "./lease.ts";
+import { acquireLock, holderOf, releaseLock, resumeLock } from "./lock.ts";
+import { notifyLockFollowers } from "./lock-events.ts";
+import { LockMaintenance, deleteUnlessListed, moveToPages } from "./lock-maintenance.ts";
+import { pagePrefix, readAllPlaces } from "./lock-pages.ts";
+import { LockWaiters } from "./lock-waiters.ts";
+
+const never = Number.POSITIVE_INFINITY;
+const register = `${lockPrefix}job`;
+
+/** One node. The timers of its waiters and of its maintenance run only when a test moves `clock`. */
+async function setUp(valueBytesMax = 1024 * 1024) {
+  const [replica, clock] = [new MemoryReplica(), new MovedClock()];
+  const hasLease = (id: string): boolean => replica.registers.has(leasePrefix + id);
+  const followers = {
+    lockWaiters: new LockWaiters(clock, hasLease),
+    lockMaintenance: new LockMaintenance(clock, hasLease),
+  };
+  const node = memoryNode(replica, { ...followers, valueBytesMax });
+  replica.attention = { prefix: "time/", stored: (key, current) => notifyLockFollowers(followers, key, current) };
+  onTestFinished(() => followers.lockMaintenance.stop());
+  for (const id of ["a", "b"]) await grantLease(node, { id, ttlMs: 60_000 }, never);
+  const party = (by: string | number, lease = "a") => ({ name: "job", lease, by: String(by), value: `value ${by}` });
+  const lock = () => lockIn(replica.registers.get(register));
+  const keys = (prefix: string) => [...replica.registers.keys()].filter((key) => key.startsWith(prefix));
+  return {
+    node,
+    replica,
+    clock,
+    party,
+    lock,
+    keys,
+    join: (by: string | number, lease?: string) => acquireLock(node, party(by, lease), 0),
+    release: (by: string | number, lease?: string) => releaseLock(node, party(by, lease)),
+    holder: () => holderOf(node, { name: "job", otherThan: undefined }, 0),
+    /** Queues the parties 0 to `count` - 1, which get the tokens 1 to `count`. */
+    fill: async (count: number, leaseOf: (index: number) => string = () => "a") => {
+      await acquireLock(node, party(0, leaseOf(0)), 0);
+      const rest = Array.from({ length: count - 1 }, (_, index) => party(index + 1, leaseOf(index + 1)));
+      const { fence, places } = lock();
+      const grantOf = (id: string) =>
+        (JSON.parse(Buffer.from(replica.registers.get(leasePrefix + id)!.payload).toString()) as { grant: string })
+          .grant;
+      const added = rest.map(({ lease, by, value }, index) => {
+        return { lease, by, value, fence: fence + index + 1, grant: grantOf(lease), requests: [`request ${by}`] };
+      });
+      await replica.write(register, encoded({ fence: fence + added.length, places: [...places, ...added] }));
+    },
+    page: () => moveToPages(node, register, lock()),
+    /** Runs the maintenance until the condition holds. */
+    maintain: (condition: () => void) => {
+      followers.lockMaintenance.begin(node);
+      const advance = async (): Promise<void> => {
+        await clock.move(6_000);
+        condition();
+      };
+      return vi.waitFor(advance, { interval: 5, timeout: 20_000 });
+    },
+    /** Holds back the next change of the lock that comes after `skip` others. */
+    delayChange: (skip = 0) => {
+      const [reached, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+      const change = replica.change.bind(replica);
+      let count = 0;
+      replica.change = async (key, ...rest) => {
+        if (key === register && count++ === skip) {
+          reached.resolve();
+          await resumed.promise;
+        }
+        return await change(key, ...rest);
+      };
+      return { reached: reached.promise, resume: resumed.resolve };
+    },
+  };
+}
+
+describe("a long wait queue", () => {
+  it("keeps its register small, and is served in order", async () => {
+    const { fill, page, replica, holder, release, lock } = await setUp();
+    await fill(1_001);
+    await page();
+    expect(replica.registers.get(register)?.payload.length).toBeLessThan(16_000);
+    for (let index = 0; index < 70; index++) {
+      expect(await holder()).toMatchObject({ fence: index + 1, value: `value ${index}`, waiting: 1_000 - index });
+      await release(index);
+    }
+    expect(lock().places.length).toBeLessThan(64);
+  });
+
+  it("finds the entry of a retry or a release in a page", async () => {
+    const { fill, page, join, release, holder } = await setUp();
+    await fill(130);
+    await page();
+    expect(await join(70)).toEqual({ fence: 71, ahead: 70 });
+    expect([await release(40), await release(40)]).toEqual([true, false]);
+    await page();
+    expect([await join(100), await join("new")]).toEqual([
+      { fence: 101, ahead: 99 },
+      { fence: 131, ahead: 129 },
+    ]);
+    expect(await holder()).toMatchObject({ waiting: 129 });
+  });
+
+  it("skips expired waiters in its pages", async () => {
+    const { node, fill, page, holder } = await setUp();
+    await fill(200, (index) => (index === 150 ? "b" : "a"));
+    await page();
+    await revokeLease(node, "a", never);
+    expect(await holder()).toMatchObject({ fence: 151, lease: "b" });
+  });
+
+  it("accepts no more entries than fit back into its register", async () => {
+    const { fill, page, join } = await setUp(8_000);
+    await fill(100);
+    await page();
+    await expect(join("new")).rejects.toMatchObject({ reason: "OVERLOADED" });
+  });
+
+  it("does not revive a waiter that left while its page was written", async () => {
+    const { fill, page, release, holder, delayChange } = await setUp();
+    await fill(100);
+    const store = delayChange();
+    const paging = page();
+    await store.reached;
+    await release(40);
+    store.resume();
+    await paging;
+    expect([(await holder()).waiting, await release(40)]).toEqual([98, false]);
+  });
+
+  it("loses no waiter if a page is deleted before a slow node adds it", async () => {
+    const { node, replica, fill, page, keys, lock, delayChange } = await setUp();
+    await fill(64);
+    const store = delayChange();
+    const paging = page();
+    await store.reached;
+    expect(await deleteUnlessListed(node, keys(pagePrefix).at(0)!.slice(pagePrefix.length))).toBe(true);
+    store.resume();
+    await paging;
+    expect(await readAllPlaces(replica, register, lock(), never)).toHaveLength(64);
+  });
+
+  it("is paged in the background, and leaves no page behind", async () => {
+    const { node, replica, fill, keys, lock, maintain } = await setUp();
+    await fill(130);
+    await maintain(() => expect(lock().pages).toHaveLength(3));
+    for (const { id } of lock().pages ?? []) expect(await deleteUnlessListed(node, id)).toBe(false);
+    expect(await readAllPlaces(replica, register, lock(), never)).toHaveLength(130);
+    await revokeLease(node, "a", never);
+    await maintain(() => expect(keys("time/lock")).toEqual([]));
+  });
+
+  it("keeps its order in a restored cluster, with higher tokens", async () => {
+    const { replica, fill, page, lock, join } = await setUp();
+    await fill(130);
+    await page();
+    const { payload } = replica.registers.get(register)!;
+    await replica.write(register, new RestoredFences(2e12).restored({ key: register, payload, version: 1 }).payload);
+    const places = await readAllPlaces(replica, register, lock(), never);
+    expect(places.map(({ by, fence }) => [by, fence])).toEqual(
+      Array.from({ length: 130 }, (_, index) => [String(index), 2e15 + index + 1]),
+    );
+    expect(await join("new")).toEqual({ fence: 2e15 + 131, ahead: 130 });
+  });
+});
+
+describe("waiting", () => {
+  it("a handover wakes only the next waiter, with one read of the lock and no timer", async () => {
+    const { node, replica, party, fill, page, release } = await setUp();
+    await fill(100);
+    await page();
+    const [woken, stop] = [[] as number[], new AbortController()];
+    const waiting = vi.spyOn(node.lockWaiters, "wait");
+    const waits = Array.from({ length: 99 }, async (_, index) => {
+      await resumeLock(node, { ...party(index + 1), fence: index + 2 }, 60_000, stop.signal);
+      woken.push(index + 1);
+    });
+    await vi.waitFor(() => expect(waiting).toHaveBeenCalledTimes(99));
+    await release(0);
+    await waits[0];
+    const reads = vi.spyOn(replica, "read");
+    for (let index = 1; index < 40; index++) {
+      await release(index);
+      await waits[index];
+      expect(woken).toHaveLength(index + 1);
+    }
+    expect(reads.mock.calls.filter(([key]) => key === register).length).toBeLessThanOrEqual(40);
+    stop.abort();
+    await Promise.all(waits);
+  });
+
+  it("a resumed wait neither takes the lock of another entry nor queues again", async () => {
+    const { node, party, join, release, holder } = await setUp();
+    await join("holder");
+    const { fence } = await join("waiter");
+    await release("waiter");
+    for (const resumed of [1, fence]) {
+      await expect(resumeLock(node, { ...party("waiter"), fence: resumed }, 0)).rejects.toMatchObject({
+        reason: "LOCKED",
+      });
+    }
+    expect(await holder()).toMatchObject({ fence: 1, waiting: 0 });
+  });
+
+  const heldBy = (fence: number) => ({
+    fence: 2,
+    places: [1, 2].filter((each) => each >= fence).map((each) => ({ lease: "a", by: "", value: "", fence: each })),
+  });
+
+  it.each([
+    ["the local store is ahead of the quorum", true, 100],
+    ["the local store misses the handover", false, 1_000],
+  ])("the lock is granted if %s", async (_, isStored, withinMs) => {
+    const clock = new MovedClock();
+    const waiters = new LockWaiters(clock, () => true);
+    let [chosen, seen] = [heldBy(1), 0];
+    const wait = waiters.wait(register, { fence: 2, until: 60_000, signal: undefined }, async () => chosen);
+    void wait.then(({ places }) => (seen = places[0]?.fence ?? 0));
+    await new Promise(setImmediate);
+    if (isStored) waiters.lockStored(register, heldBy(2));
+    await new Promise(setImmediate);
+    await clock.move(20);
+    expect(seen).toBe(0);
+    chosen = heldBy(2);
+    await clock.move(withinMs);
+    expect(seen).toBe(2);
+  });
+
+  it("a wait that can fail over ends early on a node that cannot read the lock", async () => {
+    const clock = new MovedClock();
+    const waiters = new LockWaiters(clock, () => true);
+    const failed: boolean[] = [];
+    for (const failsOver of [true, false]) {
+      const wait = { fence: 2, until: 60_000, signal: undefined, failsOver };
+      waiters.wait(register, wait, () => new Promise(() => {})).catch(() => failed.push(failsOver));
+    }
+    await clock.move(2_000);
+    expect(failed).toEqual([true]);
+  });
+});
+
+describe("R24: a free lock", () => {
+  it("is deleted, and its tokens keep increasing", async () => {
+    const { join, release, keys, maintain } = await setUp();
+    for (const fence of [1, 2]) {
+      expect(await join("")).toEqual({ fence, ahead: 0 });
+      await release("");
+      await maintain(() => expect(keys(lockPrefix)).toEqual([]));
+    }
+    expect(await join("")).toEqual({ fence: 3, ahead: 0 });
+  });
+
+  it("gives no old token to a request that read the floor before the deletion", async () => {
+    const { join, release, keys, maintain, delayChange } = await setUp();
+    const second = delayChange(1);
+    const slow = join("slow");
+    await second.reached;
+    await join("fast");
+    await release("fast");
+    await maintain(() => expect(keys(lockPrefix)).toEqual([]));
+    second.resume();
+    expect(await slow).toEqual({ fence: 2, ahead: 0 });
+  });
+
+  it.each([
+    ["is held", false],
+    ["has issued another token", true],
+  ])("is kept if it %s by the time of the deletion", async (_, isReleased) => {
+    const { node, join, release, lock, maintain, delayChange } = await setUp();
+    await join("first");
+    await release("first");
+    const deletion = delayChange();
+    let isReached = false;
+    void deletion.reached.then(() => (isReached = true));
+    await maintain(() => expect(isReached).toBe(true));
+    node.lockMaintenance.stop();
+    await join("second");
+    if (isReleased) await release("second");
+    deletion.resume();
+    await join("third");
+    expect(lock().places.map(({ fence }) => fence)).toEqual(isReleased ? [3] : [2, 3]);
+  });
+
+  it("of release 0.2.0 is deleted only from format level 4, and a held one is kept", async () => {
+    const { node, replica, clock, join, keys, maintain } = await setUp();
+    replica.overrides.configuration = { ...stableOf(["n1"]), level: 3 };
+    await replica.write(register, encoded({ fence: 700, places: [] }));
+    await acquireLock(node, { name: "held", lease: "b", by: "", value: "" }, 0);
+    const reads = vi.spyOn(replica, "read");
+    node.lockMaintenance.begin(node);
+    await clock.move(60_000);
+    expect(reads).not.toHaveBeenCalled();
+    delete replica.overrides.configuration;
+    await maintain(() => expect(keys(lockPrefix)).toEqual([`${lockPrefix}held`]));
+    expect(await join("")).toEqual({ fence: 701, ahead: 0 });
+  });
+
+  it("is not created by a step that release 0.2.0 forwards", () => {
+    expect(lockCommands[6]?.(Buffer.from(JSON.stringify(["join", "a", "", "", 0])))).toBeUndefined();
+  });
+});

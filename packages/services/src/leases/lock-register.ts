@@ -1,0 +1,97 @@
+import { lockCommand } from "./commands.ts";
+import { type Lease, type Lock, type Place, isOfGrant, lockIn } from "./content.ts";
+import { readTokenFloor } from "./fencing-tokens.ts";
+import { readLease, shortId } from "./lease.ts";
+import { readAllPlaces, readPages } from "./lock-pages.ts";
+import type { LeaseContext } from "./permissions.ts";
+import type { Pages } from "./queue-pages.ts";
+import { type Entry, type LockStep, type LockStepped, type Standing, lockChange } from "./queue.ts";
+
+// Reads and changes the register of a lock.
+
+/**
+ * The number of waiters whose leases are checked together. It doubles while the holder keeps turning out to be expired.
+ */
+const batchMax = 64;
+
+/** Applies a step to a lock, and reads the pages that the step needs. */
+export async function step(node: LeaseContext, register: string, taken: LockStep): Promise<LockStepped> {
+  const [replica, deadline] = [node.replica(), stepDeadline(node)];
+  for (let pages: Pages | undefined; ; ) {
+    const { output } = await replica.change(register, lockChange(taken, pages), deadline, lockCommand(taken, pages));
+    if (output.needsPages === undefined) return output;
+    pages = { ...pages, ...(await readPages(replica, output.needsPages, deadline)) };
+  }
+}
+
+/** Joins the queue, and creates the lock if it does not exist. Resolves with undefined if the queue is full. */
+export async function enterQueue(
+  node: LeaseContext,
+  register: string,
+  entry: Omit<Entry, "creation" | "floor">,
+): Promise<Standing | undefined> {
+  const deadline = stepDeadline(node);
+  for (let floor: Entry["floor"]; ; ) {
+    const { standing, needsFloor } = await step(node, register, [
+      "enter",
+      { ...entry, creation: shortId(node), floor },
+    ]);
+    if (needsFloor === undefined) return standing;
+    floor = { creation: needsFloor, least: await readTokenFloor(node.replica(), deadline) };
+  }
+}
+
+/** A linearizable read of a lock. A lock that does not exist reads as free. */
+export async function readLock(node: LeaseContext, register: string): Promise<Lock> {
+  return lockIn(await node.replica().read(register, stepDeadline(node)));
+}
+
+/** Reads a lock after removing any holder whose lease has expired. */
+export async function readLiveLock(node: LeaseContext, register: string): Promise<Lock> {
+  for (let limit = batchMax; ; limit *= 2) {
+    const lock = await readLock(node, register);
+    const [holder] = lock.places;
+    if (holder === undefined || isLive(holder, await readLease(node, holder.lease, stepDeadline(node)))) return lock;
+    // Hundreds of waiters may have crashed, together or one by one. A single crash does not justify reading the pages.
+    const places =
+      limit === batchMax ? lock.places : await readAllPlaces(node.replica(), register, lock, stepDeadline(node));
+    await removeExpired(node, register, places, places.slice(0, limit));
+  }
+}
+
+/** Makes room in a full queue; resolves with whether it found expired entries. */
+export async function removeSomeExpired(node: LeaseContext, register: string): Promise<boolean> {
+  const places = await readAllPlaces(node.replica(), register, await readLock(node, register), stepDeadline(node));
+  // Each attempt checks other entries, because expired ones may be anywhere in the queue.
+  const from = Math.floor(node.clock.now()) % Math.max(1, places.length);
+  const sample = [...places.slice(from), ...places.slice(0, from)].slice(0, batchMax);
+  return await removeExpired(node, register, places, sample);
+}
+
+/** Reads the leases of `sample`, and removes all places of those that have ended; resolves with whether there were any. */
+async function removeExpired(
+  node: LeaseContext,
+  register: string,
+  places: readonly Place[],
+  sample: readonly Place[],
+): Promise<boolean> {
+  const ids = [...new Set(sample.map(({ lease }) => lease))];
+  const leases = new Map(
+    await Promise.all(ids.map(async (id) => [id, await readLease(node, id, stepDeadline(node))] as const)),
+  );
+  // By token: the lease id may be granted again and take a new place before this step is applied.
+  const fences = places
+    .filter((place) => leases.has(place.lease) && !isLive(place, leases.get(place.lease)))
+    .map(({ fence }) => fence);
+  return fences.length > 0 && (await step(node, register, ["expire", ...fences])).hadPlace;
+}
+
+/** Whether the lease with which a place was taken still exists. */
+export function isLive(place: Pick<Place, "grant">, lease: Lease | undefined): boolean {
+  return lease !== undefined && isOfGrant(place, lease);
+}
+
+/** Each step of a wait gets the full request timeout. */
+export function stepDeadline({ clock, requestTimeoutMs }: LeaseContext): number {
+  return clock.now() + requestTimeoutMs;
+}

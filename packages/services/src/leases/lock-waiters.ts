@@ -1,0 +1,244 @@
+import type { Clock } from "@quorate/replica";
+import { ServiceError } from "../base/error.ts";
+import type { Lock, Place } from "./content.ts";
+import { HolderIndex } from "./lock-holders.ts";
+import { fencesOf } from "./queue-pages.ts";
+
+/** A node rereads each awaited lock at this interval, in case its store has missed a write. */
+const checkMs = 1_000;
+
+/** What a request waits for. It has either `fence` or `otherThan`. */
+export interface Wait {
+  /** Wait until the entry with this fencing token holds the lock or has left the queue. */
+  readonly fence?: number;
+  /** Wait until the holder's fencing token differs from this one. A free lock has the token 0. */
+  readonly otherThan?: number;
+  /** The time of the node's clock at which the wait ends anyway. */
+  readonly until: number;
+  readonly signal: AbortSignal | undefined;
+  /** The caller can continue on another node, so the wait fails early if this node cannot read the lock. */
+  readonly failsOver?: boolean;
+}
+
+/**
+ * The requests that wait for locks on this node. All requests for a lock share its reads, and a handover wakes only the new
+ * holder and the observers. A write to the local store may not be chosen, so it only triggers a linearizable read.
+ */
+export class LockWaiters {
+  readonly #clock: Clock;
+  readonly #hasLease: (id: string) => boolean;
+  readonly #locks = new Map<string, AwaitedLock>();
+  readonly #holders = new HolderIndex();
+  #isStopped = false;
+
+  /** `hasLease` tells whether the local store has a lease. */
+  constructor(clock: Clock, hasLease: (id: string) => boolean) {
+    this.#clock = clock;
+    this.#hasLease = hasLease;
+  }
+
+  get isStopped(): boolean {
+    return this.#isStopped;
+  }
+
+  /** Resolves with a state of the lock that was read during the call. `read` must remove expired holders. */
+  wait(register: string, wait: Wait, read: () => Promise<Lock>): Promise<Lock> {
+    if (this.#isStopped) return read();
+    const awaited =
+      this.#locks.get(register) ??
+      new AwaitedLock(this.#clock, {
+        read,
+        onHolder: (lease) => this.#holders.set(register, lease),
+        onIdle: () => {
+          this.#locks.delete(register);
+          this.#holders.set(register, undefined);
+        },
+      });
+    this.#locks.set(register, awaited);
+    return awaited.add(wait);
+  }
+
+  /** Must be called when the local store writes a lock. */
+  lockStored(register: string, lock: Lock | undefined): void {
+    const holder = lock?.places[0];
+    this.#locks.get(register)?.stored(holder, holder === undefined || this.#hasLease(holder.lease));
+  }
+
+  /** Must be called when the local store deletes a lease. */
+  leaseEnded(id: string): void {
+    for (const register of this.#holders.heldBy(id)) this.#locks.get(register)?.reread();
+  }
+
+  /** Ends all current and future waits early. */
+  stop(): void {
+    this.#isStopped = true;
+    for (const awaited of this.#locks.values()) awaited.endAll();
+  }
+}
+
+interface Waiter extends Wait {
+  /** The number of reads that had started when the wait began. Only later ones can answer it. */
+  readonly after: number;
+  /** The wait is over, and takes the result of the next read. */
+  isDue: boolean;
+  readonly resolve: (lock: Lock) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+interface AwaitedLockOwner {
+  readonly read: () => Promise<Lock>;
+  readonly onHolder: (lease: string | undefined) => void;
+  /** Called once, when no request waits and no read is in flight. */
+  readonly onIdle: () => void;
+}
+
+/** The requests that wait for one lock. At most one read is in flight. */
+class AwaitedLock {
+  readonly #clock: Clock;
+  readonly #owner: AwaitedLockOwner;
+  readonly #waiters = new Set<Waiter>();
+  /** The holder's fencing token in the last write of the local store, which may be ahead of the reads. */
+  #stored: number | undefined;
+  /** The delay before a read is repeated because it did not show that write. */
+  #retryMs = 0;
+  #cancelRetry: () => void = () => {};
+  #reads = 0;
+  #latest: { readonly number: number; readonly lock: Lock } | undefined;
+  #readingSince: number | undefined;
+  #mustReread = false;
+  #cancelCheck: () => void;
+
+  constructor(clock: Clock, owner: AwaitedLockOwner) {
+    this.#clock = clock;
+    this.#owner = owner;
+    this.#cancelCheck = clock.after(checkMs, () => this.#check());
+  }
+
+  add(wait: Wait): Promise<Lock> {
+    const { promise, resolve, reject } = Promise.withResolvers<Lock>();
+    const { fence = 0, until, signal } = wait;
+    const leftMs = until - this.#clock.now();
+    const isDue = leftMs <= 0 || signal?.aborted === true;
+    const waiter: Waiter = { ...wait, after: this.#reads, isDue, resolve, reject };
+    this.#waiters.add(waiter);
+    // The handover may have been stored before this call.
+    if (isDue || this.#latest === undefined || fence <= Math.max(this.#stored ?? 0, holderIn(this.#latest.lock)))
+      this.reread();
+    if (isDue) return promise;
+    const end = (): void => this.#end(waiter);
+    const cancelTimer = this.#clock.after(leftMs, end);
+    signal?.addEventListener("abort", end);
+    return promise.finally(() => {
+      cancelTimer();
+      signal?.removeEventListener("abort", end);
+    });
+  }
+
+  stored(holder: Place | undefined, hasLease: boolean): void {
+    const fence = holder?.fence ?? 0;
+    if (fence !== this.#stored) this.#retryMs = 0;
+    this.#stored = fence;
+    this.#owner.onHolder(holder?.lease);
+    if (!hasLease) this.reread();
+    else if (this.#readingSince === undefined && this.#concernsWaiter(fence)) this.reread();
+  }
+
+  reread(): void {
+    this.#mustReread = true;
+    if (this.#readingSince === undefined) void this.#readUntilCurrent();
+  }
+
+  endAll(): void {
+    for (const waiter of this.#waiters) this.#end(waiter);
+  }
+
+  #end(waiter: Waiter): void {
+    if (!this.#waiters.has(waiter)) return;
+    const latest = this.#latest;
+    // A read in flight may be about to grant the lock, so the waiter stays for its result.
+    if (latest !== undefined && latest.number > waiter.after && this.#readingSince === undefined) {
+      this.#waiters.delete(waiter);
+      waiter.resolve(latest.lock);
+      this.#closeIfIdle();
+      return;
+    }
+    waiter.isDue = true;
+    if (this.#readingSince === undefined || this.#reads === waiter.after) this.reread();
+  }
+
+  #concernsWaiter(holder: number): boolean {
+    for (const waiter of this.#waiters) if (isSatisfied(waiter, holder)) return true;
+    return false;
+  }
+
+  async #readUntilCurrent(): Promise<void> {
+    while (this.#mustReread && this.#waiters.size > 0) {
+      const number = ++this.#reads;
+      this.#readingSince = this.#clock.now();
+      this.#mustReread = false;
+      try {
+        this.#answer(number, await this.#owner.read());
+      } catch (error) {
+        this.#fail(({ after }) => after < number, error);
+      }
+    }
+    this.#readingSince = undefined;
+    this.#retryIfBehind();
+    this.#closeIfIdle();
+  }
+
+  /** The local store reports a write only once, possibly before a quorum has it. */
+  #retryIfBehind(): void {
+    this.#cancelRetry();
+    if (this.#stored === undefined || this.#retryMs >= checkMs || !this.#concernsWaiter(this.#stored)) return;
+    this.#cancelRetry = this.#clock.after(this.#retryMs, () => this.reread());
+    this.#retryMs = 2 * this.#retryMs + 1;
+  }
+
+  #answer(number: number, lock: Lock): void {
+    const fence = holderIn(lock);
+    this.#latest = { number, lock };
+    if (fence > (this.#stored ?? 0)) this.#owner.onHolder(lock.places[0]?.lease);
+    const queued = new Set(fencesOf(lock));
+    for (const waiter of this.#waiters) {
+      const isOver =
+        waiter.isDue || isSatisfied(waiter, fence) || (waiter.fence !== undefined && !queued.has(waiter.fence));
+      if (isOver && waiter.after < number) {
+        this.#waiters.delete(waiter);
+        waiter.resolve(lock);
+      } else if (waiter.fence === fence) this.#mustReread = true;
+    }
+  }
+
+  #fail(isAffected: (waiter: Waiter) => boolean, error: unknown): void {
+    for (const waiter of this.#waiters) {
+      if (!isAffected(waiter)) continue;
+      this.#waiters.delete(waiter);
+      waiter.reject(error);
+    }
+  }
+
+  #check(): void {
+    this.#cancelCheck = this.#clock.after(checkMs, () => this.#check());
+    if (this.#readingSince === undefined) return this.reread();
+    if (this.#clock.now() - this.#readingSince < checkMs) return;
+    const message = `this node could not read the lock within ${checkMs} ms; continue waiting on another node`;
+    this.#fail(({ failsOver }) => failsOver === true, new ServiceError("NO_QUORUM", message));
+  }
+
+  #closeIfIdle(): void {
+    if (this.#waiters.size > 0) return;
+    this.#cancelCheck();
+    this.#cancelRetry();
+    this.#owner.onIdle();
+  }
+}
+
+function holderIn({ places }: Lock): number {
+  return places[0]?.fence ?? 0;
+}
+
+/** Whether a wait is over if the holder has this fencing token, which is 0 for a free lock. */
+function isSatisfied({ fence, otherThan }: Wait, holder: number): boolean {
+  return fence === undefined ? holder !== otherThan : holder === 0 || holder >= fence;
+}

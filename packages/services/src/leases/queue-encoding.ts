@@ -1,0 +1,41 @@
+import type { Current } from "@quorate/replica";
+import { type Lock, type Place, lockIn } from "./content.ts";
+
+// The JSON of a lock, memoized. When hundreds of waiters arrive at once, one round applies their steps in sequence, and each
+// would otherwise parse and serialize the whole queue.
+
+interface EncodedEntry {
+  readonly json: string;
+  readonly bytes: number;
+}
+
+const locks = new WeakMap<Uint8Array, Lock>();
+const entries = new WeakMap<Place, EncodedEntry>();
+
+/** Like {@link lockIn}, but reuses the lock that was encoded as this payload. */
+export function decodeLock(current: Pick<Current, "payload"> | undefined): Lock {
+  return (current && locks.get(current.payload)) ?? lockIn(current);
+}
+
+export function encodeLock(lock: Lock): Uint8Array {
+  const { places, ...rest } = lock;
+  const payload = Buffer.from(
+    `{"places":[${places.map((place) => entryOf(place).json).join()}],${JSON.stringify(rest).slice(1)}`,
+  );
+  locks.set(payload, lock);
+  return payload;
+}
+
+/** The encoded size of these entries. */
+export function bytesOf(places: readonly Place[]): number {
+  return places.reduce((sum, place) => sum + entryOf(place).bytes, 0);
+}
+
+function entryOf(place: Place): EncodedEntry {
+  const known = entries.get(place);
+  if (known !== undefined) return known;
+  const json = JSON.stringify(place);
+  const entry = { json, bytes: Buffer.byteLength(json) };
+  entries.set(place, entry);
+  return entry;
+}
