@@ -99,7 +99,15 @@ export class Nodes {
       const tag = (await replica().read(registerOfKey(key), deadline))?.tag;
       if (tag !== undefined) return `${key} has outlived its lease ${tag}`;
     }
-    return undefined;
+    return await this.leftoverLock(member);
+  }
+
+  /** Describes a lock or a page of a wait queue that still exists; undefined if there is none. */
+  async leftoverLock(member: string): Promise<string | undefined> {
+    const { replica, clock } = this.#processes.get(urlOf(member))!.services;
+    const query = { ...withPrefix("time/lock"), entriesMax: 1, bytesMax: 1_000_000, keysOnly: true };
+    const [entry] = (await replica().list(query, clock.now() + 5_000)).entries;
+    return entry && `${entry.key} has not been deleted`;
   }
 }
 

@@ -7,6 +7,7 @@ import { absent } from "./model.ts";
 import { ClientNetwork } from "./network.ts";
 import { Nodes, urlOf } from "./nodes.ts";
 import { type Plan, planOf } from "./plan.ts";
+import { LockQueueWorkload } from "./workloads/lock-queue.ts";
 import { LockWorkload } from "./workloads/locks.ts";
 import { LogWorkload } from "./workloads/log.ts";
 import { StoreWorkload } from "./workloads/store.ts";
@@ -124,6 +125,7 @@ class Run {
         return process.spawn(() => work(process));
       });
     const [store, locks, log] = [new StoreWorkload(context), new LockWorkload(context), new LogWorkload(context)];
+    const queue = new LockQueueWorkload(context);
     const watcher = new WatchWorkload(context);
     const faults = new ClientFaults(context, this.#network, processes);
 
@@ -133,6 +135,7 @@ class Run {
     const storing = Promise.all(spawn(plan.clients * plan.workers, 0, (process) => store.work(process)));
     const others = Promise.all([
       ...spawn(plan.lockers, 0, (process) => locks.work(process)),
+      ...spawn(queue.waiters, 0, (process) => queue.work(process)),
       ...spawn(plan.producers, 1, (process) => log.produce(process)),
       ...spawn(Math.min(1, plan.producers), 0, (process) => log.consume(process)),
       simulation.changeMembers(),
@@ -157,6 +160,7 @@ class Run {
       await store.checkUnusedKeys(auditor);
       if (plan.producers > 0) await log.check(auditor);
       if (plan.lockers > 0) await locks.checkFree(auditor);
+      if (queue.waiters > 0) await this.#checkReclaimed(() => queue.checkReclaimed(auditor));
       await this.#eventually("every key with a TTL or lease expires", () => store.unexpired(auditor));
       if (plan.watchers === 0) return;
       await this.#eventually("a watch delivers the last value of every key", async () => {
@@ -168,6 +172,14 @@ class Run {
     watcher.stop();
     await Promise.all(watching);
     await this.#checkResources([...processes, auditor], globals);
+  }
+
+  /** Waits until all locks are deleted, and then uses one again. */
+  async #checkReclaimed(acquire: () => Promise<void>): Promise<void> {
+    await this.#eventually("free locks are deleted", async () =>
+      this.#nodes.leftoverLock((await this.#simulation.stableMembers()).at(0)!.name),
+    );
+    await acquire();
   }
 
   /** Closes the clients, and checks that neither they nor the nodes keep anything. */

@@ -14,6 +14,7 @@ import { idempotency } from "./idempotency.ts";
 import { learning } from "./learning.ts";
 import { levels } from "./levels.ts";
 import { listing } from "./listing.ts";
+import { locks } from "./locks.ts";
 import { machines } from "./machines.ts";
 import { newcomers } from "./newcomers.ts";
 import { outcomes } from "./outcomes.ts";
@@ -46,6 +47,7 @@ export const mutants: readonly Mutant[] = [
   ...machines,
   ...transactions,
   ...time,
+  ...locks,
   ...ttl,
   ...archive,
   ...cuts,
