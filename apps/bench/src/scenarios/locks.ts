@@ -1,0 +1,149 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Client, connect } from "@quorate/client";
+import type { StoreCluster } from "../clusters/cluster.ts";
+import { processorSecondsOf } from "../clusters/process.ts";
+import { startQuorate } from "../clusters/quorate.ts";
+import type { Sample } from "../samples/sample.ts";
+import type { Cell } from "../workloads/cell.ts";
+
+/** The queue lengths that are compared. */
+export const waiterCounts: readonly number[] = [50, 1_000];
+
+export const handoverId = "locks/handover";
+export const reclaimId = "locks/reclaim";
+
+/** The name of a queue length in the results. */
+export function handoverContender(waiters: number): string {
+  return `quorate, ${waiters} waiters`;
+}
+
+/** Every waiter of the longest queue gets the lock once in each measurement. */
+const HANDOVERS = 1_000;
+const NAMES_IN_FLIGHT = 192;
+const RECLAIMED_WITHIN_MS = 180_000;
+/** An idle client revokes the lease of its locks after one TTL. */
+const TTL_MS = 10_000;
+
+/** The CPU time of nodes and clients for one handover, while each holder releases the lock and queues again. */
+export function handoverCell(): Cell {
+  return {
+    id: handoverId,
+    title: `CPU per lock handover with ${waiterCounts.join(" and ")} waiters at three nodes`,
+    run: ({ repetitions, note }) =>
+      withCluster(async (cluster, clients) => {
+        const samples: Sample[] = [];
+        // Warms up the JIT, so that the first queue length is not at a disadvantage.
+        await handovers(cluster, clients, "warm-up", 100);
+        for (let repetition = 1; repetition <= repetitions; repetition++) {
+          for (const waiters of waiterCounts) {
+            const metrics = await handovers(cluster, clients, `handover/${repetition}/${waiters}`, waiters);
+            const sample = { contender: handoverContender(waiters), repetition, metrics, errors: {} };
+            note(sample);
+            samples.push(sample);
+          }
+        }
+        return samples;
+      }),
+  };
+}
+
+/** Acquires and releases many distinct locks, and waits until their registers are gone from every store. */
+export function reclaimCell(names: number): Cell {
+  return {
+    id: reclaimId,
+    title: `registers left after ${names} distinct locks`,
+    run: ({ note, say }) =>
+      withCluster(async (cluster, clients) => {
+        const baseline = await registersOf(cluster, clients);
+        const startedAt = performance.now();
+        let next = 0;
+        await inParallel(NAMES_IN_FLIGHT, clients, async (client) => {
+          while (next < names) await (await client.lock(`name/${next++}`, { ttlMs: TTL_MS })).release();
+        });
+        const releasedAt = performance.now();
+        let registers = await registersOf(cluster, clients);
+        say(`${baseline} registers before the first lock, ${registers} after the last`);
+        // One register remains for the whole cluster: the floor of the fencing tokens.
+        while (registers > baseline + 1 && performance.now() - releasedAt < RECLAIMED_WITHIN_MS) {
+          await sleep(250);
+          registers = await registersOf(cluster, clients);
+        }
+        const metrics = {
+          perSecond: (1_000 * names) / (releasedAt - startedAt),
+          registersLeft: registers - baseline,
+          reclaimedMs: performance.now() - releasedAt,
+        };
+        const sample = { contender: "quorate", repetition: 1, metrics, errors: {} };
+        note(sample);
+        return [sample];
+      }),
+  };
+}
+
+async function handovers(
+  cluster: StoreCluster,
+  clients: readonly Client[],
+  name: string,
+  waiters: number,
+): Promise<Sample["metrics"]> {
+  const pids = [process.pid, ...cluster.nodes.map(({ pid }) => pid)];
+  const marks: { readonly seconds: number; readonly atMs: number }[] = [];
+  const mark = async (): Promise<void> =>
+    void marks.push({ seconds: await processorSecondsOf(pids), atMs: performance.now() });
+  // The queue has filled by the time of the first mark, because the first holder waits for that.
+  const first = 100;
+  let count = 0;
+  await inParallel(waiters + 1, clients, async (client) => {
+    while (marks.length < 2) {
+      const lock = await client.lock(name, { ttlMs: TTL_MS });
+      if (count === 0) await untilQueued(cluster, name, waiters);
+      if (count === first || count === first + HANDOVERS) await mark();
+      count++;
+      await lock.release();
+    }
+  });
+  const [from, to] = marks;
+  if (from === undefined || to === undefined) throw new Error("the measurement ended early");
+  return {
+    perSecond: (1_000 * HANDOVERS) / (to.atMs - from.atMs),
+    handoverCpuMs: (1_000 * (to.seconds - from.seconds)) / HANDOVERS,
+  };
+}
+
+async function untilQueued({ nodes }: StoreCluster, name: string, waiters: number): Promise<void> {
+  const url = new URL(`/v1/locks/${encodeURIComponent(name)}`, nodes[0]?.metricsUrl);
+  for (const until = performance.now() + 60_000; performance.now() < until; await sleep(100)) {
+    const response = await fetch(url, { signal: AbortSignal.timeout(10_000) });
+    if (((await response.json()) as { readonly waiting?: number }).waiting === waiters) return;
+  }
+  throw new Error(`the lock ${name} did not reach ${waiters} waiters within a minute`);
+}
+
+/** The number of registers in the largest store. */
+async function registersOf({ nodes }: StoreCluster, [client]: readonly Client[]): Promise<number> {
+  const all = await Promise.all(nodes.map(async ({ endpoint }) => (await client?.status(endpoint))?.registers ?? 0));
+  return Math.max(...all);
+}
+
+/** Runs `count` copies of a task, spread evenly over the clients. */
+async function inParallel(
+  count: number,
+  clients: readonly Client[],
+  task: (client: Client) => Promise<void>,
+): Promise<void> {
+  await Promise.all(Array.from({ length: count }, (_, index) => task(clients[index % clients.length] as Client)));
+}
+
+/** Runs a measurement on a new cluster of three, with one client per node. */
+async function withCluster<Result>(
+  measure: (cluster: StoreCluster, clients: readonly Client[]) => Promise<Result>,
+): Promise<Result> {
+  const cluster = await startQuorate({ members: 3 });
+  const clients = cluster.nodes.map(({ endpoint }) => connect({ endpoints: [endpoint] }));
+  try {
+    return await measure(cluster, clients);
+  } finally {
+    for (const client of clients) client.close();
+    await cluster.close();
+  }
+}
