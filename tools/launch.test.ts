@@ -52,11 +52,7 @@ describe("the launcher", () => {
 
   const windows = "--import=data:text/javascript,Object.defineProperty(process,`platform`,{value:`win32`})";
   it.each([
-    [
-      "the heap of a node",
-      "",
-      ["--max-semi-space-size=64", "--no-allocation-site-pretenuring", "--initial-old-space-size=128"],
-    ],
+    ["the heap of a node", "", ["--max-semi-space-size=64", "--no-allocation-site-pretenuring"]],
     ["the young generation that was chosen", "--max-semi-space-size=8", []],
     ["its own heap where a process cannot be replaced", windows, []],
   ])("runs a script with %s", async (_, options, flags) => {
