@@ -1,3 +1,4 @@
+import { getHeapStatistics } from "node:v8";
 import { hostname } from "node:os";
 import { membersOf } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
@@ -67,6 +68,7 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
     requestTimeoutMs,
     reconfigTimeoutMs,
     valueBytesMax,
+    ttlBytesMax: Math.floor(getHeapStatistics().heap_size_limit / 2),
     version: packageVersion(),
     random: systemRandom,
     budgets: byteBudgets(budget(options)),

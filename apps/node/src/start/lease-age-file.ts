@@ -1,4 +1,4 @@
-import { readFile, rename, writeFile } from "node:fs/promises";
+import { open, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Logger } from "../base/log.ts";
 import type { LeaseAges } from "@quorate/services/internal";
@@ -28,8 +28,20 @@ export async function keepAgesIn(directory: string, ages: LeaseAges, log: Logger
       throw error;
     }
   };
-  ages.resume(await readFile(path, "utf8").catch(() => ""), {
+  ages.resume(await linesOf(path).catch(() => []), {
     append: (lines) => reporting(writeFile(path, lines, { flag: "a", mode: 0o600 })),
     replace: (lines) => reporting(writeFile(draft, lines, { mode: 0o600 }).then(() => rename(draft, path))),
   });
+}
+
+/** With millions of TTLs, the file is larger than the longest possible string. */
+async function linesOf(path: string): Promise<readonly string[]> {
+  const file = await open(path);
+  try {
+    const lines: string[] = [];
+    for await (const line of file.readLines()) lines.push(line);
+    return lines;
+  } finally {
+    await file.close();
+  }
 }

@@ -57,6 +57,8 @@ export interface ServicesOptions {
   readonly reconfigTimeoutMs?: number;
   /** The maximum size of a value. Default: 1 MiB. */
   readonly valueBytesMax?: number;
+  /** No further key gets a TTL while the countdowns of TTLs and leases use this much memory. Default: 1 GiB. */
+  readonly ttlBytesMax?: number;
   /** The memory for large values in requests and in responses. Default: 64 MiB and 1,000 waiting requests each. */
   readonly budgets?: Readonly<Record<"arriving" | "answering", ConstructorParameters<typeof ByteBudget>[1]>>;
   readonly tracing?: Tracing | undefined;
@@ -118,6 +120,7 @@ export function createServices(options: ServicesOptions): Services {
     insecure: options.insecure ?? false,
     reconfigTimeoutMs: options.reconfigTimeoutMs ?? 10_000,
     valueBytesMax: options.valueBytesMax ?? 1024 * 1024,
+    ttlBytesMax: options.ttlBytesMax ?? 1024 ** 3,
     failureLog: options.failureLog ?? new FailureLog(clock, log),
     inFlight: new InFlight(),
     arriving: new ByteBudget(clock, budgets?.arriving ?? defaultBudget),

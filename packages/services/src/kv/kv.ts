@@ -10,6 +10,8 @@ import { keyBytesMax, type BaseContext } from "../base/context.ts";
 /** The dependencies of reads and writes of keys. */
 export interface KvContext extends BaseContext {
   readonly valueBytesMax: number;
+  /** No further key gets a TTL while the countdowns of TTLs and leases use this much memory. */
+  readonly ttlBytesMax: number;
   /** Bounds the memory of large values between their read and the response. */
   readonly answering: ByteBudget;
 }

@@ -24,6 +24,8 @@ const saveMs = 500;
 const entriesPerLine = 500;
 /** The log is rewritten when it has this many more entries than twice the number of leases. */
 const surplusMax = 5_000;
+/** The heap memory of one age and its scheduled task, without the name of the register, as measured on Node.js 24. */
+const entryBytes = 340;
 
 /**
  * How long this node has seen each lease's last renewal, summed over its runs (R24). Without the sum, restarting each member once
@@ -38,6 +40,7 @@ export class LeaseAges {
   #logged = Number.POSITIVE_INFINITY;
   #cancel = (): void => {};
   #isStopped = false;
+  #bytes = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -47,19 +50,24 @@ export class LeaseAges {
     return this.#seen.size;
   }
 
+  /** An estimate of the memory that the countdowns use. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
   /**
-   * Takes over the ages in `text`, the log of the previous run, and saves to `log` from now on. Only the first call counts.
+   * Takes over the ages in `saved`, the text or the lines of the previous log, and saves to `log` from now on. Only the first call counts.
    * An age may be obsolete. That is harmless, because the deletion is conditional on its renewal.
    */
-  resume(text: string, log: AgeLog): void {
+  resume(saved: string | readonly string[], log: AgeLog): void {
     if (this.#log !== undefined || this.#isStopped) return;
-    const lines = text.split("\n").flatMap(decoded);
-    const lastMs = lines.at(-1)?.[0] ?? 0;
+    const lines = typeof saved === "string" ? saved.split("\n") : saved;
+    const lastMs = decoded(lines.findLast((line) => decoded(line) !== undefined) ?? "")?.[0] ?? 0;
     const nowMs = this.#clock.now();
-    for (const [, entries] of lines) {
-      for (const [register, renewal, atMs, ttlMs] of entries) {
-        if (renewal === undefined || atMs === undefined || ttlMs === undefined) this.#seen.delete(register);
-        else this.#seen.set(register, { renewal, ttlMs, atMs: nowMs - (lastMs - atMs) });
+    for (const line of lines) {
+      for (const [register, renewal, atMs, ttlMs] of decoded(line)?.[1] ?? []) {
+        if (renewal === undefined || atMs === undefined || ttlMs === undefined) this.forget(register);
+        else this.#set(register, { renewal, ttlMs, atMs: nowMs - (lastMs - atMs) });
       }
     }
     this.#log = log;
@@ -83,13 +91,20 @@ export class LeaseAges {
   see(register: string, renewal: string, ttlMs: number): Seen {
     const known = this.#seen.get(register);
     const seen = { renewal, ttlMs, atMs: known?.renewal === renewal ? known.atMs : this.#clock.now() };
-    this.#seen.set(register, seen);
+    this.#set(register, seen);
     if (this.#log !== undefined) this.#unsaved.add(register);
     return seen;
   }
 
   forget(register: string): void {
-    if (this.#seen.delete(register) && this.#log !== undefined) this.#unsaved.add(register);
+    if (!this.#seen.delete(register)) return;
+    this.#bytes -= entryBytes + register.length;
+    if (this.#log !== undefined) this.#unsaved.add(register);
+  }
+
+  #set(register: string, seen: Seen): void {
+    const { size } = this.#seen;
+    if (this.#seen.set(register, seen).size > size) this.#bytes += entryBytes + register.length;
   }
 
   #saveLater(log: AgeLog): void {
@@ -131,7 +146,7 @@ export class LeaseAges {
 }
 
 /** A damaged line is skipped: a wrong time could end a lease early. */
-function decoded(line: string): (readonly [nowMs: number, entries: readonly Entry[]])[] {
+function decoded(line: string): readonly [nowMs: number, entries: readonly Entry[]] | undefined {
   const json = line.slice(line.indexOf(" ") + 1);
-  return line.startsWith(`${crc32(json)} [`) ? [JSON.parse(json) as readonly [number, readonly Entry[]]] : [];
+  return line.startsWith(`${crc32(json)} [`) ? (JSON.parse(json) as readonly [number, readonly Entry[]]) : undefined;
 }

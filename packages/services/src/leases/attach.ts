@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { levelOf } from "@quorate/membership";
 import type { Contents, Current, Resolution } from "@quorate/replica";
 import { ServiceError } from "../base/error.ts";
+import { registerOfKey } from "../kv/kv.ts";
 import { ttlTag, ttlTagLevel } from "../kv/ttl.ts";
 import { type Lease, amended, encoded, leaseIn, leasePrefix, withRegister } from "./content.ts";
 import { attachedAmong, checkTtl, noSuchLease, ttlLeasePrefix, registerOfLease } from "./lease.ts";
@@ -27,18 +28,26 @@ export interface StoredExpiry {
 
 /** Validates the expiry of a key, and chooses its stored form by the format level. */
 export function storedExpiry(node: LeaseContext, key: string, expiry: Expiry): StoredExpiry {
-  const ttlMs = ttlForTag(node, expiry);
+  const ttlMs = ttlForTag(node, key, expiry);
   if (ttlMs !== undefined) return { tag: ttlTag(ttlMs) };
   const lease = leaseFor(key, expiry);
   return { tag: lease.id, lease };
 }
 
-/** The validated TTL, if it can be stored in the key's tag. Undefined if the key needs a lease. */
-export function ttlForTag(node: LeaseContext, expiry: Expiry): number | undefined {
+/**
+ * The validated TTL, if it can be stored in the key's tag. Undefined if the key needs a lease. Throws OVERLOADED if the
+ * node has no memory for another countdown.
+ */
+export function ttlForTag(node: LeaseContext, key: string, expiry: Expiry): number | undefined {
   if ("lease" in expiry) return undefined;
   checkTtl(expiry.ttlMs);
   const { configuration } = node.replica().status();
-  return configuration !== undefined && levelOf(configuration) >= ttlTagLevel ? expiry.ttlMs : undefined;
+  if (configuration === undefined || levelOf(configuration) < ttlTagLevel) return undefined;
+  const { leaseExpiry, ttlBytesMax } = node;
+  if (leaseExpiry.ages.bytes < ttlBytesMax || leaseExpiry.tracks(registerOfKey(key))) return expiry.ttlMs;
+  const limit = `TTLs and leases may use at most ${ttlBytesMax} bytes of memory on ${node.name}`;
+  const next = "wait until some expire, or give the nodes more memory";
+  throw new ServiceError("OVERLOADED", `${limit}, and ${leaseExpiry.leases} of them fill it; ${next}`);
 }
 
 /** Validates the expiry of a key, and returns its lease. A TTL needs one only below {@link ttlTagLevel}. */

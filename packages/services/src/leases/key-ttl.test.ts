@@ -152,6 +152,19 @@ describe("R24: a put with a TTL", () => {
     expect(kinds.filter((kind) => kind === "put" || kind === "delete")).toEqual(["put", "delete"]);
   });
 
+  it("is rejected for a new key while the countdowns fill their memory, until some expire", async () => {
+    const cluster = await VirtualCluster.of(["n1"]);
+    await write(cluster.node("n1"), "k", { expiry });
+    const node = { ...cluster.node("n1"), ttlBytesMax: cluster.node("n1").leaseExpiry.ages.bytes };
+    const rejected = { reason: "OVERLOADED", outcome: "not-applied" };
+    await expect(write(node, "new", { expiry })).rejects.toMatchObject(rejected);
+    await expect(txn(node, [{ put: { key: "new", value: "v", ttlMs } }])).rejects.toMatchObject(rejected);
+    await write(node, "plain");
+    await write(node, "k", { expiry });
+    await cluster.until(() => node.leaseExpiry.ages.bytes === 0);
+    expect(await write(node, "new", { expiry })).toMatchObject({ created: true });
+  });
+
   it("is rejected while the disks are full, and earlier keys still expire", async () => {
     const cluster = await VirtualCluster.of(names);
     const dueMs = cluster.now() + ttlMs;

@@ -47,7 +47,7 @@ async function putExpiring(
   expiry: Expiry,
   deadline: number,
 ): Promise<Written> {
-  const ttlMs = ttlForTag(node, expiry);
+  const ttlMs = ttlForTag(node, key, expiry);
   if (ttlMs === undefined) {
     return await putWithLease(node, { key, value, expiry, condition: preconditionOf(condition) }, deadline);
   }
