@@ -1,6 +1,6 @@
 import { Option } from "commander";
 
-/** What `--idempotency-key` is parsed to. */
+/** The parsed `--idempotency-key` flag. */
 export interface IdempotencyFlag {
   readonly idempotencyKey?: string;
 }
@@ -13,7 +13,7 @@ export function idempotencyOption(): Option {
   );
 }
 
-/** The last argument of a client call: those of the options that are set, or no argument if none is. */
+/** The options argument of a client call, without unset options. Empty if no option is set. */
 export function optionsArgument<Options extends object>(options: Options): [] | [Options] {
   return Object.values(options).some((value) => value !== undefined) ? [options] : [];
 }

@@ -6,7 +6,7 @@ import { type HostedMachine, type Machines, type Ran, type Run, remoteChange } f
 import { type MachineFacts, type Step, migration, stepOf } from "@quorate/services/runner";
 import { Runner, type RunnerOptions, type Subject } from "./runner.ts";
 
-/** Machines whose code runs in processes of its own. Throws a {@link StartRefusal} that names the file. */
+/** Loads machines whose code runs in child processes. Throws a {@link StartRefusal} that names the file. */
 export async function openMachines(options: Omit<RunnerOptions, "timeoutMs">): Promise<Machines> {
   if (options.files.length === 0) return new Map();
   try {
@@ -37,7 +37,7 @@ function hosted(facts: MachineFacts, runner: Runner): HostedMachine {
       if (!Object.hasOwn(transitions, transition)) {
         return { kind: "unknown-transition", known: Object.keys(transitions) };
       }
-      // What takes no input and gets none needs no code to check it.
+      // A transition without input that receives none needs no round trip to the machine process.
       if (transitions[transition] === false && (input === undefined || input === null)) {
         return { kind: "ok", input: undefined };
       }

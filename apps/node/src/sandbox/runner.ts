@@ -9,12 +9,12 @@ import { Quarantine, type Try } from "./quarantine.ts";
 import { RestartBudget } from "./restart-budget.ts";
 import type { Failure } from "./watchdog.ts";
 
-/** Which instance's transitions are run, and whether another node asked for them. */
+/** The instance whose transitions are run, and whether another node forwarded them. */
 export interface Subject {
   readonly machine: string;
   readonly id: string;
   readonly isForwarded: boolean;
-  /** When it was asked for. */
+  /** When the request was made. */
   readonly bornAt: number;
 }
 
@@ -23,7 +23,7 @@ const limits = { cpuMs: 500, waitingMs: 1_000 };
 /** The limits in the shared process; beyond them, the other jobs move to another process. */
 const sharedLimits = { cpuMs: 100, waitingMs: 200, silentMs: Number.POSITIVE_INFINITY };
 
-/** Longer than a replica lets others wait for a change that is not ready. */
+/** Longer than a replica lets other operations wait for a change that is not ready. */
 const declinedMs = 50;
 
 export interface RunnerOptions {

@@ -31,7 +31,7 @@ import { budget, byteBudgets, crowdLimits, transportLimits } from "./settings/li
 import type { StartOptions } from "./settings/options.ts";
 import { systemRandom } from "@quorate/transport-grpc/system";
 
-/** The parts of a node around its replica. Until one is attached they answer NOT_READY. */
+/** The components of a node around its replica. They return NOT_READY until the replica is attached. */
 export interface Parts {
   readonly metrics: Metrics;
   readonly slow: SlowLog;
@@ -41,19 +41,19 @@ export interface Parts {
   readonly exits: Exits;
   readonly certificates: Certificates;
   readonly peerSecurity: PeerSecurity;
-  /** What the services share. */
+  /** The dependencies that all services share. */
   readonly node: Services;
   attach(replica: Replica): void;
 }
 
-/** What is made before the parts. */
+/** The dependencies that are created before the components. */
 export interface Given extends Pick<ServicesOptions, "machines" | "failureLog" | "clock" | "tracing"> {
   readonly log: ProcessLogger;
   readonly host: Host;
   readonly certificates: Certificates;
 }
 
-/** Wires the parts together; nothing listens yet. */
+/** Wires the components together, without listening yet. */
 export function compose(options: StartOptions, { host, certificates, ...given }: Given): Parts {
   const { clock, log } = given;
   let replica: Replica | undefined;
@@ -122,7 +122,7 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
   return { metrics, slow, transport, certificates, peerSecurity, grpc, http, exits, node, attach };
 }
 
-/** What metrics and diagnostics observe besides the services. */
+/** The sources of metrics and diagnostics besides the services. */
 interface Observed extends Pick<Given, "certificates"> {
   readonly peers: PeerWatch;
   readonly status: () => ReturnType<Replica["status"]> | undefined;
@@ -160,7 +160,7 @@ function hostDiagnostics(
   };
 }
 
-/** Every name that leads to this node as far as it knows, and whose pages may use it. */
+/** All known host names of this node, and the origins that may call it. */
 function visitorsOf(options: StartOptions): Required<OriginOptions> {
   const { listen, listenHttp, advertiseUrl, allowedHosts, corsOrigins: origins } = options;
   const advertised = advertiseUrl === undefined ? [] : [parseListenUrl(advertiseUrl).host];
@@ -168,7 +168,10 @@ function visitorsOf(options: StartOptions): Required<OriginOptions> {
   return { hosts, origins };
 }
 
-/** How this node introduces itself to peers. The process id is for their logs; ballots carry the replica's own (R1). */
+/**
+ * The identity that this node presents to peers. The process ID is for their logs; ballots carry the replica's own
+ * (R1).
+ */
 function identityOf(node: string, status: () => ReturnType<Replica["status"]> | undefined): () => PeerIdentity {
   const process = crypto.randomUUID() as string as ProposerId;
   return () => {

@@ -4,8 +4,8 @@ import type { Logger } from "../base/log.ts";
 import type { LeaseAges } from "@quorate/services/internal";
 
 /**
- * A store, also that of release 0.2.0, is not created beside a file with an unknown form of name. With such a name, a node could not
- * replace a damaged store.
+ * A store, including one of release 0.2.0, cannot be created next to a file whose name does not follow this pattern.
+ * Any other name would prevent the replacement of a damaged store.
  */
 const fileName = "quorate-leases.json";
 

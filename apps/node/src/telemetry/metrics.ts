@@ -26,13 +26,13 @@ export interface MetricsSources {
   readonly status: () => ReplicaStatus | undefined;
   /** Whether the stream to each peer is up, by address. */
   readonly peers: () => Iterable<readonly [address: string, up: boolean]>;
-  /** How many damaged stores are kept beside the node's own; none unless given. */
+  /** The number of damaged stores kept in the data directory; zero by default. */
   readonly damaged?: () => number;
   readonly dataDirectory?: string;
   readonly certificates?: Pick<Certificates, "now">;
   /** Watch counters; zero by default. */
   readonly watchers?: Pick<Watchers, "streams" | "watches" | "events" | "resyncs">;
-  /** How many client requests are not answered yet. */
+  /** The number of client requests in flight. */
   readonly inFlight?: () => number;
   /** The number of reads that the node made as readiness probes. */
   readonly probes?: () => number;

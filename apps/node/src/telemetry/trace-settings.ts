@@ -8,7 +8,7 @@ type Root = "always_on" | "always_off" | "traceidratio";
 const roots: readonly Root[] = ["always_on", "always_off", "traceidratio"];
 const samplers = [...roots, ...roots.map((root) => `parentbased_${root}` as const)];
 
-/** What the `OTEL_*` environment variables say about traces. The defaults are those of the specification. */
+/** The trace settings from the `OTEL_*` environment variables. The defaults are those of the specification. */
 export interface TraceSettings {
   readonly endpoint: string | undefined;
   readonly sampler: Root | `parentbased_${Root}`;

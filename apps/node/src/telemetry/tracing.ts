@@ -12,7 +12,7 @@ export async function openTracing(environment: Environment, name: string, log: L
   return new Traces(settings, name, log);
 }
 
-/** Both are told everything that they want to hear. */
+/** Combines the hooks of the slow log and of tracing. The slow log keeps its own thresholds. */
 export function bothHear(slow: Delays, tracing: Delays | undefined): Delays {
   if (tracing === undefined) return slow;
   return {

@@ -22,7 +22,6 @@ export function sizeOf(entry: Entry): number {
   return entry.payload === undefined ? key : key + entry.payload.length + (entry.tag?.length ?? 0);
 }
 
-/** The bytes of some entries. */
 export function encodeBlock(entries: readonly Entry[]): Buffer {
   const block = Buffer.allocUnsafe(entries.reduce((sum, entry) => sum + lengthMax(entry), 0));
   let at = 0;

@@ -11,12 +11,12 @@ const compress = promisify(zstdCompress);
 /** The fastest level; with small values, higher levels gain little. */
 const quickly = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };
 
-/** Where the bytes of a backup go. */
+/** The destination of a backup's bytes. */
 export interface BackupSink {
   write(bytes: Uint8Array): Promise<void>;
 }
 
-/** Writes one backup. Entries come in the order of their keys, each key once. */
+/** Writes one backup. Entries must be sorted by key, without duplicates. */
 export class BackupWriter {
   readonly #sink: BackupSink;
   readonly #seal: Seal | undefined;

@@ -26,7 +26,7 @@ const eventStream = "text/event-stream";
 /** Small events are batched up to this length. */
 const chunkLength = 64 * 1024;
 
-/** The errors that a retry, or another node, may not have. */
+/** Errors that may not recur on a retry or on another node. */
 const transient: ReadonlySet<ErrorReason> = new Set([
   "NOT_READY",
   "DRAINING",

@@ -68,7 +68,7 @@ export function sharesAuthority({ clients, peers }: Identities): boolean {
   return leadsTo(ofClients, ofPeers) || leadsTo(ofPeers, ofClients);
 }
 
-/** Names alone do not tell: a new CA often has the name of the old one. */
+/** Comparing names is not enough: a new CA often has the name of the old one. */
 function isIssuedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
   return certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
 }

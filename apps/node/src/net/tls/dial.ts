@@ -11,10 +11,10 @@ export function encryptWith(certificates: Certificates): Encrypt {
     secure({ host, port, socket, serverName: peerServerName }, certificates.now.peers.credentials).ready;
 }
 
-/** The same for a client in the process of a node. */
+/** Like {@link encryptWith}, for a client in the node's own process. */
 export function encryptionOf(certificates: Certificates, { access }: Pick<RequestContext, "access">): Encryption {
   return {
-    // Users may be enabled at any time.
+    // Authentication may be enabled at any time.
     get token() {
       return access.pass;
     },

@@ -34,7 +34,7 @@ export class PeerAuthenticator implements PeerAuthentication {
     this.#keys = options.file.read();
     const { access } = options;
     access.onChange(() => {
-      // A key that was never chosen would lock this node out for good: no other member would present it.
+      // A key that was never chosen would lock this node out permanently: no other member would present it.
       const hasNewKeys = access.isConfirmed && this.#adopt(access.userIndex.users.peerKeys);
       options.onChange(hasNewKeys);
     });
@@ -57,8 +57,8 @@ export class PeerAuthenticator implements PeerAuthentication {
   }
 
   /**
-   * A newcomer receives the data before it can read the users, so it takes the keys of the member that admits it. They
-   * count once its store belongs to that cluster.
+   * A joining node receives the data before it can read the users, so it adopts the keys of the member that admits it.
+   * They take effect once its store belongs to that cluster.
    */
   accepted({ credential }: PeerCaller, cluster: string | undefined): void {
     const own = this.#options.status();
@@ -106,7 +106,7 @@ export class PeerAuthenticator implements PeerAuthentication {
   }
 }
 
-/** Compares hashes, so that the time taken says nothing about the key. */
+/** Compares hashes, so that timing does not leak the key. */
 function presents({ credential }: PeerCaller, key: string): boolean {
   const { current = "", previous = [] } = keysIn(credential, "") ?? {};
   return [current, ...previous].map(hashOf).includes(hashOf(key));

@@ -54,7 +54,7 @@ export class PeerKeyFile {
     this.#flush();
   }
 
-  /** Finishes what was saved before, without retries. */
+  /** Completes pending writes, without retries. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#cancelRetry?.();

@@ -14,7 +14,7 @@ export function budget({ machineFiles }: Pick<StartOptions, "machineFiles">): Bu
   return budgetOf(memoryBytes(), machineFiles.length > 0);
 }
 
-/** The bounds and the patience of a node's replica. Only patience and the longest value are for the operator to choose. */
+/** The limits and timeouts of the replica. The operator chooses only the timeouts and the maximum value size. */
 export function replicaLimits(options: StartOptions): ReplicaLimits {
   const { requestTimeoutMs, reconfigTimeoutMs, valueBytesMax } = options;
   const { cachedRegisters, packedRegisters, cachedPromises, waiting } = budget(options);
@@ -26,36 +26,37 @@ export function replicaLimits(options: StartOptions): ReplicaLimits {
     cachedPromisesBytesMax: cachedPromises,
     packedRegistersBytesMax: packedRegisters,
     waitingBytesMax: waiting,
-    // A round that is lost to a dead peer leaves time for another, though a busy node waits up to twice as long.
+    // A round that times out on a dead peer must leave time for a retry, although a busy node waits up to twice as
+    // long.
     roundMs: Math.min(roundMs, Math.ceil(requestTimeoutMs / 4)),
   };
 }
 
-/** The bounds for large values on their way in and out. */
+/** The memory budgets for large values in requests and responses. */
 export function byteBudgets({
   values: bytesMax,
 }: Budget): Readonly<Record<"arriving" | "answering", { bytesMax: number; waitingMax: number }>> {
-  // The beginning of each request that waits is there already.
+  // Each queued request already occupies memory with its first bytes.
   const waitingMax = Math.ceil((16 * bytesMax) / mebibyte);
   return { arriving: { bytesMax, waitingMax }, answering: { bytesMax, waitingMax: pendingOperationsMax } };
 }
 
-/** Descriptors that are not for connections: the store's files, children, and the streams to the other nodes. */
+/** File descriptors reserved for the store, child processes and peer streams. */
 const reservedDescriptors = 64;
-/** What one connection may cost, its flow control's buffers included. */
+/** The memory estimate for one connection, including its flow control buffers. */
 const connectionBytes = mebibyte / 4;
 
-/** How many connections the node takes, by the open files and the memory that it may have. */
+/** Derives the connection limits from the open file limit and the available memory. */
 export function crowdLimits(): CrowdLimits {
   const spare = 16;
   const descriptors = descriptorsMax() - reservedDescriptors - spare;
   return { clients: Math.max(spare, Math.min(descriptors, Math.floor(memoryBytes() / connectionBytes))), spare };
 }
 
-/** The bounds and the patience of the peer network. */
+/** The limits and timeouts of the peer transport. */
 export const transportLimits: TransportLimits = {
   ...defaultTransportLimits,
-  // Two frames at least: one that is sent, and one behind it.
+  // At least two frames: one being sent, and one queued.
   queueBytesMax: Math.max(
     2 * frameBytesMax,
     Math.min(defaultTransportLimits.queueBytesMax, Math.floor(memoryBytes() / 16)),
