@@ -1,21 +1,21 @@
 import { parseArgs } from "node:util";
 
-/** How much is measured. */
+/** Selects the set of cells and the length of each measurement. */
 export type Mode = "quick" | "normal" | "full";
 
-/** What the command line asks for. */
+/** The parsed command line. */
 export interface Arguments {
   readonly mode: Mode;
-  /** As given; undefined for the folder of the application. */
+  /** The output directory; undefined for apps/bench/results. */
   readonly results: string | undefined;
-  /** Undefined for what is usual in the mode. */
+  /** Undefined for the mode's default. */
   readonly repetitions: number | undefined;
-  /** Only cells whose name matches one of these patterns; `*` stands for anything. */
+  /** Selects the cells whose name matches one of these patterns; `*` is a wildcard. */
   readonly only: readonly string[];
   readonly list: boolean;
 }
 
-/** A command line that cannot be meant. */
+/** An invalid command line. */
 export class UsageError extends Error {}
 
 export const usage: string = `usage: npm run bench [-- options]
@@ -33,7 +33,7 @@ Benchmark quorate against etcd and the limits of this machine. A cell is one wor
 
 const REPETITIONS_MAX = 100;
 
-/** Reads the command line; `help` if it asks for help. Throws a {@link UsageError}. */
+/** Parses the command line. Throws a {@link UsageError}. */
 export function readArguments(argv: readonly string[]): Arguments | "help" {
   const values = parsed(argv);
   if (values.help === true) return "help";
@@ -48,7 +48,7 @@ export function readArguments(argv: readonly string[]): Arguments | "help" {
   };
 }
 
-/** Whether a name matches a pattern as a whole; `*` stands for anything. */
+/** Whether the whole name matches the pattern; `*` is a wildcard. */
 export function matches(pattern: string, name: string): boolean {
   const parts = pattern.split("*").map((part) => part.replaceAll(/[.+?^${}()|[\]\\]/g, "\\$&"));
   return new RegExp(`^${parts.join(".*")}$`).test(name);

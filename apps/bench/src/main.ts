@@ -14,9 +14,9 @@ const say = (line: string): void => {
   process.stdout.write(`${seconds} s  ${line}\n`);
 };
 
-// Without a reader there is nothing to say, but the results are written all the same.
+// The result files are still written if stdout is closed.
 process.stdout.on("error", () => undefined);
-// Whatever was started ends with this process, on every way out.
+// Exit explicitly, so that the exit handler kills the child processes.
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
   process.on(signal, () => {
     process.stderr.write("interrupted; stopping child processes\n");

@@ -15,7 +15,7 @@ import { throughputCell, type ThroughputOperation } from "./workloads/throughput
 import { transferCell, transfers } from "./workloads/transfers.ts";
 import { watchCell, watcherCounts } from "./workloads/watches.ts";
 
-/** What is measured, and how often and how long. */
+/** The cells to measure, with their repetitions and durations. */
 export interface Plan {
   readonly mode: Mode;
   readonly cells: readonly Cell[];
@@ -23,7 +23,7 @@ export interface Plan {
   readonly warmUpMs: number;
   readonly measureMs: number;
   readonly practiceMs: number;
-  /** Keys that loads choose from. */
+  /** The number of keys that loads choose from. */
   readonly keys: number;
 }
 
@@ -36,7 +36,7 @@ const times: Readonly<Record<Mode, Omit<Plan, "mode" | "cells">>> = {
   full: { repetitions: 5, warmUpMs: 2_000, measureMs: 6_000, practiceMs: 12_000, keys: 10_000 },
 };
 
-/** What a command line asks for. Throws a {@link UsageError} if that is nothing. */
+/** Builds the plan for a command line. Throws a {@link UsageError} if it selects no cell. */
 export function planOf({ mode, repetitions, only }: Arguments): Plan {
   const all = cellsOf(mode);
   const cells = only.length === 0 ? all : all.filter(({ id }) => only.some((pattern) => matches(pattern, id)));

@@ -12,19 +12,19 @@ import { createArena } from "./workloads/arena.ts";
 import type { Cell, Context, Tools } from "./workloads/cell.ts";
 
 const targets: readonly Target[] = [...throughputTargets, ...scenarioTargets, ...applicationTargets];
-/** The load of a machine that does something else already. */
+/** A load average above this means that the machine is busy with other work. */
 const BUSY = 0.7;
 const KEPT = "full.jsonl";
 
-/** Where a run tells what it does, and where its results go. */
+/** The destinations of a run's results and progress messages. */
 export interface Outlet {
   readonly folder: string;
   readonly say: (line: string) => void;
 }
 
 /**
- * Measures the cells of a plan one after the other and writes the results after each. Resolves with the cells that
- * broke; the others are measured all the same.
+ * Measures the cells in sequence, and writes the results after each. A failed cell does not stop the run. Resolves with
+ * the IDs of the failed cells.
  */
 export async function runPlan(plan: Plan, outlet: Outlet): Promise<readonly string[]> {
   const { say, folder } = outlet;
@@ -46,7 +46,7 @@ export async function runPlan(plan: Plan, outlet: Outlet): Promise<readonly stri
       } catch (error) {
         say(`${cell.id} FAILED: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
         broken.push(cell.id);
-        // Whatever state it left behind is not the next one's.
+        // Start fresh clusters, so that the failure does not affect the next cell.
         await arena.close();
         arena = createArena(plan.keys, say);
       }

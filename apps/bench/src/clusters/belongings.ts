@@ -12,22 +12,22 @@ const children = new Set<ChildProcess>();
 const folders = new Set<string>();
 let watching = false;
 
-/** Starts a process that does not outlive this one, however this one exits. */
+/** Spawns a process that is killed when this one exits. */
 export function spawnOwned(command: string, args: readonly string[], options: SpawnOptions): ChildProcess {
   return own(spawn(command, args, options));
 }
 
-/** Takes over a process that was started already. */
+/** Registers a running process to be killed when this one exits. */
 export function own<Child extends ChildProcess>(child: Child): Child {
   watchExit();
   children.add(child);
   child.once("close", () => children.delete(child));
-  // Whoever waits for it learns of it from its end.
+  // Callers detect the failure through the `close` event.
   child.on("error", () => children.delete(child));
   return child;
 }
 
-/** A new folder for data that does not outlive this process. */
+/** Creates a temporary directory that is removed when this process exits. */
 export async function ownedFolder(name: string): Promise<string> {
   watchExit();
   const folder = await mkdtemp(join(tmpdir(), `quorate-bench-${name}-`));
@@ -35,13 +35,13 @@ export async function ownedFolder(name: string): Promise<string> {
   return folder;
 }
 
-/** Removes a folder of {@link ownedFolder}. */
+/** Removes a directory that {@link ownedFolder} created. */
 export async function removeOwned(folder: string): Promise<void> {
   await rm(folder, { recursive: true, force: true });
   folders.delete(folder);
 }
 
-/** Kills a process and resolves when it is gone. */
+/** Kills a process and waits for it to exit. */
 export async function endOwned(child: ChildProcess): Promise<void> {
   if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
   const ended = new Promise<void>((resolve) => child.once("close", () => resolve()));
@@ -54,7 +54,7 @@ function watchExit(): void {
   watching = true;
   process.on("exit", () => {
     for (const child of children) child.kill("SIGKILL");
-    // The killed may still be writing for a moment.
+    // Killed processes may still be writing for a moment.
     for (const folder of folders) rmSync(folder, { recursive: true, force: true, maxRetries: MAX_RETRIES });
   });
 }

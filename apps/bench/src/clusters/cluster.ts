@@ -1,33 +1,33 @@
 /** The systems that are compared. */
 export type System = "quorate" | "etcd";
 
-/** One node of a cluster under measurement, a process of its own. */
+/** One node process of a cluster under test. */
 export interface StoreNode {
   readonly name: string;
-  /** Where its clients connect, `http://127.0.0.1:port`. */
+  /** The client URL, `http://127.0.0.1:port`. */
   readonly endpoint: string;
-  /** Where it shows its counters in Prometheus format. */
+  /** The URL of its Prometheus metrics. */
   readonly metricsUrl: string;
   readonly pid: number;
-  /** SIGKILL; resolves when the process is gone. */
+  /** Sends SIGKILL and waits for the process to exit. */
   kill(): Promise<void>;
-  /** SIGSTOP. */
+  /** Sends SIGSTOP. */
   pause(): void;
-  /** SIGCONT. */
+  /** Sends SIGCONT. */
   resume(): void;
 }
 
-/** A cluster under measurement: real processes with real disks on this machine. */
+/** A cluster under test: real processes with real disks on this machine. */
 export interface StoreCluster {
   readonly system: System;
   readonly nodes: readonly StoreNode[];
-  /** The node that decides, where a system has one; otherwise the first. */
+  /** The leader, or the first node if the system has no leader. */
   leader(): Promise<StoreNode>;
   /** Stops the nodes and removes their data. */
   close(): Promise<void>;
 }
 
-/** The one node of this name; throws if there is none. */
+/** Throws if no node has this name. */
 export function nodeNamed(cluster: StoreCluster, name: string): StoreNode {
   const found = cluster.nodes.find((node) => node.name === name);
   if (found === undefined) throw new Error(`${cluster.system} has no node ${name}`);

@@ -1,6 +1,6 @@
 import type { StoreCluster, System } from "./cluster.ts";
 
-/** How many operations the nodes of a cluster say they served well, and how many not, since they started. */
+/** The numbers of successful and failed operations that a cluster's nodes have counted since they started. */
 export interface Served {
   readonly well: number;
   readonly badly: number;
@@ -8,7 +8,7 @@ export interface Served {
 
 const SCRAPE_MS = 5_000;
 
-/** Asks every node of a cluster; h2load sees HTTP statuses only, and of those gRPC has one for good and bad. */
+/** Scrapes every node. h2load sees only the HTTP status, which in gRPC is the same for success and failure. */
 export async function servedBy(cluster: StoreCluster): Promise<Served> {
   const pages = (await scrape(cluster)).map((page) => servedIn(page, cluster.system));
   return pages.reduce((one, other) => ({ well: one.well + other.well, badly: one.badly + other.badly }));
@@ -56,7 +56,7 @@ function scrape({ nodes }: StoreCluster): Promise<string[]> {
   );
 }
 
-/** What one page of counters in Prometheus format says. */
+/** Extracts the operation counts from Prometheus text. */
 export function servedIn(page: string, system: System): Served {
   const { line, isWell } = lines[system];
   let [well, badly] = [0, 0];

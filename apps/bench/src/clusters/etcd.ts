@@ -7,10 +7,9 @@ import { connectEtcd, etcd, type StatusResponse } from "../etcd/api.ts";
 import { endOwned, ownedFolder, removeOwned, spawnOwned } from "./belongings.ts";
 import type { StoreCluster, StoreNode } from "./cluster.ts";
 
-/** How to start a cluster of etcd. */
 export interface EtcdOptions {
   readonly members: number;
-  /** What stands between the nodes; nothing by default. */
+  /** Routes peer traffic through these relays. By default the nodes connect directly. */
   readonly relays?: Relays;
 }
 
@@ -26,10 +25,10 @@ const STATUS_MS = 1_000;
 const POLL_MS = 50;
 const KILL_WITHIN_MS = 5_000;
 const LOG_LENGTH_MAX = 1_000;
-/** The default of 2 GiB ends long runs: etcd keeps the old revisions. It changes nothing else. */
+/** Long runs exceed the default quota of 2 GiB, because etcd keeps old revisions. The quota has no other effect. */
 const QUOTA_BYTES = 8 * 1024 ** 3;
 
-/** Starts etcd nodes e1, e2 and so on with its defaults, syncs included, and resolves when all know one leader. */
+/** Starts etcd nodes e1, e2, … with default settings, including fsync. Resolves when every node reports a leader. */
 export async function startEtcd({ members, relays }: EtcdOptions): Promise<StoreCluster> {
   const folder = await ownedFolder("etcd");
   const plans: Plan[] = [];
@@ -103,7 +102,7 @@ function startNode({ name, clientUrl, listenPeerUrl, peerUrl }: Plan, initial: s
   };
 }
 
-/** Every flag of etcd is also a variable. */
+/** etcd reads its flags from `ETCD_*` variables too, so those must not be inherited. */
 function withoutSettings(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("ETCD_")));
 }

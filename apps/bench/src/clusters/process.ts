@@ -1,13 +1,13 @@
 import { readFile } from "node:fs/promises";
 
 const MEBIBYTE = 1024 ** 2;
-/** What `sysconf(_SC_CLK_TCK)` is on every Linux that Node runs on. */
+/** The value of `sysconf(_SC_CLK_TCK)` on every Linux that Node.js runs on. */
 const TICKS_PER_SECOND = 100;
 
-/** Memory of a process that is resident, in MiB. */
+/** The resident memory of a process, in MiB. */
 export interface Memory {
   readonly residentMiB: number;
-  /** What of it shows files: the kernel's cache, which it takes back when somebody needs the room. */
+  /** The file-backed part: page cache, which the kernel reclaims under memory pressure. */
   readonly mappedMiB: number;
 }
 
@@ -22,7 +22,7 @@ export async function memoryOf(pid: number): Promise<Memory> {
   return { residentMiB: mebibytes("VmRSS"), mappedMiB: mebibytes("RssFile") };
 }
 
-/** The processor time that some processes have used since they started, in seconds. */
+/** The total CPU time of these processes since they started, in seconds. */
 export async function processorSecondsOf(pids: readonly number[]): Promise<number> {
   const all = await Promise.all(pids.map(processorSeconds));
   return all.reduce((sum, one) => sum + one, 0);
@@ -30,7 +30,7 @@ export async function processorSecondsOf(pids: readonly number[]): Promise<numbe
 
 async function processorSeconds(pid: number): Promise<number> {
   const stat = await readFile(`/proc/${pid}/stat`, "latin1");
-  // The name of the command, in parentheses, may hold anything; behind it the fields are plain numbers.
+  // The command name, in parentheses, may contain any character, so split only the fields after it.
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
 }

@@ -4,18 +4,16 @@ import { createCluster, freePort, type NodeProcess, within } from "@quorate/demo
 import type { Relays } from "../relays/relays.ts";
 import type { StoreCluster, StoreNode } from "./cluster.ts";
 
-/** How to start a cluster of quorate. */
 export interface QuorateOptions {
   readonly members: number;
-  /** What stands between the nodes; nothing by default. */
+  /** Routes peer traffic through these relays. By default the nodes connect directly. */
   readonly relays?: Relays;
 }
 
-/** A running cluster of quorate. */
 export interface QuorateCluster extends StoreCluster {
   /** Starts one more node that waits to be added. */
   standby(name: string): Promise<StoreNode>;
-  /** Starts a member again that was killed, where it was. It gets back what it missed, or not in the next minutes. */
+  /** Restarts a killed member on its old port. Unless `isRepaired` is set, its catch-up is delayed by ten minutes. */
   again(node: StoreNode, isRepaired: boolean): Promise<StoreNode>;
 }
 
@@ -24,7 +22,7 @@ const FLAGS = ["--machines", machine, "--log-level", "warn"];
 const READY_WITHIN_MS = 60_000;
 const UNREPAIRED = { QUORATE_UNSAFE_FAILPOINTS: "1", QUORATE_FAILPOINT: "repair-begin=sleep:600000" };
 
-/** Starts nodes n1, n2 and so on, as processes with the defaults of a user, and resolves when all are members. */
+/** Starts node processes n1, n2, … with default settings. Resolves when all are members. */
 export async function startQuorate({ members, relays }: QuorateOptions): Promise<QuorateCluster> {
   const cluster = await createCluster({ flags: FLAGS });
   const nodes: StoreNode[] = [];
@@ -61,7 +59,7 @@ export async function startQuorate({ members, relays }: QuorateOptions): Promise
   };
 }
 
-/** Clients of the harness go to where the node listens, past the relay that stands before its advertised address. */
+/** Benchmark clients connect to the listen address, bypassing the relay at the advertised address. */
 async function readyNode(node: NodeProcess, endpoint: string): Promise<StoreNode> {
   const { httpUrl } = await within(`${node.name} to become ready`, READY_WITHIN_MS, node.ready);
   if (node.pid === undefined) throw new Error(`${node.name} has no process`);

@@ -10,7 +10,7 @@ import {
 } from "@grpc/grpc-js";
 import { loadSync } from "@grpc/proto-loader";
 
-/** A key with its value as etcd answers it; numbers of 64 bits arrive as decimal texts. */
+/** A key-value pair in an etcd response. 64-bit integers are decimal strings. */
 export interface KeyValue {
   readonly key: string;
   readonly modRevision: string;
@@ -20,7 +20,7 @@ export interface KeyValue {
 
 export interface RangeRequest {
   readonly key: string;
-  /** With it every key from the first one to below this. */
+  /** The exclusive end of the range that starts at `key`. */
   readonly rangeEnd?: string;
   readonly limit?: string;
 }
@@ -50,7 +50,7 @@ export interface TxnRequest {
 
 export interface TxnResponse {
   readonly succeeded: boolean;
-  /** One for each operation of the list that was done. */
+  /** One for each operation of the branch that ran. */
   readonly responses: readonly { readonly responseRange?: RangeResponse }[];
 }
 
@@ -74,7 +74,7 @@ export interface StatusResponse {
 
 type Method<Request, Response> = MethodDefinition<Request, Response>;
 
-/** The calls of etcd that are measured, with their codecs. */
+/** The etcd RPCs that the benchmark uses, with their codecs. */
 export interface EtcdMethods {
   readonly Range: Method<RangeRequest, RangeResponse>;
   readonly Put: Method<PutRequest, object>;
@@ -97,7 +97,7 @@ export const etcd: EtcdMethods = {
 export interface EtcdConnection {
   /** Rejects with a gRPC `ServiceError`. */
   call<Request, Response>(method: Method<Request, Response>, request: Request, timeoutMs: number): Promise<Response>;
-  /** A call of a method that both sides stream; it ends with the connection, or with an error. */
+  /** Opens a bidirectional stream, which lasts until the connection closes or an error occurs. */
   stream<Request, Response>(method: Method<Request, Response>): ClientDuplexStream<Request, Response>;
   close(): void;
 }
@@ -113,7 +113,7 @@ export function connectEtcd(endpoint: string): EtcdConnection {
   const client = new Generic(new URL(endpoint).host, credentials.createInsecure(), {
     "grpc.use_local_subchannel_pool": 1,
     "grpc.enable_channelz": 0,
-    // etcd answers a range as a whole, however long it is.
+    // etcd returns a range in one message, regardless of its size.
     "grpc.max_receive_message_length": -1,
   });
   const streams = new Set<{ cancel(): void }>();

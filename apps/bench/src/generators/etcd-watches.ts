@@ -8,7 +8,7 @@ interface Watch {
   readonly fails: (error: Error) => void;
 }
 
-/** Watches of etcd, all of them on one stream, which begins with the first. */
+/** Multiplexes etcd watches on one stream, which is opened for the first watch. */
 export function etcdWatches(connection: EtcdConnection): (what: Watched, tell: Tell) => Promise<void> {
   const watches = new Map<string, Watch>();
   let stream: ReturnType<typeof begin> | undefined;

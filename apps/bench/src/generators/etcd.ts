@@ -4,7 +4,7 @@ import { etcdWatches } from "./etcd-watches.ts";
 import { type Driver, OPERATION_MS } from "./driver.ts";
 import { type Account, type Ledger, transferBy } from "./transfer.ts";
 
-/** etcd through grpc-js; a read-modify-write is a get and a transaction on what it found. */
+/** etcd through grpc-js. A read-modify-write is a get followed by a compare-and-swap transaction. */
 export function etcdDriver(endpoints: readonly string[]): Driver {
   const [endpoint] = endpoints;
   if (endpoint === undefined) throw new Error("at least one endpoint is required");
@@ -52,7 +52,7 @@ export function etcdDriver(endpoints: readonly string[]): Driver {
   };
 }
 
-/** The transaction that writes a key if nobody wrote it since the revision. */
+/** A transaction that writes a key only if it still has this revision. */
 export function swapOf(key: string, modRevision: string, value: Uint8Array): TxnRequest {
   return {
     compare: [{ target: "MOD", result: "EQUAL", key, modRevision }],

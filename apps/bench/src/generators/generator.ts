@@ -6,17 +6,14 @@ import { endOwned, own } from "../clusters/belongings.ts";
 import { type DriverOptions, OPERATION_MS } from "./driver.ts";
 import type { Filling, Load, LoadReport, Request, Response, Watching } from "./load.ts";
 
-/** A process that generates loads, one at a time, over connections that it keeps. */
+/** A process that runs loads, one at a time, over persistent connections. */
 export interface Generator {
-  /** Runs a load to its end; one report unless it was marked. */
+  /** Runs a load to completion. Returns one report per interval; see {@link mark}. */
   run(load: Load): Promise<readonly LoadReport[]>;
   preload(filling: Filling): Promise<LoadReport>;
-  /**
-   * Has so many watch from now on, in place of those that did. While some do, a load has one more report behind its own:
-   * what they were told.
-   */
+  /** Replaces the current watchers. While there are any, `run` appends a report of the events that they received. */
   watch(watching: Watching): Promise<void>;
-  /** From now on the running load is counted as another part. */
+  /** Starts a new measurement interval in the running load. */
   mark(): void;
   /** Ends the running load. */
   stop(): void;

@@ -1,14 +1,14 @@
-/** What one h2load process measured in its main duration. */
+/** The result of one h2load process, excluding its warm-up. */
 export interface H2loadReport {
   readonly perSecond: number;
   readonly requests: number;
-  /** Failed, errored or timed out, or answered with another HTTP status than 2xx. */
+  /** Requests that failed, timed out, or got a status other than 2xx. */
   readonly failed: number;
   readonly meanMs: number;
   readonly maxMs: number;
 }
 
-/** Reads what h2load printed. Throws where it is not the report of a whole run. */
+/** Parses h2load's output. Throws unless it reports a complete run. */
 export function parseH2load(output: string): H2loadReport {
   const finished = /^finished in [\d.]+\w+, ([\d.]+) req\/s/m.exec(output);
   const counts =
@@ -31,7 +31,7 @@ export function parseH2load(output: string): H2loadReport {
   };
 }
 
-/** What several processes measured side by side. */
+/** Combines the reports of concurrent processes. */
 export function together(reports: readonly H2loadReport[]): H2loadReport {
   const sum = (pick: (report: H2loadReport) => number): number =>
     reports.reduce((total, report) => total + pick(report), 0);
@@ -45,7 +45,7 @@ export function together(reports: readonly H2loadReport[]): H2loadReport {
   };
 }
 
-/** A duration as h2load prints it, such as 656us, 9.58ms, 1.20s or 1m. */
+/** Parses an h2load duration, such as 656us, 9.58ms, 1.20s or 1m. */
 export function milliseconds(text: string): number {
   const [, number, unit = ""] = /^([\d.]+)(us|ms|s|m|h)$/.exec(text) ?? [];
   const factor = { us: 0.001, ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }[unit];

@@ -4,7 +4,7 @@ import { within } from "@quorate/demo";
 import { ownedFolder, removeOwned, spawnOwned } from "../clusters/belongings.ts";
 import { type H2loadReport, parseH2load, together } from "./h2load-output.ts";
 
-/** One kind of request for a plain gRPC method: the same bytes again and again. */
+/** A unary gRPC request that h2load sends repeatedly. */
 export interface PlainCall {
   /** `http://host:port/package.Service/Method`. */
   readonly url: string;
@@ -12,11 +12,11 @@ export interface PlainCall {
   readonly message: Uint8Array;
 }
 
-/** A load of h2load processes. */
+/** A load that h2load processes generate. */
 export interface PlainLoad {
-  /** Each is repeated by a process of its own. */
+  /** Each call gets its own process. */
   readonly calls: readonly PlainCall[];
-  /** In all; the processes share it evenly. */
+  /** The total, divided evenly among the processes. */
   readonly inFlight: number;
   readonly warmUpMs: number;
   readonly measureMs: number;
@@ -24,7 +24,7 @@ export interface PlainLoad {
 
 const SLACK_MS = 20_000;
 
-/** Runs one h2load for each call, all at the same time, and adds up what they report. */
+/** Runs one h2load process per call concurrently, and combines their reports. */
 export async function runH2load(load: PlainLoad): Promise<H2loadReport> {
   const folder = await ownedFolder("h2load");
   try {
@@ -40,14 +40,14 @@ export async function runH2load(load: PlainLoad): Promise<H2loadReport> {
   }
 }
 
-/** A gRPC message as it travels: not compressed, its length, its bytes. */
+/** Adds the gRPC frame header: the compression flag (off) and the length. */
 export function framed(message: Uint8Array): Buffer {
   const head = Buffer.alloc(5);
   head.writeUInt32BE(message.length, 1);
   return Buffer.concat([head, message]);
 }
 
-/** How many of `inFlight` each of at most `processes` processes gets; none gets nothing. */
+/** Divides `inFlight` among at most `processes` processes, so that each gets at least one. */
 export function sharesOf(inFlight: number, processes: number): readonly number[] {
   const count = Math.min(inFlight, processes);
   const [least, more] = [Math.floor(inFlight / count), inFlight % count];

@@ -1,6 +1,6 @@
 import type { DriverOptions } from "./driver.ts";
 
-/** What one operation of a load is. */
+/** The operation that a load repeats. */
 export type Operation =
   | "put"
   /** A put with a new idempotency key. */
@@ -11,51 +11,52 @@ export type Operation =
   | "modify"
   /** Nine gets for each put. */
   | "mixed"
-  /** A read-modify-write of always the same key. */
+  /** A read-modify-write of a single hot key. */
   | "hot"
-  /** A put of a value that begins with the time at which it is sent, for those who watch. */
+  /** A put of a timestamped value, to measure watch latency. */
   | "dated"
-  /** A thousand keys with their values, in one page. */
+  /** A list of 1,000 keys with their values, in one page. */
   | "list"
-  /** All keys of the load, with their values. */
+  /** A list of all keys of the load, with their values. */
   | "all"
-  /** Money from one key to others. */
+  /** A transfer from one account to others. */
   | "transfer";
 
 /** The keys of a load: `prefix/0` to `prefix/(count - 1)`. */
 export interface Keys {
   readonly prefix: string;
   readonly count: number;
-  /** With zeros before them the numbers are so long, so that ten keys, a hundred and so on begin alike. */
+  /** Zero-pads the numbers to this width, so that each prefix selects a power of ten of keys. */
   readonly digits?: number;
 }
 
-/** A load on a store. */
 export interface Load {
   readonly operation: Operation;
-  /** Closed: each of so many loops begins an operation when its last one ended. Paced: begun by the clock. */
+  /**
+   * `closed`: each of `inFlight` loops starts an operation when its last one ends. `paced`: a fixed rate (open loop).
+   */
   readonly pace:
     | { readonly kind: "closed"; readonly inFlight: number }
     | { readonly kind: "paced"; readonly perSecond: number };
   readonly keys: Keys;
   readonly valueBytes: number;
-  /** Of a transfer: how many keys it changes. */
+  /** The number of keys that a transfer changes. */
   readonly accounts?: number;
   /** Puts of other keys that run beside the load. Only their failures are counted. */
   readonly background?: { readonly perSecond: number; readonly valueBytes: number };
-  /** Makes the choice of the keys repeatable. */
+  /** Makes the choice of keys reproducible. */
   readonly seed: number;
-  /** Before anything is counted. */
+  /** The time before the measurement starts. */
   readonly warmUpMs: number;
   readonly measureMs: number;
   /**
-   * What is under way at the end does not count, unless it may take so long: then it does, with the time that it takes. For
-   * operations that may outlast the time in which they are measured.
+   * If set, operations in flight at the end may take this long to finish, and are counted together with the extra time.
+   * Otherwise they are not counted. For operations that can outlast the measurement window.
    */
   readonly lastMs?: number;
 }
 
-/** The writing of every key once, which precedes a load. */
+/** The preload that writes every key once before a load. */
 export interface Filling {
   readonly what: "put" | "prepare";
   readonly keys: Keys;
@@ -64,45 +65,47 @@ export interface Filling {
   readonly withinMs: number;
 }
 
-/** Watches that stand while loads run. */
+/** The watches that stay open while loads run. */
 export interface Watching {
-  /** As many as numbers of their digits. */
+  /** `count` must be 10 to the power of `digits`. */
   readonly keys: Keys;
-  /** A power of ten: together they watch all the keys, each its share, or one that others watch too. None end those that stand. */
+  /**
+   * A power of ten, or 0 to close the current watchers. They divide the keys evenly; if there are more watchers than
+   * keys, several watch the same key.
+   */
   readonly watchers: number;
   readonly withinMs: number;
 }
 
-/** What became of a load, or of a part of it. */
+/** The result of a load, or of one of its intervals. */
 export interface LoadReport {
   readonly operations: number;
   readonly seconds: number;
-  /** Failed operations by what they failed with. */
+  /** The number of failed operations, by error. */
   readonly errors: Readonly<Record<string, number>>;
-  /** How often operations had to be begun again. */
   readonly retries: number;
   /** The longest time any loop went without a completed operation. */
   readonly longestGapMs: number;
-  /** The longest time in which no loop at all completed one. */
+  /** The longest time in which no loop completed an operation. */
   readonly longestSilenceMs: number;
   /** An HDR histogram of the latencies in µs, in the format of hdr-histogram-js. */
   readonly histogram: string;
-  /** Processor time that the generator used. */
+  /** The CPU time of the generator. */
   readonly processorSeconds: number;
 }
 
-/** What the parent process asks of a generator process. */
+/** A message from the parent to a generator process. */
 export type Request =
   | { readonly kind: "open"; readonly drivers: readonly DriverOptions[] }
   | { readonly kind: "run"; readonly load: Load }
   | { readonly kind: "fill"; readonly filling: Filling }
   | { readonly kind: "watch"; readonly watching: Watching }
-  /** From now on the load that runs is counted as another part. */
+  /** Starts a new measurement interval in the running load. */
   | { readonly kind: "mark" }
-  /** The load that runs ends. */
+  /** Ends the running load. */
   | { readonly kind: "stop" };
 
-/** What it answers: one report for each part of a load, and behind them one of what the watchers were told of it. */
+/** A generator's reply. `reports` has one entry per interval, then one for the watchers if there are any. */
 export type Response =
   | { readonly kind: "opened" }
   | { readonly kind: "done"; readonly reports: readonly LoadReport[] }

@@ -7,24 +7,23 @@ import { createRecorder, type Recorder } from "./recorder.ts";
 import { dated } from "./dated.ts";
 import { unreachable } from "../unreachable.ts";
 
-/** A load that runs. */
 export interface RunningLoad {
   readonly done: Promise<readonly LoadReport[]>;
   mark(): void;
   stop(): void;
 }
 
-/** Operations that a paced load may have in flight; one that would be more counts as failed. */
+/** The most operations in flight in a paced load. Further ones count as failed. */
 const PACED_IN_FLIGHT_MAX = 10_000;
 const TICK_MS = 1;
-/** Keys of one page. */
+/** The number of keys in one page. */
 const LISTED = 1_000;
-/** After a failure, so that a store that refuses at once is not drowned. */
+/** The delay after a failure, so that a store that fails fast is not flooded. */
 const REST_MS = 10;
-/** After the end a loop waits for its last answer, but not longer than an operation may take. */
+/** How long the loops may wait for their last responses after the load ends. */
 const END_WITHIN_MS = OPERATION_MS + 5_000;
 
-/** Begins a load; its loops are dealt out to the drivers in turn. */
+/** Starts a load. Its loops are assigned to the drivers round-robin. */
 export function runLoad(drivers: readonly Driver[], load: Load): RunningLoad {
   const state: State = {
     load,
@@ -61,7 +60,7 @@ interface State {
   readonly load: Load;
   readonly random: () => number;
   readonly value: Buffer;
-  /** Undefined while nothing is counted. */
+  /** Undefined during the warm-up. */
   recorder: Recorder | undefined;
   ended: boolean;
 }
@@ -79,7 +78,7 @@ async function loop(state: State, driver: Driver, index: number): Promise<void> 
   }
 }
 
-/** Latencies count from when an operation was due, so that a pause of the store shows in all that it held up. */
+/** Measures latency from the time an operation was due, to avoid coordinated omission. */
 async function paceOut(state: State, drivers: readonly Driver[], perSecond: number, startedAt: number): Promise<void> {
   const running = new Set<Promise<void>>();
   for (let begun = 0; !state.ended; await sleep(TICK_MS)) {
@@ -147,7 +146,7 @@ async function perform(driver: Driver, state: State): Promise<number | undefined
     case "hot":
       return await driver.modify(key, value, isOver);
     case "list": {
-      // With n digits behind it, a first digit begins 1 + 10 + … + 10^n of the keys.
+      // Each leading digit is a prefix of 1 + 10 + … + 10^n keys, where n is the number of digits after it.
       const first = 1 + Math.floor(random() * Math.max(1, Math.min(9, Math.floor(keys.count / LISTED) - 1)));
       return await noRetries(listed(driver, keyOf(keys, first), LISTED, LISTED));
     }
@@ -174,7 +173,7 @@ async function noRetries(operation: Promise<void>): Promise<0> {
   return 0;
 }
 
-/** Different keys, in the order in which they were drawn. */
+/** Picks distinct random keys. */
 function someOf(keys: Keys, count: number, random: () => number): readonly string[] {
   if (count > keys.count) throw new Error(`cannot pick ${count} distinct keys out of ${keys.count}`);
   const drawn = new Set<number>();
@@ -182,7 +181,7 @@ function someOf(keys: Keys, count: number, random: () => number): readonly strin
   return [...drawn].map((index) => keyOf(keys, index));
 }
 
-/** Writes every key once, again where that failed; rejects when it takes too long. */
+/** Writes every key once, retrying failures. Rejects on timeout. */
 export async function fill(drivers: readonly Driver[], filling: Filling): Promise<LoadReport> {
   const { keys, what, valueBytes, inFlight, withinMs } = filling;
   const value = valueOf(valueBytes);
@@ -227,7 +226,7 @@ export async function fill(drivers: readonly Driver[], filling: Filling): Promis
   }
 }
 
-/** The name of a key of a load; what all of them begin with if there is no number. */
+/** The key with this index, or the common prefix of all keys if the index is "". */
 export function keyOf({ prefix, digits = 0 }: Keys, index: number | ""): string {
   return `${prefix}/${index === "" ? "" : String(index).padStart(digits, "0")}`;
 }
@@ -238,7 +237,7 @@ function driverFor(drivers: readonly Driver[], index: number): Driver {
   return driver;
 }
 
-/** Bytes that no store can compress away. */
+/** Returns incompressible bytes. */
 function valueOf(bytes: number): Buffer {
   const random = randomNumbers(bytes);
   const value = Buffer.alloc(bytes);
@@ -246,7 +245,7 @@ function valueOf(bytes: number): Buffer {
   return value;
 }
 
-/** Numbers in [0, 1) that are the same for the same seed (a multiplicative congruential generator). */
+/** A seeded multiplicative congruential generator of numbers in [0, 1). */
 function randomNumbers(seed: number): () => number {
   const modulus = 2_147_483_647;
   let state = (Math.abs(Math.trunc(seed)) % (modulus - 1)) + 1;

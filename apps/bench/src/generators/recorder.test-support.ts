@@ -1,6 +1,6 @@
 import type { LoadReport } from "./load.ts";
 
-/** The report of a load that was not marked. */
+/** The report of a load with a single interval. */
 export function onlyReport(reports: readonly LoadReport[]): LoadReport {
   const [report] = reports;
   if (report === undefined || reports.length > 1) throw new Error(`${reports.length} reports`);

@@ -3,16 +3,16 @@ import type { LoadReport } from "./load.ts";
 
 const MICROSECONDS = 1_000;
 
-/** Counts what the loops of a load do. All times are milliseconds of one clock. */
+/** Records the results of a load's loops. All times are in milliseconds, on one clock. */
 export interface Recorder {
-  /** A loop completed an operation that began, or was to begin, at `startedAt`. */
+  /** Records an operation that started, or was due to start, at `startedAt`. */
   done(loop: number, startedAt: number, now: number, retries: number): void;
   fail(error: unknown): void;
-  /** Ends the part that is counted and begins the next. */
+  /** Ends the current interval and starts the next. */
   mark(now: number): void;
-  /** Ends the last part; what fails later still counts as failed in it, what succeeds later does not count. */
+  /** Ends the last interval. Later failures still count in it; later successes do not. */
   end(now: number): void;
-  /** A report for each part. */
+  /** One report per interval. */
   reports(): readonly LoadReport[];
 }
 
@@ -25,12 +25,12 @@ interface Part {
   retries: number;
   longestGapMs: number;
   longestSilenceMs: number;
-  /** Both 0 until it ends. */
+  /** This and the CPU time are 0 until the interval ends. */
   seconds: number;
   processorSeconds: number;
 }
 
-/** A recorder of so many loops, whose first part begins now. */
+/** Creates a recorder whose first interval begins at `startedAt`. */
 export function createRecorder(loops: number, startedAt: number): Recorder {
   const lastAt = Array.from<number>({ length: loops }).fill(startedAt);
   let anyAt = startedAt;
@@ -42,7 +42,7 @@ export function createRecorder(loops: number, startedAt: number): Recorder {
     part.longestSilenceMs = Math.max(part.longestSilenceMs, now - anyAt);
   };
   const close = (now: number): void => {
-    // A loop that still waits has its gap all the same.
+    // Count the gap of each loop that is still waiting.
     for (const loop of lastAt.keys()) gap(loop, now);
     const { user, system } = process.cpuUsage(part.processorStart);
     part.seconds = (now - part.startedAt) / 1_000;
@@ -76,7 +76,6 @@ export function createRecorder(loops: number, startedAt: number): Recorder {
   };
 }
 
-/** Latencies of a report, or of several together. */
 export interface Latencies {
   readonly meanMs: number;
   readonly p50Ms: number;
@@ -85,7 +84,7 @@ export interface Latencies {
   readonly maxMs: number;
 }
 
-/** What the histogram of a report says. */
+/** Decodes the histogram of a report. */
 export function latenciesOf({ histogram }: LoadReport): Latencies {
   const decoded = decodeFromCompressedBase64(histogram);
   const at = (percentile: number): number => decoded.getValueAtPercentile(percentile) / MICROSECONDS;
@@ -98,7 +97,7 @@ export function latenciesOf({ histogram }: LoadReport): Latencies {
   };
 }
 
-/** What a failure is counted as: the reason and outcome of quorate, the code of gRPC, or the message. */
+/** The label under which a failure is counted: quorate's reason and outcome, the gRPC code, or the message. */
 export function labelOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const { reason, outcome, code } = error as { reason?: string; outcome?: string; code?: string | number };

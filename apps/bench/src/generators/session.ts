@@ -2,7 +2,7 @@ import { connect } from "@quorate/client";
 import { type Driver, type Listed, OPERATION_MS, TTL_SECONDS } from "./driver.ts";
 import { transferred } from "./transfer.ts";
 
-/** The client a user of quorate would use. */
+/** quorate through `@quorate/client`. */
 export function sessionDriver(endpoints: readonly string[]): Driver {
   const client = connect({ endpoints, timeoutMs: OPERATION_MS });
   return {
@@ -55,7 +55,7 @@ export function sessionDriver(endpoints: readonly string[]): Driver {
   };
 }
 
-/** A client at each endpoint, used in turn. It only does what is done to single keys. */
+/** One client per endpoint. Single-key operations use them round-robin; all others use the first. */
 export function sessionsDriver(endpoints: readonly string[]): Driver {
   const drivers = endpoints.map((endpoint) => sessionDriver([endpoint]));
   let turn = 0;

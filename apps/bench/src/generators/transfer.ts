@@ -1,25 +1,25 @@
 import { OPERATION_MS } from "./driver.ts";
 
-/** A balance is the first eight bytes of a value, so whatever an account was filled with is one. */
+/** The balance is the first eight bytes of a value, so any preloaded value is a valid account. */
 const BALANCE_BYTES = 8;
 
-/** An account as it was read, or as it is to become. */
+/** An account as it was read, or as it will be written. */
 export interface Account {
   readonly name: string;
   readonly value: Uint8Array;
-  /** Another one as soon as it is written. */
+  /** Changes with every write. */
   readonly revision: string;
 }
 
-/** A store with transactions that compare revisions. Both calls take one trip. */
+/** A store with transactions that compare revisions. Each method takes one round trip. */
 export interface Ledger {
-  /** Reads accounts at one instant. */
+  /** Reads the accounts atomically. */
   read(names: readonly string[]): Promise<readonly Account[]>;
-  /** Writes the accounts if all have their revisions still; otherwise resolves with what there is now. */
+  /** Writes the accounts if their revisions are unchanged; otherwise resolves with their current state. */
   swap(accounts: readonly Account[]): Promise<readonly Account[] | undefined>;
 }
 
-/** Moves money as any client does that has only comparisons: again, on what is there now, while others are faster. */
+/** Moves money with compare-and-swap, and retries on the current state after each conflict. */
 export async function transferBy(
   ledger: Ledger,
   names: readonly string[],
@@ -49,7 +49,7 @@ export function transferred(values: readonly Uint8Array[]): readonly Buffer[] {
   });
 }
 
-/** What is in some accounts together, which no transfer changes. */
+/** The sum of the balances, which transfers must preserve. */
 export function totalOf(values: readonly Uint8Array[]): bigint {
   return BigInt.asIntN(
     8 * BALANCE_BYTES,

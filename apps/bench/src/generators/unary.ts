@@ -3,10 +3,10 @@ import { clients, type ListResponseReceived, type TxnRequest, type TxnResponseRe
 import { type Driver, type Listed, OPERATION_MS } from "./driver.ts";
 import { type Account, type Ledger, transferBy } from "./transfer.ts";
 
-/** The most that a node lists at once, where the values are small. */
+/** The largest page that a node returns for small values. */
 const PAGE = 10_000;
 
-/** What any gRPC client in any language does: a call for each operation, in turn to each endpoint. */
+/** quorate through a generic gRPC client: one unary call per operation, round-robin over the endpoints. */
 export function unaryDriver(endpoints: readonly string[]): Driver {
   const stubs = endpoints.map((endpoint) => {
     const { host } = new URL(endpoint);

@@ -6,27 +6,27 @@ import type { Keys, LoadReport, Watching } from "./load.ts";
 import { keyOf } from "./loops.ts";
 import { createRecorder, type Recorder } from "./recorder.ts";
 
-/** Watchers that stand. */
+/** A set of established watches. */
 export interface Watchers {
   /**
-   * Counts what they are told of a load of dated puts after its warm-up, until each has the last state of all its keys.
-   * Latencies are those from the sending of a put until a watcher hears of it.
+   * Records the events of a load of timestamped puts, from the end of its warm-up until every watcher has the final
+   * state of its keys. Latency is the time from sending a put to receiving its event.
    */
   hear(warmUpMs: number, load: Promise<unknown>): Promise<LoadReport>;
   close(): void;
 }
 
 interface Watcher {
-  /** The date of the last state that it was told, by key. */
+  /** The timestamp of the last value received, by key. */
   readonly known: Map<string, number>;
-  /** The dates that it still has to hear of. */
+  /** The timestamps of the final values that have not arrived yet. */
   readonly missing: Map<string, number>;
 }
 
-/** After a load all watchers have to know the last states within this. */
+/** How long after a load the final values may take to reach all watchers. */
 const LAST_WITHIN_MS = 10_000;
 
-/** Begins so many watches with one client, which is theirs from now on; resolves when all stand. */
+/** Starts the watches and takes ownership of the driver. Resolves when all are established. */
 export async function startWatchers(
   driver: Driver,
   { keys, watchers, withinMs }: Watching,
@@ -58,7 +58,7 @@ export async function startWatchers(
     complete = Promise.withResolvers();
     for (const { key, value } of last) {
       const date = dateOf(value);
-      // Of what was there before them not every system tells.
+      // Not every system reports values that predate the watch.
       if (!(date >= startedAt && date <= performance.now())) continue;
       for (const watcher of byRange.get(key.slice(0, rangeLength)) ?? []) {
         if (watcher.known.get(key) === date) continue;
@@ -91,7 +91,7 @@ export async function startWatchers(
   };
 }
 
-/** What each of the watchers watches: with fewer than there are keys what the names of some begin with. */
+/** The key that each watcher watches, or its prefix if there are fewer watchers than keys. */
 export function rangesOf(keys: Keys, watchers: number): readonly string[] {
   const digits = Math.min(keys.digits ?? 0, Math.round(Math.log10(watchers)));
   const numbered = { ...keys, digits };

@@ -8,7 +8,8 @@ import { sessionDriver, sessionsDriver } from "./session.ts";
 import { unaryDriver } from "./unary.ts";
 import { startWatchers, type Watchers } from "./watchers.ts";
 
-// A load generator: a process of its own, so that it shares no event loop with the harness. It ends with its parent.
+// A load generator. It is a separate process so that it shares no event loop with the harness, and exits with its
+// parent.
 
 let options: readonly DriverOptions[] = [];
 let drivers: readonly Driver[] = [];
@@ -27,7 +28,7 @@ process.on("message", (request: Request) => {
     },
   );
 });
-// A terminal sends Ctrl-C to the whole group; the parent says when it is over.
+// A terminal sends Ctrl-C to the whole process group; only the parent stops this process.
 process.on("SIGINT", () => undefined);
 
 async function answer(request: Request): Promise<Response | undefined> {
@@ -62,7 +63,7 @@ async function run(load: Load): Promise<readonly LoadReport[]> {
   return [...reports, told];
 }
 
-/** The watchers have a client of their own. */
+/** The watchers use a separate client. */
 async function watch(watching: Watching): Promise<void> {
   watchers?.close();
   watchers = undefined;

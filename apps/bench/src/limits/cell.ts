@@ -4,7 +4,7 @@ import { sizeInWords } from "../workloads/throughput.ts";
 import { BATCHES, batchRate, syncRate } from "./disk-rates.ts";
 import { echoRates } from "./echo-rates.ts";
 
-/** What stands for a limit among the contenders. */
+/** The contender names of the component limits. */
 export const limits = {
   unary: "limit: unary echo",
   plain: "limit: unary echo, h2load",
@@ -15,7 +15,7 @@ export const limits = {
 
 const MEASURE_MS = 800;
 
-/** What the machine itself can do with values of this size: the parts that every system is made of. */
+/** Measures the components that every system builds on (gRPC, LevelDB, fsync) with values of this size. */
 export function limitsCell(valueBytes: number): Cell {
   return {
     id: `limits/${sizeInWords(valueBytes).replace(" ", "")}`,

@@ -3,12 +3,12 @@ import { join } from "node:path";
 import { Level } from "level";
 import { ownedFolder, removeOwned } from "../clusters/belongings.ts";
 
-/** The sizes of the batches that are measured. */
+/** The batch sizes to measure. */
 export const BATCHES: readonly number[] = [64, 256, 1024];
 
 const KEYS = 1_000_000;
 
-/** How often a second a write of so many bytes can be made durable, one after the other. */
+/** Measures sequential synced writes per second. */
 export async function syncRate(valueBytes: number, measureMs: number): Promise<number> {
   const folder = await ownedFolder("sync");
   const file = openSync(join(folder, "file"), "a");
@@ -16,7 +16,7 @@ export async function syncRate(valueBytes: number, measureMs: number): Promise<n
     const bytes = Buffer.alloc(valueBytes, 1);
     const startedAt = performance.now();
     let count = 0;
-    // Nothing else happens in this process meanwhile.
+    // Blocking is harmless: this process has nothing else to do meanwhile.
     for (; performance.now() - startedAt < measureMs; count++) {
       writeSync(file, bytes);
       fdatasyncSync(file);
@@ -28,7 +28,7 @@ export async function syncRate(valueBytes: number, measureMs: number): Promise<n
   }
 }
 
-/** How many puts a second LevelDB takes in synced batches of so many, one batch after the other. */
+/** Measures LevelDB puts per second in sequential synced batches of `size`. */
 export async function batchRate(size: number, valueBytes: number, measureMs: number): Promise<number> {
   const folder = await ownedFolder("level");
   const level = new Level<string, Buffer>(join(folder, "level"), { valueEncoding: "buffer" });

@@ -11,18 +11,18 @@ const server = fileURLToPath(new URL(`./echo-server${extname(import.meta.url)}`,
 const START_WITHIN_MS = 10_000;
 const END_WITHIN_MS = 10_000;
 const UNARY_IN_FLIGHT = 256;
-/** Items that travel in one message of the stream, and messages that are on their way. */
+/** The items per stream message, and the messages in flight. */
 const ITEMS_IN_MESSAGE = 64;
 const MESSAGES_IN_FLIGHT = 16;
 
-/** Items a second; of the plain calls also when h2load makes them, if it is there. */
+/** Items per second. `plain` is the unary rate under h2load, if that is installed. */
 export interface EchoRates {
   readonly unary: number;
   readonly plain: number | undefined;
   readonly stream: number;
 }
 
-/** What grpc-js can do on this machine when nothing has to be done, with one process on each side. */
+/** Measures the throughput of grpc-js with an echo handler, one client process and one server process. */
 export async function echoRates(valueBytes: number, measureMs: number, hasH2load: boolean): Promise<EchoRates> {
   const child = own(fork(server, [], { stdio: ["ignore", "ignore", "inherit", "ipc"] }));
   try {
@@ -89,7 +89,7 @@ async function streamRate(client: Client, bytes: Buffer, measureMs: number): Pro
   }
 }
 
-/** How often a second something can be done with so many of it in flight, after as long again for warming up. */
+/** Measures calls of `act` per second at this concurrency, after a warm-up of the same length. */
 async function rateOf(inFlight: number, measureMs: number, act: () => Promise<void>): Promise<number> {
   const countFrom = performance.now() + measureMs;
   const endAt = countFrom + measureMs;

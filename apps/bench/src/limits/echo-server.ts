@@ -1,7 +1,7 @@
 import { Server, ServerCredentials, type ServerDuplexStream, type handleUnaryCall } from "@grpc/grpc-js";
 import { echo } from "./echo.ts";
 
-// A process that serves the echo on a port it tells its parent, and ends with it.
+// The echo server process. It sends its port to its parent, and exits with it.
 
 const unary: handleUnaryCall<Buffer, Buffer> = (call, done) => done(null, call.request);
 

@@ -14,7 +14,7 @@ function method(name: string, isStream: boolean): MethodDefinition<Buffer, Buffe
   };
 }
 
-/** A service that answers every message with itself, and has nothing to encode. */
+/** A service that echoes raw bytes, without serialization. */
 export const echo: {
   readonly Unary: MethodDefinition<Buffer, Buffer>;
   readonly Stream: MethodDefinition<Buffer, Buffer>;

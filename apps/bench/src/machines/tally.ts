@@ -1,7 +1,7 @@
 import { defineMachine } from "@quorate/machine";
 import { z } from "zod";
 
-/** A count, with a text beside it that makes the register as large as the values of the other workloads. */
+/** A counter, padded so that its register is as large as the values of the other workloads. */
 interface Tally {
   readonly count: number;
   readonly padding: string;
@@ -14,7 +14,7 @@ export default defineMachine({
   name: "tally",
   initial,
   transitions: {
-    /** Makes the register about so many bytes long. */
+    /** Pads the register to about `bytes` bytes. */
     fill: {
       input: z.object({ bytes: z.int().min(0) }),
       apply: (state, { bytes }) => ({ state: { ...state, padding: "x".repeat(Math.max(0, bytes - 28)) } }),

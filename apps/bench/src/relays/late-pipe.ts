@@ -5,24 +5,23 @@ interface Parcel {
   readonly dueAt: number;
 }
 
-/** A timer may come this much too late, so the rest is waited for turn by turn. */
+/** A timer may fire this late, so the rest of a delay is polled on each turn of the event loop. */
 const TIMER_SLACK_MS = 2;
-/** The nap of such a turn: to spin would take one of the processors from the nodes that are measured. */
+/** The sleep in each such turn. Spinning would take a CPU from the nodes under test. */
 const NAP_MS = 0.1;
-/** Nobody wakes who naps here. */
+/** Never notified, so that `Atomics.wait` on it is a plain sleep. */
 const BED = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-/** Bytes on their way before the source is no longer read; more than a link of the greatest delay holds. */
+/** The most queued bytes before the source is paused; more than is in flight on the link with the longest delay. */
 const WAITING_BYTES_MAX = 16 * 1024 ** 2;
 
-/** What one direction of a connection does to its bytes now. */
+/** The current impairment of one direction of a connection. */
 export interface Impairment {
-  /** They arrive so much later. */
   readonly delayMs: number;
-  /** They never arrive, and nobody hears of it. */
+  /** Whether bytes are dropped silently. */
   readonly isCut: boolean;
 }
 
-/** Carries the bytes of one socket to another, as late as the impairment at that moment says, to a tenth of a ms. */
+/** Forwards bytes from one socket to another with the current impairment. Delays are accurate to 0.1 ms. */
 export function carryLate(from: Socket, to: Socket, impairment: () => Impairment): void {
   const waiting: Parcel[] = [];
   let waitingBytes = 0;

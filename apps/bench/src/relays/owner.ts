@@ -1,6 +1,6 @@
 import { readdir, readFile, readlink } from "node:fs/promises";
 
-/** Which of these processes opened the loopback connection from `port` to `toPort`. Linux only: it asks /proc. */
+/** Which of these processes opened the loopback connection from `port` to `toPort`. Linux only: it reads /proc. */
 export async function ownerOf(port: number, toPort: number, pids: Iterable<number>): Promise<number | undefined> {
   const inode = inodeIn(await readFile("/proc/net/tcp", "latin1"), port, toPort);
   if (inode === undefined) return undefined;

@@ -3,19 +3,19 @@ import { carryLate, type Impairment } from "./late-pipe.ts";
 import { ownerOf } from "./owner.ts";
 
 /**
- * Relays in front of the nodes of a cluster, at the addresses that the nodes tell each other. Which node a connection
- * comes from is found out by asking the kernel whose it is; what does not come from a node is carried as it is.
+ * TCP proxies at the advertised addresses of a cluster's nodes. The source node of a connection is looked up in /proc.
+ * Connections from other processes are forwarded unchanged.
  */
 export interface Relays {
-  /** Opens the relay of a node that listens at this port; resolves with the URL that leads through it. */
+  /** Opens the relay for a node that listens on this port, and resolves with the relay's URL. */
   front(node: string, port: number): Promise<string>;
-  /** Names the process of a node. To be called before it connects to anybody. */
+  /** Registers the process of a node. Call it before the node connects to a peer. */
   know(node: string, pid: number): void;
-  /** From now on bytes between two nodes arrive so much later, each way. */
+  /** Sets the one-way delay between two nodes, in both directions. */
   delay(one: string, other: string, delayMs: number): void;
-  /** From now on nothing arrives at this node from others or at others from it, and nobody hears of it. */
+  /** Silently drops all traffic between this node and its peers. */
   isolate(node: string): void;
-  /** Ends the isolation; what was cut is reset, so that it is opened again. */
+  /** Ends the isolation, and resets the affected connections so that the nodes reconnect. */
   rejoin(): void;
   close(): void;
 }
@@ -26,7 +26,6 @@ interface Connection {
   readonly sockets: readonly Socket[];
 }
 
-/** Relays without a node yet. */
 export function createRelays(): Relays {
   const names = new Map<number, string>();
   const delays = new Map<string, number>();
@@ -56,7 +55,7 @@ export function createRelays(): Relays {
     ] as const) {
       one.on("close", () => {
         connections.delete(connection);
-        // Behind a cut the other side is not told.
+        // A close does not cross a partition.
         if (!isCut(connection)) other.destroy();
       });
     }

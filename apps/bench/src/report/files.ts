@@ -2,32 +2,32 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "
 import { join } from "node:path";
 import type { CellResult } from "../samples/sample.ts";
 
-/** Writes a file of the results; makes the folder if need be. */
+/** Writes a result file, creating the directory if needed. */
 export function writeResult(folder: string, name: string, content: string): void {
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, name), content);
 }
 
-/** Adds a finished cell to the file that a later run continues. */
+/** Appends a finished cell to the file from which a later run resumes. */
 export function keepCell(folder: string, name: string, result: CellResult): void {
   const file = join(folder, name);
   mkdirSync(folder, { recursive: true });
   const before = existsSync(file) ? readFileSync(file, "utf8") : "";
-  // Without a line that was cut off, which would spoil the next one.
+  // Drop a truncated last line, which would corrupt the new one.
   const whole = before.slice(0, before.lastIndexOf("\n") + 1);
   writeFileSync(`${file}.new`, `${whole}${JSON.stringify(result)}\n`);
   renameSync(`${file}.new`, file);
 }
 
-/** The cells that are kept in a file; none if there is no such file. */
+/** The cells saved in a file; empty if the file does not exist. */
 export function keptCells(folder: string, name: string): readonly CellResult[] {
   const file = join(folder, name);
   return existsSync(file) ? parseKept(readFileSync(file, "utf8"), file) : [];
 }
 
 /**
- * Reads lines of finished cells. A last line without an end was being written when the run broke off, and does not
- * count; any other line that is not a cell is an error that names it.
+ * Parses one finished cell per line. An unterminated last line comes from an interrupted run and is ignored; any other
+ * invalid line throws.
  */
 export function parseKept(text: string, file: string): readonly CellResult[] {
   const lines = text.split("\n");

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { cpus, loadavg, release, totalmem } from "node:os";
 import type { Tools } from "../workloads/cell.ts";
 
-/** What a figure depends on besides the programs. */
+/** The environment in which the results were measured. */
 export interface MachineFacts {
   readonly processor: string;
   readonly cores: number;
@@ -15,11 +15,10 @@ export interface MachineFacts {
   readonly etcd: string | undefined;
   readonly h2load: string | undefined;
   readonly startedAt: string;
-  /** Processes that ran or waited for a processor in the minute before. */
+  /** The one-minute load average before the run. */
   readonly loadBefore: number;
 }
 
-/** The facts of this machine. */
 export function machineFacts(tools: Tools): MachineFacts {
   const processors = cpus();
   const manifest = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8")) as {
@@ -39,7 +38,7 @@ export function machineFacts(tools: Tools): MachineFacts {
   };
 }
 
-/** Finds the programs of others; undefined for one that is not installed. */
+/** The versions of the external programs; undefined for one that is not installed. */
 export function findTools(): Tools {
   return { etcd: firstLine("etcd", ["--version"]), h2load: firstLine("h2load", ["--version"]) };
 }

@@ -1,19 +1,19 @@
-/** A rate for people: whole numbers, in groups of three digits. */
+/** Formats a rate with thousands separators, and with one decimal below 10. */
 export function rate(value: number): string {
   return grouped(value < 10 ? Number(value.toFixed(1)) : Math.round(value));
 }
 
-/** A duration in ms for people, with three digits that say something. */
+/** Formats milliseconds with at least three significant digits. */
 export function duration(ms: number): string {
   return `${ms >= 100 ? grouped(Math.round(ms)) : ms.toPrecision(3)} ms`;
 }
 
-/** A ratio for people. */
+/** Formats a ratio. */
 export function times(value: number): string {
   return `${value.toFixed(value < 10 ? 2 : 1)} x`;
 }
 
-/** A share of one for people. */
+/** Formats a fraction as a percentage. */
 export function percent(value: number): string {
   return `${(value * 100).toFixed(value < 0.1 ? 1 : 0)} %`;
 }

@@ -12,7 +12,7 @@ const colors: Readonly<Record<string, string>> = {
   [contenders.etcdUnary]: "#ca6f1e",
 };
 
-/** The picture of a run: operations a second of every contender, a group for each cell. */
+/** The chart of a run: each contender's throughput, grouped by cell. */
 export function pictureOf(results: Results): string {
   const groups = [...results].flatMap(([cell, samples]): BarGroup[] => {
     const bars = Object.entries(colors).flatMap(([label, color]): Bar[] => {

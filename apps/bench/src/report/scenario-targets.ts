@@ -133,7 +133,9 @@ const manyKeysTargets: readonly Target[] = [
   },
 ];
 
-/** The targets of shared keys, faults, lists, watches, transactions, distance, size and change. */
+/**
+ * The targets for shared keys, faults, lists, watches, transactions, wide-area latency, scale and membership changes.
+ */
 export const scenarioTargets: readonly Target[] = [
   ...faultTargets,
   ...sharedTargets,

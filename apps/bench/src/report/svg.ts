@@ -1,6 +1,6 @@
 import { rate } from "./numbers.ts";
 
-/** One bar of a picture. */
+/** One bar of a chart. */
 export interface Bar {
   readonly label: string;
   readonly value: number;
@@ -23,7 +23,7 @@ const GAP = 4;
 const TITLE = 30;
 const HEAD = 50;
 
-/** A picture of groups of bars, below each other; every group has a scale of its own, and lines show least and most. */
+/** Draws groups of horizontal bars. Each group has its own scale, and a line spans each bar's minimum and maximum. */
 export function svgOf(title: string, groups: readonly BarGroup[]): string {
   let y = HEAD;
   const parts = groups.map((group) => {

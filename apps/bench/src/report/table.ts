@@ -1,4 +1,4 @@
-/** A table as text: the first row is the head, the first column is aligned to the left, the others to the right. */
+/** Formats a table whose first row is the header. The first column is left-aligned, the others right-aligned. */
 export function table(rows: readonly (readonly string[])[]): string {
   const [head, ...body] = rows;
   if (head === undefined) return "";

@@ -2,28 +2,28 @@ import { contenders } from "../workloads/contenders.ts";
 import type { Results } from "./results.ts";
 import { greatest, median, paired, ratios, series } from "../samples/statistics.ts";
 
-/** What has to be shown, as a bound on something that is computed from the samples of one run. */
+/** A performance target: a bound on a value that is computed from the samples of one run. */
 export interface Target {
   readonly measure: string;
   readonly sense: "at least" | "at most";
   readonly required: number;
-  /** What would be better still. */
+  /** A stretch goal beyond `required`. */
   readonly aim?: number;
   readonly unit: "x" | "/s" | "ms" | "failed";
-  /** By repetition; empty where the cells were not measured. */
+  /** The value for each repetition; empty if the cells were not measured. */
   values(results: Results): ReadonlyMap<number, number>;
 }
 
-/** How a target came out. */
+/** The result of evaluating a target. */
 export interface Verdict {
   readonly target: Target;
-  /** The median over the repetitions; undefined where it was not measured. */
+  /** The median over the repetitions; undefined if it was not measured. */
   readonly value: number | undefined;
   readonly repetitions: number;
   readonly verdict: "met" | "aim met" | "MISSED" | "not measured";
 }
 
-/** Judges every target by a run. */
+/** Evaluates every target against the results of a run. */
 export function judge(targets: readonly Target[], results: Results): readonly Verdict[] {
   return targets.map((target) => {
     const values = [...target.values(results).values()];
@@ -54,8 +54,8 @@ const etcdAtBest = (results: Results, cell: string): ReadonlyMap<number, number>
   greatest(ETCD.map((contender) => ratesOf(results, cell, contender)));
 
 /**
- * What h2load could get out of etcd's get and transaction: it cannot send what depends on an answer, so this is one get
- * and one put after the other.
+ * Estimates etcd's read-modify-write rate under h2load as a get followed by a put, because h2load cannot send a request
+ * that depends on a response. Uses the grpc-js rate if that is higher.
  */
 const etcdModifyAtBest = (results: Results): ReadonlyMap<number, number> =>
   greatest([

@@ -7,11 +7,11 @@ import { errorsIn, greatest, median, medianOf, ratios, series } from "../samples
 import { table } from "./table.ts";
 import type { Target, Verdict } from "./targets.ts";
 
-/** A copy of each value goes to three disks. */
+/** Each value is written to three disks. */
 const COPIES = 3;
 const NONE = "-";
 
-/** A line for a sample, as it is measured. */
+/** Formats a sample as a progress line. */
 export function sampleLine(cell: string, { contender, repetition, metrics, errors }: Sample): string {
   const numbers = Object.entries(metrics)
     .filter(([name, value]) => shown.has(name) && !(name === "retries" && value === 0))
@@ -47,7 +47,7 @@ export function throughputText(results: Results): string {
   return rows.length === 0 ? "" : table([head, ...rows]);
 }
 
-/** The medians of every other cell: a row for each number. */
+/** The medians of all other cells: a row for each metric. */
 export function otherText(results: Results): string {
   const rows = [...results]
     .filter(([cell]) => !isThroughput(cell))
@@ -64,7 +64,7 @@ export function otherText(results: Results): string {
   return rows.length === 0 ? "" : table([["cell", "contender", "median"], ...rows]);
 }
 
-/** What the targets came to; of those that were not measured their number only. */
+/** Formats the verdicts. Targets that were not measured are only counted. */
 export function verdictText(verdicts: readonly Verdict[]): string {
   const rows = verdicts.flatMap(({ target, value, repetitions, verdict }) => {
     if (value === undefined) return [];
@@ -94,7 +94,7 @@ function isThroughput(cell: string): boolean {
   return /^(put|get|modify|mixed|hot|list|txn|shared|app)\//.test(cell);
 }
 
-/** Of every load, but not what such a cell is about; they are in the JSON. */
+/** Metrics that every load has, but that are secondary in these cells. They appear only in the JSON. */
 const minor = new Set(["failed", "retries", "longestGapMs", "longestSilenceMs", "generatorCores", "meanMs", "p90Ms"]);
 
 function throughputRow(results: Results, cell: string, samples: readonly Sample[], contender: string): string[] {
@@ -126,7 +126,10 @@ function throughputRow(results: Results, cell: string, samples: readonly Sample[
   ];
 }
 
-/** Writes of a session as a share of what LevelDB alone does, three copies counted; else of what grpc-js alone does. */
+/**
+ * Throughput as a share of its component limit: LevelDB (counting three replicas) for session writes, otherwise
+ * grpc-js.
+ */
 function limitShare(results: Results, cell: string, contender: string, perSecond: number | undefined): string {
   const [operation = "", , size = ""] = cell.split("/");
   const { limit, copies, name } = limitFor(operation, contender);

@@ -2,15 +2,14 @@
 export interface Sample {
   /** Such as `quorate session` or `etcd h2load`. */
   readonly contender: string;
-  /** From 1. Samples of the same repetition were taken right after each other and may be compared. */
+  /** Starts at 1. Samples of the same repetition were taken back to back, so they are comparable. */
   readonly repetition: number;
-  /** Numbers by name; their unit is the end of the name. */
+  /** The suffix of each name is its unit. */
   readonly metrics: Readonly<Record<string, number>>;
-  /** Failed operations by what they failed with. */
+  /** The number of failed operations, by error. */
   readonly errors: Readonly<Record<string, number>>;
 }
 
-/** What a cell came to. */
 export interface CellResult {
   readonly cell: string;
   readonly samples: readonly Sample[];

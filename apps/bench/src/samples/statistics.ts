@@ -1,6 +1,6 @@
 import type { Sample } from "./sample.ts";
 
-/** The middle of some numbers, of two middle ones their mean; undefined if there is none. */
+/** Returns undefined for an empty list. */
 export function median(numbers: readonly number[]): number | undefined {
   const sorted = numbers.toSorted((one, other) => one - other);
   const [low, high] = [sorted[Math.floor((sorted.length - 1) / 2)], sorted[Math.floor(sorted.length / 2)]];
@@ -36,7 +36,7 @@ export function paired(
   return combined;
 }
 
-/** What was measured as a multiple of what it is measured against, repetition by repetition. */
+/** Divides one series by another, repetition by repetition. */
 export function ratios(
   measured: ReadonlyMap<number, number>,
   against: ReadonlyMap<number, number>,
@@ -44,7 +44,7 @@ export function ratios(
   return paired(measured, against, (one, other) => one / other);
 }
 
-/** The greatest of some series in each repetition. */
+/** The maximum of several series in each repetition. */
 export function greatest(all: readonly ReadonlyMap<number, number>[]): ReadonlyMap<number, number> {
   const best = new Map<number, number>();
   for (const one of all) {
@@ -53,7 +53,7 @@ export function greatest(all: readonly ReadonlyMap<number, number>[]): ReadonlyM
   return best;
 }
 
-/** The number of failed operations of some samples or reports, by what they failed with. */
+/** Sums the failed operations of samples or reports, by error. */
 export function errorsIn(samples: readonly Pick<Sample, "errors">[]): Readonly<Record<string, number>> {
   const sums: Record<string, number> = {};
   for (const { errors } of samples) {

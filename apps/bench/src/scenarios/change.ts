@@ -11,10 +11,9 @@ import { errorsIn } from "../samples/statistics.ts";
 import { endpointsOf } from "../workloads/arena.ts";
 import type { Cell } from "../workloads/cell.ts";
 
-/** The numbers of keys with which it is measured. */
+/** The key counts to measure. */
 export const changedKeys: readonly number[] = [10_000, 1_000_000];
 
-/** The name of the cell with so many keys. */
 export function changeId(keys: number): string {
   return `change/${keys}`;
 }
@@ -23,15 +22,15 @@ const MEMBERS = 3;
 const VALUE_BYTES = 128;
 const PER_SECOND = 2_000;
 const FILL_IN_FLIGHT = 1_024;
-/** A store that takes fewer than this is not waited for. */
+/** The preload times out below this rate. */
 const FILLED_PER_SECOND_MIN = 500;
 const FILL_START_MS = 60_000;
 const WARM_UP_MS = 3_000;
-/** The load before and after the change. */
+/** How long the load is measured before and after the change. */
 const ASIDE_MS = 15_000;
 const CHANGE_MS = 900_000;
 
-/** A fourth member joins three that hold so many keys while clients put at a steady pace. */
+/** Adds a fourth member to a cluster with `count` keys while clients put at a fixed rate. */
 export function changeCell(count: number): Cell {
   return {
     id: changeId(count),
@@ -104,7 +103,7 @@ async function changeUnder(
   return times;
 }
 
-/** The time of the phase in which keys are copied is what is between its first word and that of the next phase. */
+/** The copy time lasts from the first progress report of the catch-up phase to the first of the next phase. */
 async function addMember(
   cluster: QuorateCluster,
   { name, endpoint }: StoreNode,

@@ -9,12 +9,11 @@ import { createRelays, type Relays } from "../relays/relays.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Cell } from "../workloads/cell.ts";
 
-/** What happens to one node while clients of the others go on. The first is nothing, for comparison. */
+/** The faults injected into one node while clients use the others. `calm` is the fault-free baseline. */
 export const faults = ["calm", "pause", "isolate", "kill"] as const;
 
 type Fault = (typeof faults)[number];
 
-/** The name of the cell. */
 export const faultsId = "faults";
 
 const MEMBERS = 3;
@@ -22,15 +21,15 @@ const MEMBERS = 3;
 const CLIENTS = 4;
 const KEYS = 1_000;
 const VALUE_BYTES = 128;
-/** Load on the new cluster before anything is measured, so that the calm window is not the slowest for being the first. */
+/** Warms up the new cluster, so that the baseline is not penalized for running first. */
 const FIRST_LOAD_MS = 4_000;
 const WARM_UP_MS = 1_000;
 const MEASURE_MS = 5_000;
-/** Of the time that is measured, before the fault begins. */
+/** How far into the measurement the fault begins. */
 const BEFORE_MS = 1_500;
 const HEAL_MS = 2_000;
 
-/** One node of three is paused, isolated or killed while clients of the other two put; etcd's is the leader. */
+/** Pauses, isolates or kills one of three nodes (in etcd, the leader) while clients put to the other two. */
 export function faultsCell(): Cell {
   return {
     id: faultsId,
@@ -78,7 +77,7 @@ async function sampleOf(system: System, repetition: number): Promise<Sample> {
   return { contender: system, repetition, metrics, errors };
 }
 
-/** The node that decides, where there is one; otherwise another one in each repetition. */
+/** The leader if there is one; otherwise a different node in each repetition. */
 async function victimOf(cluster: StoreCluster, repetition: number): Promise<StoreNode> {
   if (cluster.system === "etcd") return await cluster.leader();
   return nodeNamed(cluster, `n${(repetition % MEMBERS) + 1}`);

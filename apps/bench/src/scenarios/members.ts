@@ -5,13 +5,12 @@ import { endpointsOf } from "../workloads/arena.ts";
 import type { Cell } from "../workloads/cell.ts";
 import { loadMetrics } from "../workloads/contenders.ts";
 
-/** The sizes of cluster that are compared. */
+/** The cluster sizes to compare. */
 const memberCounts: readonly number[] = [3, 5, 7, 9];
 
-/** The name of the cell. */
 export const membersId = "members";
 
-/** What stands for a size among the contenders. */
+/** The contender name for a cluster size. */
 export function membersContender(members: number): string {
   return `quorate, ${members} members`;
 }
@@ -20,7 +19,7 @@ const VALUE_BYTES = 128;
 const IN_FLIGHT = 256;
 const KEYS = 10_000;
 
-/** Puts into clusters of three to nine members, all of them on this machine. */
+/** Measures puts in clusters of three to nine members, all on this machine. */
 export function membersCell(): Cell {
   return {
     id: membersId,

@@ -7,7 +7,6 @@ import { latenciesOf } from "../generators/recorder.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Cell } from "../workloads/cell.ts";
 
-/** The name of the cell. */
 export const repairId = "repair";
 
 const KEYS = { prefix: "repair", count: 100_000 };
@@ -16,7 +15,9 @@ const PER_SECOND = 2_000;
 const FILL_IN_FLIGHT = 1_024;
 const FILL_MS = 260_000;
 const WARM_UP_MS = 3_000;
-/** Parts of the load: with all members, without one until it has missed 1,000 writes, and after its return. */
+/**
+ * The intervals of the load: with all members, with one down until it has missed 1,000 writes, and after it rejoins.
+ */
 const BEFORE_MS = 10_000;
 const AWAY_MS = 500;
 const DURING_MS = 10_000;
@@ -24,8 +25,8 @@ const START_MS = 60_000;
 const POLL_MS = 100;
 
 /**
- * One of three members misses writes and comes back while clients of the others put at a steady pace; the first time
- * without getting back what it missed, so that the cost of that is told from the cost of a process that starts.
+ * One of three members misses writes and rejoins while clients put to the others at a fixed rate. The first rejoin has
+ * catch-up disabled, to separate the cost of catch-up from that of process startup.
  */
 export function repairCell(): Cell {
   return {
@@ -82,7 +83,7 @@ export function repairCell(): Cell {
   };
 }
 
-/** Resolves with the time that the second return took until the member held everything. */
+/** Resolves with the catch-up time of the second rejoin. */
 async function leaveAndReturnTwice(
   cluster: QuorateCluster,
   victim: { node: QuorateCluster["nodes"][number] },
@@ -110,7 +111,7 @@ async function leaveAndReturnTwice(
   }
 }
 
-/** How long it takes a member to say of itself that it lacks nothing. */
+/** Resolves with the time until the member reports that it has caught up. */
 async function untilWhole(client: Client, endpoint: string): Promise<number> {
   const startedAt = performance.now();
   for (;;) {

@@ -10,13 +10,13 @@ import type { Cell } from "../workloads/cell.ts";
 const LATENCIES = 300;
 const EVENTS = 100_000;
 const IN_FLIGHT = 256;
-/** Events of which each was appended alone, as a single client does that waits for every answer. */
+/** The number of events that are appended without batching, as by a sequential client. */
 const SINGLE_EVENTS = 1_000;
 
 type Tally = ReturnType<typeof logMachine<typeof tally>>;
 type Machine = Pick<Tally, "execute" | "get">;
 
-/** One machine, kept as a register and as a log: what a transition and a read take, what is stored, and how it is recovered. */
+/** Compares one machine on a register and on a log: transition and read latency, stored size, and recovery time. */
 export function replicationCell(): Cell {
   return {
     id: "replication",
@@ -59,7 +59,7 @@ async function ofRegister(client: Client, id: string): Promise<Readonly<Record<s
 }
 
 async function ofLog(client: Client, id: string): Promise<Readonly<Record<string, number>>> {
-  // Snapshots are written when they are measured.
+  // Snapshots are taken explicitly, so that they can be timed.
   const open = (name: string): Tally => logMachine(client, tally, name, { snapshotEvery: Number.POSITIVE_INFINITY });
   const latencies = await latenciesOf(open(`${id}-latency`));
   const single = open(`${id}-single`);
@@ -86,7 +86,7 @@ async function ofLog(client: Client, id: string): Promise<Readonly<Record<string
   };
 }
 
-/** Of a single client that waits for every answer. */
+/** The median latencies of a sequential client. */
 async function latenciesOf(machine: Machine): Promise<Readonly<Record<string, number>>> {
   const [executes, gets]: [number[], number[]] = [[], []];
   for (let count = 0; count < LATENCIES; count++) {
@@ -96,7 +96,7 @@ async function latenciesOf(machine: Machine): Promise<Readonly<Record<string, nu
   return { executeMs: median(executes) ?? Number.NaN, getMs: median(gets) ?? Number.NaN };
 }
 
-/** Makes all transitions, many at a time; resolves with how many of them in a second. */
+/** Runs all transitions concurrently, and resolves with the throughput per second. */
 async function load(machine: Machine): Promise<number> {
   const before = (await machine.get()).state.count;
   let left = EVENTS;
@@ -110,7 +110,7 @@ async function load(machine: Machine): Promise<number> {
   return (EVENTS * 1_000) / ms;
 }
 
-/** What one node holds of a log, without what every register has besides its key and value. */
+/** The size of a log on one node: keys and values, without per-register overhead. */
 async function storedOf(client: Client, id: string): Promise<Readonly<Record<string, number>>> {
   let [registers, storedBytes] = [0, 0];
   for await (const { key, value } of client.list({ prefix: `log/${tally.name}%2F${id}/` })) {

@@ -9,18 +9,17 @@ import { endpointsOf } from "../workloads/arena.ts";
 import type { Cell, Context } from "../workloads/cell.ts";
 import { loadMetrics } from "../workloads/contenders.ts";
 
-/** The numbers of keys that are compared with {@link BASE}. */
+/** The key counts to compare with {@link BASE}. */
 export const keyCounts: readonly number[] = [100_000, 1_000_000, 10_000_000];
 
-/** The number of keys of the cluster that every other one is compared with. */
+/** The key count of the baseline cluster. */
 const BASE = 10_000;
 
-/** The name of the cell with so many keys. */
 export function scaleId(keys: number): string {
   return `scale/${keys}`;
 }
 
-/** What stands for a number of keys among the contenders. */
+/** The contender name for a key count. */
 export function scaleContender(keys: number): string {
   return `quorate, ${keys} keys`;
 }
@@ -29,10 +28,10 @@ const MEMBERS = 3;
 const VALUE_BYTES = 128;
 const IN_FLIGHT = 256;
 const FILL_IN_FLIGHT = 1_024;
-/** A store that takes fewer than this is not waited for. */
+/** The preload times out below this rate. */
 const FILLED_PER_SECOND_MIN = 500;
 const FILL_START_MS = 60_000;
-/** What a key costs on disk at most: value, envelope and key, twice while LevelDB compacts. */
+/** The most disk space per key: value, envelope and key, doubled during a LevelDB compaction. */
 const DISK_BYTES_PER_KEY = 2 * (VALUE_BYTES + 256);
 
 interface Standing {
@@ -42,7 +41,7 @@ interface Standing {
   readonly fillPerSecond: number;
 }
 
-/** Puts into a cluster that holds so many keys, in turn with one that holds few, and the memory of their nodes. */
+/** Measures put throughput and node memory, alternating between a cluster with `count` keys and the baseline. */
 export function scaleCell(count: number): Cell {
   return {
     id: scaleId(count),
@@ -103,13 +102,13 @@ async function sampleOf(
   return { contender: scaleContender(count), repetition, metrics, errors: report.errors };
 }
 
-/** Of the largest node what is resident, and what of that is its own: not a view on files. */
+/** The largest resident memory of any node, with and without file mappings. */
 function largestOf(memory: readonly Memory[]): { readonly residentMiB: number; readonly ownMiB: number } {
   const residentMiB = Math.max(...memory.map((one) => one.residentMiB));
   return { residentMiB, ownMiB: Math.max(...memory.map((one) => one.residentMiB - one.mappedMiB)) };
 }
 
-/** Throws unless the disk under the temporary folder has room for so many keys on every node. */
+/** Throws unless the temporary directory has space for `count` keys on every node. */
 function requireSpace(count: number, say: (line: string) => void): void {
   const needed = count * DISK_BYTES_PER_KEY * MEMBERS;
   const { bavail, bsize } = statfsSync(tmpdir());

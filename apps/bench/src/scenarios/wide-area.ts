@@ -9,7 +9,7 @@ import { createRelays, type Relays } from "../relays/relays.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Cell } from "../workloads/cell.ts";
 
-/** The regions of the CASPaxos paper: West US 2, West Central US, Southeast Asia. A node stands in each, in this order. */
+/** The regions of the CASPaxos paper: West US 2, West Central US, Southeast Asia. Each has one node, in this order. */
 export const regions = ["W2", "WC", "SEA"] as const;
 
 type Region = (typeof regions)[number];
@@ -21,7 +21,6 @@ const roundTrips: readonly (readonly [one: Region, other: Region, ms: number])[]
   ["WC", "SEA", 189.2],
 ];
 
-/** The name of the cell. */
 export const wideAreaId = "wide-area";
 
 /** The round trip from a region to the nearest other one, in ms. */
@@ -34,7 +33,7 @@ const WARM_UP_MS = 5_000;
 const MEASURE_MS = 20_000;
 const VALUE_BYTES = 128;
 
-/** A node and a client in each of three regions far apart; every client modifies a key of its own, again and again. */
+/** One node and one client in each of three distant regions. Each client repeatedly modifies its own key. */
 export function wideAreaCell(): Cell {
   return {
     id: wideAreaId,

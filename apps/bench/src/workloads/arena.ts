@@ -5,32 +5,33 @@ import { type DriverKind } from "../generators/driver.ts";
 import { type Generator, startGenerator } from "../generators/generator.ts";
 import type { Filling, Keys } from "../generators/load.ts";
 
-/** Two clusters of three nodes that stand side by side, one of quorate and one of etcd, with keys of every size asked for. */
+/** The three-node clusters of quorate and etcd that the cells share. Clusters and keys are created on demand. */
 export interface Arena {
   readonly quorate: () => Promise<StoreCluster>;
   readonly etcd: () => Promise<StoreCluster>;
-  /** The generator process of this kind, connected to where such a client goes now. */
+  /** The generator process for this kind of client, connected to its current endpoints. */
   readonly generator: (kind: DriverKind) => Promise<Generator>;
   /**
-   * Keys that hold values of this size, for puts, gets and read-modify-writes alike, written by a client of the kind that
-   * will use them. Each kind has its own, as applications have: what one does to a key is not measured with another.
+   * Preloads keys with values of this size for puts, gets and read-modify-writes, using the kind of client that will
+   * use them. Each kind has its own keys, as applications do, so that one client's effect on a key is not attributed to
+   * another.
    */
   readonly keys: (valueBytes: number, user: DriverKind) => Promise<Keys>;
-  /** The same for puts and gets alone, with these names in place of the usual ones. */
+  /** Like {@link keys}, with the given key names and only for puts and gets. */
   readonly named: (keys: Keys, valueBytes: number, user: DriverKind) => Promise<Keys>;
-  /** Whether this is asked for the first time since these clusters stand. */
+  /** Whether this is the first call with this label since the arena was created. */
   readonly isFirst: (what: string) => boolean;
   readonly close: () => Promise<void>;
 }
 
 const MEMBERS = 3;
-/** Fewer keys of large values, so that preparing them takes seconds. */
+/** Limits the number of keys with large values, so that the preload takes only seconds. */
 const KEYS_BYTES_MAX = 64 * 1024 ** 2;
 const FILL_IN_FLIGHT_MAX = 128;
 const FILL_IN_FLIGHT_BYTES_MAX = 4 * 1024 ** 2;
 const FILL_MS = 600_000;
 
-/** An arena in which nothing stands yet; there will be at most `keysMax` keys of each size. */
+/** Creates an empty arena, which will hold at most `keysMax` keys of each value size. */
 export function createArena(keysMax: number, say: (line: string) => void): Arena {
   const clusters = new Map<string, Promise<StoreCluster>>();
   const generators = new Map<DriverKind, { readonly goal: string; readonly generator: Promise<Generator> }>();
@@ -46,7 +47,7 @@ export function createArena(keysMax: number, say: (line: string) => void): Arena
     const goal = endpoints.join();
     const known = generators.get(kind);
     if (known?.goal === goal) return known.generator;
-    // etcd has another leader.
+    // etcd's leader has changed.
     await (await known?.generator)?.close();
     const isPerNode = kind === "clients" || kind === "etcd3";
     const started = startGenerator(
@@ -94,7 +95,6 @@ export function createArena(keysMax: number, say: (line: string) => void): Arena
   };
 }
 
-/** The endpoints of all nodes. */
 export function endpointsOf({ nodes }: StoreCluster): readonly string[] {
   return nodes.map(({ endpoint }) => endpoint);
 }

@@ -1,33 +1,33 @@
 import type { Sample } from "../samples/sample.ts";
 import type { Arena } from "./arena.ts";
 
-/** A measurement that is made as a whole: all its contenders, repetition by repetition. */
+/** One workload with fixed parameters, measured for all of its contenders in each repetition. */
 export interface Cell {
   /** Such as `put/256/128B`; names it on the command line and in the results. */
   readonly id: string;
-  /** What is measured, for people. */
+  /** A human-readable description. */
   readonly title: string;
   run(context: Context): Promise<readonly Sample[]>;
 }
 
-/** The programs of others that the measurements use where they are there. */
+/** The versions of the optional external programs. */
 export interface Tools {
   readonly etcd: string | undefined;
   readonly h2load: string | undefined;
 }
 
-/** What a cell runs with. */
+/** The settings and shared resources of a run. */
 export interface Context {
   readonly repetitions: number;
   readonly warmUpMs: number;
   readonly measureMs: number;
-  /** How long a contender does something before it is measured at it for the first time. */
+  /** The JIT warm-up before a contender's first measurement of an operation. */
   readonly practiceMs: number;
   readonly tools: Tools;
-  /** The clusters that stand for the whole run. */
+  /** The clusters that last for the whole run. */
   readonly arena: Arena;
-  /** Tells a sample as soon as it is there. */
+  /** Reports a sample as soon as it is measured. */
   readonly note: (sample: Sample) => void;
-  /** Tells what happens meanwhile. */
+  /** Prints a progress message. */
   readonly say: (line: string) => void;
 }

@@ -9,7 +9,7 @@ import type { Sample } from "../samples/sample.ts";
 import type { Context } from "./cell.ts";
 import { etcdCalls, isPlain, PLAIN_PROCESSES, quorateCalls } from "./plain-calls.ts";
 
-/** Who takes part in a cell: a system under one generator. */
+/** The participants of a cell. Each is one system under one load generator. */
 export const contenders = {
   quorateH2load: "quorate h2load",
   quorateUnary: "quorate grpc-js",
@@ -17,7 +17,7 @@ export const contenders = {
   /** One session at each node. */
   quorateSessions: "quorate sessions",
   etcdH2load: "etcd h2load",
-  /** A single process drives etcd a little faster, and its keys do not matter to it. */
+  /** A single h2load process drives etcd slightly faster, and etcd's speed does not depend on the number of keys. */
   etcdH2loadAlone: "etcd h2load alone",
   etcdUnary: "etcd grpc-js",
   /** Each system's TypeScript client, one per node. */
@@ -27,7 +27,7 @@ export const contenders = {
 
 export type Contender = (typeof contenders)[keyof typeof contenders];
 
-/** Whose keys a contender uses. */
+/** The kind of client whose keys each contender uses. */
 export const keysOf: Readonly<Record<Contender, DriverKind>> = {
   [contenders.quorateSession]: "session",
   [contenders.quorateSessions]: "sessions",
@@ -40,7 +40,7 @@ export const keysOf: Readonly<Record<Contender, DriverKind>> = {
   [contenders.etcdH2loadAlone]: "etcd",
 };
 
-/** What a contender is to do. */
+/** The parameters of one measurement. */
 export interface Task extends Pick<Load, "operation" | "valueBytes" | "keys" | "accounts" | "background" | "lastMs"> {
   readonly inFlight: number;
   readonly repetition: number;
@@ -48,7 +48,7 @@ export interface Task extends Pick<Load, "operation" | "valueBytes" | "keys" | "
 
 type Measured = Pick<Sample, "metrics" | "errors">;
 
-/** Those of the contenders that can do such an operation with what is installed. */
+/** The contenders that support this operation with the installed tools. */
 export function contendersFor(
   { operation, inFlight }: Pick<Task, "operation" | "inFlight">,
   { tools }: Pick<Context, "tools">,
@@ -56,7 +56,7 @@ export function contendersFor(
   const { etcdH2load, etcdH2loadAlone, etcdUnary, quorateH2load, quorateSession, quorateUnary } = contenders;
   const isForH2load = tools.h2load !== undefined && isPlain(operation);
   const isPlainForBoth = isForH2load && (operation === "put" || operation === "get");
-  // The two systems alternate, so that what changes over time meets both.
+  // The two systems alternate, so that drift over time affects both.
   return [
     ...(isForH2load ? [quorateH2load] : []),
     ...(isPlainForBoth && tools.etcd !== undefined ? [etcdH2load] : []),
@@ -105,7 +105,7 @@ async function measureDriver(
   return { metrics: { ...metrics, ...perOperation(usage, metrics.perSecond) }, errors: report.errors };
 }
 
-/** The numbers of a report. */
+/** Converts a report to the metrics of a sample. */
 export function loadMetrics(report: LoadReport): Readonly<Record<string, number>> & { readonly perSecond: number } {
   const failed = Object.values(report.errors).reduce((sum, count) => sum + count, 0);
   return {
@@ -142,8 +142,8 @@ async function measurePlain(
 }
 
 /**
- * h2load takes every gRPC error for a success, so the nodes are asked too. What was in flight when it hung up may count
- * there as failed.
+ * h2load counts gRPC errors as successes, so the nodes' metrics are checked too. Requests that were in flight when
+ * h2load disconnected may count as failed there.
  */
 export function plainErrors(
   { failed, requests }: { readonly failed: number; readonly requests: number },

@@ -5,15 +5,15 @@ import type { PlainCall } from "../generators/h2load.ts";
 import type { Keys, Operation } from "../generators/load.ts";
 import { keyOf } from "../generators/loops.ts";
 
-/** h2load repeats one message for ever, so each process has one key; more processes would only fight for the processors. */
+/** h2load repeats one message, so each process uses one key. More processes would only compete for CPU. */
 export const PLAIN_PROCESSES = 12;
 
-/** Operations that one message does, whatever was answered before. */
+/** Whether the operation is a single request that does not depend on an earlier response. */
 export function isPlain(operation: Operation): operation is "put" | "get" | "modify" | "hot" {
   return ["put", "get", "modify", "hot"].includes(operation);
 }
 
-/** What h2load sends to quorate, each call to the next node in turn. */
+/** The requests that h2load sends to quorate, distributed over the nodes round-robin. */
 export function quorateCalls(
   operation: Operation,
   nodes: readonly StoreNode[],
@@ -36,7 +36,9 @@ export function quorateCalls(
   });
 }
 
-/** What h2load sends to etcd's leader. A read-modify-write takes two calls, the second made of what the first found. */
+/**
+ * The requests that h2load sends to etcd's leader. It cannot send a read-modify-write, which takes two dependent calls.
+ */
 export function etcdCalls(
   operation: Operation,
   leader: StoreNode,

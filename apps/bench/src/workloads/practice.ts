@@ -2,12 +2,12 @@ import type { Context } from "./cell.ts";
 import { type Contender, measure, type Task } from "./contenders.ts";
 import type { Keys } from "../generators/load.ts";
 
-/** Enough for V8 to compile what it runs often, where a task has fewer at once. */
+/** Enough concurrency for V8 to optimize the hot paths, even if the task itself has less. */
 const IN_FLIGHT_MIN = 64;
 
 /**
- * Has each contender do a task for a while before it is measured at it for the first time, as nodes and clients have that
- * have served for longer than a minute. Until then V8 compiles what they run, which doubles their speed.
+ * Runs a task on each contender before its first measurement, so that nodes and clients perform like long-running ones.
+ * JIT compilation doubles their throughput in the first minute.
  */
 export async function practise(
   context: Context,

@@ -2,10 +2,9 @@ import type { Cell } from "./cell.ts";
 import { contenders, keysOf } from "./contenders.ts";
 import { takeTurns } from "./throughput.ts";
 
-/** The numbers in flight that are measured. */
+/** The concurrency levels to measure. */
 export const sharedInFlight: readonly number[] = [64, 256];
 
-/** The name of the cell with so many in flight. */
 export function sharedId(inFlight: number): string {
   return `shared/${inFlight}`;
 }
@@ -13,8 +12,8 @@ export function sharedId(inFlight: number): string {
 const VALUE_BYTES = 128;
 
 /**
- * Puts of keys drawn at random through all nodes at once, as services do that each use their nearest node; beside them the
- * same through one node alone.
+ * Puts random keys through all nodes at once, like services that each use their nearest node. The baseline is the same
+ * load through one node.
  */
 export function sharedCell(inFlight: number): Cell {
   return {

@@ -4,10 +4,9 @@ import type { Cell, Context } from "./cell.ts";
 import { type Contender, contendersFor, keysOf, measure, type Task } from "./contenders.ts";
 import { practise } from "./practice.ts";
 
-/** Operations on single keys. */
 export type ThroughputOperation = "put" | "get" | "modify" | "mixed" | "hot" | "list";
 
-/** One operation at one number in flight with values of one size, by every contender. */
+/** Measures one operation at one concurrency and value size, for every contender. */
 export function throughputCell(operation: ThroughputOperation, inFlight: number, valueBytes: number): Cell {
   return {
     id: throughputId(operation, inFlight, valueBytes),
@@ -39,12 +38,11 @@ export async function takeTurns(
   return samples;
 }
 
-/** The name of such a cell. */
 function throughputId(operation: ThroughputOperation, inFlight: number, valueBytes: number): string {
   return `${operation}/${inFlight}/${sizeInWords(valueBytes).replace(" ", "")}`;
 }
 
-/** A number of bytes for people: 128 B, 4 KiB. */
+/** Formats a size, such as 128 B or 4 KiB. */
 export function sizeInWords(bytes: number): string {
   return bytes >= 1024 && bytes % 1024 === 0 ? `${bytes / 1024} KiB` : `${bytes} B`;
 }

@@ -2,16 +2,16 @@ import type { Cell } from "./cell.ts";
 import { keysOf } from "./contenders.ts";
 import { takeTurns } from "./throughput.ts";
 
-/** Transfers between accounts, all of them changed by one transaction. */
+/** A workload of transfers, each in one transaction. */
 export interface Transfers {
   readonly id: string;
-  /** The accounts of one transfer. */
+  /** The number of accounts in one transfer. */
   readonly accounts: number;
-  /** Those there are. */
+  /** The number of accounts to choose from. */
   readonly accountsTotal: number;
 }
 
-/** What is measured: two sizes with little contention, and much of it. */
+/** Two transaction sizes under low contention, and one under high contention. */
 export const transfers: readonly Transfers[] = [
   { id: "txn/2", accounts: 2, accountsTotal: 10_000 },
   { id: "txn/5", accounts: 5, accountsTotal: 10_000 },
@@ -30,7 +30,7 @@ export function transferCell({ id, accounts, accountsTotal }: Transfers): Cell {
       takeTurns(
         context,
         { operation: "transfer", inFlight: IN_FLIGHT, valueBytes: VALUE_BYTES, accounts },
-        // Each kind of client has its own, as with puts.
+        // Each kind of client has its own keys, as in the put workloads.
         (contender) => {
           const user = keysOf[contender];
           return context.arena.named({ prefix: `${user}/${id}`, count: accountsTotal }, VALUE_BYTES, user);

@@ -7,10 +7,9 @@ import { endpointsOf } from "./arena.ts";
 import type { Cell, Context } from "./cell.ts";
 import { type Contender, contenders, keysOf, loadMetrics } from "./contenders.ts";
 
-/** The numbers of watchers that are measured. */
+/** The watcher counts to measure. */
 export const watcherCounts: readonly number[] = [1, 100, 10_000];
 
-/** The name of the cell with so many watchers. */
 export function watchId(watchers: number): string {
   return `watch/${watchers}`;
 }
@@ -18,13 +17,13 @@ export function watchId(watchers: number): string {
 const KEYS = { prefix: "watched", count: 1_000, digits: 3 };
 const PER_SECOND = 1_000;
 const VALUE_BYTES = 128;
-/** Puts of others, which show what the watchers leave to them. */
+/** The concurrency of puts to unwatched keys, which measure the remaining capacity. */
 const OTHERS_IN_FLIGHT = 64;
 const WATCH_MS = 60_000;
 
 /**
- * Watchers share keys that are put at a steady pace. That is measured alone, and beside clients that put as fast as they
- * can, with the watchers and without.
+ * Watchers divide a set of keys that are put at a fixed rate. This load is measured alone, and next to a closed-loop
+ * put load both with and without the watchers.
  */
 export function watchCell(watchers: number): Cell {
   return {
@@ -77,7 +76,7 @@ async function sampleOf(context: Context, contender: Contender, watchers: number
   }
 }
 
-/** What the watchers were told, and how long the puts took that they were told of. */
+/** The metrics of the watch events, and the latency of the puts that caused them. */
 function metricsOf([puts, told]: readonly LoadReport[]): Readonly<Record<string, number>> {
   if (puts === undefined || told === undefined) throw new Error("the watchers returned no result");
   const { p50Ms: putP50Ms, p99Ms: putP99Ms } = latenciesOf(puts);
