@@ -1,32 +1,31 @@
-/** What became of an operation that failed. An operation the server applied but could not answer counts as unknown. */
+/** The outcome of a failed operation. It is unknown if the server may have applied the operation without responding. */
 export type FailedOutcome = "not-applied" | "unknown";
 
 /** One phase of the run, in milliseconds since the start. */
 export interface Phase {
   readonly name: string;
   readonly startedAtMs: number;
-  /** Undefined while it runs. */
+  /** Undefined while the phase runs. */
   readonly endedAtMs: number | undefined;
-  /** Operations acknowledged in it. */
+  /** The number of operations acknowledged in this phase. */
   readonly operations: number;
-  /** The same, by client. */
   readonly operationsByClient: Readonly<Record<string, number>>;
   readonly notApplied: number;
   readonly unknown: number;
-  /** The longest time any client went without an acknowledgement, counted for every phase it touches. */
+  /** The longest time any client went without an acknowledgement. A pause counts in every phase that it overlaps. */
   readonly longestPauseMs: number;
   readonly longestPauseClient: string;
 }
 
-/** Keeps the books of a run. All times come from the caller: milliseconds since the start, never falling. */
+/** Records the statistics of a run. The caller supplies all times, as monotonic milliseconds since the start. */
 export interface Account {
   beginPhase(name: string, atMs: number): void;
-  /** A client begins; its first pause begins here. */
+  /** Registers a client, and starts timing its first pause. */
   enter(client: string, atMs: number): void;
-  /** An operation of the client was acknowledged. */
+  /** Records an acknowledged operation. */
   acknowledge(client: string, atMs: number): void;
   fail(outcome: FailedOutcome): void;
-  /** A client ends; its last pause ends here. */
+  /** Unregisters a client, and ends its last pause. */
   leave(client: string, atMs: number): void;
   /** Ends the last phase. */
   end(atMs: number): void;
@@ -35,7 +34,7 @@ export interface Account {
 
 type Entry = { -readonly [Key in keyof Phase]: Phase[Key] } & { operationsByClient: Record<string, number> };
 
-/** An account without phases; nothing may be booked before the first one begins. */
+/** Call `beginPhase` before recording any operation. */
 export function createAccount(): Account {
   const entries: Entry[] = [];
   const lastSeen = new Map<string, number>();

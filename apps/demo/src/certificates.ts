@@ -4,15 +4,15 @@ import { promisify } from "node:util";
 import type { TlsOptions } from "@quorate/client";
 import { quorateScript } from "./node-process.ts";
 
-/** What nodes and clients of one cluster need to speak TLS. */
+/** The TLS configuration of one cluster's nodes and clients. */
 export interface Certificates {
-  /** For every node. */
+  /** The flags for every node. */
   readonly flags: readonly string[];
-  /** For clients: paths of files. */
+  /** The file paths for clients. */
   readonly client: TlsOptions & Readonly<Record<"ca" | "cert" | "key", string>>;
 }
 
-/** Has `quorate cert` make them, one for all nodes, since all are on this machine. */
+/** Runs `quorate cert`. All nodes share one certificate, because they all run on this machine. */
 export async function makeCertificates(directory: string): Promise<Certificates> {
   const folder = join(directory, "certs");
   await promisify(execFile)(process.execPath, [quorateScript(), "cert", "node", "--client", "client", "--out", folder]);

@@ -8,14 +8,14 @@ import type { LaunchState } from "./machines/icbm.ts";
 export interface Check {
   readonly passed: boolean;
   readonly claim: string;
-  /** The numbers behind it; of a failed check, the first offenders. */
+  /** The supporting numbers or, for a failed check, the first violations. */
   readonly detail: string;
 }
 
 /** The states of the counters by id, as one node read them. */
 export type Counters = Readonly<Record<string, CounterState>>;
 
-/** A launch as it was read at the end. */
+/** The final state of a launch. */
 export interface Launch {
   readonly id: string;
   readonly state: LaunchState;
@@ -23,7 +23,7 @@ export interface Launch {
 
 const OFFENDERS_SHOWN = 5;
 
-/** Compares what was sent with what the counters say was applied. */
+/** Compares the increments that were sent with those that the counters recorded. */
 export function checkIncrements(sent: readonly SentIncrements[], counters: Counters): readonly Check[] {
   const lost: string[] = [];
   const invented: string[] = [];
@@ -75,7 +75,7 @@ export function checkIncrements(sent: readonly SentIncrements[], counters: Count
   ];
 }
 
-/** Every launch took two different generals, and what a general was told is true. */
+/** Checks that every launch had two different generals, and that every launch reported to a general happened. */
 export function checkLaunches(
   launches: readonly Launch[],
   launchedByGeneral: Readonly<Record<string, readonly string[]>>,
@@ -104,7 +104,7 @@ export function checkLaunches(
   ];
 }
 
-/** Of two orders with a time limit one was signed in time by the second general, and the other one has expired. */
+/** Checks two orders with a time limit: the one with a second sign-off launched, and the other expired. */
 export function checkOrders(signed: LaunchState, unsigned: LaunchState): Check {
   const wrong = [
     ...(signed.launchedBy === null ? ["the order that was signed in time was not launched"] : []),
@@ -114,7 +114,7 @@ export function checkOrders(signed: LaunchState, unsigned: LaunchState): Check {
   return check(claim, wrong.length, wrong, "one launched, one expired during the membership changes");
 }
 
-/** All surviving nodes tell the same of the counters. */
+/** Checks that all surviving nodes return the same counters. */
 export function checkAgreement(countersByNode: Readonly<Record<string, Counters>>): Check {
   const [first, ...others] = Object.entries(countersByNode);
   const expected = JSON.stringify(first?.[1]);
@@ -124,7 +124,7 @@ export function checkAgreement(countersByNode: Readonly<Record<string, Counters>
   return check("every surviving node reads the same counters", offenders.length, offenders, nodes.join(", "));
 }
 
-/** The members are those that were asked for. */
+/** Checks that the final membership is the requested one. */
 export function checkMembers(expected: readonly string[], actual: readonly string[], joint: boolean): Check {
   const wrong = expected.toSorted().join() !== actual.toSorted().join() || joint;
   const shown = `${actual.toSorted().join(", ")}${joint ? ", with a change in progress" : ""}`;
@@ -136,7 +136,7 @@ export function checkMembers(expected: readonly string[], actual: readonly strin
   );
 }
 
-/** No client stood still: each had operations acknowledged in each phase it could, and none paused too long. */
+/** Checks that every client made progress in every phase, and that none paused too long. */
 export function checkLoad(phases: readonly Phase[], clients: readonly string[], pauseMaxMs: number): readonly Check[] {
   const idle = phases.flatMap(({ name, operationsByClient }) =>
     clients.filter((client) => (operationsByClient[client] ?? 0) === 0).map((client) => `${client} in "${name}"`),
@@ -157,7 +157,7 @@ export function checkLoad(phases: readonly Phase[], clients: readonly string[], 
   ];
 }
 
-/** One claim: it holds if there are no offenders. */
+/** Builds a check, which passes if `failures` is 0. */
 export function check(claim: string, failures: number, offenders: readonly string[], detail: string): Check {
   if (failures === 0) return { passed: true, claim, detail };
   const more = failures > OFFENDERS_SHOWN ? ", …" : "";

@@ -9,61 +9,60 @@ import { type Certificates, makeCertificates } from "./certificates.ts";
 import { within } from "./deadline.ts";
 import { lastLines, type NodeProcess, type ReadyNode, spawnNode, whenReady } from "./node-process.ts";
 
-/** How to start a cluster. */
 export interface ClusterOptions {
-  /** The names of the first members. */
+  /** The names of the initial members. */
   readonly names: readonly string[];
   /** Flags every node gets, such as `--machines FILE`. */
   readonly flags: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** Whether all speak TLS, with certificates that are made for them. */
+  /** Whether all connections use TLS, with generated certificates. */
   readonly tls?: boolean;
 }
 
-/** What one node gets beside its flags. */
+/** The settings of one node, besides its flags. */
 export interface NodeSettings {
-  /** Where it keeps its data; by default a directory named after it, inside the cluster's. */
+  /** The data directory. Default: a subdirectory of the cluster's, named after the node. */
   readonly directory?: string;
-  /** In addition to the cluster's. */
+  /** Added to the cluster's environment. */
   readonly env?: Readonly<Record<string, string>>;
   /** The script of another release's `quorate`. */
   readonly script?: string | undefined;
 }
 
-/** One of the first members. */
+/** An initial member. */
 export interface Founder extends NodeSettings {
   readonly name: string;
-  /** Besides the cluster's, and without a word of how to begin. */
+  /** Added to the cluster's flags. Must not include a bootstrap flag. */
   readonly flags?: readonly string[];
 }
 
-/** Nodes as processes, with their data in one new directory. */
+/** A set of node processes, with their data in one temporary directory. */
 export interface Cluster {
   readonly directory: string;
-  /** What clients need to connect; undefined without TLS. */
+  /** The TLS options for clients; undefined without TLS. */
   readonly tls: Certificates["client"] | undefined;
-  /** The nodes started here that have not ended, in the order they were started. */
+  /** The nodes that are still running, in start order. */
   running(): readonly ReadyNode[];
-  /** The node of that name that was started last; throws if there is none. */
+  /** The most recently started node with this name. Throws if there is none. */
   node(name: string): ReadyNode;
-  /** Starts nodes side by side and resolves when all are members: the first forms the cluster and takes in the others. */
+  /** Starts the nodes concurrently; the first forms the cluster and adds the others. Resolves when all are members. */
   form(...founders: readonly Founder[]): Promise<void>;
   /** Starts one more node and resolves when it is ready. */
   start(name: string, flags: readonly string[], settings?: NodeSettings): Promise<ReadyNode>;
-  /** Starts one more node that need not become ready; its end and its log are the cluster's like any other's. */
+  /** Starts a node without waiting for it to become ready. The cluster still stops it and collects its log. */
   spawn(name: string, flags: readonly string[], settings?: NodeSettings): NodeProcess;
   /** The gRPC URLs of the running nodes, that of `preferred` first. */
   endpoints(preferred?: string): string[];
   /** Stops every node and removes the directory. May be called more than once. */
   close(): Promise<void>;
-  /** The end of every node's log, for the message of a failure. */
+  /** The last log lines of every node, for error messages. */
   logs(): string;
 }
 
 const MEMBERS_MS = 60_000;
 const POLL_MS = 20;
 
-/** Starts a cluster and resolves when every node is a member. What was started is stopped if that fails. */
+/** Starts a cluster and resolves when every node is a member. On failure it stops the nodes that it started. */
 export async function startCluster(options: ClusterOptions): Promise<Cluster> {
   const cluster = await createCluster(options);
   try {
@@ -75,7 +74,7 @@ export async function startCluster(options: ClusterOptions): Promise<Cluster> {
   }
 }
 
-/** A cluster without nodes yet. Its processes and its directory do not outlive this process, however it exits. */
+/** Creates a cluster without nodes. Its processes are killed and its directory is removed when this process exits. */
 export async function createCluster(options: Omit<ClusterOptions, "names">): Promise<Cluster> {
   const directory = await mkdtemp(join(tmpdir(), "quorate-cluster-"));
   const certificates = options.tls === true ? await makeCertificates(directory) : undefined;
@@ -146,14 +145,13 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
   };
 }
 
-/**
- * Below the ports that systems give to whoever connects, or listens on any port: while a node is down, nobody is given its port by
- * chance.
- */
+/** Below the ephemeral port range, so that the system does not reassign the port of a node that is down. */
 const PORTS = { first: 20_000, count: 12_000 };
 const given = new Set<number>();
 
-/** A port of loopback that was free a moment ago, for nodes that come back to it or must know each other's URLs beforehand. */
+/**
+ * A loopback port that was free a moment ago, for nodes that restart on it or must know each other's URLs in advance.
+ */
 export async function freePort(): Promise<number> {
   for (;;) {
     const port = PORTS.first + Math.floor(Math.random() * PORTS.count);
@@ -174,7 +172,7 @@ async function isFree(port: number): Promise<boolean> {
   });
 }
 
-/** Makes all of them members, through the first. */
+/** Adds all nodes as members, through the first. */
 async function unite(nodes: readonly ReadyNode[], tls: Cluster["tls"]): Promise<void> {
   const members = nodes.map(({ name, info }) => ({ name, peerUrl: info.grpcUrl }));
   const client = connect({ endpoints: members.slice(0, 1).map(({ peerUrl }) => peerUrl), timeoutMs: MEMBERS_MS, tls });
@@ -184,7 +182,7 @@ async function unite(nodes: readonly ReadyNode[], tls: Cluster["tls"]): Promise<
       isDone = await client.reconfigure(members).then(
         () => true,
         (error: unknown) => {
-          // A node that has just been started may be slow to answer. Like one that joins, whoever was refused asks again.
+          // A node that has just started may be slow to respond, so retry a rejected change, as a joining node does.
           const isRefused = error instanceof QuorateError && error.outcome === "not-applied";
           if (isRefused && performance.now() < endMs) return false;
           throw error;
@@ -200,7 +198,7 @@ async function unite(nodes: readonly ReadyNode[], tls: Cluster["tls"]): Promise<
 }
 
 async function endOf(node: NodeProcess): Promise<void> {
-  // A stopped process would not see SIGTERM.
+  // A paused process would not handle SIGTERM.
   node.resume();
   await node.stop();
 }
@@ -209,6 +207,6 @@ function killNow(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch {
-    // It has just ended by itself.
+    // It has already exited.
   }
 }

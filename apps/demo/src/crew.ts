@@ -4,34 +4,33 @@ import type { Cluster } from "./cluster.ts";
 import { within } from "./deadline.ts";
 import { type LoadOptions, runGeneral, runIncrements, type SentIncrements } from "./load.ts";
 
-/** What the load did, for the checks. */
+/** The record of the load, for the checks. */
 export interface LoadResult {
   readonly sent: readonly SentIncrements[];
   readonly launchedByGeneral: Readonly<Record<string, readonly string[]>>;
-  /** The first failures clients saw, in words. */
+  /** Descriptions of the first client errors. */
   readonly errors: readonly string[];
 }
 
-/** The clients that put the cluster under load, each with a node it prefers and all others to fall back on. */
+/** The clients that generate the load. Each prefers one node and fails over to the others. */
 export interface Crew {
-  /** Lets a general play through a node. */
+  /** Starts a general that connects through this node. */
   addGeneral(general: string, node: string): void;
-  /** Lets a client increment the counters through a node; it runs until the end. */
+  /** Starts a client that increments the counters through this node until the load ends. */
   addIncrements(node: string): void;
-  /** Rejects if a client breaks; never resolves. */
+  /** Rejects if a client throws an unexpected error; never resolves. */
   readonly broken: Promise<never>;
   /** Ends the load; resolves when every client has finished its last operation. */
   finish(): Promise<LoadResult>;
-  /** Ends the load at once, after a failure; what its clients would have said no longer matters. */
+  /** Ends the load immediately after a failure, and discards the clients' results. */
   abandon(): void;
 }
 
-/** A last operation may take its whole deadline. */
+/** The last operation may take its full timeout. */
 const FINISH_WITHIN_MS = 20_000;
 const ERRORS_KEPT_MAX = 50;
 const CLIENT_TIMEOUT_MS = 5_000;
 
-/** A crew without clients yet. */
 export function createCrew(cluster: Cluster, account: Account, now: () => number, counters: readonly string[]): Crew {
   const stop = new AbortController();
   const errors: string[] = [];

@@ -1,4 +1,4 @@
-/** Something that had to happen within a time did not. */
+/** A wait timed out. */
 export class DeadlineError extends Error {
   constructor(what: string, afterMs: number) {
     super(`timed out after ${afterMs / 1_000} s waiting for ${what}`);
@@ -6,7 +6,7 @@ export class DeadlineError extends Error {
   }
 }
 
-/** The promise's result, or a rejection with {@link DeadlineError} that names what was awaited. */
+/** Awaits a promise with a timeout. Rejects with a {@link DeadlineError} that names `what`. */
 export async function within<Value>(what: string, afterMs: number, promise: Promise<Value>): Promise<Value> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {

@@ -13,7 +13,7 @@ import type { ReadyNode } from "./node-process.ts";
 const READ_WITHIN_MS = 10_000;
 const READS_AT_ONCE = 32;
 
-/** Reads every counter through each node by itself, over REST. A counter nobody touched is left out. */
+/** Reads every counter through each node separately, over REST. */
 export async function readCounters(
   nodes: readonly ReadyNode[],
   counters: readonly string[],
@@ -57,7 +57,7 @@ async function read(url: string, tls: Cluster["tls"]): Promise<{ readonly status
     const response = await fetch(url, { signal });
     return { status: response.status, body: await response.text() };
   }
-  // `fetch` takes no certificates.
+  // `fetch` has no option for client certificates.
   const [ca, cert, key] = [tls.ca, tls.cert, tls.key].map((file) => readFileSync(file)) as [Buffer, Buffer, Buffer];
   const [response] = (await once(get(url, { ca, cert, key, signal }), "response")) as [IncomingMessage];
   return { status: response.statusCode ?? 0, body: await text(response) };

@@ -1,4 +1,4 @@
-/** A set of whole numbers as closed intervals, ascending, neither touching nor overlapping: [1,3],[5,5] is 1 2 3 5. */
+/** A set of integers as sorted closed intervals that neither touch nor overlap: [1,3],[5,5] is 1 2 3 5. */
 export type Intervals = readonly (readonly [from: number, to: number])[];
 
 /** Whether a number is in the set. */
@@ -6,7 +6,7 @@ export function contains(intervals: Intervals, number: number): boolean {
   return intervals.some(([from, to]) => from <= number && number <= to);
 }
 
-/** The set with one more number. Numbers that come mostly in order keep it to a handful of intervals. */
+/** Returns the set with this number added. Mostly ascending inserts keep the number of intervals small. */
 export function insert(intervals: Intervals, number: number): Intervals {
   if (contains(intervals, number)) return intervals;
   const before = intervals.filter(([, to]) => to < number);

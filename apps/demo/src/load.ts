@@ -4,34 +4,36 @@ import type { Account } from "./account.ts";
 import counter from "./machines/counter.ts";
 import icbm from "./machines/icbm.ts";
 
-/** What one client sent to one counter, by sequence number. Numbers begin at 1 and none is left out. */
+/** The increments that one client sent to one counter, by sequence number. The numbers start at 1 and have no gaps. */
 export interface SentIncrements {
   readonly client: string;
   readonly counter: string;
   readonly acknowledged: readonly number[];
-  /** The outcome is unknown: in or not, but never twice. */
+  /** Increments with an unknown outcome, which may be applied at most once. */
   readonly unknown: readonly number[];
-  /** Refused, nothing applied, and not repeated because the load ended. */
+  /** Increments that were not applied, and were not retried because the load ended. */
   readonly refused: readonly number[];
 }
 
-/** What every client of the load needs. */
+/** The options that all load clients share. */
 export interface LoadOptions {
   readonly account: Account;
   /** Milliseconds since the start. */
   readonly now: () => number;
-  /** Aborted when the load shall end; an operation under way is finished first. */
+  /** Aborted to end the load. An operation in flight is finished first. */
   readonly stop: AbortSignal;
   readonly onError: (client: string, error: QuorateError) => void;
 }
 
-/** The longest an operation of the load may take. */
+/** The timeout of an operation. */
 const OPERATION_MS = 5_000;
-/** Generals think between two orders; without it they would sign thousands of launches a second. */
+/** The think time between a general's operations. Without it there would be thousands of launches per second. */
 const THINKING_MS = 4;
 const AFTER_FAILURE_MS = 20;
 
-/** A general: unsigns and signs until a launch happens, then goes on to the next. Resolves with those he saw happen. */
+/**
+ * Alternates `unsign` and `sign` until a launch happens, then moves to the next. Resolves with the observed launches.
+ */
 export async function runGeneral(general: string, client: Client, options: LoadOptions): Promise<readonly string[]> {
   const { account, now, stop } = options;
   const launched: string[] = [];
@@ -58,8 +60,8 @@ export function launchId(number: number): string {
 }
 
 /**
- * Increments the counters in turn. A refused increment is sent again under its number, because nothing of it was
- * applied; one with an unknown outcome is not. Resolves with everything sent.
+ * Increments the counters round-robin. A not-applied increment is retried with the same sequence number; one with an
+ * unknown outcome is not. Resolves with the record of all increments.
  */
 export async function runIncrements(
   name: string,

@@ -124,7 +124,7 @@ The cluster runs until you press Ctrl-C. Try these commands in another terminal,
 `);
 }
 
-/** Resolves at the first SIGINT, SIGTERM or SIGHUP; the second one exits at once, and the nodes with it. */
+/** Resolves at the first SIGINT, SIGTERM or SIGHUP. A second signal exits immediately, which kills the nodes. */
 async function interrupted(): Promise<"interrupted"> {
   return await new Promise((done) => {
     let count = 0;

@@ -20,7 +20,6 @@ export interface Exit {
   readonly signal: NodeJS.Signals | null;
 }
 
-/** How to start one node. */
 export interface NodeOptions {
   readonly name: string;
   readonly directory: string;
@@ -29,11 +28,11 @@ export interface NodeOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** The script of another release's `quorate`; by default that of this workspace. */
   readonly script?: string | undefined;
-  /** A command that becomes the node's process, such as `nsenter` with its flags. */
+  /** A wrapper command that execs the node, such as `nsenter` with its flags. */
   readonly by?: readonly string[];
 }
 
-/** A node as a process of its own. */
+/** A node running as a child process. */
 export interface NodeProcess {
   readonly name: string;
   readonly directory: string;
@@ -41,21 +40,20 @@ export interface NodeProcess {
   /** Rejects if the process ends first; its last log lines are in the message. */
   readonly ready: Promise<ReadyInfo>;
   readonly exited: Promise<Exit>;
-  /** Whether the process has not ended. */
   running(): boolean;
   /** The last lines of its log. */
   logs(): readonly string[];
-  /** SIGKILL. */
+  /** Sends SIGKILL. */
   kill(): Promise<Exit>;
-  /** SIGTERM, and SIGKILL where that does not end it within 15 s. */
+  /** Sends SIGTERM, then SIGKILL after 15 s. */
   stop(): Promise<Exit>;
-  /** SIGSTOP. */
+  /** Sends SIGSTOP. */
   pause(): void;
-  /** SIGCONT. */
+  /** Sends SIGCONT. */
   resume(): void;
 }
 
-/** A node that has said it is ready. */
+/** A node that has printed its ready line. */
 export interface ReadyNode extends NodeProcess {
   readonly info: ReadyInfo;
 }
@@ -121,7 +119,7 @@ export function spawnNode(options: NodeOptions): NodeProcess {
     pause: () => void child.kill("SIGSTOP"),
     resume: () => void child.kill("SIGCONT"),
   };
-  // Whoever does not ask for readiness must not be ended by a rejection nobody handles.
+  // Avoids an unhandled rejection if the caller never awaits `ready`.
   node.ready.catch(() => undefined);
   return node;
 }
@@ -131,7 +129,7 @@ export async function startNode(options: NodeOptions): Promise<ReadyNode> {
   return await whenReady(spawnNode(options));
 }
 
-/** The node when it is ready. If it does not become ready within a minute it is killed, and the rejection tells its log. */
+/** Waits up to a minute for the node to become ready. Otherwise kills it, and rejects with its last log lines. */
 export async function whenReady(node: NodeProcess): Promise<ReadyNode> {
   try {
     return { ...node, info: await within(`${node.name} to become ready`, READY_WITHIN_MS, node.ready) };
@@ -142,12 +140,12 @@ export async function whenReady(node: NodeProcess): Promise<ReadyNode> {
   }
 }
 
-/** The end of a log, as the tail of a message. */
+/** Formats the last log lines as the suffix of an error message. */
 export function lastLines(logs: readonly string[]): string {
   return logs.length === 0 ? "; it logged nothing" : `; last log lines:\n${logs.slice(-LOG_LINES_SHOWN).join("\n")}`;
 }
 
-/** How a process ended: `SIGKILL` or `exit code 5`. */
+/** Formats an exit status, such as `SIGKILL` or `exit code 5`. */
 export function exitInWords({ code, signal }: Exit): string {
   return signal ?? `exit code ${code}`;
 }
@@ -160,7 +158,7 @@ function nodeFlags({ name, directory, flags }: NodeOptions): string[] {
   return ["--name", name, "--data-dir", directory, ...anyPort, ...flags];
 }
 
-/** Every server flag is also a variable, so a variable of the caller's would change what is started here. */
+/** Every server flag is also an environment variable, so inherited variables would change the node's settings. */
 function withoutSettings(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(
     Object.entries(env).filter(([name]) => !name.startsWith("QUORATE_") && name !== "NODE_OPTIONS"),

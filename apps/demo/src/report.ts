@@ -4,12 +4,11 @@ import type { Phase } from "./account.ts";
 import type { Check } from "./checks.ts";
 import type { RunResult } from "./scenario.ts";
 
-/** The line for a check. */
 export function checkLine({ passed, claim, detail }: Check): string {
   return `${passed ? "PASS" : "FAIL"} ${claim} (${detail})`;
 }
 
-/** The line that follows a phase. */
+/** The summary that is printed after a phase. */
 export function phaseLine(phase: Phase): string {
   const seconds = lengthMs(phase) / 1_000;
   const rate = Math.round(phase.operations / Math.max(seconds, 0.001));
@@ -20,7 +19,7 @@ export function phaseLine(phase: Phase): string {
   return `  ${operations} operations in ${seconds.toFixed(1)} s, ${rate} per second; ${pause}; ${failures}`;
 }
 
-/** What all phases come to. */
+/** Aggregates all phases. */
 export function totals(phases: readonly Phase[]): {
   readonly operations: number;
   readonly longestPauseMs: number;
@@ -34,7 +33,7 @@ export function totals(phases: readonly Phase[]): {
   };
 }
 
-/** Writes everything as JSON; makes the folder if need be. */
+/** Writes the full report as JSON, creating the directory if needed. */
 export async function writeReport(file: string, result: RunResult, durationMs: number): Promise<void> {
   const { phases, checks, load } = result;
   const report = {

@@ -21,42 +21,42 @@ import icbm from "./machines/icbm.ts";
 import { type Exit, exitInWords } from "./node-process.ts";
 import { type Watch, watchNodes } from "./watch.ts";
 
-/** What the run did and whether it was right. */
+/** The statistics and check results of a run. */
 export interface RunResult {
   readonly phases: readonly Phase[];
   readonly checks: readonly Check[];
   readonly load: LoadResult;
 }
 
-/** What the scenario runs on. */
+/** The cluster, clock and output of a scenario. */
 export interface Stage {
   readonly cluster: Cluster;
   /** Milliseconds since the start. */
   readonly now: () => number;
-  /** Prints a line of the account. */
+  /** Prints a progress message. */
   readonly say: (line: string) => void;
-  /** Told at the end of each phase. */
+  /** Called at the end of each phase. */
   readonly onPhase: (phase: Phase) => void;
-  /** Aborted when the run shall not go on. */
+  /** Aborted to cancel the run. */
   readonly stop: AbortSignal;
 }
 
 export const COUNTERS: readonly string[] = ["north", "east", "south", "west"];
 
 const STEADY_MS = 9_000;
-/** Two orders that expire, after the node of one of the generals was killed. */
+/** Two orders whose time limit ends after the node of one general has been killed. */
 const ORDERS = { signed: "order-signed", unsigned: "order-unsigned" } as const;
 const ORDER_MS = 12_000;
-/** A phase lasts at least so long, so that every client can show that it gets on. */
+/** The minimum length of a phase, so that every client can make progress in it. */
 const PHASE_MS = 6_000;
 const CHANGE_MS = 60_000;
-/** How long a change may look for a node that begins it. */
+/** The timeout for finding a node that accepts a membership change. */
 const FIND_MS = 10_000;
 const REMOVED_EXIT_MS = 20_000;
-/** Where a client has to give up on a dead node, that is its operation's deadline and a little more. */
+/** A client of a dead node pauses for its operation timeout and a little more. */
 const PAUSE_MAX_MS = 10_000;
 
-/** The main job on three running members n1, n2, n3: load, a kill, four changes of the members, and the checks. */
+/** Runs the demo on the members n1, n2 and n3: load, a kill, four membership changes, and the checks. */
 export async function runScenario(stage: Stage): Promise<RunResult> {
   const { cluster, now } = stage;
   const account = createAccount();
@@ -157,7 +157,7 @@ async function change(
     if (steps.at(-1) !== phase) steps.push(phase);
   };
   try {
-    // The client has a deadline of its own; this one is for a client that forgets it.
+    // A backstop in case the client does not honor its own timeout.
     await within("the membership change", CHANGE_MS + 5_000, act(client, { onProgress, timeoutMs: CHANGE_MS }));
     say(
       `  ${name}: ${steps.join(", ").toLowerCase().replaceAll("_", "-")} in ${((now() - startedAtMs) / 1_000).toFixed(1)} s`,

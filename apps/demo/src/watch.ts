@@ -1,17 +1,16 @@
 import { exitInWords, lastLines, type NodeProcess } from "./node-process.ts";
 
-/** Looks out for nodes that end though nobody asked them to. */
+/** Detects nodes that exit unexpectedly. */
 export interface Watch {
-  /** Rejects with the node's last log lines when one ends; never resolves. */
+  /** Rejects with the last log lines of a node that exits unexpectedly; never resolves. */
   readonly lost: Promise<never>;
   add(node: NodeProcess): void;
-  /** This node is about to end, and shall. */
+  /** Allows this node to exit. */
   release(name: string): void;
-  /** From now on every node may end. */
+  /** Allows every node to exit. */
   end(): void;
 }
 
-/** A watch over no nodes yet. */
 export function watchNodes(): Watch {
   const released = new Set<string>();
   let ended = false;

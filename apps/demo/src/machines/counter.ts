@@ -2,14 +2,14 @@ import { defineMachine } from "@quorate/machine";
 import { z } from "zod";
 import { contains, insert, type Intervals } from "../intervals.ts";
 
-/** The counter's state: its value, and which increments made it so. */
+/** The counter's value, and the increments that produced it. */
 export interface CounterState {
   readonly value: number;
-  /** By client, the sequence numbers applied. */
+  /** The applied sequence numbers, by client. */
   readonly applied: Readonly<Record<string, Intervals>>;
-  /** How often an increment came that was in already. */
+  /** The number of duplicate increments. */
   readonly doubled: number;
-  /** The first of them, as `client/sequence`. */
+  /** The first duplicates, as `client/sequence`. */
   readonly doubledFirst: readonly string[];
 }
 
@@ -18,7 +18,7 @@ const DOUBLED_SHOWN_MAX = 20;
 const input = z.object({ client: z.string().min(1).max(64), sequence: z.int().min(1) });
 const initial: CounterState = { value: 0, applied: {}, doubled: 0, doubledFirst: [] };
 
-/** A counter that hides nothing: it applies every increment it is given, twice if given twice, and keeps which ones. */
+/** A counter that records every increment and does not deduplicate, so that the checks can detect a duplicate. */
 export default defineMachine({
   name: "counter",
   initial,

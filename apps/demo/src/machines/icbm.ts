@@ -1,11 +1,11 @@
 import { defineMachine } from "@quorate/machine";
 import { z } from "zod";
 
-/** The launch machine's state: who has signed off, and once it is launched, whose two sign-offs did it. */
+/** The current sign-offs and, after the launch, the two that triggered it. */
 export interface LaunchState {
   readonly signed: readonly string[];
   readonly launchedBy: readonly string[] | null;
-  /** Of an order with a time limit: whether that is still open, or nobody else signed in time. */
+  /** For an order with a time limit: whether it is still open, or expired without a second sign-off. */
   readonly limit?: "open" | "passed";
 }
 
@@ -14,7 +14,10 @@ const SIGN_OFFS_NEEDED = 2;
 const general = z.string().min(1).max(64);
 const initial: LaunchState = { signed: [], launchedBy: null };
 
-/** A missile launch: it happens at the second sign-off. Until then a sign-off can be revoked; then both do nothing. */
+/**
+ * A missile launch that happens at the second sign-off. A sign-off can be revoked until then; afterwards neither has an
+ * effect.
+ */
 export default defineMachine({
   name: "icbm",
   initial,
