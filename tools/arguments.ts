@@ -6,7 +6,7 @@ export class UsageError extends Error {}
 /** A file that is unreadable, unwritable or malformed. The command prints the message and exits with 2. */
 export class FileError extends Error {}
 
-/** What {@link parsed} returns. */
+/** The result of {@link parsed}. */
 export type Parsed<Options extends ParseArgsOptionsConfig> = ReturnType<
   typeof parseArgs<{ options: Options; allowPositionals: false }>
 >["values"];
@@ -49,7 +49,7 @@ export function text(flag: string, value: string, what: string): string {
   return value;
 }
 
-/** The number of threads that `--jobs` asks for. */
+/** Parses `--jobs`, the number of threads. */
 export function jobsOf(value: string | undefined): number {
   return integer("--jobs", value ?? "2", 1, 256);
 }

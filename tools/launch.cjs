@@ -1,6 +1,7 @@
 "use strict";
-// Runs a script of this repository on the pinned Node, in the caller's folder: node tools/launch.cjs SCRIPT [ARGS...]
-// Plain old syntax, so that every Node gets as far as the one line that says it is too old.
+// Runs a script of this repository on the pinned Node.js, in the caller's directory: node tools/launch.cjs SCRIPT
+// [ARGS...]
+// Uses old syntax, so that any version of Node.js gets as far as reporting that it is too old.
 
 var childProcess = require("child_process");
 var fs = require("fs");
@@ -9,7 +10,9 @@ var path = require("path");
 var root = path.join(__dirname, "..");
 var mergeSignals = path.join(__dirname, "signals.cjs");
 
-/** For scripts that keep thousands of operations in flight, like a node; it sizes its own heap by what it may use. */
+/**
+ * V8 flags for scripts that keep thousands of operations in flight. A node sizes its own heap from its memory limit.
+ */
 var FLAGS = /--max[-_]semi[-_]space[-_]size/.test(process.env.NODE_OPTIONS || "")
   ? []
   : ["--max-semi-space-size=64", "--no-allocation-site-pretenuring"];
@@ -28,8 +31,8 @@ function isSupported(version) {
 }
 
 /**
- * Turns this process into `script`, or waits for a child that runs it, with these flags for V8. Neither touches stdin,
- * stdout or the exit code.
+ * Replaces this process with `script`, or runs it as a child, with these V8 flags. Either way stdin, stdout and the
+ * exit code pass through unchanged.
  */
 function launch(script, args, flags) {
   var node = findNode();
@@ -50,12 +53,12 @@ function launch(script, args, flags) {
   var isFlagged = flags.every(function (flag) {
     return process.execArgv.indexOf(flag) >= 0;
   });
-  // On Windows it is there, and throws.
+  // On Windows, `execve` exists but throws.
   if (!isFlagged && process.execve && process.platform !== "win32") {
     process.execve(node, [node].concat(flags, process.execArgv, process.argv.slice(1)), process.env);
   }
   require(mergeSignals);
-  // A node becomes another process once more, with the arguments it finds here.
+  // A node re-executes itself with these arguments.
   process.execArgv.push("--require", mergeSignals);
   process.argv = [process.execPath, file].concat(args);
   require("module").runMain();

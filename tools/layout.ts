@@ -1,4 +1,4 @@
-/** What one workspace folder may import, besides its own files: the arrows of the architecture. */
+/** The imports that one workspace folder is allowed, besides its own files. */
 export interface Folder {
   readonly path: string;
   readonly name: string;
@@ -15,7 +15,7 @@ export interface Folder {
    * layers, and no layer imports them.
    */
   readonly layers?: readonly string[];
-  /** What its tests may import in addition to that and to {@link testImports}. */
+  /** Packages that its tests may import, in addition to the above and to {@link testImports}. */
   readonly inTests?: readonly string[];
 }
 
@@ -210,15 +210,15 @@ const applications: readonly Folder[] = [
   },
 ];
 
-/** What runs it elsewhere. The program in the image has no packages beside it. */
+/** The deployment files. The script in the container image cannot import any package. */
 const deployment: Folder = {
   path: "deploy",
   name: "@quorate/deploy",
   imports: ["kubernetes-models", "yaml", "node:*"],
 };
 
-/** Every workspace folder with sources, in the order in which they build on each other. */
+/** Every workspace folder with sources, in dependency order. */
 export const folders: readonly Folder[] = [...libraries, ...applications, deployment];
 
-/** What the tests of any folder may import in addition to what its sources may. */
+/** Packages that the tests of every folder may import. */
 export const testImports: readonly string[] = ["vitest", "fast-check", "zod", "valibot", "node:*"];

@@ -1,5 +1,5 @@
 "use strict";
-// The command line from a clone: `npm run -s quorate -- ARGS`. Installs and builds first if that never happened.
+// Runs the CLI from a clone: `npm run -s quorate -- ARGS`. Installs and builds on first use.
 
 var fs = require("fs");
 var path = require("path");

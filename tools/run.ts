@@ -1,15 +1,14 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { root, readManifest } from "./workspace.ts";
 
-/** How a command ended: its exit code (124 after the deadline) and what it wrote to stdout and stderr, in order. */
+/** The result of a command: its exit code (124 on timeout), and its interleaved stdout and stderr. */
 export interface Ended {
   readonly code: number;
   readonly output: string;
-  /** What it wrote to stdout alone. */
   readonly stdout: string;
 }
 
-/** Where and how long a command runs; `cwd` is the repository unless given. */
+/** `cwd` defaults to the repository root. */
 export interface RunOptions {
   readonly deadlineMs: number;
   readonly cwd?: string;
@@ -21,7 +20,7 @@ export interface RunOptions {
 
 const running = new Set<ChildProcess>();
 
-/** Runs a command in a process group of its own and waits for it; what is left of the group after that is killed. */
+/** Runs a command in a new process group and waits for it. Any process left in the group is then killed. */
 export function run(command: string, args: readonly string[], options: RunOptions): Promise<Ended> {
   return new Promise((resolve) => {
     const child = spawn(command, args, {
@@ -54,7 +53,7 @@ export function run(command: string, args: readonly string[], options: RunOption
       resolve({ code, output: output + note, stdout });
     };
     child.on("error", (error) => end(127, `${command}: ${error.message}\n`));
-    // A process that outlives the command would hold the pipes open for ever.
+    // A process that outlives the command would keep the pipes open indefinitely.
     child.on("exit", () => {
       killGroup(child);
       setTimeout(() => {
@@ -97,7 +96,7 @@ export async function inParallel<Result>(
   return results;
 }
 
-/** Kills every command that still runs, with all its descendants that stayed in its group. */
+/** Kills the process group of every running command. */
 export function killAll(): void {
   for (const child of running) killGroup(child);
 }
@@ -107,6 +106,6 @@ function killGroup(child: ChildProcess): void {
   try {
     process.kill(-child.pid, "SIGKILL");
   } catch {
-    // The group is gone already.
+    // The group has already exited.
   }
 }

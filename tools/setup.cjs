@@ -1,18 +1,18 @@
 "use strict";
-// Installs the locked dependencies and, unless --no-build is given, builds every package. Says nothing if there was
-// nothing to do. Plain old syntax: it runs before the pinned Node is there.
+// Installs the locked dependencies and, unless --no-build is given, builds every package. Prints nothing if everything
+// is up to date. Uses old syntax, because it runs before the pinned Node.js is installed.
 
 var childProcess = require("child_process");
 var path = require("path");
 
 var root = path.join(__dirname, "..");
 
-/** What pnpm or turbo print once they begin to install or to build anything. */
+/** Matches the output of pnpm or turbo when they start to install or build something. */
 var WORK = /^(Packages: |Progress: |Downloading |Recreating )|: cache (miss|bypass),/m;
 
 /**
- * Runs the setup and calls `done` with its exit code. Its log is shown as soon as there is work, or once it failed; on
- * stderr, because stdout belongs to the command that it is for.
+ * Runs the setup and calls `done` with its exit code. The log is shown once there is work to do, or on failure. It goes
+ * to stderr, because stdout belongs to the command that follows.
  */
 function setup(build, done) {
   if (process.platform === "win32") {
@@ -22,7 +22,7 @@ function setup(build, done) {
   }
   var pnpm = require("../package.json").packageManager;
   var install = "pnpm install --frozen-lockfile --prefer-offline --reporter=append-only";
-  // Without --prefer-offline npx waits long for the registry when there is no network.
+  // Without --prefer-offline, npx waits a long time for the registry when there is no network.
   var child = childProcess.spawn(
     "npx",
     ["--prefer-offline", "--yes", "--package=" + pnpm, "--call=" + install + (build ? " && pnpm run -s build" : "")],
@@ -49,7 +49,7 @@ function setup(build, done) {
     done(1);
   });
   child.on("close", function (code) {
-    // After an error there is no process that could close: its code is negative.
+    // After a spawn error, `close` reports a negative code.
     if (code !== null && code < 0) return;
     if (code !== 0 && !isShown) show();
     done(code === null ? 1 : code);

@@ -4,7 +4,7 @@ import { simulateClients } from "./simulate/clients.ts";
 import { runOne } from "./simulate/one.ts";
 import { runRange } from "./simulate/range.ts";
 
-// `npm run simulate`: whole clusters in virtual time, a seed at a time, on several threads.
+// `npm run simulate`: simulates whole clusters in virtual time, one per seed, on several threads.
 
 await runCommand("simulate", usage, async (args) => {
   const wanted = readArguments(args);

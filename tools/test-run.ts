@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { run } from "./run.ts";
 import { root } from "./workspace.ts";
 
-/** The outcome of a run of vitest; a test file that does not load and a run that breaks count as one failure each. */
+/** The result of a vitest run. A test file that fails to load, and a run that crashes, count as one failure each. */
 export interface TestCount {
   readonly passed: number;
   readonly failed: number;

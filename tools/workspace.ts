@@ -1,10 +1,10 @@
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** The folder of the repository, absolute. */
+/** The absolute path of the repository. */
 export const root: string = join(import.meta.dirname, "..");
 
-/** The part of a package.json that the checks look at. */
+/** The fields of a package.json that the checks read. */
 export interface Manifest {
   readonly name: string;
   readonly version: string;
@@ -38,7 +38,6 @@ export function workspacePackages(): readonly WorkspacePackage[] {
     .map((path) => ({ path, manifest: readManifest(path) }));
 }
 
-/** The packages that other people install. */
 export function publishedPackages(): readonly WorkspacePackage[] {
   return workspacePackages().filter((found) => found.manifest.private !== true);
 }

@@ -23,7 +23,7 @@ export function readExamples(path: string): readonly Example[] {
   return parseExamples(text, file);
 }
 
-/** The runnable examples of a Markdown text; `file` names it in their places. */
+/** The runnable examples of a Markdown text. `file` is used in their `place`. */
 export function parseExamples(text: string, file: string): readonly Example[] {
   return [...text.matchAll(/^```(ts|sh) run\n(.*?)^```$/gms)].map((match) => ({
     language: match[1] === "sh" ? "sh" : "ts",

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { run, runPnpm } from "../run.ts";
 
-// Generates the types of the wire contract again and compares them with the committed ones.
+// Regenerates the protobuf types and compares them with the committed ones.
 
 const options = { deadlineMs: 60_000 };
 const fresh = mkdtempSync(join(tmpdir(), "quorate-generated-"));

@@ -5,7 +5,7 @@ import { packAll } from "../pack/pack.ts";
 import { inParallel, run } from "../run.ts";
 import { root } from "../workspace.ts";
 
-// Packs every published package and looks at the tarballs as a consumer would: entry points, types, licence, README.
+// Packs every published package and checks the tarballs as a consumer sees them: entry points, types, license, README.
 
 const options = { deadlineMs: 60_000 };
 

@@ -3,7 +3,7 @@
 /** The page that defines the rules. */
 export const rulesFile = "docs/internals/rules.md";
 
-/** Numbers begin with R1: tests of reports make up R0. */
+/** Rule numbers start at R1. R0 is excluded, because tests use it as a placeholder. */
 const citation = /\b(?:R[1-9]\d?|T[1-9])\b/g;
 const heading = /^#+ ([RT]\d+) /gm;
 

@@ -6,7 +6,7 @@ import { linkProblems } from "./links.ts";
 import { ruleProblems, rulesFile } from "./rules.ts";
 import { readManifest, root, type WorkspacePackage, workspacePackages } from "../workspace.ts";
 
-// What no other tool looks at: the shape of the workspace, the READMEs, and marks that must not stay in a text.
+// Checks that no other tool covers: the workspace structure, the READMEs, and forbidden patterns in files.
 
 const marks: readonly { readonly pattern: RegExp; readonly advice: string }[] = [
   { pattern: /\b(TO[D]O|FI[X]ME|X[X]X|HA[C]K)\b/, advice: "resolve it or file an issue" },
@@ -15,7 +15,7 @@ const marks: readonly { readonly pattern: RegExp; readonly advice: string }[] = 
   { pattern: /(^|[\s"'`(])\/(home|root|Users)\//, advice: "remove the machine-specific path" },
 ];
 
-/** The marks in one text, as "file:line: text: advice". */
+/** Finds the forbidden patterns in one file, as "file:line: text: advice". */
 export function findMarks(file: string, text: string): readonly string[] {
   return text
     .split("\n")
@@ -26,13 +26,13 @@ export function findMarks(file: string, text: string): readonly string[] {
     );
 }
 
-/** Sources that a page of the docs names, and that are not there. */
+/** Finds source paths that a documentation page mentions but that do not exist. */
 export function pathProblems(file: string, text: string, exists: (path: string) => boolean): readonly string[] {
   const named = text.matchAll(/`((?:apps|deploy|packages|protos|test|tools)\/[^`*]+)`/g);
   return [...named].flatMap(([, path = ""]) => (exists(path) ? [] : [`${file}: ${path} does not exist`]));
 }
 
-/** What is wrong with the manifest of a package, given the version all of them share. */
+/** Checks the manifest of a package. `version` is the version that all packages share. */
 export function manifestProblems({ path, manifest }: WorkspacePackage, version: string): readonly string[] {
   const internal = Object.entries({ ...manifest.dependencies, ...manifest.devDependencies });
   const loose = internal.filter(
@@ -48,8 +48,8 @@ export function manifestProblems({ path, manifest }: WorkspacePackage, version: 
 }
 
 /**
- * The references of a tsconfig are its package's dependencies within the workspace, one for one; those of a page that
- * is bundled are needed to build it only.
+ * Checks that a tsconfig's references match its package's workspace dependencies. For a package that Vite bundles,
+ * these include the development dependencies.
  */
 export function referenceProblems(found: WorkspacePackage, all: readonly WorkspacePackage[]): readonly string[] {
   const file = join(root, found.path, "tsconfig.json");

@@ -1,7 +1,7 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { type ExploreReport, runs } from "./runs.ts";
 
-// One thread of `npm run explore`: runs the one exploration it was started for, reports it and ends.
+// One thread of `npm run explore`: runs one exploration, reports the result and exits.
 
 const { name, statesMax }: { readonly name: string; readonly statesMax: number } = workerData;
 const wanted = runs.find((run) => run.name === name);

@@ -4,12 +4,12 @@ import { layOutProgram } from "./program.ts";
 import { outputOf } from "../run.ts";
 import { root } from "../workspace.ts";
 
-/** Where the program and what it needs lie in the image. */
+/** The directory of the program and its dependencies in the image. */
 const home = "opt/quorate";
 
 /**
- * Lays out a folder from which any builder of containers makes the image without a network: the packed program, its
- * dependencies as the lockfile pins them, Node, and the libraries that Node loads. Only Linux has these.
+ * Prepares a build context from which any container builder can create the image offline: the packed program, its
+ * locked dependencies, Node.js and its shared libraries. Linux only.
  */
 export async function layOutImage(tarball: string, context: string): Promise<void> {
   if (process.platform !== "linux")
@@ -23,26 +23,26 @@ export async function layOutImage(tarball: string, context: string): Promise<voi
   const pod = join(image, "opt/quorate-pod");
   cpSync(join(root, "deploy/src/pod"), pod, { recursive: true, filter: (file) => !file.endsWith(".test.ts") });
   writeFileSync(join(pod, "package.json"), '{"type":"module"}');
-  // Git keeps no other mode.
+  // Set explicitly, because Git records only the executable bit.
   for (const name of ["quorate", "quorate-pod"]) chmodSync(join(image, "usr/local/bin", name), 0o755);
   mkdirSync(join(context, "volumes/data"), { recursive: true });
-  // Whoever runs in the group 0 may write, as every user does whom a platform invents.
+  // Writable by group 0, which includes the arbitrary user IDs that some platforms assign.
   chmodSync(join(context, "volumes/data"), 0o770);
 }
 
-/** The Node that runs this, with its libraries where it looks for them. */
+/** Copies the running Node.js binary, and its shared libraries to the paths from which it loads them. */
 async function copyNode(place: string, image: string): Promise<void> {
   mkdirSync(dirname(place), { recursive: true });
   const node = realpathSync(process.execPath);
   try {
     linkSync(node, place);
   } catch {
-    // On another disk.
+    // Hard links cannot cross file systems.
     copyFileSync(node, place);
   }
   const libraries = await outputOf("ldd", [process.execPath]);
   const paths = [...libraries.matchAll(/(?:=> |^\s*)(\/\S+) \(0x/gm)].map(([, path = ""]) => path);
-  // Older C libraries load by name what looks up the names of hosts.
+  // Older C libraries load their DNS resolver modules at run time, so `ldd` does not list them.
   const folder = dirname(paths.find((path) => path.includes("/libc.so")) ?? "");
   const resolvers = ["libnss_dns.so.2", "libnss_files.so.2", "libresolv.so.2"].map((name) => join(folder, name));
   for (const path of [...paths, ...resolvers.filter((file) => existsSync(file))]) {

@@ -8,13 +8,14 @@ import { layOutProgram } from "./program.ts";
 import { outputOf, run } from "../run.ts";
 import { type Manifest, root } from "../workspace.ts";
 
-// Packs every published package into a tarball that installs by itself, with any package manager and without a registry
-// that has the others: those of this repository that it needs lie in it. `npm run pack [-- FOLDER]`
-// With `--branch NAME` the program is also committed to a branch of this clone, from whose URL npm installs it.
-// With `--program` the folder `program` beside the tarballs gets `@quorate/node` with all its dependencies.
-// With `--image` what a container image is built from is laid out in the folder `image` beside the tarballs.
+// `npm run pack [-- FOLDER]`: packs every published package into a self-contained tarball. Each bundles the workspace
+// packages that it depends on, so any package manager can install it without a registry that has them.
+//
+// `--branch NAME` also commits the program to a branch of this clone, from whose URL npm can install it.
+// `--program` also unpacks `@quorate/node` with all its dependencies into `program`, next to the tarballs.
+// `--image` also prepares the build context of the container image in `image`, next to the tarballs.
 
-/** What was packed as it would be published: its folder and its manifest, whose versions are real ones. */
+/** An unpacked tarball of `pnpm pack`, whose manifest has real versions in place of `workspace:*` and `catalog:`. */
 interface Unpacked {
   readonly folder: string;
   readonly manifest: Manifest;
@@ -56,13 +57,13 @@ async function packWhole({ manifest }: Unpacked, packages: ReadonlyMap<string, U
   for (const [name, one] of needed) {
     const place = join(staging, name === manifest.name ? "package" : join("package/node_modules", name));
     cpSync(one.folder, place, { recursive: true });
-    // npm takes what a bundled package depends on for bundled, too, and leaves out its programs.
+    // npm treats the dependencies of a bundled package as bundled too, and does not install their executables.
     writeFileSync(join(place, "package.json"), JSON.stringify({ ...one.manifest, dependencies: {} }));
   }
-  // Some package managers do not look into what is bundled, so whatever it needs from elsewhere is named here.
+  // Some package managers do not inspect bundled packages, so their external dependencies are listed here.
   const dependencies = Object.assign({}, ...[...needed.values()].map((one) => one.manifest.dependencies));
   const bundleDependencies = [...needed.keys()].filter((name) => name !== manifest.name);
-  // It is built; npm would build what has a script for it and comes from a repository.
+  // Remove the scripts, or npm would rebuild the package when installing it from a Git repository.
   const whole = { ...manifest, scripts: {}, dependencies, bundleDependencies };
   writeFileSync(join(staging, "package/package.json"), `${JSON.stringify(whole, null, 2)}\n`);
   const tarball = join(target, `${manifest.name.replace("@", "").replace("/", "-")}.tgz`);
@@ -70,14 +71,14 @@ async function packWhole({ manifest }: Unpacked, packages: ReadonlyMap<string, U
   return tarball;
 }
 
-/** Makes a commit of what the tarball of the program holds, on top of what the branch has. Returns what npm installs. */
+/** Commits the contents of the program's tarball on top of the branch. Returns the command that installs it. */
 async function commitProgram(branch: string): Promise<string> {
   const folder = join(work, "program");
   mkdirSync(folder);
   await outputOf("tar", ["-xzf", join(target, "quorate-node.tgz"), "-C", folder, "--strip-components=1"]);
-  // An index of its own: neither the files of this clone nor what is staged there is touched.
+  // A separate index leaves this clone's working tree and staged changes untouched.
   const [name, email] = ["quorate", "quorate@localhost"];
-  // Nobody need have told git who they are: nobody wrote this.
+  // The commit is generated, so it must not require a configured Git identity.
   const who = { GIT_AUTHOR_NAME: name, GIT_AUTHOR_EMAIL: email, GIT_COMMITTER_NAME: name, GIT_COMMITTER_EMAIL: email };
   const env = { ...who, GIT_INDEX_FILE: join(work, "index") };
   const git = async (...args: readonly string[]): Promise<string> => {
@@ -96,7 +97,7 @@ async function commitProgram(branch: string): Promise<string> {
   return `npm install --global "git+file://${root}#${branch}"`;
 }
 
-/** The package and all of this repository that it stands on. */
+/** The package and its transitive workspace dependencies. */
 function withNeeded(name: string, packages: ReadonlyMap<string, Unpacked>): ReadonlyMap<string, Unpacked> {
   const needed = new Map<string, Unpacked>();
   const add = (next: string): void => {

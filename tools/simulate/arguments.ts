@@ -1,6 +1,6 @@
 import { integer, jobsOf, parsed, text, UsageError } from "../arguments.ts";
 
-/** What `npm run simulate` was asked for. */
+/** The options of `npm run simulate`. */
 export interface SimulateArguments {
   /** Whether to simulate clients, services and replicas instead of replicas alone. */
   readonly clients: boolean;
@@ -8,31 +8,31 @@ export interface SimulateArguments {
   readonly seeds: number;
   readonly jobs: number;
   readonly resume: string | undefined;
-  /** One seed alone, with its trace. */
+  /** Runs only this seed. */
   readonly seed: number | undefined;
   readonly trace: string | undefined;
-  /** What its plan differs in from the drawn one. */
+  /** Overrides for the seed's generated plan. */
   readonly plan: Readonly<Record<string, unknown>>;
 }
 
-/** How it is called, for whoever asks or called it wrong. */
+/** The text printed for `--help` and after a usage error. */
 export const usage = `Usage: npm run simulate -- [options]
   --clients       simulate the client, the log and the services on top of the replicas
-  --seeds N       run that many seeds (1000)
-  --from N        start with this seed (1)
-  --jobs N        on that many threads (2)
-  --resume FILE   keep what is done in FILE, and go on from there
-  --seed N        run this one seed, twice to see that it does the same
-  --trace FILE    write its trace: FILE as JSON, FILE.txt to read, FILE.html if its history is not linearizable
-  --plan JSON     with these parts of its plan instead of the drawn ones
-  --help          print this
-Exits with 0 if all is well, 1 if something was violated or never reached, 2 if a file is not as it should be, 64 if it
-was called wrong, and 130 if it was interrupted.`;
+  --seeds N       number of seeds to run (default: 1000)
+  --from N        first seed (default: 1)
+  --jobs N        number of worker threads (default: 2)
+  --resume FILE   save progress in FILE, and resume from it
+  --seed N        run only this seed, twice to verify that it is deterministic
+  --trace FILE    write its trace: FILE as JSON, FILE.txt as text, FILE.html if its history is not linearizable
+  --plan JSON     override these fields of its generated plan
+  --help          show this help
+Exit codes: 0 on success, 1 if an invariant is violated or a situation is never reached, 2 for an invalid or unwritable
+file, 64 for a usage error, 130 if interrupted.`;
 
-/** The last seed there is: one more is still a number of its own. */
+/** The largest seed, so that the exclusive end of a range is still a safe integer. */
 const lastSeed = Number.MAX_SAFE_INTEGER - 1;
 
-/** Reads the command line. Throws a {@link UsageError} that says what is wrong and with which value. */
+/** Parses the command line. Throws a {@link UsageError} naming the invalid flag and value. */
 export function readArguments(args: readonly string[]): SimulateArguments {
   const values = parsed(args, {
     clients: { type: "boolean" },
@@ -78,7 +78,7 @@ function record(json: string): Readonly<Record<string, unknown>> {
     const value: unknown = JSON.parse(json);
     if (typeof value === "object" && value !== null && !Array.isArray(value)) return { ...value };
   } catch {
-    // Said below.
+    // Reported below.
   }
   throw new UsageError(`--plan is ${json}; give a JSON object with parts of a plan, such as {"changes":1}`);
 }

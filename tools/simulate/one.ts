@@ -6,7 +6,7 @@ import { indented } from "./report.ts";
 
 const traceEventsMax = 1_000_000;
 
-/** Runs one seed, says what came of it, and writes its trace where that is asked for. Resolves to the exit code. */
+/** Runs one seed, prints the result, and writes its trace if requested. Resolves with the exit code. */
 export async function runOne(seed: number, { plan: difference, trace }: SimulateArguments): Promise<number> {
   const plan = changedPlan(seed, difference);
   if (trace !== undefined)
@@ -24,7 +24,7 @@ export async function runOne(seed: number, { plan: difference, trace }: Simulate
   return violation === undefined ? 0 : 1;
 }
 
-/** Writes a trace as data and to read, and the picture of a history that is not linearizable. Returns the files. */
+/** Writes a trace as JSON and as text, and the timeline of a non-linearizable history. Returns the file names. */
 export function writeTrace(file: string, { trace, timeline, ...result }: SeedResult): readonly string[] {
   const texts: (readonly [name: string, text: string])[] = [
     [file, `${JSON.stringify({ format: 1, ...result, events: trace }, undefined, 1)}\n`],

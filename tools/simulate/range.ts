@@ -16,14 +16,14 @@ import { inWorkers } from "./threads.ts";
 
 const sliceSeeds = 25;
 const progressMs = 5_000;
-/** After so many violations there is enough to look at. */
+/** The run stops after this many violations. */
 const findingsMax = 10;
 const shrinkRunsMax = 400;
 
-/** Runs many seeds on several threads, and says what they came to. Resolves to the exit code. */
+/** Runs a range of seeds on several threads and prints a summary. Resolves with the exit code. */
 export async function runRange({ from, seeds, jobs, resume }: SimulateArguments): Promise<number> {
   const before = resume === undefined ? noProgress : loadProgress(resume);
-  // Found out before hours of work, not after them.
+  // Detect an unwritable file before the run, which can take hours.
   if (resume !== undefined) saveProgress(resume, before);
   const range: Range = [from, from + seeds];
   const slices = slicesOf(range, before.done, sliceSeeds);
@@ -64,7 +64,7 @@ async function showFindings(summary: Summary): Promise<void> {
   for (const finding of findings) console.log(findingText(finding));
   const [first] = findings;
   if (first === undefined) return;
-  // What only a second run shows needs one for every smaller plan too.
+  // Nondeterminism shows only in a second run, so each smaller plan must run twice too.
   const run = first.invariant === sameTrace ? runTwice : runSeed;
   const failed = await run(first.seed);
   if (failed.violation === undefined) return;

@@ -1,11 +1,10 @@
 import { type SeedResult, type Summary, allSituations, differenceOf, planOfSeed, sumOf } from "@quorate/simulator";
 
-/** So many seeds reach every situation: if they do not, the simulator has gone blind to it. */
+/** This many seeds must reach every situation; otherwise the simulator has lost coverage. */
 const enoughSeeds = 5_000;
-/** Of the situations that fewer seeds did not reach, which says nothing. */
+/** The most unreached situations to list for a smaller run, where some are expected. */
 const missingShown = 10;
 
-/** One line on how far a run is. */
 export function progressLine(summary: Summary, total: number, seconds: number, ran: number): string {
   const { seeds, findings, completed } = summary;
   const pace = ran === 0 ? "" : `, ${(ran / seconds).toFixed(1)} seeds/s`;
@@ -13,7 +12,7 @@ export function progressLine(summary: Summary, total: number, seconds: number, r
   return `${seeds} of ${total} seeds${pace}, ${counts}, ${findings.length} violations`;
 }
 
-/** Everything that a run came to, as lines. */
+/** Formats the summary of a run. */
 export function reportOf(summary: Summary): string {
   const { seeds, operations, faults, completed, aborted, findings } = summary;
   const missing = missingOf(summary);
@@ -29,12 +28,12 @@ export function reportOf(summary: Summary): string {
   ].join("\n");
 }
 
-/** The violations in the order of their seeds, whichever thread came first. */
+/** The violations sorted by seed, so that the order does not depend on thread timing. */
 export function findingsOf({ findings }: Summary): Summary["findings"] {
   return findings.toSorted((a, b) => a.seed - b.seed);
 }
 
-/** Why a run ended before its last seed, as lines; none if it did not. */
+/** Explains why a run ended before its last seed; empty if it completed. */
 export function endingText(
   { findings }: Summary,
   { left, isInterrupted, resume }: { left: number; isInterrupted: boolean; resume: string | undefined },
@@ -46,25 +45,25 @@ export function endingText(
   return [`interrupted; ${were}; ${how}`];
 }
 
-/** One violation, and the line that replays it. */
+/** Formats a violation with the command that replays it. */
 export function findingText({ seed, invariant, rule, detail }: Summary["findings"][number]): string {
   const replay = `npm run simulate -- --seed ${seed} --trace seed-${seed}.json`;
   return `VIOLATION in seed ${seed}: ${invariant} (${rule})\n  ${indented(detail)}\n  replay: ${replay}`;
 }
 
-/** The text of a violation, which may have several lines, under its head. */
+/** Indents the continuation lines of a violation's details. */
 export function indented(detail: string): string {
   return detail.replaceAll("\n", "\n  ");
 }
 
-/** The smaller plan of a failing seed, and the line that replays that. */
+/** Describes the minimized plan of a failing seed, with the command that replays it. */
 export function shrunkenText({ plan, seed, violation }: SeedResult, runs: number): string {
   const difference = JSON.stringify(differenceOf(planOfSeed(seed), plan));
   const replay = `npm run simulate -- --seed ${seed} --plan '${difference}' --trace seed-${seed}-small.json`;
   return `seed ${seed} shrunken in ${runs} runs to a violation after ${violation?.atMs} ms\n  replay: ${replay}`;
 }
 
-/** The exit code of a run of many seeds, and what else there is to say. */
+/** The exit code of a multi-seed run, and its closing messages. */
 export function conclusionOf(
   summary: Summary,
   isStopped: boolean,

@@ -6,22 +6,21 @@ import { FileError } from "../arguments.ts";
 export type Range = readonly [from: number, to: number];
 
 /**
- * The format of progress that is kept: raised whenever the file changes, or seeds draw other plans, so that nobody adds
- * up runs of different simulators.
+ * The version of the progress file. Increment it when the file or the generation of plans changes, so that results of
+ * different simulators are never combined.
  */
 const format = 1;
 
-/** What was run so far: the ranges that are done, in order and joined, and what they came to. */
+/** The completed seed ranges, sorted and merged, and their summary. */
 export interface Progress {
   readonly format: typeof format;
   readonly done: readonly Range[];
   readonly summary: Summary;
 }
 
-/** Before the first seed. */
 export const noProgress: Progress = { format, done: [], summary: emptySummary };
 
-/** The progress kept in a file; none if there is no such file. Throws a FileError if it holds anything else. */
+/** Reads the progress file, or returns {@link noProgress} if it does not exist. Throws a FileError if it is invalid. */
 export function loadProgress(file: string): Progress {
   const text = doing(file, "read", () => (existsSync(file) ? readFileSync(file, "utf8") : undefined));
   if (text === undefined) return noProgress;
@@ -31,7 +30,7 @@ export function loadProgress(file: string): Progress {
   throw new FileError(`${file} is no progress of simulations: ${problem}; delete it, or give --resume another file`);
 }
 
-/** Keeps the progress; the file is there whole or not at all. Throws a FileError if it cannot be written. */
+/** Writes the progress file atomically. Throws a FileError on failure. */
 export function saveProgress(file: string, progress: Progress): void {
   doing(file, "written", () => {
     writeFileSync(`${file}.new`, `${JSON.stringify(progress)}\n`);
@@ -39,7 +38,7 @@ export function saveProgress(file: string, progress: Progress): void {
   });
 }
 
-/** With one more range done. */
+/** Returns the progress with one more completed range. */
 export function withRange({ done, summary }: Progress, range: Range, more: Summary): Progress {
   const joined: [number, number][] = [];
   for (const [from, to] of [...done, range].toSorted((a, b) => a[0] - b[0])) {
@@ -77,7 +76,7 @@ function parsed(text: string): unknown {
   }
 }
 
-/** What is wrong with the content of a file, in words. */
+/** Describes why the content of a progress file is invalid; undefined if it is valid. */
 function problemOf(content: unknown): string | undefined {
   if (!isRecord(content)) return "it holds no JSON object";
   if (content["format"] !== format) return `its format is ${JSON.stringify(content["format"])}, not ${format}`;
@@ -102,7 +101,9 @@ function isRanges(value: unknown): boolean {
   });
 }
 
-/** Whether a part of a summary is a count, a record of counts or a list of findings, as it is in the empty one. */
+/**
+ * Whether a summary field has the same type as in the empty summary: a count, a record of counts or a list of findings.
+ */
 function isLike(value: unknown, empty: unknown): boolean {
   if (typeof empty === "number") return isCount(value);
   if (!Array.isArray(empty)) return isRecord(value) && Object.values(value).every(isCount);

@@ -1,9 +1,9 @@
 import { parentPort } from "node:worker_threads";
 import { runMany } from "@quorate/simulator";
 
-// One thread of `npm run simulate`: takes ranges of seeds [from, to) and answers with their summary.
+// One thread of `npm run simulate`: receives ranges of seeds [from, to) and responds with their summary.
 
-// Operations that are refused are errors too, of which nobody reads where they come from.
+// Rejected operations create many errors whose stack traces are never read.
 Error.stackTraceLimit = 0;
 
 parentPort?.on("message", ([from, to]: readonly [number, number]) => {
@@ -11,7 +11,7 @@ parentPort?.on("message", ([from, to]: readonly [number, number]) => {
     // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread has no origin
     (summary) => parentPort?.postMessage(summary),
     (error: unknown) => {
-      // A range that cannot be run is a fault of the simulator: the whole command ends.
+      // A rejection is a defect of the simulator, and ends the command.
       queueMicrotask(() => {
         throw error;
       });
