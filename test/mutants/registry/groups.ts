@@ -67,7 +67,10 @@ export const groups: readonly Mutant[] = [
     name: "group-admits-lower-key",
     rule: "R23, R25",
     breaks: "a group admits a key below the one that it has locked as its primary key",
-    rewrites: [{ file: `${folder}group.ts`, from: "({ keys }) => compareKeys(keys[0], home) >= 0", to: "" }],
+    rewrites: [
+      { file: `${folder}group.ts`, from: "({ keys }) => compareKeys(keys[0], home) >= 0", to: "" },
+      { file: `${folder}group.ts`, from: ".slice(1)", to: ".filter((key) => !attempt.locked.has(key))" },
+    ],
     killer: scripted(tests, "keeps its commit record on its lowest key"),
   },
   {
