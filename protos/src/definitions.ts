@@ -14,6 +14,7 @@ export function typeIn(message: string, type: string): Definition & { readonly f
     const fullName = scope === "" ? type : `${scope}.${type}`;
     const found = definitionOf(fullName);
     if (found !== undefined) return { ...found, fullName };
-    if (scope === "") throw new Error(`${message} has a field of the undefined type ${type}`);
+    if (scope === "")
+      throw new Error(`internal error: protobuf message ${message} has a field of the undefined type ${type}`);
   }
 }

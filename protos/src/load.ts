@@ -48,7 +48,7 @@ export const helloType: MessageTypeDefinition<Hello, HelloReceived> = definition
 
 function definition<Definition>(name: string): Definition {
   const found = packageDefinition[name];
-  if (found === undefined) throw new Error(`the proto files do not define ${name}`);
+  if (found === undefined) throw new Error(`internal error: the proto files do not define ${name}`);
   return found as unknown as Definition;
 }
 

@@ -105,7 +105,7 @@ describe("a change of the members", () => {
     node.onStream["MemberRemove"] = (_request, send) => send({ phase: "JOINT" });
     const error = await failureOf(client.removeMember("n9"));
     expect(error).toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
-    expect(error.message).toMatch(/before phase DONE.*JOINT.*may still be in progress$/);
+    expect(error.message).toMatch(/before the membership change finished.*JOINT.*may still be in progress$/);
   });
 
   it("resolves a dry run with how far it came", async () => {

@@ -230,12 +230,15 @@ function unfinished(last: ChangeProgressReceived | undefined): QuorateError {
     });
   }
   return withAdvice(
-    new QuorateError(`the node ended the progress stream before phase DONE (last phase: ${last?.phase ?? "none"})`, {
-      reason: "OUTCOME_UNKNOWN",
-      outcome: "unknown",
-      retryable: false,
-      code: status.UNKNOWN,
-    }),
+    new QuorateError(
+      `the node stopped reporting progress before the membership change finished (last phase: ${last?.phase ?? "none"})`,
+      {
+        reason: "OUTCOME_UNKNOWN",
+        outcome: "unknown",
+        retryable: false,
+        code: status.UNKNOWN,
+      },
+    ),
   );
 }
 

@@ -23,7 +23,8 @@ export function explain<State, Input, Output>(
   { steps, statesMax }: Effort,
 ): Violation<State, Input, Output> {
   const stuck = schedule.required[deadEnd.decision];
-  if (stuck === undefined) throw new Error(`the schedule has no required operation at index ${deadEnd.decision}`);
+  if (stuck === undefined)
+    throw new Error(`internal error: the schedule has no required operation at index ${deadEnd.decision}`);
   const beginning = beginningUntil(schedule, deadEnd.decision, stuck.return);
   const bounds = boundsFor(beginning.length, { steps, statesMax });
   const { part, isMinimal } = shrink(model, { entries: beginning, stuck, states: deadEnd.states }, bounds);

@@ -44,6 +44,6 @@ const timeless: TransitionContext = {
 
 function noMoment(): TypeError {
   return new TypeError(
-    "`now`, `random` and `afterMs` are unavailable, because the caller supplied no timestamp and random seed (`moment`) for this transition",
+    "this transition cannot use `now`, `random` or `afterMs`, because its caller, such as @quorate/log, provides no time or random seed (the `moment` argument)",
   );
 }

@@ -62,7 +62,9 @@ export function checkInput(schema: StandardSchema<unknown, unknown> | undefined,
     if (issues !== undefined) return invalid(describeIssues(issues));
     return value === undefined ? { kind: "ok", input: undefined } : freshInput(value);
   } catch (thrown) {
-    return invalid(`the input schema returned neither a value nor issues: ${describeThrown(thrown)}`);
+    return invalid(
+      `the input schema must return a Standard Schema result, { value } or { issues }: ${describeThrown(thrown)}`,
+    );
   }
 }
 

@@ -111,7 +111,7 @@ describe("checkTransition", () => {
       },
       { kind: "invalid-input", message: "the input schema threw: broken schema" },
       { kind: "invalid-input", message: "an instance of Date at input is not JSON-serializable" },
-      { kind: "invalid-input", message: expect.stringContaining("returned neither a value nor issues") },
+      { kind: "invalid-input", message: expect.stringContaining("must return a Standard Schema result") },
     ]);
   });
 });

@@ -186,7 +186,7 @@ async function reserveAll(options: {
     throw new OperationError(
       "NOT_READY",
       "not-applied",
-      "this node stopped before all initial members had agreed to join",
+      "the cluster was not created: this node was stopped while waiting for the other initial members",
     );
   }
 }

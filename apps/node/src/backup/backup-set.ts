@@ -32,7 +32,7 @@ export async function openTogether({ files, passphraseFile }: BackupFiles): Prom
     opened.map(({ about }) => about),
     files,
   ).map((index) => opened[index]);
-  if (whole === undefined) throw new TypeError("a backup must have at least one file");
+  if (whole === undefined) throw new TypeError("internal error: no backup file was given to open");
   if (later === undefined) return { about: whole.about, entries: whole.entries };
   return { about: later.about, entries: merged(whole.entries, later.entries) };
 }

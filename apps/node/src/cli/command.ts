@@ -163,7 +163,7 @@ export function checkPrefix(command: Command, { argv }: Shell, prefix: string | 
   // The form --prefix=VALUE is unambiguous.
   if (prefix === undefined || !isFlag || argv.includes(`--prefix=${prefix}`)) return;
   const why = `--prefix requires a value, as in \`--prefix config/\`, got the flag ${prefix}`;
-  usageError(command, `${why}; to use that as the prefix, write --prefix=${prefix}`);
+  usageError(command, `${why}; if the keys really start with ${prefix}, write --prefix=${prefix}`);
 }
 
 /** Ends the command with exit code 64 and this message. */

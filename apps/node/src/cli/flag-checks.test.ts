@@ -13,7 +13,7 @@ describe("a flag that would have no effect is a usage error", () => {
     [["state", "m", "1", "--idempotency-key", "1"], "--idempotency-key requires --delete"],
     [["user", "add", "ada", "--idempotency-key", "1"], "unknown option '--idempotency-key'"],
     [["-w", "json", "get", "k", "--print-value-only"], "--print-value-only cannot be used with --write-out json"],
-    [["--token-file", "root.token", "start"], "--token-file has no effect before start"],
+    [["--token-file", "root.token", "start"], "--token-file has no effect before the word"],
   ])("%j", async (argv, message) => {
     const { code, stderr, connected } = await quorate(argv);
     expect({ code, connected }).toEqual({ code: 64, connected: [] });

@@ -15,7 +15,10 @@ export function checkFlags(program: Command, start: Command): void {
   program.hook("preSubcommand", (_, command) => {
     const misplaced = program.options.find((option) => program.getOptionValueSource(option.attributeName()) === "cli");
     if (command === start && misplaced !== undefined) {
-      usageError(command, `${misplaced.long} has no effect before start; put the flags of start after it`);
+      usageError(
+        command,
+        `${misplaced.long} has no effect before the word "start"; server flags go after it: quorate start [flags]`,
+      );
     }
   });
   program.hook("preAction", (_, command) => {

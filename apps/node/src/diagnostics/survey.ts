@@ -63,6 +63,9 @@ export async function survey<Answer extends ConfigurationView>(
 function mostInformative(errors: readonly QuorateError[]): Error {
   const refusal = errors.find(({ reason }) => reason !== "UNREACHABLE" && reason !== "DEADLINE");
   return (
-    refusal ?? errors.find(({ message }) => isAboutTls(message)) ?? errors[0] ?? new Error("no endpoint was contacted")
+    refusal ??
+    errors.find(({ message }) => isAboutTls(message)) ??
+    errors[0] ??
+    new Error("internal error: no endpoint was contacted")
   );
 }

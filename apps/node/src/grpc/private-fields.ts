@@ -10,6 +10,6 @@ export function warnOfMissingField({ log }: Pick<Services, "log">, field: string
   if (reported.has(field)) return;
   reported.add(field);
   log.warn(
-    `cannot access ${field} in the installed version of Node.js or grpc-js, so the memory limit for large gRPC messages is not enforced`,
+    `the memory limit for large gRPC messages is not enforced, because it relies on ${field}, which this version of Node.js or grpc-js lacks`,
   );
 }

@@ -32,7 +32,8 @@ export function addReflection(server: Pick<Server, "addService">, guard: Guard):
 function lazily(path: string, guard: Guard): Parameters<Server["addService"]> {
   let method: Reflect | undefined;
   const known = (): Reflect => {
-    if (method === undefined) throw new Error("a gRPC reflection message was read before its handler was loaded");
+    if (method === undefined)
+      throw new Error("internal error: the gRPC reflection service was used before it was loaded");
     return method;
   };
   const definition: Reflect = {

@@ -177,6 +177,10 @@ export async function answered(exchange: Exchange): Promise<void> {
   await exchange.over;
   // A pipelined request must not run if the client cannot learn the result of the previous one.
   if (!response.writableFinished || request.socket.destroyed) {
-    throw new HttpError(400, "INVALID_ARGUMENT", "the connection closed before the pipelined request could start");
+    throw new HttpError(
+      400,
+      "INVALID_ARGUMENT",
+      "this pipelined request was not run, because the connection closed before the previous response was sent",
+    );
   }
 }

@@ -76,7 +76,7 @@ export function createHttpServer(node: Services, options: HttpOptions): HttpServ
 }
 
 function noSchema(): never {
-  throw new Error("Fastify schemas are not supported; declare them in the route instead");
+  throw new Error("internal error: an HTTP route uses a Fastify schema, which this server does not support");
 }
 
 /** The Fastify instance without listeners or connection limits, for `inject`. */

@@ -188,7 +188,7 @@ function onlyWhileLoading(name: "setTimeout" | "setInterval" | "setImmediate"): 
       isAfterStray = false;
       if (isAllowed) return Reflect.apply(timer, self, given) as unknown;
       throw new TypeError(
-        `a transition must not call ${name}; it must be a pure function of its state and input. Use an alarm (a scheduled transition) instead`,
+        `a transition must not call ${name}; it must be a pure function of its state and input. To run a transition later, return an alarm`,
       );
     },
   });

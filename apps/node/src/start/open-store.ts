@@ -53,7 +53,10 @@ export async function openStore(parts: Parts, given: OpenStoreOptions): Promise<
       await noteDamage(dataDirectory, causeOf(error)).catch((why: unknown) => refuse(error, why));
     }
     const found = await resumeRecovery(dataDirectory);
-    if (found === undefined) throw new Error("quorate-damage.json disappeared from the data directory during recovery");
+    if (found === undefined)
+      throw new Error(
+        "cannot replace the damaged store: the recovery's progress file, quorate-damage.json, disappeared from the data directory",
+      );
     return await openReplacement(parts, given, found);
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;

@@ -13,7 +13,7 @@ export function tell(event: ReplicaEvent, log: Logger): void {
     case "absurd-counter":
       log.error(
         { counter: event.counter, highest: event.highest },
-        "rejected an implausibly high ballot counter from a peer (rule R20)",
+        "rejected a peer message with an implausibly high ballot counter (Paxos proposal number); the peer may be faulty",
       );
       return;
     case "unfit-link":

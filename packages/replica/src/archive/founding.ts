@@ -104,7 +104,7 @@ async function bear(
     links: [link],
   });
   if (answer.kind !== "adopted")
-    throw new Error(`the store rejected the configuration of the new cluster: ${answer.kind}`);
+    throw new Error(`internal error: the store rejected the configuration of the new cluster: ${answer.kind}`);
   await store.write({
     ...transaction.batch(),
     counter: ballots.counter,

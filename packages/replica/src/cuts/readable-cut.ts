@@ -139,7 +139,7 @@ export class ReadableCut implements Cut {
     throw new OperationError(
       "MEMBER_UNREACHABLE",
       "not-applied",
-      `cannot read the backup snapshot of epoch ${epoch}: ${why}`,
+      `cannot read the snapshot for this backup (configuration epoch ${epoch}): ${why}`,
     );
   }
 

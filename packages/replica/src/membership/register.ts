@@ -99,5 +99,7 @@ export class ConfigurationRegister {
 
 /** An empty register is an error, never a reason to form a cluster (R12). */
 function emptyRegister(): Error {
-  return new Error("a quorum of members has no stored configuration: their data directories were lost or swapped");
+  return new Error(
+    "a majority of the members has no record of the cluster's membership: their data directories were lost or swapped",
+  );
 }

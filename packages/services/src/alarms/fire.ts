@@ -91,7 +91,10 @@ async function callOf(
   const now = agreedTime(node);
   const given = input === undefined ? undefined : (JSON.parse(input) as unknown);
   const tooBusy = (): ServiceError =>
-    new ServiceError("OVERLOADED", "the state machine process was too busy to run a scheduled transition in time");
+    new ServiceError(
+      "OVERLOADED",
+      "timed out running an alarm (a scheduled transition), because the process that runs state machines is overloaded",
+    );
   const check = await node.deadlines.within(deadline, machine.check(id, transition, given), tooBusy);
   if (check.kind === "ok") {
     return machine.change(id, stepOf(transition, check.input, await momentAt(node, deadline), by));

@@ -48,7 +48,7 @@ export async function listReadable(
   if (snapshot) {
     throw new ServiceError(
       "PERMISSION_DENIED",
-      "a snapshot requires read permission on the whole prefix, or on a single prefix within it; narrow the prefix",
+      "cannot list a snapshot, because you may read only parts of this prefix; request a prefix that you may read entirely",
     );
   }
   return await listParts(rights, reverse ? spans.toReversed() : spans, query, now, list);

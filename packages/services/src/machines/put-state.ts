@@ -42,6 +42,9 @@ function checkTag(tag: string): void {
   try {
     alarmsIn(tag);
   } catch {
-    throw invalid("tag", "`tag` must be the state machine instance's JSON metadata, exactly as stored in the backup");
+    throw invalid(
+      "tag",
+      "`tag` is not valid state machine metadata (version and alarms, as JSON); pass the backup entry's `tag` unchanged",
+    );
   }
 }

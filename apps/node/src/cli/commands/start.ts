@@ -21,7 +21,10 @@ export function startCommand(): Command {
   const command = new Command("start").description("run a node").allowExcessArguments(false);
   for (const flag of flags) command.addOption(optionOf(flag));
   command.option("--config-file <file>", `read flags from this JSON file (env ${environmentName("config-file")})`);
-  command.option("--list-failpoints", "print the failpoint names that tests can set in QUORATE_FAILPOINT, and exit");
+  command.option(
+    "--list-failpoints",
+    "for testing: list the fault injection points that QUORATE_FAILPOINT accepts, and exit",
+  );
   command.addHelpText("after", epilogue);
   command.action((parsed: Record<string, unknown>) => runStart(command, byFlag(command, parsed), process.env));
   return command;

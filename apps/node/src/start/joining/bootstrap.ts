@@ -65,7 +65,7 @@ async function untilMember({ replica, signal, log, options }: Bootstrap): Promis
       await replica.reformat();
       log.warn(
         { storeId: replica.status().store },
-        "the membership change that was adding this node was aborted; waiting to be added again as an empty node",
+        "adding this node to the cluster was aborted; the node erased the data copied so far and is waiting to be added again",
       );
     }
     await sleep(stageMs, undefined, { signal });

@@ -109,7 +109,9 @@ async function* restoredPages(
   }
   yield fences.rest();
   if (fences.isClockBehind) {
-    log.warn("the system clock is earlier than the time of a previous restore; correct it before the next restore");
+    log.warn(
+      "the system clock is earlier than a previous restore recorded in this backup; correct the clock, or another restore could reuse fencing tokens",
+    );
   }
 }
 

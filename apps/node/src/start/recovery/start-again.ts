@@ -16,7 +16,7 @@ export async function startAgain(store: Pick<AcceptorStore, "close">, log: Proce
   await inTime(store.close());
   await inTime(killMachineProcesses());
   if (process.platform !== "win32" && process.execve !== undefined) {
-    log.warn("restarting with the same command line to continue recovery");
+    log.warn("the node is restarting itself, with the same arguments, to recover from a storage failure");
     try {
       await replaceProcess([...process.execArgv, ...process.argv.slice(1)]);
     } catch (error) {

@@ -33,7 +33,7 @@ export class PeerKeyFile {
     try {
       const { cluster, keys } = JSON.parse(readFileSync(this.#path, "utf8")) as Record<string, unknown>;
       if (typeof cluster === "string" && typeof keys === "string") return keysIn(keys, cluster);
-      throw new Error("the `cluster` and `keys` fields must be strings");
+      throw new Error("the file must be a JSON object with the string fields `cluster` and `keys`");
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       if (code === "ENOENT" || code === "ENOTDIR") return undefined;

@@ -17,7 +17,9 @@ async function obeyNotes(node: Services, directory: string): Promise<void> {
   try {
     const { changes, tooOld } = await notesIn(directory);
     if (tooOld > 0)
-      log.warn(`ignoring the token recovery requests in ${directory}, because they are more than a day old`);
+      log.warn(
+        `ignoring changes that \`token add --data-dir\` or \`auth disable --data-dir\` saved in ${directory} more than a day ago; run the command again`,
+      );
     // Sequentially, in the order of the file.
     for (const change of changes) {
       if (leaseExpiry.isStopped) return;

@@ -30,7 +30,7 @@ function disable(shell: Shell): Command {
   return command
     .option(
       "--data-dir <directory>",
-      "if all administrator tokens are lost: the node with this data directory disables authentication at its next start",
+      "recover from lost administrator tokens: save the request in a stopped node's data directory; the node disables authentication at its next start",
     )
     .action(async ({ dataDir }: { readonly dataDir?: string }) => {
       if (dataDir === undefined) return await set(command, shell, false);

@@ -26,7 +26,7 @@ function add(shell: Shell): Command {
     .option("--out <file>", "save the token in this new file, readable only by you, instead of printing it")
     .option(
       "--data-dir <directory>",
-      "if all administrator tokens are lost: the node with this data directory adds the new token at its next start",
+      "recover from lost administrator tokens: save the request in a stopped node's data directory; the node adds the token at its next start",
     )
     .action(async (user: string, { out, dataDir }: { readonly out?: string; readonly dataDir?: string }) => {
       if (dataDir !== undefined) return await addOffline(shell, user, dataDir, out);
