@@ -4,12 +4,12 @@ import { stageOf } from "./content/durable-state.ts";
 import { OperationError } from "./api/error.ts";
 import type { ConfigurationInForce } from "./membership/configuration-in-force.ts";
 
-/** The error of a node that cannot serve yet, or not any more. Nothing was done. */
+/** The error of a node that is not serving yet, or no longer. The operation was not applied. */
 export function notReady(detail: string): OperationError {
   return new OperationError("NOT_READY", "not-applied", detail);
 }
 
-/** The parts that tell whether a node may serve. */
+/** The components that determine whether a node may serve. */
 interface Servant {
   readonly host: Pick<AcceptorHost, "state">;
   readonly inForce: Pick<ConfigurationInForce, "configuration">;

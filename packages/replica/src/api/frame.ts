@@ -315,9 +315,9 @@ export type FrameHeader = Pick<Frame, "cluster" | "to" | "epoch" | "configuratio
 
 /** The static properties of a request kind. */
 export interface QuestionKind {
-  /** The version of the peer protocol that brought it: 3 is that of release 0.1.0. */
+  /** The peer protocol version that introduced it. Release 0.1.0 has version 3. */
   readonly since: number;
-  /** Whether a store writes for it, so that it is refused on a full disk. */
+  /** Whether it makes the store write, and so is refused on a full disk. */
   readonly isWritten: boolean;
 }
 
@@ -354,7 +354,7 @@ export const questionKinds: Readonly<Record<QuestionBody["kind"], QuestionKind>>
   forward: { since: 3, isWritten: true },
 };
 
-/** Every kind of answer, and the version of the peer protocol that brought it. */
+/** Every kind of answer, and the peer protocol version that introduced it. */
 export const answerKinds: Readonly<Record<AnswerBody["kind"], number>> = {
   promised: 3,
   accepted: 3,

@@ -2,8 +2,8 @@ import type { Ballot, Register, StoreId } from "@quorate/synod";
 import type { Frame } from "./frame.ts";
 
 /**
- * The ports of a replica. None has a default: whoever builds a node passes every one of them, so that the
- * same code runs on a real disk and network, in a browser and in virtual time.
+ * The ports of a replica. None has a default: the host supplies all of them, so that the same code runs on a real disk
+ * and network, in a browser and in virtual time.
  */
 
 /**

@@ -13,8 +13,8 @@ export const peerProtocol: number = Math.max(
 );
 
 /**
- * The version that brought a kind of message. Before a part sends a question of one after {@link leastPeerProtocol} it asks
- * `Peers.understands`: a node of release 0.1.0 drops the whole frame.
+ * The protocol version that introduced a kind of message. Check `Peers.understands` before sending a request that is
+ * newer than {@link leastPeerProtocol}: a node of release 0.1.0 drops the whole frame.
  */
 export function protocolOf(kind: Body["kind"]): number {
   return isQuestionKind(kind) ? questionKinds[kind].since : answerKinds[kind];

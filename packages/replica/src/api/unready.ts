@@ -29,14 +29,14 @@ export class Unready<Output = unknown> implements Current {
   }
 }
 
-/** Asks the changes that follow one that is not ready, up to the first that decides. */
+/** Calls the changes that are queued behind an unready one, up to the first that returns a decision. */
 export function askAhead(
   unready: Unready,
   changes: Iterable<((current: Current | undefined) => Decision<unknown>) | undefined>,
 ): void {
   let content = unready;
   for (const change of changes) {
-    // A read leaves what is there.
+    // A read leaves the content unchanged.
     if (change === undefined) continue;
     const decision = change(content);
     if (!(decision instanceof Unready)) return;

@@ -22,7 +22,7 @@ export async function* mergedRegisters(stores: readonly Remains[]): AsyncGenerat
   }
 }
 
-/** The next registers of a store, without those for which it has only promised something. */
+/** Reads the next page of a store, without registers that hold only a promise. */
 async function partOf(store: Remains, after: string): Promise<KeptPart> {
   const { entries, last } = await store.list(after, entriesMax, bytesMax);
   const [keys, ballots, values]: [string[], Ballot[], Uint8Array[]] = [[], [], []];

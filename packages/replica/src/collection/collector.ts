@@ -125,7 +125,7 @@ export class Collector {
     const settling = await proposer.whileIdle(key, (arrival) => settleTombstone(this.#options, key, arrival));
     this.#trying--;
     if (this.#stopped) return;
-    // If the configuration changed during the try, missing answers say nothing about the members.
+    // If the configuration changed during the attempt, missing replies do not mean that members are down.
     const isOver = inForce.context().configuration !== configuration;
     const end: Settling =
       isOver && settling?.kind === "blocked" ? { kind: "suspended" } : (settling ?? { kind: "contested" });

@@ -4,7 +4,7 @@ import { type Ballot, sameBallot } from "@quorate/synod";
 export interface Tombstone {
   readonly key: string;
   readonly accepted: Ballot;
-  /** Since when it waits. */
+  /** When its wait began. */
   readonly sinceMs: number;
 }
 
@@ -38,9 +38,9 @@ class Lane {
 }
 
 /**
- * The deleted keys of this node's store that wait to be collected, up to a limit. Each waits for the settle time. If
- * other members come first for the key, it waits for a turn of each of them too, and longer as long as they collect
- * keys.
+ * The tombstones in this node's store that await garbage collection, up to a limit. Each waits for the settle time,
+ * plus one turn for each member that ranks before this one for the key. The wait is extended while those members make
+ * progress.
  */
 export class Tombstones {
   readonly #max: number;
@@ -73,14 +73,14 @@ export class Tombstones {
   /** Records a tombstone in the store. Returns false if the tracking limit is reached. */
   note(key: string, accepted: Ballot, nowMs: number): boolean {
     const known = this.#known.get(key);
-    // Only a promise of the key has changed: no reason to wait longer.
+    // Only the key's promise has changed, so the wait does not restart.
     if (known !== undefined && sameBallot(known.accepted, accepted)) return true;
     if (known === undefined && this.#known.size >= this.#max) return false;
     this.#wait({ key, accepted, sinceMs: nowMs });
     return true;
   }
 
-  /** The store holds no tombstone of this key any more. True if one was known. */
+  /** Records that the store no longer has a tombstone for this key. Returns true if one was tracked. */
   forget(key: string, nowMs: number): boolean {
     const known = this.#known.get(key);
     if (known === undefined) return false;
@@ -88,13 +88,13 @@ export class Tombstones {
     const lane = this.#lane(key);
     lane.delete(key);
     const { oldest } = lane;
-    // Only the oldest one counts: other members may go on collecting younger keys and not know of this one.
+    // Only removing the oldest counts as progress: other members may keep collecting newer keys and not know this one.
     if (oldest === undefined || known.sinceMs <= oldest.sinceMs) lane.movedAtMs = nowMs;
     return true;
   }
 
   /**
-   * Takes a tombstone that is due, first those that this node is first to collect. It is held until it is released or
+   * Takes a due tombstone, preferring keys for which this node ranks first. It is held until it is released or
    * dismissed.
    */
   takeDue(nowMs: number): Tombstone | undefined {
@@ -110,14 +110,14 @@ export class Tombstones {
     return undefined;
   }
 
-  /** Lets a held tombstone wait again, from `sinceMs` on, if the store still has it. */
+  /** Requeues a held tombstone with a wait that starts at `sinceMs`, if the store still has it. */
   release({ key }: Tombstone, sinceMs: number): void {
     this.#held.delete(key);
     const known = this.#known.get(key);
     if (known !== undefined) this.#wait({ ...known, sinceMs });
   }
 
-  /** The cluster holds no tombstone for the key of a held one. A later tombstone of the key waits on. */
+  /** Drops a held tombstone because the cluster has none for its key. A newer tombstone of the key is requeued. */
   dismiss(tombstone: Tombstone, nowMs: number): void {
     this.#held.delete(tombstone.key);
     const known = this.#known.get(tombstone.key);
@@ -125,7 +125,9 @@ export class Tombstones {
     else if (known !== undefined) this.#wait({ ...known, sinceMs: nowMs });
   }
 
-  /** Nothing could be collected until now, so members that come before this one get their full turns again. */
+  /**
+   * Restarts all waits after collection was blocked, so that members that rank before this one get their full turns.
+   */
   restart(nowMs: number): void {
     for (const lane of this.#lanes) lane.movedAtMs = nowMs;
   }

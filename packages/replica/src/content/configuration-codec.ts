@@ -25,7 +25,7 @@ export function decodeLink(bytes: Uint8Array): Link {
   return { configuration: configurationFrom(configuration), ballot: ballot as Ballot };
 }
 
-/** A checked copy with its properties in one order. */
+/** Returns a validated copy with its properties in canonical order. */
 function configurationFrom(value: unknown): Configuration {
   const {
     kind,

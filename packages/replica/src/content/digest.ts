@@ -2,15 +2,17 @@ import type { Register } from "@quorate/synod";
 import { isTombstone } from "./envelope.ts";
 import type { StorePage } from "../api/ports.ts";
 
-/** Whether a register holds a value that clients see: no bare promise, and no tombstone, which is left to R14. */
+/**
+ * Whether a register has a value that clients can see. Bare promises do not count, nor do tombstones, which R14
+ * handles.
+ */
 export function isLive({ value }: Register): boolean {
   return value !== undefined && !isTombstone(value);
 }
 
 /**
- * A digest of 53 bits over the keys of the live registers and the ballots they were accepted at. A ballot carries one
- * value, ever (R15), so that values need not be read. Members compare digests: the algorithm is part of the peer
- * protocol.
+ * A 53-bit digest of the keys and accepted ballots of the live registers. A ballot identifies its value (R15), so
+ * values are not hashed. Members compare digests, so the algorithm is part of the peer protocol.
  */
 export function digestOf(entries: StorePage["entries"]): number {
   const hash = new Hash();

@@ -82,7 +82,9 @@ export function floorMeta(floor: Ballot): MetaEntry {
   return [floorName, encodeText(JSON.stringify(floor))];
 }
 
-/** Reads what the metas above wrote; undefined for a store that was never formatted. Throws on anything else. */
+/**
+ * Decodes the metadata records. Returns undefined for a store that was never formatted, and throws if they are invalid.
+ */
 export function readDurableState({ meta, level = 1 }: Pick<StoreHead, "meta" | "level">): DurableState | undefined {
   assert(
     level <= newestLevel,
@@ -143,7 +145,7 @@ export function adoptedIn({ chain }: DurableState): Configuration | undefined {
 }
 
 /**
- * Cached by chain, which is immutable: every question asks for the stage, nearly every batch makes another state, and each
+ * Cached by chain, which is immutable: every request checks the stage, nearly every batch creates a new state, and each
  * backup adds a link.
  */
 const stages = new WeakMap<Chain, { readonly identity: Identity; readonly stage: Stage }>();

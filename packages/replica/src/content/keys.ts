@@ -21,7 +21,7 @@ export function isReserved(key: string): boolean {
   return key.startsWith(reservedPrefix);
 }
 
-/** Throws unless clients may name a register so. */
+/** Throws unless the key is valid for a client. */
 export function checkKey(key: string, keyBytesMax: number): void {
   const refuse = (detail: string) => new OperationError("INVALID_ARGUMENT", "not-applied", detail);
   // Encoded as UTF-8, it would have the same bytes as another key.
@@ -37,7 +37,7 @@ export function checkKey(key: string, keyBytesMax: number): void {
   if (isReserved(key)) throw refuse("this key is reserved for the cluster's internal use");
 }
 
-/** Whether a range that ends with `end` covers a key above its beginning. */
+/** Whether a key is within the upper bound `end`. */
 export function isWithin(key: string, end: string | undefined): boolean {
   return end === undefined || compareKeys(key, end) <= 0;
 }

@@ -2,9 +2,7 @@ import type { ScanPage } from "@quorate/membership";
 import type { Ballot } from "@quorate/synod";
 import type { StorePage } from "../api/ports.ts";
 
-/**
- * The accepted values or their digest in a page of a store that holds `total` registers. Bare promises are left out.
- */
+/** Converts a store's page to a scan reply, without bare promises. `total` is the number of registers in the store. */
 export function scannedPage({ entries, last }: StorePage, total: number, withValues: boolean): ScanPage {
   const keys: string[] = [];
   const ballots: Ballot[] = [];

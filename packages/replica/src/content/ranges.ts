@@ -1,7 +1,7 @@
 import type { KeyRange } from "../api/listing.ts";
 import { compareKeys } from "./keys.ts";
 
-/** The highest code point there is, and those that UTF-16 keeps for itself. */
+/** The highest code point, and the surrogate range. */
 const last = 0x10ffff;
 const [surrogates, afterSurrogates] = [0xd800, 0xe000];
 
@@ -19,11 +19,11 @@ export function keyAfter(key: string): string {
   return `${key}\u0000`;
 }
 
-/** A text just below this key: a listing that starts above it shows the key, if it exists. */
+/** A string just below this key, so that a listing that starts after it includes the key. */
 export function textBefore(key: string): string {
   const points = Array.from(key);
   const [point, before] = [points.at(-1)?.codePointAt(0), points.slice(0, -1).join("")];
-  // No other text lies between `before` and `before` with a zero behind it.
+  // No string sorts between `before` and `before` followed by NUL.
   if (point === undefined || point === 0) return before;
   const lower = point === afterSurrogates ? surrogates - 1 : point - 1;
   return `${before}${String.fromCodePoint(lower, last)}`;

@@ -17,7 +17,7 @@ export function hashOf(key: string, { epoch, counter, proposer }: Ballot): numbe
   return Math.floor(hash.digest / 2);
 }
 
-/** Adds such a hash to a sum. The order does not matter, so that a part of a range has a sum without its keys at hand. */
+/** Adds a hash to a checksum. Addition is commutative, so a partial range can be summed without its keys. */
 export function added(sum: number, hash: number): number {
   const result = sum + hash;
   return result >= modulus ? result - modulus : result;

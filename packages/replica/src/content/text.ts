@@ -1,4 +1,4 @@
-// Every host of this package has these, browsers included; the library setting of a sans-IO package does not name them.
+// Every runtime has these, including browsers, but this package's `lib` setting does not declare them.
 declare class TextEncoder {
   encode(text: string): Uint8Array;
 }
@@ -8,15 +8,15 @@ declare class TextDecoder {
 }
 
 const encoder = new TextEncoder();
-// A leading U+FEFF is part of the text, not a mark to drop.
+// Keeps a leading U+FEFF instead of dropping it as a byte order mark.
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** The UTF-8 bytes of a text. */
+/** Encodes a string as UTF-8. */
 export function encodeText(text: string): Uint8Array {
   return encoder.encode(text);
 }
 
-/** The text of UTF-8 bytes; throws on anything else. */
+/** Decodes UTF-8. Throws on invalid input. */
 export function decodeText(bytes: Uint8Array): string {
   return decoder.decode(bytes);
 }

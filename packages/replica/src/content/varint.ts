@@ -1,6 +1,6 @@
 import { readVarint as readAnyVarint, varintLength } from "@quorate/varint";
 
-// The numbers of everything that is stored.
+// The integer encoding of all stored records.
 
 export { varintLength, writeVarint } from "@quorate/varint";
 

@@ -2,7 +2,7 @@ import type { Cut } from "../api/cut.ts";
 import { OperationError, type Reason } from "../api/error.ts";
 import type { Clock, Random } from "../api/ports.ts";
 
-/** An attempt failed for a reason that may pass. Nothing that clients wrote or read has changed. */
+/** An attempt failed for a transient reason, without affecting client data. */
 export class NoCut extends Error {
   readonly reason: Reason;
 

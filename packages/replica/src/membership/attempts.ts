@@ -1,19 +1,19 @@
-/** Unanswered attempts at one question that are still listened to. */
+/** The most unanswered attempts of one request whose replies are still accepted. */
 const attemptsKept = 8;
 
 interface Question {
-  /** The batch of copies that it is about. */
+  /** The batch of copies that the request belongs to. */
   readonly batch: number | undefined;
   readonly forgets: (() => void)[];
 }
 
-/** The questions of a change that may still be answered: for each, the last attempts, as functions that forget them. */
+/** Tracks the outstanding requests of a membership change, with the cancel functions of their latest attempts. */
 export class Attempts {
   readonly #questions = new Map<string, Question>();
 
   /**
-   * Keeps one more attempt at a question; beyond `attemptsKept`, the oldest is forgotten. Each batch is a question of
-   * its own, because on a slow link attempts at several batches alternate.
+   * Records an attempt of a request, and cancels the oldest beyond `attemptsKept`. Each batch counts as a separate
+   * request, because on a slow link the attempts of several batches alternate.
    */
   keep(name: string, forget: () => void, batch?: number): void {
     const id = batch === undefined ? name : `${name} ${batch}`;
@@ -23,12 +23,11 @@ export class Attempts {
     this.#questions.set(id, question);
   }
 
-  /** Forgets the questions about all batches but these. */
+  /** Cancels the requests of all batches except these. */
   forgetOtherBatches(batches: readonly number[]): void {
     this.#forget(({ batch }) => batch !== undefined && !batches.includes(batch));
   }
 
-  /** Forgets all questions. */
   forgetAll(): void {
     this.#forget(() => true);
   }

@@ -7,7 +7,7 @@ import type { ConfigurationInForce } from "./configuration-in-force.ts";
 import type { Clock } from "../api/ports.ts";
 import type { Intervention } from "../operations/operation.ts";
 
-/** How long one identity round may take before it is asked for again. */
+/** The timeout of one identity round, after which the coordinator requests it again. */
 const roundMs = 5_000;
 
 /** Runs a round that reads a key's value from a quorum and writes it back. */
@@ -26,9 +26,9 @@ export interface CopyRoundsOptions {
 }
 
 /**
- * The identity rounds of a catch-up: the value that a quorum holds is accepted again under the quorum in force,
- * tombstones included. A round needs a majority of the new set, not every newcomer. So the newcomers are asked whether
- * it reached them (R31); if not, the coordinator asks for the key again.
+ * Runs the identity rounds of a catch-up: the value that a quorum holds, even a tombstone, is accepted again under the
+ * current quorum. A round needs only a majority of the new set, so each new member is then asked whether it has the
+ * value (R31). If not, the coordinator requests the key again.
  */
 export class CopyRounds {
   readonly #options: CopyRoundsOptions;

@@ -7,7 +7,7 @@ export function linkInForce(result: ChangeResult): Link {
   throw failureOf(result);
 }
 
-/** The failure of a change that did not end as it was asked. */
+/** The error for a change that did not complete as requested. */
 export function failureOf(result: Exclude<ChangeResult, { readonly kind: "done" }>): OperationError {
   switch (result.kind) {
     case "refused":
@@ -38,8 +38,8 @@ export function endInWords(result: ChangeResult): string {
 }
 
 /**
- * The error of an abort without a change in progress. Only a quorum knows that there is none: if none answered, the
- * abort can be tried again.
+ * The error for an abort when no change is in progress. Only a quorum can confirm that, so without one the abort may be
+ * retried.
  */
 export function nothingToAbort(adopted: Link | undefined, isKnown: boolean): OperationError {
   const epoch = adopted?.configuration.epoch ?? 0;
@@ -50,7 +50,7 @@ export function nothingToAbort(adopted: Link | undefined, isKnown: boolean): Ope
   return new OperationError("NO_QUORUM", "not-applied", detail);
 }
 
-/** An abort lost the race against the commit (R9): nothing was abandoned. */
+/** The error for an abort that lost the race against the commit (R9), and had no effect. */
 export function tooLate(link: Link): OperationError {
   const { epoch } = link.configuration;
   const members = namesIn(link);
@@ -72,7 +72,7 @@ export function goesOn(): OperationError {
   return new OperationError("OUTCOME_UNKNOWN", "unknown", detail);
 }
 
-/** The deadline of a dry run passed. */
+/** The error for a dry run that timed out. */
 export function changesNothing(): OperationError {
   const detail = "the dry run timed out waiting for the nodes to answer; nothing was changed";
   return new OperationError("NO_QUORUM", "not-applied", detail);

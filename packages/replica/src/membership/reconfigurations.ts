@@ -15,13 +15,13 @@ import { type ReconfigurationsOptions, RunningReconfiguration } from "./running-
 
 interface Options extends ReconfigurationsOptions {
   readonly inForce: ConfigurationInForce;
-  /** Adopts what was chosen without this node hearing of it. */
+  /** Adopts a configuration that was chosen without this node's knowledge. */
   readonly look: () => Promise<unknown>;
 }
 
 /**
- * Carries out the coordinator's effects: one change at a time, its events stepped one after the other. All
- * decisions are the coordinator's (package membership); this class only talks to stores.
+ * Performs the coordinator's effects, for one change at a time and one event at a time. The coordinator in
+ * `@quorate/membership` makes all decisions; this class only communicates with stores.
  */
 export class Reconfigurations {
   readonly #options: Options;
@@ -77,7 +77,7 @@ export class Reconfigurations {
     return this.#run(resumeChange({ ...options, joint, abort }), () => {});
   }
 
-  /** Asks the change that runs here to abort; resolves with its result. Undefined if none runs. */
+  /** Aborts the change that this node coordinates, and resolves with its result. Undefined if there is none. */
   abort(): Promise<ChangeResult> | undefined {
     const running = this.#running;
     running?.tell({ kind: "abort" });

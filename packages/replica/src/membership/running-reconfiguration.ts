@@ -42,8 +42,8 @@ export interface ReconfigurationsOptions {
 }
 
 /**
- * Carries out one change: steps its events one after the other and performs the effects of each step. It ends with
- * the coordinator's `finish`, or when it is stopped.
+ * Runs one change: passes events to the coordinator in order, and performs the effects of each step. It ends with the
+ * coordinator's `finish`, or when it is stopped.
  */
 export class RunningReconfiguration {
   readonly result: Promise<ChangeResult>;
@@ -67,7 +67,7 @@ export class RunningReconfiguration {
     this.#options = options;
     this.#onProgress = onProgress;
     this.#state = state;
-    // After the longest rest a store still has time to answer before it is taken for slow.
+    // Even after the longest pause, a store has time to respond before it counts as slow.
     this.#throttle = new CopyThrottle(options.limits.retryMs / 4);
     let settle: (result: ChangeResult) => void = () => {};
     this.result = new Promise((resolve) => {
@@ -83,7 +83,7 @@ export class RunningReconfiguration {
     return progressOf(this.#state);
   }
 
-  /** Gives the coordinator an event, in its turn. */
+  /** Queues an event for the coordinator. */
   tell(event: ChangeEvent): void {
     if (this.#finished) return;
     this.#events.push(event);
@@ -193,7 +193,7 @@ export class RunningReconfiguration {
     }
   }
 
-  /** A caller that fails to listen must not stop the change, let alone the node. */
+  /** An exception from the progress callback must not stop the change or the node. */
   #report(progress: Progress): void {
     try {
       this.#onProgress(progress);
@@ -215,7 +215,9 @@ export class RunningReconfiguration {
     this.#attempts.keep(`probe ${address}`, forget);
   }
 
-  /** A store that is behind needs the link's parent too, to check the connection; a newcomer the whole history. */
+  /**
+   * A lagging store also needs the link's parent, to verify that they connect. A new member needs the whole history.
+   */
   #adopt(link: Link, member: Member): void {
     const { inForce } = this.#options;
     const before = inForce.linkAt(link.configuration.epoch - 1);
@@ -253,7 +255,7 @@ export class RunningReconfiguration {
   }
 
   #register(name: string, round: () => Promise<RegisterResult>): void {
-    // A repeat of a round that waits or runs is dropped: its answer is on the way.
+    // Drop a duplicate of a queued or running round, whose result will arrive anyway.
     if (this.#rounds.has(name)) return;
     this.#rounds.add(name);
     round().then(
@@ -269,7 +271,7 @@ export class RunningReconfiguration {
     );
   }
 
-  /** Delays a copy while the stores that it is made of are busy; otherwise it runs at once. */
+  /** Delays a copy while its source stores are busy; otherwise runs it immediately. */
   #politely(epoch: number, task: () => void): void {
     const { restMs } = this.#throttle;
     if (restMs === 0) return task();

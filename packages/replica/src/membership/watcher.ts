@@ -40,7 +40,7 @@ export class Watcher {
     this.#later();
   }
 
-  /** The progress another node's coordinator announced last. */
+  /** The latest progress that another node's coordinator announced. */
   get progress(): Progress | undefined {
     return this.#heard.progress;
   }
@@ -51,8 +51,8 @@ export class Watcher {
   }
 
   /**
-   * Reads the configuration register, and adopts a configuration that was chosen without this node hearing of it (R9).
-   * False if no quorum answered.
+   * Reads the configuration register, and adopts a configuration that was chosen without this node's knowledge (R9).
+   * Resolves with false if no quorum responded.
    */
   async look(): Promise<boolean> {
     const { inForce, register } = this.#options;

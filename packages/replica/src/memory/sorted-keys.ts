@@ -1,7 +1,7 @@
 import { compareKeys } from "../content/keys.ts";
 import { firstPlace } from "../content/search.ts";
 
-/** Runs are split above this; inserting moves at most as many keys. */
+/** Longer runs are split, so that an insertion moves at most this many keys. */
 const runMax = 512;
 
 /** A set of keys in the order of `compareKeys`, kept as a list of short sorted runs. */
@@ -9,7 +9,7 @@ export class SortedKeys {
   /** No run is empty, and every key of a run is below those of the next. */
   readonly #runs: string[][] = [];
 
-  /** Adds a key that is not there. */
+  /** The key must be absent. */
   add(key: string): void {
     const index = Math.max(0, this.#runIndex(key));
     const run = this.#runs[index];
@@ -21,7 +21,7 @@ export class SortedKeys {
     if (run.length > runMax) this.#runs.splice(index + 1, 0, run.splice(runMax / 2));
   }
 
-  /** Removes a key that is there. */
+  /** The key must be present. */
   remove(key: string): void {
     const index = this.#runIndex(key);
     const run = this.#runs[index];

@@ -135,7 +135,7 @@ class MemoryStore implements AcceptorStore {
     const disk = this.#use();
     assertCount("counter", counter, 0);
     assertCount("registersTotal", registersTotal, 0);
-    // Everything is looked at before anything is changed: a batch is applied whole or not at all.
+    // Validate everything before changing anything, so that the batch is atomic.
     for (const [key] of registers) wellFormed(key);
     for (const [name] of meta) wellFormed(name);
     for (const [key, register] of registers) disk.set(key, register && copyOf(register));

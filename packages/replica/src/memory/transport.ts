@@ -31,7 +31,7 @@ export function createMemoryNetwork({ clock }: { readonly clock: Pick<Clock, "de
 interface Parcel {
   readonly frame: Frame;
   readonly from: Peer;
-  /** The receiver, or the address where one is to be looked for on arrival. */
+  /** The receiver, or an address that is resolved on delivery. */
   readonly to: Peer | string;
 }
 
@@ -70,7 +70,7 @@ class Network implements MemoryNetwork {
     this.#peers.delete(address);
   }
 
-  /** The protocol version of the peer that is at an address now. */
+  /** The protocol version of the peer currently at an address. */
   protocolAt(address: string): number | undefined {
     return this.#peers.get(address)?.protocol;
   }
@@ -91,7 +91,7 @@ class Network implements MemoryNetwork {
     this.#parcels = [];
     for (const { frame, from, to } of parcels) {
       const receiver = typeof to === "string" ? this.#peers.get(to) : to;
-      // A frame still under way when the network is cut, or its receiver stops, is lost; its sender may be gone.
+      // A frame in flight is lost if a partition begins or its receiver stops, but not if its sender stops.
       if (receiver === undefined || !receiver.isUp) continue;
       if (this.#cuts.has(wayBetween(from.address, receiver.address))) continue;
       if (!isFrameReadableBy(receiver.protocol, frame)) continue;
@@ -151,7 +151,7 @@ class Peer implements Transport {
     this.#receive?.(frame, this.#wayBackTo(from));
   }
 
-  /** The way back leads to the very peer that sent, not to a later one at its address. */
+  /** The reply link is bound to the sending peer, not to a later peer at the same address. */
   #wayBackTo(peer: Peer): Link {
     const known = this.#waysBack.get(peer);
     if (known !== undefined) return known;
@@ -172,7 +172,7 @@ function wayBetween(from: string, to: string): string {
 
 /** A deep copy of plain data and bytes. */
 function copyOf<Value>(value: Value): Value {
-  // Not `slice`: that of a Node buffer shares the memory.
+  // Not `slice`, which shares memory for a Node.js Buffer.
   if (value instanceof Uint8Array) return new Uint8Array(value) as Value;
   if (Array.isArray(value)) return value.map((item: unknown) => copyOf(item)) as Value;
   if (typeof value !== "object" || value === null) return value;

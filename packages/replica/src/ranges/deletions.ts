@@ -3,13 +3,13 @@ import type { KeyRange } from "../api/listing.ts";
 import { decodeContent, isTombstone, revisionOf } from "../content/envelope.ts";
 import { isInRange } from "../content/ranges.ts";
 
-/** Deleted keys that are remembered. Of what is longer ago it is assumed that it was in any range. */
+/** The number of deletions that are remembered. An older one is assumed to have been in every range. */
 const rememberedMax = 4_096;
 
-/** The keys whose tombstones this store accepted last. */
+/** The keys whose tombstones this store accepted most recently. */
 export class Deletions {
   readonly #keys: string[] = [];
-  /** The revisions of tombstones that are in the store: they are promised and accepted again until they are collected. */
+  /** The revisions of stored tombstones, so that accepting one again before it is collected is not a new deletion. */
   readonly #revisions = new Map<string, string>();
   #count = 0;
 
@@ -18,7 +18,7 @@ export class Deletions {
     return this.#count;
   }
 
-  /** A register was written or removed, durably. */
+  /** Called after a register was durably written or removed. */
   written(key: string, register: Register | undefined): void {
     if (register?.value === undefined || !isTombstone(register.value)) return void this.#revisions.delete(key);
     const revision = revisionOf(decodeContent(register.value));
@@ -29,7 +29,7 @@ export class Deletions {
     this.#keys[this.#count++ % rememberedMax] = key;
   }
 
-  /** Whether there may have been one in a range since there were so many. */
+  /** Whether a key in the range may have been deleted since {@link count} was `since`. */
   isAnyIn(range: KeyRange, since: number): boolean {
     if (this.#count - since > rememberedMax) return true;
     for (let index = since; index < this.#count; index++) {

@@ -3,7 +3,7 @@ import type { AcceptorStore } from "../api/ports.ts";
 import { compareKeys } from "../content/keys.ts";
 import { isInRange, textBefore } from "../content/ranges.ts";
 
-/** Registers read at once from a store that lists in one direction only. */
+/** The page size for a store that cannot list in reverse. */
 const pageEntries = 1_000;
 
 /**
@@ -19,7 +19,7 @@ export async function beginningOfLast(
   return keys.length < entriesMax ? from : (keys.at(-1) ?? from);
 }
 
-/** Reads the whole range, and remembers no more than what is wanted. */
+/** Scans the whole range, and keeps only the last `entriesMax` keys. */
 async function lastOfAll(
   store: AcceptorStore,
   { from, end }: KeyRange,

@@ -6,7 +6,7 @@ import { added, emptySum, hashOf } from "../content/sum.ts";
 
 type Entry = readonly [key: string, register: Register];
 
-/** All registers with a value from `from` on and below `end`; without an end, all that follow. */
+/** A cached range: all registers with a value in [`from`, `end`). An undefined `end` is unbounded. */
 interface Stretch {
   readonly from: string;
   end: string | undefined;
@@ -16,7 +16,7 @@ interface Stretch {
   usedAt: number;
 }
 
-/** Which registers are wanted: those above `after` and below `end`, up to the first limit. */
+/** Selects the registers above `after` and below `end`, until either limit is reached. */
 export interface Part {
   readonly after: string;
   readonly end: string | undefined;
@@ -24,29 +24,29 @@ export interface Part {
   readonly bytesMax: number;
 }
 
-/** Registers with values, in order, and what they add up to. */
+/** Registers with values, in key order, and their checksum. */
 export interface KnownPage {
   readonly entries: readonly Entry[];
   readonly sum: number;
-  /** The last key up to which they are all there are; undefined if they are all that was asked for. */
+  /** The last key that the page covers; undefined if it covers the whole requested range. */
   readonly upTo: string | undefined;
 }
 
-/** A part that is being read from the store. What is written meanwhile may be missing in it. */
+/** A store read in progress, and the concurrent writes that it may miss. */
 interface Reading {
   readonly written: Map<string, Register | undefined>;
 }
 
-/** About what an entry takes beside its key and value, with what lists remember of it. */
+/** The approximate memory per entry besides its key and value, including the data that listings cache for it. */
 const entryBytes = 800;
 
-/** Writes that wait for the next list. After more of them, reading from the store costs less than keeping up. */
+/** The most writes queued for the next listing. Beyond that, rereading the store is cheaper than applying them. */
 const writtenMax = 4_096;
 
-/** Stretches that are kept, however little they hold: ranges without a key come in any number. */
+/** The most cached ranges. The byte limit is not enough, because empty ranges use no bytes. */
 const stretchesMax = 256;
 
-/** A stretch that grew beyond it is cut: what is inserted into it moves all that follows. */
+/** A cached range with more entries is truncated, because an insertion shifts all later entries. */
 const stretchMax = 8_192;
 
 /**
@@ -56,7 +56,7 @@ const stretchMax = 8_192;
 export class RangeCache {
   readonly #bytesMax: number;
   readonly #onBytes: (bytes: number) => void;
-  /** In order; none overlaps another. */
+  /** Sorted and non-overlapping. */
   #stretches: Stretch[] = [];
   #bytes = 0;
   #written: (readonly [string, Register | undefined])[] = [];
@@ -69,7 +69,7 @@ export class RangeCache {
     this.#onBytes = onBytes;
   }
 
-  /** A register was written or removed, durably. */
+  /** Called after a register was durably written or removed. */
   written(key: string, register: Register | undefined): void {
     for (const { written } of this.#readings) written.set(key, register);
     if (this.#stretches.length === 0) return;
@@ -104,7 +104,7 @@ export class RangeCache {
     return entries.length === 0 ? undefined : { entries, sum, upTo: entries.at(-1)?.[0] };
   }
 
-  /** A part is about to be read from the store. What comes of it is to be kept by the function returned. */
+  /** Call this before reading from the store. The returned function caches the result. */
   reading(): (after: string, end: string | undefined, entries: readonly Entry[]) => void {
     const reading: Reading = { written: new Map() };
     this.#readings.add(reading);
@@ -124,7 +124,7 @@ export class RangeCache {
     readonly entries: readonly Entry[];
     readonly written: ReadonlyMap<string, Register | undefined>;
   }): void {
-    // An empty one would hide the one around it.
+    // An empty range would shadow the one that contains it.
     if (end !== undefined && compareKeys(from, end) >= 0) return;
     this.#cut(from, end);
     const stretch = { from, end, entries: [...entries], hashes: entries.map(hashOfEntry), usedAt: ++this.#uses };
@@ -186,7 +186,7 @@ export class RangeCache {
     const before = entries[at]?.[0] === key ? entries[at] : undefined;
     if (before !== undefined) this.#bytes -= bytesOf(before);
     if (register?.value === undefined) {
-      // A bare promise is no entry, nor is what was collected.
+      // Bare promises and collected registers are not cached.
       if (before === undefined) return;
       entries.splice(at, 1);
       hashes.splice(at, 1);

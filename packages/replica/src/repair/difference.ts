@@ -4,7 +4,7 @@ import { compareKeys, isWithin } from "../content/keys.ts";
 import type { StorePage } from "../api/ports.ts";
 import { isLive } from "../content/digest.ts";
 
-/** A register that another store accepted at a higher ballot than this one, or that this one has nothing of. */
+/** A register that another store accepted at a higher ballot, or that this store does not have. */
 export interface Lack {
   readonly key: string;
   readonly ballot: Ballot;

@@ -18,7 +18,7 @@ export interface JobsOptions {
 /** The maximum number of concurrent jobs. Comparison continues while values are transferred and synced. */
 const jobsMax = 4;
 
-/** The identity rounds that a job makes at once, how long each may take, and how often a key gets one. */
+/** The concurrency of a job's identity rounds, their timeout, and the attempts per key. */
 const roundsMax = 16;
 const roundMs = 5_000;
 const triesMax = 3;
@@ -35,34 +35,34 @@ export class Jobs {
     this.#options = options;
   }
 
-  /** Registers that this store is known to lack. */
+  /** The number of registers that this store is known to lack. */
   get missing(): number {
     return this.#open + this.#failed;
   }
 
-  /** Missing registers that the jobs have given up. */
+  /** The number of missing registers that could not be copied. */
   get failed(): number {
     return this.#failed;
   }
 
-  /** Registers that were missing, and are here now. */
+  /** The number of missing registers that have been copied. */
   get taken(): number {
     return this.#taken;
   }
 
-  /** Called when a new comparison begins: it finds again whatever is still missing. */
+  /** Called when a new comparison begins, which rediscovers the registers that are still missing. */
   forgetFailed(): void {
     this.#failed = 0;
   }
 
-  /** Begins to copy from a member. */
+  /** Starts a job that copies registers from a member. */
   copy(member: Member, context: Context, lacks: readonly Lack[]): void {
-    // Leaves out keys that were written here since the range was read.
+    // Skip keys that were written locally since the range was read.
     const keys = lacks.filter((lack) => !this.#holds(lack)).map(({ key }) => key);
     if (keys.length > 0) this.#run(keys.length, (done) => this.#copy(member, context, keys, done));
   }
 
-  /** Begins identity rounds, which have every member accept the present value of these keys. */
+  /** Starts identity rounds, which make every member accept the current values of these keys. */
   refresh(keys: readonly string[]): void {
     if (keys.length > 0) this.#run(keys.length, (done) => this.#refresh(keys, done));
   }
@@ -72,7 +72,7 @@ export class Jobs {
     while (this.#running.size >= jobsMax) await Promise.race(this.#running);
   }
 
-  /** Resolves when no job is under way. */
+  /** Resolves when no job is running. */
   async idle(): Promise<void> {
     while (this.#running.size > 0) await Promise.race(this.#running);
   }
@@ -105,7 +105,7 @@ export class Jobs {
     // A full disk accepts no copies. The remaining keys count as missing until there is space.
     for (let rest = keys; rest.length > 0 && !host.isFull; ) {
       const fetched = await requests.fetch(member, context, rest);
-      // The member is silent: identity rounds need only a quorum.
+      // The member is not responding. Identity rounds need only a quorum.
       if (fetched === undefined) return this.#refresh(rest, done);
       const mended = await host.mend({ ...context, to: self }, fetched.copies);
       if (mended === undefined) return;
@@ -117,8 +117,8 @@ export class Jobs {
   }
 
   /**
-   * If only one member holds a value, a majority without it may answer time and again. So every member is waited for,
-   * until the last try.
+   * If only one member has a value, a majority without it may respond first every time. So all attempts except the last
+   * wait for every member.
    */
   async #refresh(keys: readonly string[], done: (count: number) => void): Promise<void> {
     const { proposer, clock } = this.#options;
@@ -129,7 +129,7 @@ export class Jobs {
       const ends = await Promise.allSettled(rounds);
       const failed = some.filter((_, index) => ends[index]?.status === "rejected");
       done(some.length - failed.length);
-      // Failed keys are tried again here: a single failure need not cause another full comparison.
+      // Retry failed keys here, so that a single failure does not cause another full comparison.
       for (const { key, tries } of failed) if (tries + 1 < triesMax) left.push({ key, tries: tries + 1 });
     }
   }

@@ -22,14 +22,14 @@ export class LagTracker {
     this.#told.set(store, { standing, atMs: this.#clock.now() });
   }
 
-  /** A frame of this store and process arrived. */
+  /** Records that a frame arrived from this store and process. */
   hears({ store, process }: { readonly store: StoreId; readonly process: ProposerId }): void {
     const [known, atMs] = [this.#heard.get(store), this.#clock.now()];
     if (known === undefined) this.#heard.set(store, { process, atMs });
     else [known.process, known.atMs] = [process, atMs];
   }
 
-  /** Whether anything came from this store after `sinceMs`. */
+  /** Whether a frame has arrived from this store since `sinceMs`. */
   hasHeard(store: StoreId, sinceMs: number): boolean {
     return (this.#heard.get(store)?.atMs ?? 0) > sinceMs;
   }
@@ -63,7 +63,7 @@ export class LagTracker {
     };
   }
 
-  /** Forgets the stores that are no members any more. */
+  /** Forgets the stores that are no longer members. */
   keep(stores: readonly StoreId[]): void {
     for (const known of [this.#told, this.#heard, this.#silent]) {
       for (const store of known.keys()) if (!stores.includes(store)) known.delete(store);

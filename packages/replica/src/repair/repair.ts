@@ -27,7 +27,7 @@ import {
 
 export interface RepairOptions {
   readonly self: StoreId;
-  /** Whether this very process formatted the store, so that it cannot have missed anything. */
+  /** Whether this process formatted the store, so that it cannot have missed anything. */
   readonly isNew: boolean;
   readonly host: AcceptorHost;
   readonly store: AcceptorStore;
@@ -51,7 +51,7 @@ export const repairFailpoint = "repair-begin";
 /** The polling interval while the store may not vote yet. */
 const soonMs = 50;
 
-/** The wait before the first range of a process, in rests between ranges: 1.5 s. */
+/** The delay before a process compares its first range, in multiples of `hurryMs`: 1.5 s by default. */
 const startRests = 70;
 
 /** The most ranges compared at once, so that a slow link does not slow the comparison. */
@@ -68,7 +68,7 @@ export class Repair {
   readonly #jobs: Jobs;
   readonly #standings: LagTracker;
   readonly #endListening: () => void;
-  /** The stores to compare with urgently, and up to which key; undefined stands for the last one. */
+  /** The stores to compare with urgently, each with the last key to compare, or undefined for all keys. */
   readonly #wanted = new Map<StoreId, string | undefined>();
   /** Stores left out of the urgent comparison because a majority is enough; needed if another one does not answer. */
   readonly #spare = new Set<StoreId>();
@@ -76,15 +76,15 @@ export class Repair {
   readonly #doubted = new Set<StoreId>();
   /** The stores compared since this one was opened, or since the members changed. */
   readonly #compared = new Set<StoreId>();
-  /** The processes of other stores that have asked this one anything. */
+  /** For each other store, the latest process that has sent a request to this one. */
   readonly #askers = new Map<StoreId, ProposerId>();
   readonly #ranges = new Set<Promise<void>>();
   #urgent: AntiEntropyPass | undefined;
-  /** The slow comparison, which an urgent one only interrupts. */
+  /** The background pass. An urgent pass suspends it. */
   #background: AntiEntropyPass | undefined;
   #isBehind: boolean;
   #comparedAtMs: number | undefined;
-  /** The shortest time in which others answered about a range, and how much longer they took for the last one. */
+  /** The lowest observed latency of a range comparison, and the excess of the latest one over it. */
   #quickestMs: number = Number.POSITIVE_INFINITY;
   #answersLateMs = 0;
   #isStepping = false;
@@ -133,8 +133,8 @@ export class Repair {
   }
 
   /**
-   * A frame of another store arrived. The first question from a new process shows that its accepts arrive from now on.
-   * Earlier ones may have been lost, so the ranges compared so far are compared with it again.
+   * Called for each frame from another store. The first request from a new process shows that its accepts arrive from
+   * now on. Earlier ones may have been lost, so the ranges compared so far are compared with it again.
    */
   hears({ from, messages }: Frame): void {
     this.#standings.hears(from);
@@ -171,7 +171,7 @@ export class Repair {
   #begin(): void {
     const electorate = this.#options.inForce.unanimousElectorate();
     [this.#urgent, this.#background] = [undefined, undefined];
-    // Others may be farther away.
+    // The new members may have a higher latency.
     this.#quickestMs = Number.POSITIVE_INFINITY;
     this.#wantAll(electorate);
     this.#standings.keep(storesOf(this.#others(electorate)));
@@ -214,13 +214,13 @@ export class Repair {
     if (!this.#stopped) this.#options.onFatal(error instanceof Error ? error : new Error(String(error)));
   }
 
-  /** Begins to compare the next range. Resolves with the time to the one after it. */
+  /** Starts to compare the next range. Resolves with the delay before the following one. */
   async #step(lateMs: number): Promise<number> {
     const { host, inForce, store, tempo, pageBytesMax } = this.#options;
     const electorate = inForce.unanimousElectorate();
-    // While joint, the change itself copies what is missing (R7); a store that is no member has nothing to compare.
+    // In a joint configuration, the change itself copies missing data (R7). A non-member has nothing to compare.
     if (electorate === undefined) return tempo.everyMs;
-    // A copy could show a client what no store keeps for the cut (R25).
+    // A copy could expose a value to clients that is in none of the cut's snapshots (R25).
     if (electorate.gate?.isOpen === false) return soonMs;
     if (this.#urgent === undefined) for (const store of this.#doubted) this.#wanted.set(store, undefined);
     // Nothing is urgent while the disk is full: nothing could be copied.
@@ -234,15 +234,15 @@ export class Repair {
     pass.after = range.end;
     this.#begun(this.#compare(electorate, pass, range));
     while (this.#ranges.size >= (isLast ? 1 : rangesMax)) await Promise.race(this.#ranges);
-    // Over too if all members fell silent: they are compared when they answer again.
+    // An urgent pass also ends if no member responds. They are compared when they respond again.
     const isOver = isLast || (pass.isUrgent && pass.stores.size === 0);
     const isDone = !isOver || (await this.#finish(electorate, pass));
-    // Clients may keep the others busier than this process.
+    // The other members may be under more client load than this process.
     const busyMs = Math.max(lateMs, this.#answersLateMs);
     return restAfter(tempo, { isUrgent: pass.isUrgent && isDone, isBehind: this.#isBehind, lateMs: busyMs });
   }
 
-  /** Begins an urgent comparison, if this store may vote by now: else it could take nothing over. */
+  /** Starts an urgent pass, unless this store may not vote yet and so could not store any copies. */
   async #hurry(electorate: Electorate): Promise<boolean> {
     const { host, self, failpoint } = this.#options;
     await failpoint(repairFailpoint);
@@ -291,7 +291,7 @@ export class Repair {
   async #compare(electorate: Electorate, pass: AntiEntropyPass, whole: Range): Promise<void> {
     const { tempo, clock } = this.#options;
     for (let range: Range | undefined = whole; range !== undefined; ) {
-      // The slow comparison asks silent members too, and so notices when they are back.
+      // The background pass includes unresponsive members, and so detects their return.
       const asked = this.#others(electorate).filter(({ store }) => !pass.isUrgent || pass.stores.has(store));
       const findings = await this.#ask(electorate, asked, range);
       if (this.#isOver(electorate)) return;
@@ -338,8 +338,7 @@ export class Repair {
   }
 
   /**
-   * A member that does not compare itself gets what it lacks by identity rounds, made by the first answering member
-   * that does.
+   * Repairs a member that has no anti-entropy, with identity rounds. The first responsive member that has it runs them.
    */
   #help(electorate: Electorate, { store }: Member, keys: readonly string[] | undefined): void {
     if (keys === undefined) return;
@@ -350,14 +349,14 @@ export class Repair {
     if (first?.store === self) this.#jobs.refresh(keys);
   }
 
-  /** A comparison is over. False if something could not be copied. */
+  /** Completes a pass. Resolves with false if some registers could not be copied. */
   async #finish(electorate: Electorate, pass: AntiEntropyPass): Promise<boolean> {
     await this.#jobs.idle();
     if (this.#isOver(electorate)) return true;
     if (pass.isUrgent) this.#urgent = undefined;
     else this.#background = undefined;
     for (const store of pass.stores) this.#compared.add(store);
-    // Some members were silent, so those that were left out are needed after all.
+    // Some members did not respond, so the skipped ones are needed after all.
     if (!this.#isMajority(electorate, this.#compared))
       for (const store of this.#spare) this.#wanted.set(store, undefined);
     this.#spare.clear();
@@ -371,7 +370,7 @@ export class Repair {
     return false;
   }
 
-  /** Once a majority, this store included, was compared, nothing that was chosen is missing here (R6). */
+  /** Once this store has been compared with a majority, counting itself, it lacks no chosen value (R6). */
   #settle(electorate: Electorate): void {
     if (!this.#isMajority(electorate, this.#compared)) return;
     this.#isBehind = false;

@@ -8,15 +8,15 @@ import { digestOf } from "../content/digest.ts";
 import type { Finding, Range } from "./anti-entropy-pass.ts";
 
 /**
- * How many times longer to wait while no member has answered. If all are slow, the reason is probably this process or
- * its machine; and a member taken for silent has to be compared from the beginning.
+ * The timeout multiplier while no member has responded. If all are slow, the cause is probably this process or its
+ * machine, and a member that is considered unresponsive must be compared again from the start.
  */
 const patienceForAll = 5;
 
-/** How often to repeat a question to a member that sends other messages: it is slow, not silent. */
+/** The most retries of a request to a member that sends other messages, and so is slow rather than down. */
 const repetitionsMax = 5;
 
-/** The most values to ask for at once from a member that does not know digests: they may be large. */
+/** The most concurrent reads from a member that does not support digests, because values may be large. */
 const readsMax = 16;
 
 export interface RepairRequestsOptions {
@@ -26,27 +26,27 @@ export interface RepairRequestsOptions {
   readonly clock: Clock;
   /** How long to wait for an answer once another member has answered. */
   readonly timeoutMs: number;
-  /** Whether anything came from a store after some moment. */
+  /** Whether a frame has arrived from a store since `sinceMs`. */
   readonly hasHeard: (store: StoreId, sinceMs: number) => boolean;
-  /** Called when a question to a store is repeated: accepts may have been lost as well. */
+  /** Called when a request to a store is retried, because accepts may have been lost too. */
   readonly onLate: (store: StoreId) => void;
 }
 
 type CompareBody = Extract<FencedBody, { readonly kind: "compare" }>;
 
-/** A range of this store, and how far this store is behind. */
+/** A range of this store, with this store's lag. */
 type Compared = Range & { readonly standing: Standing };
 
-/** A member's answer to a comparison, and how far it is behind. */
+/** A member's reply to a comparison, with its lag. */
 export interface Heard {
   readonly finding: Finding;
-  /** Undefined if the member was silent, or does not know standings. */
+  /** Undefined if the member did not respond, or does not report its lag. */
   readonly standing: Standing | undefined;
 }
 
 /**
- * Asks other members what they hold. Members that do not know digests yet are asked for pages without values and for
- * single registers, which every version understands.
+ * Sends the requests of anti-entropy. For members that do not support digests, it falls back to scans without values
+ * and reads of single registers, which every release supports.
  */
 export class RepairRequests {
   readonly #options: RepairRequestsOptions;
@@ -77,8 +77,8 @@ export class RepairRequests {
   }
 
   /**
-   * Fetches what a member accepted for some keys, in their order; `rest` are the keys still to be asked for. Undefined
-   * if the member does not answer.
+   * Fetches a member's accepted values for these keys, in order. `rest` are the keys that remain to be fetched.
+   * Resolves with undefined if the member does not respond.
    */
   async fetch(
     member: Member,
@@ -116,8 +116,8 @@ export class RepairRequests {
   }
 
   /**
-   * Asks a member; undefined if it does not answer in time, or when this is stopped. The first answer shortens the wait
-   * for the `others`, which were asked the same.
+   * Sends a request to a member. Resolves with undefined on timeout or after `stop`. The first reply shortens the
+   * timeouts of the `others`, which received the same request.
    */
   #ask(
     member: Member,
@@ -145,7 +145,7 @@ export class RepairRequests {
       };
       const askAgain = () => {
         if (questions.length > repetitionsMax || !hasHeard(member.store, askedAtMs)) return giveUp();
-        // It was started again with an earlier release, which drops the whole frame (R26).
+        // The member was restarted with an earlier release, which drops the whole frame (R26).
         if (needsDigests && !knowsDigests(member)) return giveUp();
         onLate(member.store);
         askedAtMs = clock.now();

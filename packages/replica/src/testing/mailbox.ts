@@ -6,7 +6,7 @@ const timeoutMs = 5_000;
 
 export interface Arrival {
   readonly frame: Frame;
-  /** The way back. */
+  /** The link for replies. */
   readonly from: Link;
 }
 
@@ -26,7 +26,7 @@ export class Mailbox {
     this.#waiting = undefined;
   };
 
-  /** The next frame; rejects if none comes. */
+  /** The next frame. Rejects on timeout. */
   next(): Promise<Arrival> {
     const arrival = this.#arrived.shift();
     if (arrival !== undefined) return Promise.resolve(arrival);

@@ -1,6 +1,6 @@
 /**
- * Throws unless both values are deeply the same, naming the place where they differ. Bytes compare by
- * content; a property that is undefined is the same as one that is not there.
+ * Throws unless the values are deeply equal, and names the path at which they differ. Byte arrays are compared by
+ * content, and an undefined property equals a missing one.
  */
 export function assertSame(actual: unknown, expected: unknown, place: string): void {
   if (Object.is(actual, expected)) return;

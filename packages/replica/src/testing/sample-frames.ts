@@ -14,7 +14,7 @@ import { type Ballot, type ProposerId, type StoreId, counterLimit, zeroBallot } 
 import type { AnswerBody, Frame, Message, QuestionBody, Refusal } from "../api/frame.ts";
 import type { Standing } from "../api/standing.ts";
 
-/** A body with something in every field, and further ones where a field may be missing or empty. */
+/** For each kind, a body with every field set, followed by variants with missing or empty fields. */
 type Samples<Body extends { readonly kind: string }> = {
   readonly [Kind in Body["kind"]]: readonly [
     Extract<Body, { readonly kind: Kind }>,
@@ -30,7 +30,7 @@ const ballot: Ballot = { epoch: 3, counter: 7, proposer: process };
 const highBallot: Ballot = { epoch: 4_294_967_297, counter: counterLimit, proposer: other };
 const value: Uint8Array = Uint8Array.from({ length: 256 }, (_, index) => index);
 const empty = new Uint8Array(0);
-// Longer in UTF-8 and in UTF-16 than in letters, and one of the cluster's own keys.
+// A reserved key whose UTF-8 and UTF-16 lengths both exceed its number of characters.
 const keys = ["plain", "grüße/中文/🚀", "\u0000configuration", " "] as const;
 
 const members = ["n1", "n2", "n3"].map((name, index): Member => {
@@ -150,7 +150,7 @@ const probed: ProbeAnswer = {
 };
 const cluster = "cluster-1";
 
-/** Every reason of a refusal, as the kinds above. */
+/** A sample for every refusal reason. */
 const refusals: { readonly [Why in Refusal["why"]]: Extract<AnswerBody, { readonly kind: "refused" }> } = {
   stale: { kind: "refused", why: "stale", links },
   behind: { kind: "refused", why: "behind", epoch: 2 },

@@ -10,13 +10,12 @@ export interface StoreUnderTest {
   dispose(): Promise<void>;
 }
 
-/** Declares one test, which gets a fresh store, not opened. */
+/** Declares one test, which receives a new, unopened store. */
 export type StoreTest = (name: string, body: (subject: StoreUnderTest, store: AcceptorStore) => Promise<void>) => void;
 
-/** A batch that holds nothing. */
 export const empty: StoreBatch = { registers: [], meta: [], counter: 0, registersTotal: 0 };
 
-/** Closes a store and puts another, not opened, on its disk. */
+/** Closes a store and returns a new, unopened one on the same storage. */
 export async function reopened(subject: StoreUnderTest, store: AcceptorStore): Promise<AcceptorStore> {
   await store.close();
   return await subject.reopen();

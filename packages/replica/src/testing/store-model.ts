@@ -12,8 +12,8 @@ interface Model {
 }
 
 /**
- * Drives a store and a plain map with the same random steps and compares what they hold after each
- * reopening. The steps follow from the seed alone.
+ * Applies the same random steps to a store and to a plain map, and compares their contents after each reopening. The
+ * seed determines the steps.
  */
 export async function playAgainstModel(subject: { reopen(): Promise<AcceptorStore> }, seed: number): Promise<void> {
   const below = randomBelow(seed);
@@ -54,7 +54,7 @@ async function expectContent(store: AcceptorStore, { registers }: Model, place: 
   expect(entries, `${place}, list`).toEqual(wanted);
 }
 
-/** Makes a batch of some keys and applies it to the model. */
+/** Generates a random batch and applies it to the model. */
 function randomBatch(model: Model, below: (limit: number) => number): StoreBatch {
   const start = below(keys.length);
   const registers = keys.slice(start, start + below(8)).map((key) => {

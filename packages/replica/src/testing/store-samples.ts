@@ -15,7 +15,7 @@ export function promiseOnly(counter: number): Register {
   return { promised: ballotOf(counter, "p1"), accepted: { ...ballotOf(0, ""), epoch: 0 }, value: undefined };
 }
 
-/** States what a value must be; `place` names it when it is not. */
+/** A minimal assertion. `place` names the value in the failure message. */
 export function expect(actual: unknown, place = "the result"): { toEqual(wanted: unknown): void } {
   return { toEqual: (wanted) => assertSame(withoutMaps(actual), withoutMaps(wanted), place) };
 }
@@ -25,7 +25,7 @@ export function bytesOf(text: string): Uint8Array {
   return encodeText(text);
 }
 
-/** Distinct keys of mixed lengths and scripts, in no particular order; always the same. */
+/** A deterministic, unsorted list of distinct keys of mixed lengths and scripts. */
 export function samplesOf(count: number): string[] {
   const heads = ["key/", "\u00fc", "\ue000", "\u{1f600}", "z"];
   return Array.from({ length: count }, (_, index) => `${heads[index % heads.length]}${(index * 7919) % 100_003}`);

@@ -174,7 +174,7 @@ function failureTests(test: Test): void {
  * Returns the samples that the receiver supports. A transport that reports no version supports those of release 0.1.0.
  */
 async function readableAt(link: Link, mailbox: Mailbox): Promise<readonly Message[]> {
-  // By the time this frame arrives, the other end has greeted.
+  // When this frame arrives, the handshake is complete.
   link.send(probeFrame);
   await mailbox.next();
   const { protocol = leastPeerProtocol } = link;

@@ -11,7 +11,7 @@ export interface AccessRule<Input> {
   readonly isLocal?: (input: Input) => boolean;
   /** Identify the caller even while authentication is disabled, because the result depends on it or is authorized again later. */
   readonly needsCaller?: true;
-  /** What an administrative call acts on, for the audit log. */
+  /** The subject of an administrative call, for the audit log. */
   readonly auditSubject?: (input: Input) => string | undefined;
 }
 
@@ -70,7 +70,7 @@ type Definitions = typeof services;
 /** The decoded request of an RPC. */
 export type RequestOf<Method> = Method extends { requestDeserialize(bytes: Buffer): infer Request } ? Request : never;
 
-/** What the encoder of an RPC's response accepts. */
+/** The input type of an RPC's response encoder. */
 export type ResponseOf<Method> = Method extends { responseSerialize(response: infer Response): Buffer }
   ? Encodable<Response>
   : never;

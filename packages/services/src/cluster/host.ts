@@ -9,7 +9,7 @@ export type HostReport = Readonly<
     Record<"syncUs" | "syncUsMax", number | undefined>
 >;
 
-/** What `quorate doctor` asks about the machine that a node runs on. */
+/** The checks of a node's host that `quorate doctor` requests. */
 export interface HostDiagnostics {
   /** The version of Node.js. */
   readonly nodeVersion?: string;

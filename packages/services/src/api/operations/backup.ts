@@ -63,7 +63,7 @@ function throttleOf({ inFlight, clock }: RequestContext): () => Promise<void> {
   };
 }
 
-/** The returned function sends a part, and resolves when there is room for the next one or the stream is closed. */
+/** The returned function sends a part, and resolves when the stream can take the next one or is closed. */
 function senderTo(stream: Stream<never, BackupPart>): (part: BackupPart) => Promise<void> {
   let wake = (): void => {};
   stream.onClose(() => wake());
