@@ -7,7 +7,7 @@ export interface AdministratorOptions extends ActorOptions {
   readonly name: string;
 }
 
-/** Every kind of change that is asked for. */
+/** The kinds of membership change that an administrator requests. */
 const shapes = [
   "grow",
   "grow-two",
@@ -39,7 +39,7 @@ export class Administrator {
     this.#options = options;
   }
 
-  /** Asks for the plan's changes, and resolves when the last one ended. */
+  /** Requests the plan's changes, and resolves when the last one has ended. */
   async run(isOver: () => boolean): Promise<void> {
     const { plan, stream, time } = this.#options;
     // A separate random stream keeps runs without upgrades unchanged.
@@ -56,7 +56,7 @@ export class Administrator {
     }
   }
 
-  /** Raises the level of formats; where it was raised before, only a majority is asked. */
+  /** Raises the format level. If it is already raised, the request only consults a majority. */
   async #upgrade(by: SimNode, configuration: Configuration): Promise<void> {
     const { cluster, trace, watch, name } = this.#options;
     const target = membersOf(configuration);
@@ -114,19 +114,19 @@ export class Administrator {
       if (by === undefined) return;
       trace.note("ask-abort", name, 0, () => by.name);
       const abort = (replica: Replica) => replica.abort(Number.POSITIVE_INFINITY);
-      // Refused where nothing is to be aborted.
+      // The abort is rejected if no change is in progress.
       cluster.call(by, abort).catch(() => undefined);
     });
   }
 
-  /** A set to change to, without any member whose disk was lost. */
+  /** Picks a target member set that excludes every member whose disk was lost. */
   async #wish(configuration: Extract<Configuration, { readonly kind: "stable" }>): Promise<Wish | undefined> {
     const { cluster, stream } = this.#options;
     const present = membersOf(configuration).map(({ node, store }) => ({ node: cluster.node(node), store }));
     const lost = present.filter(({ store }) => cluster.isLost(store));
     const sound = present.filter((each) => !lost.includes(each)).map(({ node }) => node);
     const repaired = lost.map(({ node }) => node).filter((node) => node.isUp);
-    // A member whose disk was exchanged comes back under its name.
+    // A member whose disk was replaced rejoins under the same name.
     if (repaired.length > 0 && stream.chance(0.7)) return { target: [...sound, ...repaired], replace: repaired };
     const mixed = stream.shuffled(sound);
     if (lost.length > 0) return { target: [...mixed, ...(await this.#newcomers(lost.length))], replace: [] };
@@ -157,7 +157,7 @@ export class Administrator {
     }
   }
 
-  /** Nodes that may join: new ones, or removed ones whose store is formatted again. */
+  /** Nodes that may join: new ones, or removed ones with a reformatted store. */
   async #newcomers(count: number): Promise<readonly SimNode[]> {
     const { cluster, stream, watch, time } = this.#options;
     const stageOf = (node: SimNode) => node.replica?.status().stage.kind;

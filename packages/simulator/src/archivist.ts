@@ -19,17 +19,17 @@ interface Stamps {
   readonly bank: number;
 }
 
-/** A cut that was read to its end, and the stamps of clients between which it was taken. */
+/** A completely read cut, and the history timestamps between which it was taken. */
 interface Taken {
   readonly held: ReadonlyMap<string, Held>;
   readonly begun: Stamps;
   readonly taken: Stamps;
 }
 
-/** How long a cut may take. */
+/** The timeout of a cut. */
 const cutMs = 2_000;
 
-/** Later than any stamp. */
+/** Later than any timestamp in the history. */
 const last = { call: 2 ** 52, return: 2 ** 52 + 1 };
 
 /** Takes backups and checks the consistency guarantees of each (R25). */
@@ -98,9 +98,9 @@ export class Archivist {
       const cut = await cluster.call(node, (replica, nowMs) => replica.cut(nowMs + cutMs));
       const taken = this.#stamps();
       trace.note("cut", node.name, cut.epoch, () => `of ${cut.members.join(", ")}`);
-      // Meanwhile clients write, and the members may change.
+      // Meanwhile clients write, and the membership may change.
       if (stream.chance(0.5)) await time.sleep(stream.between(1, 300));
-      // A cut ends with the process that took it.
+      // A cut is lost with the process that took it.
       if (node.starts !== starts) throw new ProcessDied(`${node.name} died`);
       const entries = await this.#read(node, cut);
       await cluster.call(node, () => cut.close());

@@ -9,13 +9,13 @@ export interface Known {
   readonly revision: string | undefined;
 }
 
-/** An answer of a replica in the words of the model. */
+/** A replica's result, converted to the model's terms. */
 export interface Answer extends Known {
   readonly output: Output;
   readonly isNew: boolean;
 }
 
-/** The state of a counter is its number, which is its content too. */
+/** The state of a counter is a number, which is also its stored content. */
 const counter = defineMachine({
   name: "counter",
   initial: 0,
@@ -23,7 +23,7 @@ const counter = defineMachine({
 });
 const increment = transitionChange(counter, "increment", undefined);
 
-/** Asks a replica for an operation of the model. `revision` stands for the content that a compare-and-set expects. */
+/** Runs an operation of the model on a replica. `revision` identifies the content that a compare-and-set expects. */
 export async function ask(
   replica: Replica,
   key: string,
@@ -64,7 +64,7 @@ function commandOf(input: Input, revision: string | undefined): Command<Output> 
   };
 }
 
-/** The transition of the counter, on contents that are its states. */
+/** Applies the counter's transition to its stored content. */
 function incremented(current: Current | undefined): Decision<Output> {
   const content = current && textOf(current.payload);
   if (!isCount(content)) return { kind: "keep", output: { done: false, content } };
@@ -73,7 +73,10 @@ function incremented(current: Current | undefined): Decision<Output> {
   return { ...decision, output: { done, content: done ? JSON.stringify(output.output) : output.message } };
 }
 
-/** The change a replica runs; a compare-and-set compares revisions, the model contents, and one stands for the other. */
+/**
+ * The change that a replica runs. Its compare-and-set compares revisions where the model compares contents; the two are
+ * equivalent.
+ */
 function changeFor(input: Input, revision: string | undefined): Change<Output> {
   if (input.kind === "increment") return incremented;
   return (current) => {

@@ -78,7 +78,7 @@ export class Cluster {
     return found;
   }
 
-  /** A new node with an empty disk, started. */
+  /** Creates and starts a node with an empty disk. */
   add(): SimNode {
     const { watch, addressOf } = this.#options;
     const name = `n${this.nodes.length + 1}`;
@@ -163,12 +163,12 @@ export class Cluster {
     this.start(node);
   }
 
-  /** Whether a store is gone for good. */
+  /** Whether a store is permanently lost. */
   isLost(store: StoreId): boolean {
     return this.#lostStores.has(store);
   }
 
-  /** Asks a node's process for something, in its own turn. Rejects with {@link ProcessDied} if it dies first. */
+  /** Calls a node's replica in a task of its process. Rejects with {@link ProcessDied} if the process dies first. */
   call<Result>(node: SimNode, act: (replica: Replica, nowMs: number) => Promise<Result>): Promise<Result> {
     const { time } = this.#options;
     const { owner, replica } = node;
@@ -275,11 +275,11 @@ export class Cluster {
 /** Later than any run ends. */
 const never = 1e9;
 
-/** Clocks of processes have nothing to do with each other. */
+/** Gives each process an unrelated clock offset. */
 function offsetOf({ name }: Owner): number {
   let mixed = 0x811c9dc5;
   for (let index = 0; index < name.length; index++) mixed = Math.imul(mixed ^ name.charCodeAt(index), 0x01000193);
-  // The low digits of such a hash are those of the name's last letters.
+  // Mix in the high bits: the low digits of this hash depend mostly on the last letters of the name.
   return ((mixed ^ (mixed >>> 15)) >>> 0) % 1_000_000;
 }
 
@@ -309,7 +309,7 @@ function limitsOf({
     frameBytesMax: 1_048_576,
     pageBytesMax: 65_536,
     pageEntriesMax: pageEntries,
-    // Registers here weigh a little less than this.
+    // A simulated register takes slightly less than 1 KiB.
     cachedRegistersBytesMax: cachedRegisters * 1024,
     cachedPromisesBytesMax: cachedPromises * 1024,
     packedRegistersBytesMax: cachedRegisters === 2 ? 16_384 : 0,

@@ -1,6 +1,6 @@
 /**
- * A stream of random numbers, the same ones for the same seed. A fork depends on the seed and its name alone, not on
- * what was drawn before: every concern has a stream of its own, so that a change in one does not shift the others.
+ * A seeded stream of random numbers. A fork depends only on the seed and its name, not on earlier draws. Each component
+ * has its own fork, so that a change in one does not shift the others.
  */
 export interface Stream {
   /** An integer in [0, 2^32). */
@@ -9,7 +9,7 @@ export interface Stream {
   below(sides: number): number;
   /** An integer in [min, max]. */
   between(min: number, max: number): number;
-  /** True with this probability; draws even where the answer is certain. */
+  /** True with this probability. Consumes a number even if the probability is 0 or 1. */
   chance(probability: number): boolean;
   /** One of the items; throws if there is none. */
   pick<Item>(items: readonly Item[]): Item;
@@ -23,7 +23,7 @@ export function streamOf(seed: number): Stream {
   return new Sfc(seed >>> 0, Math.floor(seed / 2 ** 32) >>> 0);
 }
 
-/** A small fast counting generator of 128 bits: long enough that ids made of it do not meet by chance. */
+/** An SFC (small fast counting) generator. Its 128-bit state makes collisions of generated IDs negligible. */
 class Sfc implements Stream {
   readonly #low: number;
   readonly #high: number;

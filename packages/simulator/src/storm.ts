@@ -26,7 +26,7 @@ export class Storm {
     this.#later();
   }
 
-  /** The faults stop: links heal, and every node comes back whose disk can be trusted. */
+  /** Stops the faults, heals the network, and restarts every node whose disk is intact. */
   stop(): void {
     const { cluster } = this.#options;
     this.#isOver = true;

@@ -43,22 +43,22 @@ export class Workload {
     this.#left = operations;
   }
 
-  /** A number behind all calls and returns so far, and before all later ones. */
+  /** A logical timestamp after all calls and returns so far, and before all later ones. */
   stamp(): number {
     return this.#stamps++;
   }
 
-  /** Operations that were called and have not ended. */
+  /** The number of operations in flight. */
   get waiting(): number {
     return this.#waiting;
   }
 
-  /** Operations that are still to be called. */
+  /** The number of operations that have not started. */
   get left(): number {
     return this.#left;
   }
 
-  /** Calls the operations of the plan, and resolves when all of them ended. */
+  /** Runs the plan's operations, and resolves when all have ended. */
   async run(): Promise<void> {
     const { plan, stream } = this.#options;
     const clients = Array.from({ length: plan.clients }, (_, index) =>
@@ -67,7 +67,7 @@ export class Workload {
     await Promise.all(clients);
   }
 
-  /** Reads a key through a node, as one more operation of the history. Undefined if it was not answered. */
+  /** Reads a key through a node, and adds the read to the history. Resolves with undefined if it fails. */
   async read(client: string, node: SimNode, key: string): Promise<Known | undefined> {
     return this.#operate(client, node, key, { kind: "read" }, undefined, 10_000);
   }
@@ -114,7 +114,7 @@ export class Workload {
     return { kind: "read" };
   }
 
-  /** A node that is up, most often one that is a member, and the one that the key prefers. */
+  /** Picks a running node, usually a member, with a bias towards the key's preferred node. */
   async #someNode(stream: Stream, key: string): Promise<SimNode> {
     const { cluster, plan, time } = this.#options;
     for (;;) {
@@ -235,7 +235,7 @@ export class Workload {
   }
 }
 
-/** All parts of a snapshot. None of them counts before the last one is there. */
+/** Reads all parts of a snapshot. They are valid only once the last has arrived. */
 async function snapshotIn(replica: Replica, query: ListQuery, deadline: number): Promise<Listing> {
   const entries: ListedEntry[] = [];
   for (let before: SnapshotQuery["before"]; ; ) {

@@ -5,9 +5,8 @@ import { hasReached } from "./has-reached.ts";
 import type { Invariant } from "./invariant.ts";
 
 /**
- * R5, R6, R9: once a majority of the members of a stable configuration adopted it, a majority of them holds, for every
- * key, at least the highest ballot that was chosen, or a floor that stands for it; a key that was collected meanwhile
- * (R14) owes nothing.
+ * R5, R6, R9: once a majority of a stable configuration's members has adopted it, a majority holds, for every key, at
+ * least the highest chosen ballot or a floor that covers it. Keys that were collected meanwhile (R14) are exempt.
  */
 export function catchUpIsComplete(): Invariant {
   const checked = new Set<number>();

@@ -5,8 +5,8 @@ import type { DurableStep, Witness } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
 /**
- * R14: a register is removed only if it is a tombstone that every member of the configuration holds at that ballot, or
- * has a floor or a later value in place of, and never while two sets decide.
+ * R14: a register is removed only if it is a tombstone that every member holds at that ballot, or has replaced with a
+ * floor or a later value. It is never removed in a joint configuration.
  */
 export function collectedEverywhere(): Invariant {
   return {
@@ -14,7 +14,7 @@ export function collectedEverywhere(): Invariant {
     rule: "R14",
     onDurable: ({ store, writes, before }: DurableStep, witness: Witness) => {
       const { configuration } = store;
-      // Within one batch a removal may come before the adoption of what follows.
+      // Within one batch, a removal may precede the adoption of the next configuration.
       if (configuration === undefined || configuration.epoch !== before.epoch) return undefined;
       for (const [key, was, is] of writes) {
         if (is?.value !== undefined || was?.value === undefined) continue;

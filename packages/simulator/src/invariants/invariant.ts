@@ -16,11 +16,11 @@ export interface Told {
 
 /** A property that must hold after every step. Each check returns a description of the violation, or undefined. */
 export interface Invariant {
-  /** What must hold, as a sentence. */
+  /** The property, as a sentence. */
   readonly name: string;
   /** The protocol rules that guarantee the property. */
   readonly rule: string;
-  /** A batch became durable; the witness has seen it. */
+  /** A batch became durable, and the witness has recorded it. */
   readonly onDurable?: (step: DurableStep, witness: Witness) => string | undefined;
   /** A process sends a frame, whether or not it arrives. `isOlder` means that the sender's disk was rolled back. */
   readonly onSent?: (frame: Frame, witness: Witness, isOlder: boolean) => string | undefined;

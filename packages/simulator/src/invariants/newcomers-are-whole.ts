@@ -9,7 +9,7 @@ import type { Invariant } from "./invariant.ts";
  * when the joint phase began, unless the change set `allowDegraded`. Keys deleted or collected meanwhile are exempt.
  */
 export function newcomersAreWhole(): Invariant {
-  /** What was chosen when each joint epoch began. */
+  /** The chosen ballots at the start of each joint epoch. */
   const owed = new Map<number, ReadonlyMap<string, Ballot>>();
   /** The latest epoch checked. Stores that adopt earlier epochs afterwards need no new check. */
   let lastEpoch = 0;
@@ -54,7 +54,7 @@ function lackOf(joint: Joint, chosen: ReadonlyMap<string, Ballot>, witness: Witn
   return undefined;
 }
 
-/** Whether a store has nothing of a key that was deleted since. */
+/** Whether a store has no record of a key that has since been deleted. */
 function isGone({ image }: StoreView, key: string, ballot: Ballot, witness: Witness): boolean {
   if (image.registers.get(key)?.value !== undefined) return false;
   return [...witness.stores.values()].some((other) => {

@@ -3,10 +3,10 @@ import { type Ballot, formatBallot, isZeroBallot, sameBallot, zeroBallot } from 
 import type { DurableStep } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
-/** R15, R1: a ballot of a key carries one value, ever, on the wire and on the disks. */
+/** R15, R1: each ballot of a key has exactly one value, both in messages and on disks. */
 export function oneValuePerBallot(): Invariant {
   const values = new Map<string, Uint8Array>();
-  // By key: the members of a round send and write the very same ballot and value.
+  // A fast path by key: all members of a round send and write the same ballot and value.
   const last = new Map<string, { readonly ballot: Ballot; readonly value: Uint8Array }>();
   const check = (key: string, ballot: Ballot, value: Uint8Array | undefined): string | undefined => {
     if (value === undefined || isZeroBallot(ballot)) return undefined;

@@ -3,7 +3,7 @@ import { type Witness, names } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 import { isOfRegisters } from "./of-registers.ts";
 
-/** R12, R19: a store votes only in a configuration that names it, and never when it is behind what a peer saw of it. */
+/** R12, R19: a store votes only in a configuration that includes it, and never after losing a batch that a peer saw. */
 export function onlyMembersVote(): Invariant {
   return {
     name: "only members vote",

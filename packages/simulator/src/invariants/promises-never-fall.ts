@@ -2,7 +2,7 @@ import { compareBallots, formatBallot, maxBallot, zeroBallot } from "@quorate/sy
 import { type DurableStep, promiseOf } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
-/** The acceptor's rule and R14: within the life of a store, promises, accepted ballots and the floor never fall. */
+/** The acceptor's rule and R14: a store's promises, accepted ballots and floor never decrease. */
 export function promisesNeverFall(): Invariant {
   return {
     name: "promises and floors never fall",
@@ -13,7 +13,7 @@ export function promisesNeverFall(): Invariant {
       }
       for (const [key, was, is] of writes) {
         const [promised, now] = [promiseOf(was, before.floor), promiseOf(is, store.floor)];
-        // A register that is made again holds what it promised before in its own promise.
+        // A recreated register must carry its earlier promise.
         if (compareBallots(now, promised) < 0) {
           return `the promise of ${key} on ${store.node} fell from ${formatBallot(promised)} to ${formatBallot(now)}`;
         }

@@ -1,6 +1,6 @@
 import type { Invariant, Told } from "./invariant.ts";
 
-/** R14 on revisions: they grow strictly over the life of a key, deletion included, and each stands for one content. */
+/** R14: the revisions of a key increase strictly, even across a deletion, and each identifies one content. */
 export function revisionsGrow(): Invariant {
   const contents = new Map<string, string | undefined>();
   return {
@@ -20,7 +20,7 @@ export function revisionsGrow(): Invariant {
   };
 }
 
-/** Orders printable revisions as they are drawn: negative if `a` is older. */
+/** Compares printable revisions: negative if `a` is older. */
 export function compareRevisions(a: string, b: string): number {
   if (a === b) return 0;
   const [left, right] = [a.split("."), b.split(".")];

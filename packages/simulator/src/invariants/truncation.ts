@@ -3,7 +3,7 @@ import { textOf } from "../text.ts";
 import { type StoreView, type Witness, names } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 
-/** T1, T5: `since` and `joined` of every adopted configuration are what the complete history says. */
+/** T1, T5: `since` and `joined` of every adopted configuration match the complete history. */
 export function lineageMatchesHistory(): Invariant {
   return {
     name: "since and joined agree with the complete history",
@@ -35,8 +35,8 @@ export function lineageMatchesHistory(): Invariant {
 }
 
 /**
- * T2, T3: a store's disk says that it is retired if a configuration since its first adoption left it out, whether or not
- * the store ever saw that configuration; and only if a configuration left it out.
+ * T2, T3: a store is durably marked as retired if a configuration since its first adoption excluded it, whether or not
+ * the store ever saw that configuration; and only if some configuration excluded it.
  */
 export function retirementMatchesHistory(): Invariant {
   const firstEpochs = new WeakMap<StoreView, number>();

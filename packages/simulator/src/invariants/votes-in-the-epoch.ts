@@ -51,7 +51,7 @@ export function votesInTheEpoch(): Invariant {
 /** Whether a write repaired a missed value without making a new promise. */
 function isMended({ before }: DurableStep, [key, was, is]: Write, witness: Witness): boolean {
   if (is === undefined || !witness.wasAccepted(key, is.accepted)) return false;
-  // A promise of the epoch in force may come in the very same batch.
+  // The same batch may contain a promise of the current epoch.
   const kept = [promiseOf(was, before.floor), is.accepted];
   return is.promised.epoch >= before.epoch || kept.some((ballot) => sameBallot(is.promised, ballot));
 }
@@ -64,7 +64,7 @@ function isCopy({ store, before }: DurableStep, [key, was, is]: Write, witness: 
   const wasJoint = witness.links.get(before.epoch)?.configuration.kind === "joint";
   if (is === undefined || !(wasJoint || configuration?.kind === "joint")) return false;
   const { promised, accepted } = is;
-  // A copy may come in the very batch that adopts the joint configuration.
+  // A copy may be in the same batch that adopts the joint configuration.
   const epoch = configuration?.kind === "joint" ? configuration.epoch : before.epoch;
   if (isZeroBallot(accepted) || accepted.epoch >= epoch || !witness.wasAccepted(key, accepted)) return false;
   const kept = [promiseOf(was, before.floor), store.floor, accepted];

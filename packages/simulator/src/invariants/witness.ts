@@ -24,7 +24,7 @@ import { textOf } from "../text.ts";
 /** The register that holds the configuration. */
 export const configurationKey = "\u0000configuration";
 
-/** What is durable of one store, from its format on. It stays as it was when the disk is lost. */
+/** The durable state of one store since it was formatted. It is kept unchanged if the disk is lost. */
 export interface StoreView {
   readonly id: StoreId;
   readonly node: string;
@@ -53,7 +53,7 @@ interface Acceptances {
   last: { readonly ballot: Ballot; readonly stores: Set<StoreId> } | undefined;
 }
 
-/** The metas that a store keeps, by their names (package replica, durable-state.ts). */
+/** The names of a store's metadata records (see durable-state.ts in `@quorate/replica`). */
 const identityName = "identity";
 const floorName = "floor";
 const linkPrefix = "link/";
@@ -71,7 +71,7 @@ export class Witness {
   readonly #byDisk = new Map<Disk, StoreView>();
   /** The highest ballot of a tombstone that any store removed, by key. */
   readonly #collected = new Map<string, Ballot>();
-  /** Who accepted what: stores by key and ballot. */
+  /** The stores that accepted each ballot, by key. */
   readonly #accepted = new Map<string, Acceptances>();
   /** Writes that shared a batch with the adoption of a joint configuration, by key: each is a vote or a copy. */
   readonly #ambiguous = new Map<string, { readonly ballot: Ballot; readonly store: StoreId }[]>();
@@ -111,12 +111,12 @@ export class Witness {
     return { store, writes, links, before };
   }
 
-  /** An administrator allows a change to these nodes to leave a newcomer behind. */
+  /** Records that a change to these nodes may commit with a lagging new member. */
   allowDegraded(target: readonly Named[]): void {
     this.#degradable.add(namesOf(target));
   }
 
-  /** Whether a change to these nodes may leave a newcomer behind. */
+  /** Whether a change to these nodes may commit with a lagging new member. */
   mayDegrade(target: readonly Named[]): boolean {
     return this.#degradable.has(namesOf(target));
   }
@@ -141,7 +141,7 @@ export class Witness {
     return this.#questions.get(process)?.[attempt];
   }
 
-  /** A store accepted a ballot: once enough did, it is chosen. */
+  /** Records that a store accepted a ballot, which is chosen once a quorum has. */
   accepted(key: string, ballot: Ballot, store: StoreId): void {
     if (!this.links.has(ballot.epoch)) return;
     const stores = this.#storesThatAccepted(key, ballot);
@@ -154,8 +154,7 @@ export class Witness {
 
   /**
    * The highest ballot of a key that is chosen if every ambiguous write was a vote. A batch does not show whether a
-   * write preceded the adoption in it. The store's answer does, but a local learner hears of the vote before that is
-   * sent.
+   * write preceded the adoption in it. The store's reply does, but a local learner sees the vote before that is sent.
    */
   possiblyChosen(key: string): Ballot | undefined {
     let highest = this.chosen.get(key);
@@ -174,13 +173,13 @@ export class Witness {
     return this.#accepted.get(key)?.byBallot.has(formatBallot(ballot)) === true;
   }
 
-  /** Whether a ballot gave way to the absence of its key: all members held a tombstone above it, and it was removed. */
+  /** Whether a ballot was superseded by a tombstone that all members held, and that was then collected. */
   isCollected(key: string, ballot: Ballot): boolean {
     const collected = this.#collected.get(key);
     return collected !== undefined && compareBallots(ballot, collected) <= 0;
   }
 
-  /** Whether a store holds at least this ballot of a key, or a floor that stands for it. */
+  /** Whether a store holds at least this ballot of a key, or a floor that covers it. */
   holds({ image, floor }: StoreView, key: string, ballot: Ballot): boolean {
     const accepted = image.registers.get(key)?.accepted ?? zeroBallot;
     return compareBallots(accepted, ballot) >= 0 || compareBallots(floor, ballot) >= 0;
@@ -262,7 +261,7 @@ function namesOf(nodes: readonly Named[]): string {
 
 const blankStore = { floor: zeroBallot, cluster: undefined, token: undefined, configuration: undefined };
 
-/** What a store has promised for a register: nothing at or below it may be promised again. */
+/** A store's effective promise for a register. It must not promise this or a lower ballot again. */
 export function promiseOf(register: Register | undefined, floor: Ballot): Ballot {
   if (register === undefined) return floor;
   return compareBallots(register.promised, register.accepted) >= 0 ? register.promised : register.accepted;
@@ -273,7 +272,10 @@ export function names(configuration: Configuration, store: StoreId): boolean {
   return memberWith(configuration, store) !== undefined;
 }
 
-/** The first epoch with the members that a store had in this one: what it takes over since is a vote (R8, R29). */
+/**
+ * The first epoch since which the store's member set is unchanged. Values that it copies since then are votes (R8,
+ * R29).
+ */
 function sinceIn({ chain }: StoreView, epoch: number): number {
   const adopted = [...chain.values()].filter(({ configuration }) => configuration.epoch <= epoch);
   return adopted.length === 0 ? epoch : unchangedSince(adopted);

@@ -3,34 +3,37 @@ import type { Violation } from "../watching/watch.ts";
 import type { GuestOf } from "../world/guest.ts";
 import { Simulation } from "./simulation.ts";
 
-/** What surrounds the clients of a service. */
+/** The environment of a service's clients. */
 export interface Surroundings {
   readonly stream: Stream;
-  /** The true time, which no clock in the cluster has to show. */
+  /** The true time, from which the cluster's clocks may differ. */
   readonly now: () => number;
   readonly sleep: (ms: number) => Promise<void>;
-  /** The nodes whose processes serve now. */
+  /** The nodes that are currently serving. */
   readonly serving: () => readonly string[];
-  /** Does something in the process of a node; rejects with a `ProcessDied` if that dies first. */
+  /** Runs a function in a node's process. Rejects with `ProcessDied` if the process dies first. */
   readonly ask: <Result>(node: string, act: () => Promise<Result>) => Promise<Result>;
-  /** Whether the faults are over. */
+  /** Whether fault injection has stopped. */
   readonly isCalm: () => boolean;
-  /** Says that a promise was broken. The first one counts, and ends the run. */
+  /** Reports a violation. The first one ends the run. */
   readonly accuse: (invariant: string, rule: string, detail: string) => void;
 }
 
 export interface Service {
-  /** What is other than in the plan that the seed draws. */
+  /** Overrides for the plan that the seed generates. */
   readonly plan: Readonly<Record<string, unknown>>;
   readonly guestOf: GuestOf;
-  /** The clients; the run is over when they are. */
+  /** Runs the clients. The run ends when they finish. */
   readonly clients: (surroundings: Surroundings) => Promise<void>;
 }
 
-/** How long the clients may take to end after the faults. */
+/** The time limit for the clients to finish after the faults stop. */
 const calmMsMax = 120_000;
 
-/** Runs a service that is built on replicas, with its clients, through the storm of a seed; resolves with what broke. */
+/**
+ * Runs a service and its clients on simulated replicas, under the faults of a seed. Resolves with the violation, if
+ * any.
+ */
 export async function runService(seed: number, service: Service): Promise<Violation | undefined> {
   const simulation = new Simulation(seed, service);
   const { plan, stream, time, watch, cluster } = simulation;

@@ -21,7 +21,7 @@ export interface Image {
   level: number;
 }
 
-/** A register of a batch: as it was, and as it is now. */
+/** A register before and after a batch. */
 export type Write = readonly [key: string, before: Register | undefined, after: Register | undefined];
 
 export interface DurableBatch {
@@ -29,21 +29,21 @@ export interface DurableBatch {
   readonly meta: StoreBatch["meta"];
 }
 
-/** Why a disk is no use any more: its member has to be replaced. */
+/** The ways in which a disk becomes unusable, so that its member must be replaced. */
 export type Loss = "wiped" | "older" | "torn" | "corrupt" | "misdirected";
 
 /** The disk of a node, which outlives its processes. In a crash, an unsynced batch is lost or kept atomically. */
 export class Disk {
   readonly node: string;
   image: Image = emptyImage();
-  /** An earlier state, to be restored against the rules. */
+  /** An earlier state for a rollback, which is an unsupported operation. */
   snapshot: Image | undefined;
   loss: Loss | undefined;
-  /** Registers that fail their check (R19). */
+  /** Registers that fail their integrity check (R19). */
   readonly badKeys: Set<string> = new Set();
   /** The writes that are not durable yet, in order. */
   readonly pending: (StoreBatch | "erase")[] = [];
-  /** When the last of it will be: nothing overtakes on a disk. */
+  /** When the last pending write becomes durable. Writes complete in order. */
   busyUntilMs = 0;
   readonly #onDurable: (disk: Disk, batch: DurableBatch) => void;
 
@@ -79,7 +79,7 @@ export class Disk {
     this.badKeys.clear();
   }
 
-  /** The first of what is pending becomes durable. */
+  /** Makes the oldest pending write durable. */
   settle(): number {
     const first = this.pending.shift();
     if (first === "erase") this.wipe();
@@ -97,7 +97,7 @@ export class Disk {
   }
 }
 
-/** A copy of an image, to go back to. Registers and bytes are never changed in place. */
+/** Copies an image for a later rollback. Registers and bytes are immutable, so they are shared. */
 export function copyOf({ registers, meta, ...numbers }: Image): Image {
   return { ...numbers, registers: new Map(registers), meta: new Map(meta) };
 }
@@ -120,7 +120,7 @@ export interface DiskStoreOptions {
   /** Returns the current fault probabilities, which change when fault injection stops. */
   readonly faults: () => Pick<Faults, "writeDeath" | "slowSync" | "eio" | "fullDisk">;
   readonly onFault: (kind: string) => void;
-  /** Ends the process at once. */
+  /** Kills the process immediately. */
   readonly die: (why: string) => void;
 }
 
@@ -195,7 +195,7 @@ export class DiskStore implements AcceptorStore {
     await this.#durably("erase", stream.between(0, syncMs));
   }
 
-  /** Makes something durable, unless the process dies before that; it may also die right after it. */
+  /** Makes a write durable after a delay. The process may die before that, or immediately after. */
   #durably(what: StoreBatch | "erase", delayMs: number): Promise<number> {
     const { disk, time, owner, stream, faults, onFault, die } = this.#options;
     const death = stream.chance(faults().writeDeath) ? stream.pick(["before-sync", "after-sync"] as const) : undefined;
@@ -227,7 +227,7 @@ export class DiskStore implements AcceptorStore {
     return Promise.resolve();
   }
 
-  /** The batch may have reached the disk all the same. */
+  /** The batch may have reached the disk despite the error. */
   #reject(kind: string, detail: string, batch: StoreBatch | undefined): Promise<never> {
     const { disk, time, owner, onFault } = this.#options;
     onFault(kind);
@@ -238,7 +238,7 @@ export class DiskStore implements AcceptorStore {
     });
   }
 
-  /** Reads fail as writes do. */
+  /** Injects I/O errors into reads, as into writes. */
   #mayFail(): void {
     const { stream, faults, onFault } = this.#options;
     if (!stream.chance(faults().eio)) return;

@@ -5,5 +5,5 @@ export interface Guest extends Partial<Pick<ReplicaOptions, "clock" | "attention
   readonly opened: (replica: Replica) => void;
 }
 
-/** The guest of each new process of a node, with the clock that it has otherwise. */
+/** Creates the guest of each new process of a node. `clock` is the clock that the process would use by default. */
 export type GuestOf = (node: string, clock: Clock) => Guest;

@@ -15,13 +15,13 @@ export class Endpoint {
   readonly node: string;
   readonly address: string;
   readonly owner: Owner;
-  /** The highest version of the peer protocol that it speaks. */
+  /** The highest peer protocol version that it supports. */
   readonly protocol: number;
   receive: FrameReceiver | undefined;
   readonly links: Map<string, Link> = new Map();
   readonly waysBack: Map<Endpoint, Link> = new Map();
   readonly #ways = new Map<string, string>();
-  /** Frames of the present broadcast, by the turn it belongs to, and the addresses it shall not reach. */
+  /** The current broadcast: its turn, the addresses that it must not reach, and how many more frames it may send. */
   turn = -1;
   muted: readonly string[] = [];
   framesLeft: number = Number.POSITIVE_INFINITY;
@@ -33,7 +33,7 @@ export class Endpoint {
     this.protocol = protocol;
   }
 
-  /** `from>to`: made once, as every frame asks for it. */
+  /** The key `from>to` of a direction. Cached, because every frame needs it. */
   wayTo(address: string): string {
     let way = this.#ways.get(address);
     if (way === undefined) this.#ways.set(address, (way = `${this.address}>${address}`));
@@ -41,17 +41,17 @@ export class Endpoint {
   }
 }
 
-/** A frame on its way to a process. */
+/** A frame in flight. */
 export interface Flight {
   readonly frame: Frame;
   readonly from: Endpoint;
   readonly to: Endpoint;
   readonly delayMs: number;
-  /** Hands it over; to be called in a turn of the receiving process, as often as it shall arrive. */
+  /** Delivers the frame. Call it in a task of the receiving process, once for each delivery. */
   readonly arrive: () => void;
 }
 
-/** Takes frames on their way. */
+/** Schedules the delivery of a frame. */
 export type Carry = (flight: Flight) => void;
 
 export interface NetworkOptions {
@@ -62,9 +62,9 @@ export interface NetworkOptions {
   readonly onFault: (kind: string) => void;
   /** Called when a process sends a frame, whether or not it arrives. */
   readonly onSent: (frame: Frame, from: Endpoint, to: string) => void;
-  /** A frame is about to be received; false keeps it away. */
+  /** Called before a frame is received. Returning false drops it. */
   readonly onArrival: (frame: Frame, to: Endpoint) => boolean;
-  /** Takes frames on their way; undefined for the network's own delay. */
+  /** Schedules deliveries; undefined for the network's own delay. */
   readonly carry: Carry | undefined;
   /** Crashes a process during a broadcast. */
   readonly die: (endpoint: Endpoint, why: string) => void;
@@ -80,11 +80,14 @@ const keptMax = 200;
 /** The time it takes to deliver all held duplicates. */
 export const keptMsMax = 100;
 
-/** A network that loses, repeats, delays, reorders and cuts, silently. Frames are never changed, so none is copied. */
+/**
+ * A network that silently drops, duplicates, delays and reorders frames, and has partitions. Frames are immutable, so
+ * they are not copied.
+ */
 export class Network {
   readonly #options: NetworkOptions;
   readonly #endpoints = new Map<string, Endpoint>();
-  /** Ways that are cut, as `from>to`. */
+  /** The partitioned directions, as `from>to`. */
   readonly #cuts = new Set<string>();
   readonly #slow = new Map<string, number>();
   readonly #lastAtMs = new Map<string, number>();
@@ -95,7 +98,10 @@ export class Network {
     this.#options = options;
   }
 
-  /** The transport of a new process; it takes its address over. One of an earlier release speaks a lower `protocol`. */
+  /**
+   * Creates the transport of a new process, which takes over the address. A lower `protocol` simulates an earlier
+   * release.
+   */
   connect(node: string, address: string, owner: Owner, protocol: number = peerProtocol): Transport {
     const endpoint = new Endpoint(node, address, owner, protocol);
     const endpoints = this.#endpoints;
@@ -128,13 +134,13 @@ export class Network {
     this.#slow.set(`${from}>${to}`, delayMs);
   }
 
-  /** Ends cuts and slowness. */
+  /** Removes all partitions and added delays. */
   heal(): void {
     this.#cuts.clear();
     this.#slow.clear();
   }
 
-  /** Brings the copies that were kept back until now, within {@link keptMsMax}. False if there are none. */
+  /** Delivers the held duplicates within {@link keptMsMax}. Returns false if there are none. */
   deliverKept(): boolean {
     const kept = this.#kept;
     this.#kept = [];
@@ -172,7 +178,9 @@ export class Network {
     this.#deliver(frame, from, address, receiver, this.#delayOf(way) + stream.below(50));
   }
 
-  /** Frames that one flush sends are one broadcast: it may reach few, or end early with its sender. */
+  /**
+   * The frames of one flush form a broadcast, which may reach only some peers, or be cut short by the sender's crash.
+   */
   #passes({ messages }: Frame, from: Endpoint, address: string): boolean {
     const { time, stream, faults, onFault, die } = this.#options;
     if (from.turn !== time.turn) {
@@ -205,7 +213,7 @@ export class Network {
     return tookMs;
   }
 
-  /** To a process, or to whichever one is at the address by then. */
+  /** Delivers to a specific process, or to the one that has the address on arrival. */
   #deliver(frame: Frame, from: Endpoint, address: string, to: Endpoint | undefined, delayMs: number): void {
     const { time, carry } = this.#options;
     if (to !== undefined) {

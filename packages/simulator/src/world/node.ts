@@ -10,7 +10,7 @@ export class ProcessDied extends Error {
   }
 }
 
-/** One node: its disk, and the process that runs on it now. */
+/** A simulated node: its disk and its current process. */
 export class SimNode {
   readonly name: NodeId;
   readonly address: string;
@@ -18,12 +18,12 @@ export class SimNode {
   /** The ID of the current process once it has sent a frame, and the last durable batch when it opened the disk. */
   process: ProposerId | undefined;
   openedAt = 0;
-  /** How many processes it had. */
+  /** The number of processes started on this node. */
   starts = 0;
   owner: Owner;
-  /** Whether its process is of release 0.1.0. */
+  /** Whether its process behaves like release 0.1.0. */
   isEarlier = false;
-  /** There while its process serves. */
+  /** Set while its process is serving. */
   replica: Replica | undefined;
   /** The rejection callbacks of pending calls to this process. */
   readonly callers: Set<(error: ProcessDied) => void> = new Set();

@@ -25,7 +25,7 @@ interface Task {
 
 interface Timer extends Task {
   readonly atMs: number;
-  /** Breaks ties: what was set first runs first. */
+  /** Breaks ties: the task that was scheduled first runs first. */
   readonly order: number;
 }
 
@@ -60,9 +60,9 @@ export const settlePromises: Settle = (stirs) =>
   });
 
 /**
- * Virtual time on one thread, in whole milliseconds: events of one moment run in the order they were set, all promise
- * reactions in between, deferred tasks after them, as in an event loop. Processes share nothing, so the next events of
- * several of them run before the reactions are waited for.
+ * Single-threaded virtual time, in whole milliseconds. As in an event loop, events that are due together run in the
+ * order they were scheduled, with promise reactions in between and deferred tasks afterwards. Processes share no state,
+ * so one event of each may run before the reactions are awaited.
  */
 export class VirtualTime {
   readonly #settle: Settle;
@@ -83,12 +83,12 @@ export class VirtualTime {
     return this.#nowMs;
   }
 
-  /** Which turn of the loop this is: all that one task does falls into one. */
+  /** The current turn of the loop. All effects of one task fall into the same turn. */
   get turn(): number {
     return this.#turn;
   }
 
-  /** How many timers, frames and deferred tasks ran. */
+  /** The number of timers, frames and deferred tasks that have run. */
   get events(): number {
     return this.#events;
   }
@@ -116,7 +116,7 @@ export class VirtualTime {
     });
   }
 
-  /** Runs `task` once the events of this moment ran. */
+  /** Runs `task` after the events that are due now. */
   defer(task: () => void, owner?: Owner): void {
     this.#stirs++;
     this.#deferred.push({ owner, task });
@@ -134,7 +134,7 @@ export class VirtualTime {
     };
   }
 
-  /** Ends a pause: what fell due meanwhile runs now, all at once. */
+  /** Ends a pause. The tasks that became due during it run immediately. */
   resume(owner: Owner): void {
     owner.paused = false;
     for (const late of owner.backlog.splice(0)) this.after(0, () => late.task?.(), owner);
@@ -147,12 +147,12 @@ export class VirtualTime {
     return this.#heap[0]?.atMs;
   }
 
-  /** Resolves when every reaction to what was done so far ran. */
+  /** Resolves when all pending promise reactions have run. */
   settled(): Promise<void> {
     return this.#settle(this.#readStirs);
   }
 
-  /** Runs events until `isOver`; false if there are none left, or it is later than `untilMs`, first. */
+  /** Runs events until `isOver`. Resolves with false if the events run out or `untilMs` passes first. */
   async run(isOver: () => boolean, untilMs: number): Promise<boolean> {
     await this.#settle(this.#readStirs);
     for (;;) {
@@ -171,9 +171,9 @@ export class VirtualTime {
   }
 
   /**
-   * Runs one event and every reaction to it; false if there is none up to `untilMs`, and then nothing changed. Where
-   * only dead and paused processes have any left, these are passed over all at once. Events come in the order of
-   * {@link run}, which lets several processes do one thing each before it waits for the reactions.
+   * Runs one event and its promise reactions. Resolves with false, without changing anything, if none is due by
+   * `untilMs`. If only dead and paused processes have events, all of those are skipped in one call. The order of events
+   * is that of {@link run}, which runs one event of each process before it awaits the reactions.
    */
   async next(untilMs: number): Promise<boolean> {
     await this.settled();
@@ -195,7 +195,7 @@ export class VirtualTime {
     return true;
   }
 
-  /** One task of each process, then its reactions, then the next ones. */
+  /** Runs the tasks in turns: one task of each process, then the promise reactions. */
   async #runAll(tasks: readonly Task[], isOver: () => boolean): Promise<void> {
     let waiting = tasks;
     while (waiting.length > 0) {
@@ -204,13 +204,13 @@ export class VirtualTime {
       await this.#settle(this.#readStirs);
       waiting = later;
       if (!isOver()) continue;
-      // The next run goes on where this one ends.
+      // The next run resumes with these tasks.
       this.#deferred.unshift(...waiting);
       return;
     }
   }
 
-  /** False if its process ran something in this turn already. */
+  /** Returns false if the task's process has already run a task in this turn. */
   #runNow(each: Task): boolean {
     const { owner, task } = each;
     if (task === undefined) return true;
