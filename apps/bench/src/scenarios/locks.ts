@@ -17,8 +17,9 @@ export function handoverContender(waiters: number): string {
   return `quorate, ${waiters} waiters`;
 }
 
-/** Every waiter of the longest queue gets the lock once in each measurement. */
-const HANDOVERS = 1_000;
+/** Each measurement spans ten pages of a long queue. */
+const HANDOVERS = 320;
+const UNMEASURED_HANDOVERS = 64;
 const NAMES_IN_FLIGHT = 192;
 const RECLAIMED_WITHIN_MS = 180_000;
 /** An idle client revokes the lease of its locks after one TTL. */
@@ -33,7 +34,7 @@ export function handoverCell(): Cell {
       withCluster(async (cluster, clients) => {
         const samples: Sample[] = [];
         // Warms up the JIT, so that the first queue length is not at a disadvantage.
-        await handovers(cluster, clients, "warm-up", 100);
+        await handovers(cluster, clients, "warm-up", 70);
         for (let repetition = 1; repetition <= repetitions; repetition++) {
           for (const waiters of waiterCounts) {
             const metrics = await handovers(cluster, clients, `handover/${repetition}/${waiters}`, waiters);
@@ -90,18 +91,23 @@ async function handovers(
   const marks: { readonly seconds: number; readonly atMs: number }[] = [];
   const mark = async (): Promise<void> =>
     void marks.push({ seconds: await processorSecondsOf(pids), atMs: performance.now() });
-  // The queue has filled by the time of the first mark, because the first holder waits for that.
-  const first = 100;
+  const stop = new AbortController();
   let count = 0;
-  await inParallel(waiters + 1, clients, async (client) => {
-    while (marks.length < 2) {
-      const lock = await client.lock(name, { ttlMs: TTL_MS });
+  const contend = async (client: Client): Promise<void> => {
+    for (;;) {
+      await using _lock = await client.lock(name, { ttlMs: TTL_MS, signal: stop.signal });
       if (count === 0) await untilQueued(cluster, name, waiters);
-      if (count === first || count === first + HANDOVERS) await mark();
+      if (count === UNMEASURED_HANDOVERS || count === UNMEASURED_HANDOVERS + HANDOVERS) await mark();
       count++;
-      await lock.release();
+      if (marks.length === 2) stop.abort();
     }
-  });
+  };
+  await inParallel(waiters + 1, clients, (client) =>
+    contend(client).catch((error: unknown) => {
+      if (!stop.signal.aborted) throw error;
+    }),
+  );
+  await untilQueued(cluster, name, 0);
   const [from, to] = marks;
   if (from === undefined || to === undefined) throw new Error("the measurement ended early");
   return {
