@@ -21,6 +21,7 @@ import { kvCommands } from "../kv/commands.ts";
 import { lockCommands } from "../leases/commands.ts";
 import { leasePrefix, timePrefix } from "../leases/content.ts";
 import { deleteExpired } from "../leases/delete-expired.ts";
+import { expiryRanking } from "../leases/expiry-rank.ts";
 import { LeaseExpiry } from "../leases/expiry.ts";
 import { rankOf } from "../leases/lease.ts";
 import { type LockFollowers, notifyLockFollowers } from "../leases/lock-events.ts";
@@ -198,11 +199,13 @@ function attentionOf(
 
 /** Expires leases and keys, and fires alarms from now on, while this node is a member. */
 function startSchedulers(node: RequestContext): void {
-  const ranking = { rankOf: (register: string) => rankOf(node, register) };
-  node.leaseExpiry.begin({ ...ranking, end: (register, renewal) => deleteExpired(node, register, renewal) });
+  node.leaseExpiry.begin({
+    rankOf: expiryRanking(node),
+    end: (register, renewal) => deleteExpired(node, register, renewal),
+  });
   node.lockMaintenance.begin(node);
   node.alarms.begin({
-    ...ranking,
+    rankOf: (register) => rankOf(node, register),
     time: () => node.replica().time?.(),
     fire: (register, alarm) => fireAlarm(node, register, alarm),
   });

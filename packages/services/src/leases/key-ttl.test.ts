@@ -187,6 +187,24 @@ describe("R24: the expiry of a key", () => {
     await expectExpiry(cluster, "n3", "k", dueMs);
   });
 
+  it("is shared among the current members, each key to one of them", async () => {
+    const cluster = await VirtualCluster.of(names);
+    const keys = Array.from({ length: 60 }, (_, index) => `k${index}`);
+    const expectShared = async (members: readonly string[]): Promise<void> => {
+      await Promise.all(keys.map((key) => write(cluster.node("n1"), key, { expiry: { ttlMs: 1_000 } })));
+      const spies = members.map((name) => vi.spyOn(cluster.node(name).replica(), "change"));
+      await cluster.sleep(3_000);
+      const deleted = spies.map(({ mock }) => mock.calls.map(([register]) => register.slice("kv/".length)));
+      expect([deleted.flat().length, new Set(deleted.flat())]).toEqual([keys.length, new Set(keys)]);
+      expect(Math.min(...deleted.map(({ length }) => length))).toBeGreaterThan(5);
+      for (const spy of spies) spy.mockRestore();
+    };
+    await expectShared(names);
+    await cluster.start("n4");
+    await cluster.reconfigure("n1", ["n1", "n2", "n4"]);
+    await expectShared(["n1", "n2", "n4"]);
+  });
+
   it("spares a value that the expiring member has missed", async () => {
     const cluster = await VirtualCluster.of(names);
     const [n1, n3] = [cluster.node("n1"), cluster.node("n3")];

@@ -1,0 +1,24 @@
+import { crc32 } from "node:zlib";
+import type { Configuration } from "@quorate/membership";
+import { leasePrefix } from "./content.ts";
+import { rankOf } from "./lease.ts";
+import type { LeaseContext } from "./permissions.ts";
+
+/** Keys are ranked by shard, because {@link rankOf} is too slow for 100,000 keys that expire together. */
+const shards = 256;
+
+/** Returns this node's rank for the expiry of a register. A lease keeps the rank that release 0.2.0 gives it. */
+export function expiryRanking(node: LeaseContext): (register: string) => number | undefined {
+  const ranks = new Map<number, number | undefined>();
+  let rankedIn: Configuration | undefined;
+  return (register) => {
+    if (register.startsWith(leasePrefix)) return rankOf(node, register);
+    const { configuration } = node.replica().status();
+    if (configuration !== rankedIn) ranks.clear();
+    rankedIn = configuration;
+    const shard = crc32(register) % shards;
+    const rank = ranks.get(shard) ?? rankOf(node, String(shard));
+    ranks.set(shard, rank);
+    return rank;
+  };
+}
