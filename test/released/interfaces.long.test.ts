@@ -33,7 +33,7 @@ const grown: Readonly<Record<string, Grown>> = {
   "0.2.0": {
     "@quorate/synod": ["Brand"],
     "@quorate/membership": ["newestLevel"],
-    "@quorate/replica": ["Settling"],
+    "@quorate/replica": ["Settling", "QuestionBody", "AnswerBody"],
     "@quorate/transport-grpc": ["PeerCredentials"],
     // Unchanged, but the compiler cannot compare two copies of a conditional type.
     "@quorate/client": ["ExecuteArguments"],

@@ -25,6 +25,8 @@ import {
 import { newId } from "./content/ids.ts";
 import { Exchange } from "./rounds/exchange.ts";
 import { Forwarder } from "./forwarding/forwarder.ts";
+import { RelayReceiver } from "./forwarding/relay-receiver.ts";
+import { RelaySender } from "./forwarding/relay-sender.ts";
 import type { Frame, FrameHeader } from "./api/frame.ts";
 import { ConfigurationInForce } from "./membership/configuration-in-force.ts";
 import { StartHistory } from "./acceptor/start-history.ts";
@@ -93,6 +95,8 @@ interface DrivingParts extends ServingParts {
   readonly watcher: Watcher;
   readonly collection: Collection;
   readonly repair: Repair;
+  readonly relay: RelaySender;
+  readonly relayReceiver: RelayReceiver;
 }
 
 /** The parts of a replica for one life of its store, wired together. A reformatted store gets new ones. */
@@ -155,6 +159,7 @@ export function createCore(options: ReplicaOptions, opened: OpenedStore, onFatal
       driving.repair.stop();
       driving.watcher.stop();
       driving.gatekeeper.stop();
+      driving.relay.stop();
       driving.transactions.stop();
       driving.reconfigurations.stop();
       // Operations are answered before their rounds end, so that none of them is carried on.
@@ -304,7 +309,22 @@ function createDriving(
   const { repair: tempo = usualTempo, pageBytesMax } = limits;
   const knowsDigests = ({ store }: Member) => peers.understands(store, "compare");
   const repair = new Repair({ ...background, isNew, exchange, knowsDigests, tempo, pageBytesMax, roundMs, failpoint });
-  return { ...serving, register, reconfigurations, gatekeeper, cutter, watcher, collection, repair };
+  const relaying = createRelay(options, voting, serving.transactions);
+  return { ...serving, ...relaying, register, reconfigurations, gatekeeper, cutter, watcher, collection, repair };
+}
+
+/** Builds both ends of the channel to the transaction coordinator. */
+function createRelay(
+  { clock, onRelay }: ReplicaOptions,
+  { self, ballots, exchange, inForce, peers }: VotingParts,
+  transactions: Transactions,
+): Pick<DrivingParts, "relay" | "relayReceiver"> {
+  const process = ballots.proposer;
+  const isContended = (key: string, sinceMs: number) => transactions.isContended(key, sinceMs);
+  return {
+    relay: new RelaySender({ self, exchange, inForce, peers, clock, isContended }),
+    relayReceiver: new RelayReceiver({ process, inForce, clock, handler: onRelay }),
+  };
 }
 
 /** Builds the parts that run rounds for clients of this node and of others. */

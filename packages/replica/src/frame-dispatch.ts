@@ -9,6 +9,7 @@ import { peerProtocol } from "./api/protocol.ts";
 import type { Collection } from "./collection/collection.ts";
 import type { ConfigurationInForce } from "./membership/configuration-in-force.ts";
 import type { ForwardReceiver } from "./forward-receiver.ts";
+import type { RelayReceiver } from "./forwarding/relay-receiver.ts";
 import type { Repair } from "./repair/repair.ts";
 import type { Exchange } from "./rounds/exchange.ts";
 import type { Outbox } from "./rounds/outbox.ts";
@@ -28,6 +29,7 @@ export interface ReceivingParts {
   readonly collection: Collection;
   readonly repair: Repair;
   readonly forwardReceiver: ForwardReceiver;
+  readonly relayReceiver: RelayReceiver;
   readonly outbox: Outbox;
   readonly clock: Clock;
   readonly onFatal: (error: Error) => void;
@@ -70,6 +72,10 @@ export function receive(parts: ReceivingParts, frame: Frame, link: Link): void {
     const { process } = frame.from;
     const answerBy = (way: Link) => (said: AnswerBody) =>
       outbox.post(way, back, { kind: "answer", attempt, process, body: said });
+    if (body.kind === "relay") {
+      parts.relayReceiver.receive(frame, body, answerBy(link));
+      continue;
+    }
     if (body.kind !== "forward") {
       host.ask(header, body, frame.from.node, answerBy(link));
       continue;

@@ -3,6 +3,7 @@ export type { Command, Commands } from "./api/command.ts";
 export type { Cut, CutEntry } from "./api/cut.ts";
 export type { Delays, SlowOperation, SlowStep } from "./api/delays.ts";
 export type { KeyRange, ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "./api/listing.ts";
+export type { Relay, RelayHandler } from "./api/relay.ts";
 export type { Contents, Resolution, Transform } from "./api/transaction.ts";
 export type { Watch, WatchEvent, WatchQuery } from "./api/watching.ts";
 export { type Founded, type FoundingOptions, foundCluster } from "./archive/founding.ts";
@@ -33,6 +34,8 @@ export type {
   Question,
   QuestionBody,
   Refusal,
+  RelayBody,
+  RelayReply,
   Reply,
 } from "./api/frame.ts";
 export { isFrameReadableBy, isQuestionBody, isReadableBy, leastPeerProtocol, peerProtocol } from "./api/protocol.ts";

@@ -11,6 +11,7 @@ import {
 } from "./membership/reconfiguration-failures.ts";
 import type { Applied, Change, Current } from "./api/change.ts";
 import type { Command } from "./api/command.ts";
+import type { Relay } from "./api/relay.ts";
 import type { Cut } from "./api/cut.ts";
 import { tellOperation } from "./api/delays.ts";
 import type { ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "./api/listing.ts";
@@ -84,7 +85,7 @@ class OpenReplica implements Replica {
 
   status(): ReplicaStatus {
     const { host, inForce, proposer, reader, reconfigurations, collection, repair, self } = this.#core;
-    const { transactions, ballots } = this.#core;
+    const { transactions, ballots, relay } = this.#core;
     return {
       node: this.#options.node,
       store: self,
@@ -98,7 +99,7 @@ class OpenReplica implements Replica {
       durableSequence: host.durable,
       registers: host.registers,
       room: this.#options.store.room?.() ?? "ample",
-      pendingOperations: proposer.pending + reader.pending + transactions.pending,
+      pendingOperations: proposer.pending + reader.pending + transactions.pending + relay.pending,
       held: transactions.held,
       cuts: { snapshots: host.snapshots, waiting: this.#core.cutter.waiting },
       collection: collection.status,
@@ -192,7 +193,8 @@ class OpenReplica implements Replica {
     for (const key of keys) checkKey(key, this.#options.limits.keyBytesMax);
     const sorted = [...new Set(keys)].toSorted(compareKeys);
     const [only, ...others] = sorted;
-    if (only === undefined || others.length > 0) {
+    // As an ordinary change, a transaction on one key would wait for a gap between groups.
+    if (only === undefined || others.length > 0 || this.#core.transactions.isInUse(only)) {
       return await this.#core.transactions.run(sorted, transform, deadline, (key, became) => {
         if (key === only && became !== undefined) onHome?.(became);
         onKey?.(key, became);
@@ -202,6 +204,10 @@ class OpenReplica implements Replica {
     onHome?.(applied);
     onKey?.(only, applied);
     return transformed(applied.output);
+  }
+
+  get relay(): Relay {
+    return this.#core.relay;
   }
 
   watch(query: WatchQuery): Watch {
@@ -307,6 +313,7 @@ class OpenReplica implements Replica {
   async drain(deadline: number): Promise<void> {
     this.#draining = true;
     this.#core.proposer.close();
+    this.#core.relay.close();
     this.#core.learner.stop(draining());
     const { clock } = this.#options;
     while (this.status().pendingOperations > 0 && clock.now() < deadline) {

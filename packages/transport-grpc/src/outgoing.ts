@@ -248,7 +248,7 @@ export class OutgoingLink implements Link {
 const leaving: End = { kind: "peer-down", reason: "the stream is no longer needed" };
 const outdated: End = { kind: "peer-down", reason: "this node's credentials have changed" };
 
-/** Whether the message gets a response on the same stream. */
+/** Whether the message gets a prompt response on the same stream. */
 function isAnswered({ kind, body }: Message): boolean {
-  return kind === "question" && body.kind !== "forward";
+  return kind === "question" && body.kind !== "forward" && body.kind !== "relay";
 }

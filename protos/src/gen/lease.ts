@@ -47,6 +47,7 @@ import type { TxnOperation as _quorate_v1_TxnOperation, TxnOperation__Output as 
 import type { TxnRequest as _quorate_v1_TxnRequest, TxnRequest__Output as _quorate_v1_TxnRequest__Output } from './quorate/v1/TxnRequest.ts';
 import type { TxnResponse as _quorate_v1_TxnResponse, TxnResponse__Output as _quorate_v1_TxnResponse__Output } from './quorate/v1/TxnResponse.ts';
 import type { TxnResult as _quorate_v1_TxnResult, TxnResult__Output as _quorate_v1_TxnResult__Output } from './quorate/v1/TxnResult.ts';
+import type { TxnRetry as _quorate_v1_TxnRetry, TxnRetry__Output as _quorate_v1_TxnRetry__Output } from './quorate/v1/TxnRetry.ts';
 import type { WriteRequest as _quorate_v1_WriteRequest, WriteRequest__Output as _quorate_v1_WriteRequest__Output } from './quorate/v1/WriteRequest.ts';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
@@ -102,6 +103,7 @@ export interface ProtoGrpcType {
       TxnRequest: MessageTypeDefinition<_quorate_v1_TxnRequest, _quorate_v1_TxnRequest__Output>
       TxnResponse: MessageTypeDefinition<_quorate_v1_TxnResponse, _quorate_v1_TxnResponse__Output>
       TxnResult: MessageTypeDefinition<_quorate_v1_TxnResult, _quorate_v1_TxnResult__Output>
+      TxnRetry: MessageTypeDefinition<_quorate_v1_TxnRetry, _quorate_v1_TxnRetry__Output>
       WriteRequest: MessageTypeDefinition<_quorate_v1_WriteRequest, _quorate_v1_WriteRequest__Output>
     }
   }

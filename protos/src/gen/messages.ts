@@ -124,6 +124,8 @@ export type { ReconfigurationStatusRequest, ReconfigurationStatusRequest__Output
 export type { ReconfigurationStatusResponse, ReconfigurationStatusResponse__Output as ReconfigurationStatusResponseReceived } from "./quorate/v1/ReconfigurationStatusResponse.ts";
 export type { ReconfigureRequest, ReconfigureRequest__Output as ReconfigureRequestReceived } from "./quorate/v1/ReconfigureRequest.ts";
 export type { Refused, Refused__Output as RefusedReceived } from "./quorate/v1/Refused.ts";
+export type { Relay, Relay__Output as RelayReceived } from "./quorate/v1/Relay.ts";
+export type { Relayed, Relayed__Output as RelayedReceived } from "./quorate/v1/Relayed.ts";
 export type { Reserve, Reserve__Output as ReserveReceived } from "./quorate/v1/Reserve.ts";
 export type { ResponseHeader, ResponseHeader__Output as ResponseHeaderReceived } from "./quorate/v1/ResponseHeader.ts";
 export type { RoleOfUser, RoleOfUser__Output as RoleOfUserReceived } from "./quorate/v1/RoleOfUser.ts";
@@ -150,6 +152,7 @@ export type { TxnOperation, TxnOperation__Output as TxnOperationReceived } from 
 export type { TxnRequest, TxnRequest__Output as TxnRequestReceived } from "./quorate/v1/TxnRequest.ts";
 export type { TxnResponse, TxnResponse__Output as TxnResponseReceived } from "./quorate/v1/TxnResponse.ts";
 export type { TxnResult, TxnResult__Output as TxnResultReceived } from "./quorate/v1/TxnResult.ts";
+export type { TxnRetry, TxnRetry__Output as TxnRetryReceived } from "./quorate/v1/TxnRetry.ts";
 export type { UpgradeRequest, UpgradeRequest__Output as UpgradeRequestReceived } from "./quorate/v1/UpgradeRequest.ts";
 export type { UserShown, UserShown__Output as UserShownReceived } from "./quorate/v1/UserShown.ts";
 export type { WatchClient, WatchDefinition, WatchHandlers } from "./quorate/v1/Watch.ts";

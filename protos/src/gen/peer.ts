@@ -54,6 +54,8 @@ import type { ReconfigurationStatusRequest as _quorate_v1_ReconfigurationStatusR
 import type { ReconfigurationStatusResponse as _quorate_v1_ReconfigurationStatusResponse, ReconfigurationStatusResponse__Output as _quorate_v1_ReconfigurationStatusResponse__Output } from './quorate/v1/ReconfigurationStatusResponse.ts';
 import type { ReconfigureRequest as _quorate_v1_ReconfigureRequest, ReconfigureRequest__Output as _quorate_v1_ReconfigureRequest__Output } from './quorate/v1/ReconfigureRequest.ts';
 import type { Refused as _quorate_v1_Refused, Refused__Output as _quorate_v1_Refused__Output } from './quorate/v1/Refused.ts';
+import type { Relay as _quorate_v1_Relay, Relay__Output as _quorate_v1_Relay__Output } from './quorate/v1/Relay.ts';
+import type { Relayed as _quorate_v1_Relayed, Relayed__Output as _quorate_v1_Relayed__Output } from './quorate/v1/Relayed.ts';
 import type { Reserve as _quorate_v1_Reserve, Reserve__Output as _quorate_v1_Reserve__Output } from './quorate/v1/Reserve.ts';
 import type { ResponseHeader as _quorate_v1_ResponseHeader, ResponseHeader__Output as _quorate_v1_ResponseHeader__Output } from './quorate/v1/ResponseHeader.ts';
 import type { Scan as _quorate_v1_Scan, Scan__Output as _quorate_v1_Scan__Output } from './quorate/v1/Scan.ts';
@@ -123,6 +125,8 @@ export interface ProtoGrpcType {
       ReconfigurationStatusResponse: MessageTypeDefinition<_quorate_v1_ReconfigurationStatusResponse, _quorate_v1_ReconfigurationStatusResponse__Output>
       ReconfigureRequest: MessageTypeDefinition<_quorate_v1_ReconfigureRequest, _quorate_v1_ReconfigureRequest__Output>
       Refused: MessageTypeDefinition<_quorate_v1_Refused, _quorate_v1_Refused__Output>
+      Relay: MessageTypeDefinition<_quorate_v1_Relay, _quorate_v1_Relay__Output>
+      Relayed: MessageTypeDefinition<_quorate_v1_Relayed, _quorate_v1_Relayed__Output>
       Reserve: MessageTypeDefinition<_quorate_v1_Reserve, _quorate_v1_Reserve__Output>
       ResponseHeader: MessageTypeDefinition<_quorate_v1_ResponseHeader, _quorate_v1_ResponseHeader__Output>
       Scan: MessageTypeDefinition<_quorate_v1_Scan, _quorate_v1_Scan__Output>

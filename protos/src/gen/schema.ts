@@ -388,11 +388,26 @@ export const schema: Namespace = {
               }
             },
             "TxnRequest": {
+              "oneofs": {
+                "_retry": { "oneof": [ "retry" ] }
+              },
               "fields": {
                 "compare": { "rule": "repeated", "type": "TxnCompare", "id": 1 },
                 "success": { "rule": "repeated", "type": "TxnOperation", "id": 2 },
                 "failure": { "rule": "repeated", "type": "TxnOperation", "id": 3 },
-                "preview": { "type": "bool", "id": 4 }
+                "preview": { "type": "bool", "id": 4 },
+                "retry": {
+                  "type": "TxnRetry",
+                  "id": 5,
+                  "options": { "proto3_optional": true }
+                }
+              }
+            },
+            "TxnRetry": {
+              "fields": {
+                "id": { "type": "string", "id": 1 },
+                "ageMs": { "type": "uint32", "id": 2 },
+                "reserveMs": { "type": "uint32", "id": 3 }
               }
             },
             "TxnOnceRequest": {
@@ -1002,7 +1017,7 @@ export const schema: Namespace = {
             },
             "PeerMessage": {
               "oneofs": {
-                "body": { "oneof": [ "prepare", "accept", "read", "list", "install", "announce", "adopt", "probe", "reserve", "promised", "accepted", "conflict", "observed", "page", "installed", "announced", "adopted", "probed", "reserved", "refused", "collect", "collected", "kept", "scan", "scanned", "fill", "filled", "forward", "attempted", "chosen", "declined", "confirm", "confirmed", "compare", "same", "differs", "fetch", "fetched", "note", "noted", "follow", "told", "meet", "met", "cut", "release", "released" ] }
+                "body": { "oneof": [ "prepare", "accept", "read", "list", "install", "announce", "adopt", "probe", "reserve", "promised", "accepted", "conflict", "observed", "page", "installed", "announced", "adopted", "probed", "reserved", "refused", "collect", "collected", "kept", "scan", "scanned", "fill", "filled", "forward", "attempted", "chosen", "declined", "confirm", "confirmed", "compare", "same", "differs", "fetch", "fetched", "note", "noted", "follow", "told", "meet", "met", "cut", "release", "released", "relay", "relayed" ] }
               },
               "fields": {
                 "attempt": { "type": "double", "id": 1 },
@@ -1053,7 +1068,9 @@ export const schema: Namespace = {
                 "met": { "type": "Met", "id": 46 },
                 "cut": { "type": "Cut", "id": 47 },
                 "release": { "type": "CutEpoch", "id": 48 },
-                "released": { "type": "Nothing", "id": 49 }
+                "released": { "type": "Nothing", "id": 49 },
+                "relay": { "type": "Relay", "id": 50 },
+                "relayed": { "type": "Relayed", "id": 51 }
               }
             },
             "Nothing": {
@@ -1188,6 +1205,26 @@ export const schema: Namespace = {
               "fields": {
                 "ballot": { "type": "Ballot", "id": 1 },
                 "alone": { "type": "bool", "id": 2 }
+              }
+            },
+            "Relay": {
+              "fields": {
+                "process": { "type": "string", "id": 1 },
+                "sequence": { "type": "double", "id": 2 },
+                "timeoutMs": { "type": "double", "id": 3 },
+                "request": { "type": "bytes", "id": 4 }
+              }
+            },
+            "Relayed": {
+              "oneofs": {
+                "_response": { "oneof": [ "response" ] }
+              },
+              "fields": {
+                "response": {
+                  "type": "bytes",
+                  "id": 1,
+                  "options": { "proto3_optional": true }
+                }
               }
             },
             "ListKeys": {

@@ -654,6 +654,52 @@ export function toWireTxnOperation(m: TxnOperation): any {
   return wire;
 }
 
+/** If the comparisons fail, the node reserves the compared keys for the next attempt: younger transactions that write them are delayed until that attempt has run, or for `reserve_ms`. */
+export interface TxnRetry {
+  /** The same for all attempts of one read-modify-write, and unique to it. 1 to 64 bytes. */
+  readonly id: string;
+  /** The time since the first attempt began. */
+  readonly ageMs: number;
+  /** How long the client needs to send its next attempt. The node reserves the keys for at most 1,000 ms. */
+  readonly reserveMs: number;
+}
+
+export function readTxnRetry(reader: WireReader, m: any = { id: "", ageMs: 0, reserveMs: 0 }, isNested = true): TxnRetry {
+  const outer = isNested ? reader.enter() : 0;
+  for (let field = reader.next(); field !== 0; field = reader.next()) {
+    switch (field) {
+      case 1: m.id = reader.text(); break;
+      case 2: m.ageMs = reader.varint(); break;
+      case 3: m.reserveMs = reader.varint(); break;
+      default: reader.skip();
+    }
+  }
+  if (isNested) reader.leave(outer);
+  return m;
+}
+
+export function writeTxnRetry(writer: WireWriter, m: TxnRetry): void {
+  if (m.id !== undefined && m.id !== "") writer.text(1, m.id);
+  if (m.ageMs !== undefined && m.ageMs !== 0) writer.varint(2, m.ageMs);
+  if (m.reserveMs !== undefined && m.reserveMs !== 0) writer.varint(3, m.reserveMs);
+}
+
+export function fromWireTxnRetry(wire: any): TxnRetry {
+  const m: any = { id: "", ageMs: 0, reserveMs: 0 };
+  if (wire.id != null) m.id = wire.id;
+  if (wire.ageMs != null) m.ageMs = wire.ageMs;
+  if (wire.reserveMs != null) m.reserveMs = wire.reserveMs;
+  return m;
+}
+
+export function toWireTxnRetry(m: TxnRetry): any {
+  const wire: any = {};
+  if (m.id !== undefined) wire.id = m.id;
+  if (m.ageMs !== undefined) wire.ageMs = m.ageMs;
+  if (m.reserveMs !== undefined) wire.reserveMs = m.reserveMs;
+  return wire;
+}
+
 export interface TxnRequest {
   /** The comparisons, at most 128. */
   readonly compare: readonly TxnCompare[];
@@ -663,6 +709,8 @@ export interface TxnRequest {
   readonly failure: readonly TxnOperation[];
   /** Dry run: returns the results without changing anything. */
   readonly preview: boolean;
+  /** Set when a read-modify-write is retried after conflicts, so that it does not starve. It affects only the order in which transactions run. Releases before 0.3.0 ignore it. */
+  readonly retry?: TxnRetry | undefined;
 }
 
 export function readTxnRequest(reader: WireReader, m: any = { compare: [], success: [], failure: [], preview: false }, isNested = true): TxnRequest {
@@ -673,6 +721,7 @@ export function readTxnRequest(reader: WireReader, m: any = { compare: [], succe
       case 2: m.success.push(readTxnOperation(reader, undefined)); break;
       case 3: m.failure.push(readTxnOperation(reader, undefined)); break;
       case 4: m.preview = reader.bool(); break;
+      case 5: m.retry = readTxnRetry(reader, m.retry ?? { id: "", ageMs: 0, reserveMs: 0 }); break;
       default: reader.skip();
     }
     if ((m.compare?.length ?? 0) + (m.success?.length ?? 0) + (m.failure?.length ?? 0) > 4096) throw new DecodeError("TxnRequest must have at most 4096 elements");
@@ -684,11 +733,13 @@ export function readTxnRequest(reader: WireReader, m: any = { compare: [], succe
 let sizeTxnRequest1 = 0;
 let sizeTxnRequest2 = 0;
 let sizeTxnRequest3 = 0;
+let sizeTxnRequest5 = 0;
 export function writeTxnRequest(writer: WireWriter, m: TxnRequest): void {
   if (m.compare !== undefined) for (const item of m.compare) { writer.begin(1, sizeTxnRequest1); writeTxnCompare(writer, item); sizeTxnRequest1 = writer.end(); }
   if (m.success !== undefined) for (const item of m.success) { writer.begin(2, sizeTxnRequest2); writeTxnOperation(writer, item); sizeTxnRequest2 = writer.end(); }
   if (m.failure !== undefined) for (const item of m.failure) { writer.begin(3, sizeTxnRequest3); writeTxnOperation(writer, item); sizeTxnRequest3 = writer.end(); }
   if (m.preview !== undefined && m.preview !== false) writer.bool(4, m.preview);
+  if (m.retry !== undefined) { writer.begin(5, sizeTxnRequest5); writeTxnRetry(writer, m.retry); sizeTxnRequest5 = writer.end(); }
 }
 
 export function fromWireTxnRequest(wire: any): TxnRequest {
@@ -697,6 +748,7 @@ export function fromWireTxnRequest(wire: any): TxnRequest {
   if (wire.success?.length) m.success = wire.success.map((item: any) => fromWireTxnOperation(item));
   if (wire.failure?.length) m.failure = wire.failure.map((item: any) => fromWireTxnOperation(item));
   if (wire.preview != null) m.preview = wire.preview;
+  if (wire.retry != null) m.retry = fromWireTxnRetry(wire.retry);
   return m;
 }
 
@@ -706,6 +758,7 @@ export function toWireTxnRequest(m: TxnRequest): any {
   if (m.success !== undefined) wire.success = m.success.map((item) => toWireTxnOperation(item));
   if (m.failure !== undefined) wire.failure = m.failure.map((item) => toWireTxnOperation(item));
   if (m.preview !== undefined) wire.preview = m.preview;
+  if (m.retry !== undefined) wire.retry = toWireTxnRetry(m.retry);
   return wire;
 }
 

@@ -41,6 +41,7 @@ import type { TxnOperation as _quorate_v1_TxnOperation, TxnOperation__Output as 
 import type { TxnRequest as _quorate_v1_TxnRequest, TxnRequest__Output as _quorate_v1_TxnRequest__Output } from './quorate/v1/TxnRequest.ts';
 import type { TxnResponse as _quorate_v1_TxnResponse, TxnResponse__Output as _quorate_v1_TxnResponse__Output } from './quorate/v1/TxnResponse.ts';
 import type { TxnResult as _quorate_v1_TxnResult, TxnResult__Output as _quorate_v1_TxnResult__Output } from './quorate/v1/TxnResult.ts';
+import type { TxnRetry as _quorate_v1_TxnRetry, TxnRetry__Output as _quorate_v1_TxnRetry__Output } from './quorate/v1/TxnRetry.ts';
 import type { WatchClient as _quorate_v1_WatchClient, WatchDefinition as _quorate_v1_WatchDefinition } from './quorate/v1/Watch.ts';
 import type { WatchCreate as _quorate_v1_WatchCreate, WatchCreate__Output as _quorate_v1_WatchCreate__Output } from './quorate/v1/WatchCreate.ts';
 import type { WatchEvent as _quorate_v1_WatchEvent, WatchEvent__Output as _quorate_v1_WatchEvent__Output } from './quorate/v1/WatchEvent.ts';
@@ -97,6 +98,7 @@ export interface ProtoGrpcType {
       TxnRequest: MessageTypeDefinition<_quorate_v1_TxnRequest, _quorate_v1_TxnRequest__Output>
       TxnResponse: MessageTypeDefinition<_quorate_v1_TxnResponse, _quorate_v1_TxnResponse__Output>
       TxnResult: MessageTypeDefinition<_quorate_v1_TxnResult, _quorate_v1_TxnResult__Output>
+      TxnRetry: MessageTypeDefinition<_quorate_v1_TxnRetry, _quorate_v1_TxnRetry__Output>
       Watch: SubtypeConstructor<typeof grpc.Client, _quorate_v1_WatchClient> & { service: _quorate_v1_WatchDefinition }
       WatchCreate: MessageTypeDefinition<_quorate_v1_WatchCreate, _quorate_v1_WatchCreate__Output>
       WatchEvent: MessageTypeDefinition<_quorate_v1_WatchEvent, _quorate_v1_WatchEvent__Output>

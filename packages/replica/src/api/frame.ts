@@ -224,8 +224,28 @@ export type ForwardedOutput =
   | { readonly kind: "too-large"; readonly bytes: number }
   | { readonly kind: "threw"; readonly error: string };
 
+/** An application's request for the transaction coordinator. The replica does not interpret it. */
+export interface RelayBody {
+  readonly kind: "relay";
+  /** The only process that may serve the request. */
+  readonly process: ProposerId;
+  /** Increases with each request of the sending process, so that the receiver can discard duplicates. */
+  readonly sequence: number;
+  /** The time until the request's deadline. */
+  readonly timeoutMs: number;
+  /** The encoded request. */
+  readonly request: Uint8Array;
+}
+
+/** The reply to a {@link RelayBody}. */
+export interface RelayReply {
+  readonly kind: "relayed";
+  /** The encoded response. Undefined if there is none, which does not prove that the request had no effect. */
+  readonly response: Uint8Array | undefined;
+}
+
 /** The body of any request in the peer protocol. */
-export type QuestionBody = FencedBody | ControlBody | ForwardBody;
+export type QuestionBody = FencedBody | ControlBody | ForwardBody | RelayBody;
 
 /** The body of any reply in the peer protocol. */
 export type AnswerBody =
@@ -269,6 +289,7 @@ export type AnswerBody =
   | { readonly kind: "probed"; readonly answer: ProbeAnswer }
   | { readonly kind: "reserved" }
   | ForwardReply
+  | RelayReply
   | Refusal;
 
 /**
@@ -352,6 +373,7 @@ export const questionKinds: Readonly<Record<QuestionBody["kind"], QuestionKind>>
   cut: { since: 4, isWritten: false },
   release: { since: 4, isWritten: false },
   forward: { since: 3, isWritten: true },
+  relay: { since: 5, isWritten: false },
 };
 
 /** Every kind of answer, and the peer protocol version that introduced it. */
@@ -381,5 +403,6 @@ export const answerKinds: Readonly<Record<AnswerBody["kind"], number>> = {
   attempted: 3,
   chosen: 3,
   declined: 3,
+  relayed: 5,
   refused: 3,
 };

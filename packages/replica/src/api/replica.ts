@@ -6,6 +6,7 @@ import type { Cut } from "./cut.ts";
 import type { Delays } from "./delays.ts";
 import type { ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "./listing.ts";
 import type { AcceptorStore, Clock, Failpoint, Observer, Random, Room, Transport } from "./ports.ts";
+import type { Relay, RelayHandler } from "./relay.ts";
 import type { MemberStanding } from "./standing.ts";
 import type { Transform } from "./transaction.ts";
 import type { Watch, WatchQuery } from "./watching.ts";
@@ -83,6 +84,8 @@ export interface ReplicaOptions {
   readonly attention?: Attention;
   /** Decodes changes that other nodes forward to this one. Without it, this node applies no forwarded changes. */
   readonly commands?: Commands;
+  /** Serves the requests that other nodes send with {@link Replica.relay}. */
+  readonly onRelay?: RelayHandler;
   /** The initial format level of a cluster that this node forms (R26). Default: the newest level. */
   readonly firstLevel?: number;
   /**
@@ -316,6 +319,8 @@ export interface Replica {
     onHome?: (home: Omit<Applied<unknown>, "output">) => void,
     onKey?: (key: string, became: Omit<Applied<unknown>, "output"> | undefined) => void,
   ): Promise<Output>;
+  /** Sends requests to the member that coordinates conflicting transactions. */
+  readonly relay?: Relay;
   /** Watches a key range. The watch reports the current contents, then subsequent changes (R22). */
   watch(query: WatchQuery): Watch;
   /**

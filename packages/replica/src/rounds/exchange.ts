@@ -8,6 +8,7 @@ import type {
   Frame,
   FrameHeader,
   Message,
+  RelayBody,
   Reply,
 } from "../api/frame.ts";
 import { ChurnMap } from "../content/churn-map.ts";
@@ -37,7 +38,7 @@ interface Asked {
 
 /** See {@link Exchange.open}. */
 export interface OpenAttempt {
-  readonly ask: (body: FencedBody | ForwardBody) => void;
+  readonly ask: (body: FencedBody | ForwardBody | RelayBody) => void;
   readonly forget: () => void;
 }
 
@@ -137,7 +138,7 @@ export class Exchange {
    * Forwards operations to one member. Every reply is delivered, including duplicates, until the returned function is
    * called.
    */
-  forward(member: Member, context: Context, body: ForwardBody, onAnswer: OnAnswer): () => void {
+  forward(member: Member, context: Context, body: ForwardBody | RelayBody, onAnswer: OnAnswer): () => void {
     const { ask, forget } = this.open(member, context, onAnswer);
     ask(body);
     return forget;
@@ -152,7 +153,7 @@ export class Exchange {
         // Measure the latency from the latest send.
         if (attempt > this.#lastAttempt - timedMax) this.#askedAtMs[attempt % timedMax] = this.#clock.now();
         if (member.store !== this.#self) this.#post(member, header, { kind: "question", attempt, body });
-        else if (body.kind !== "forward") {
+        else if (body.kind !== "forward" && body.kind !== "relay") {
           this.#askSelf(header, body, (answer) => this.#settle(attempt, this.#self, answer));
         }
       },

@@ -128,6 +128,11 @@ export class Peers {
     return spoken >= protocolOf(kind);
   }
 
+  /** Returns the process of a store, according to its last frame. */
+  processOf(store: StoreId): ProposerId | undefined {
+    return this.#peers.get(store)?.process;
+  }
+
   heardAtMs(store: StoreId): number | undefined {
     return this.#peers.get(store)?.heardAtMs;
   }

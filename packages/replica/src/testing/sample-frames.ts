@@ -136,6 +136,10 @@ const questions: Samples<QuestionBody> = {
     },
     { kind: "forward", key: keys[0], birth: highBallot, operations: [] },
   ],
+  relay: [
+    { kind: "relay", process: ballot.proposer, sequence: 2 ** 53 - 1, timeoutMs: 4_999.5, request: value },
+    { kind: "relay", process: highBallot.proposer, sequence: 1, timeoutMs: 0, request: empty },
+  ],
   reserve: [
     { kind: "reserve", token: "token", list: ["n1=http://a:1", "n2=http://b:2"], former: "store-n1" as StoreId },
   ],
@@ -219,6 +223,11 @@ const answers: Samples<AnswerBody> = {
   met: [
     { kind: "met", mayBegin: true, isKept: false },
     { kind: "met", mayBegin: false, isKept: true },
+  ],
+  relayed: [
+    { kind: "relayed", response: value },
+    { kind: "relayed", response: empty },
+    { kind: "relayed", response: undefined },
   ],
   released: [{ kind: "released" }],
   adopted: [

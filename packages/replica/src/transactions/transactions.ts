@@ -65,7 +65,17 @@ export class Transactions {
     return this.#running.size + this.#blockedChanges;
   }
 
-  /** Runs a transaction on zero keys, or on two or more, given in sorted order. See `Replica.transact`. */
+  /** See `Relay.isContended`. */
+  isContended(key: string, sinceMs: number): boolean {
+    return this.#turns.isContended(key, sinceMs);
+  }
+
+  /** Whether a transaction of this node has locked a key or waits for it. */
+  isInUse(key: string): boolean {
+    return this.#queue.isInUse(key);
+  }
+
+  /** Runs a transaction on keys that are given in sorted order. See `Replica.transact`. */
   async run<Output>(
     keys: readonly string[],
     transform: Transform<Output>,

@@ -15,6 +15,8 @@ export type Blocker = Exclude<Holding, { readonly kind: "held" }>;
 interface Contention {
   /** Their latest transaction on the key, and when this node first saw it. */
   rival: { readonly transaction: string; readonly seenAtMs: number } | undefined;
+  /** When this node first saw the rival transaction before that one. */
+  previousRivalAtMs?: number | undefined;
   /** The number of their transactions since this node last locked the key. */
   passes: number;
   /** When they first ran a round on the key, since this node last left it to them. */
@@ -62,6 +64,11 @@ export class Turns {
   locked(key: string): void {
     const contention = this.#contended.get(key);
     if (contention !== undefined) contention.passes = 0;
+  }
+
+  /** Whether this node has met at least two transactions of other nodes on a key since a time. */
+  isContended(key: string, sinceMs: number): boolean {
+    return (this.#contended.get(key)?.previousRivalAtMs ?? Number.NEGATIVE_INFINITY) >= sinceMs;
   }
 
   /** Returns the transaction of another process that blocks a key, according to the local store. */
@@ -144,6 +151,7 @@ export class Turns {
     }
     if (transaction === undefined || transaction === contention.rival?.transaction) return;
     if (!this.#isForeign(transaction)) return;
+    contention.previousRivalAtMs = contention.rival?.seenAtMs;
     contention.rival = { transaction, seenAtMs: nowMs };
     contention.passes++;
   }

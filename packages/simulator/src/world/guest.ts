@@ -1,7 +1,7 @@
 import type { Clock, Replica, ReplicaOptions } from "@quorate/replica";
 
 /** A service that runs in a process on top of its replica. */
-export interface Guest extends Partial<Pick<ReplicaOptions, "clock" | "attention" | "commands">> {
+export interface Guest extends Partial<Pick<ReplicaOptions, "clock" | "attention" | "commands" | "onRelay">> {
   readonly opened: (replica: Replica) => void;
 }
 

@@ -4,6 +4,7 @@ import type { BodyCodec } from "./body-codec.ts";
 import { copyCodecs } from "./copy-codec.ts";
 import { followCodecs } from "./follow-codec.ts";
 import { forwardingCodecs } from "./forward-codec.ts";
+import { relayCodecs } from "./relay-codec.ts";
 import { repairCodecs } from "./repair-codec.ts";
 import { roundCodecs } from "./round-codec.ts";
 
@@ -13,6 +14,7 @@ type Codecs = typeof roundCodecs &
   typeof copyCodecs &
   typeof repairCodecs &
   typeof forwardingCodecs &
+  typeof relayCodecs &
   typeof followCodecs;
 
 /**
@@ -23,6 +25,7 @@ const codecs: Codecs = {
   ...copyCodecs,
   ...repairCodecs,
   ...forwardingCodecs,
+  ...relayCodecs,
   ...followCodecs,
 };
 

@@ -34,6 +34,8 @@ import type { Told as _quorate_v1_Told, Told__Output as _quorate_v1_Told__Output
 import type { Met as _quorate_v1_Met, Met__Output as _quorate_v1_Met__Output } from '../../quorate/v1/Met.ts';
 import type { Cut as _quorate_v1_Cut, Cut__Output as _quorate_v1_Cut__Output } from '../../quorate/v1/Cut.ts';
 import type { CutEpoch as _quorate_v1_CutEpoch, CutEpoch__Output as _quorate_v1_CutEpoch__Output } from '../../quorate/v1/CutEpoch.ts';
+import type { Relay as _quorate_v1_Relay, Relay__Output as _quorate_v1_Relay__Output } from '../../quorate/v1/Relay.ts';
+import type { Relayed as _quorate_v1_Relayed, Relayed__Output as _quorate_v1_Relayed__Output } from '../../quorate/v1/Relayed.ts';
 
 export interface PeerMessage {
   'attempt'?: (number | string);
@@ -85,7 +87,9 @@ export interface PeerMessage {
   'cut'?: (_quorate_v1_Cut | null);
   'release'?: (_quorate_v1_CutEpoch | null);
   'released'?: (_quorate_v1_Nothing | null);
-  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released";
+  'relay'?: (_quorate_v1_Relay | null);
+  'relayed'?: (_quorate_v1_Relayed | null);
+  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released"|"relay"|"relayed";
 }
 
 export interface PeerMessage__Output {
@@ -138,5 +142,7 @@ export interface PeerMessage__Output {
   'cut'?: (_quorate_v1_Cut__Output | null);
   'release'?: (_quorate_v1_CutEpoch__Output | null);
   'released'?: (_quorate_v1_Nothing__Output | null);
-  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released";
+  'relay'?: (_quorate_v1_Relay__Output | null);
+  'relayed'?: (_quorate_v1_Relayed__Output | null);
+  'body'?: "prepare"|"accept"|"read"|"list"|"install"|"announce"|"adopt"|"probe"|"reserve"|"promised"|"accepted"|"conflict"|"observed"|"page"|"installed"|"announced"|"adopted"|"probed"|"reserved"|"refused"|"collect"|"collected"|"kept"|"scan"|"scanned"|"fill"|"filled"|"forward"|"attempted"|"chosen"|"declined"|"confirm"|"confirmed"|"compare"|"same"|"differs"|"fetch"|"fetched"|"note"|"noted"|"follow"|"told"|"meet"|"met"|"cut"|"release"|"released"|"relay"|"relayed";
 }

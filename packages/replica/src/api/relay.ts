@@ -1,0 +1,25 @@
+import type { StoreId } from "@quorate/synod";
+
+/**
+ * Sends an application's requests to one member, the coordinator, so that conflicting transactions run on one node and
+ * can commit as a group. The choice of coordinator is only a hint: any node may run any transaction at any time.
+ */
+export interface Relay {
+  /**
+   * Whether this node's transactions have met at least two transactions of other nodes on a key since `sinceMs`. A
+   * single collision may be chance.
+   */
+  isContended(key: string, sinceMs: number): boolean;
+  /** The current coordinator. Undefined if it is this node, or if the cluster's format level is below 4. */
+  coordinator(): StoreId | undefined;
+  /**
+   * Passes a request to the {@link RelayHandler} of a member, at most once. Resolves with the response, or with
+   * undefined if none arrives promptly. The handler may then have run, or may still run at any later time.
+   */
+  send(store: StoreId, request: Uint8Array, deadline: number): Promise<Uint8Array | undefined>;
+  /** Excludes a member from being the coordinator for a short time, for example because it is shutting down. */
+  avoid(store: StoreId): void;
+}
+
+/** Serves a request that the member `origin` sent with {@link Relay.send}. The response must fit in a frame. */
+export type RelayHandler = (request: Uint8Array, origin: StoreId, deadline: number) => Promise<Uint8Array>;

@@ -1,0 +1,42 @@
+import type { ProposerId } from "@quorate/synod";
+import type { Frame, RelayBody, RelayReply } from "../api/frame.ts";
+import type { Clock } from "../api/ports.ts";
+import type { RelayHandler } from "../api/relay.ts";
+import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
+
+export interface RelayReceiverOptions {
+  readonly process: ProposerId;
+  readonly inForce: Pick<ConfigurationInForce, "context" | "memberOf">;
+  readonly clock: Clock;
+  readonly handler: RelayHandler | undefined;
+}
+
+/**
+ * Passes each relayed request to the handler at most once, although the network may duplicate frames. Otherwise a
+ * transaction whose comparison failed could succeed later, after its client was told that it had no effect (R16).
+ */
+export class RelayReceiver {
+  readonly #options: RelayReceiverOptions;
+  /** The highest sequence number from each process of a member. It grows by one entry when a member restarts. */
+  readonly #highest = new Map<ProposerId, number>();
+
+  constructor(options: RelayReceiverOptions) {
+    this.#options = options;
+  }
+
+  receive(
+    { cluster, from }: Pick<Frame, "cluster" | "from">,
+    body: RelayBody,
+    reply: (body: RelayReply) => void,
+  ): void {
+    const { process, inForce, clock, handler } = this.#options;
+    const answer = (response: Uint8Array | undefined): void => reply({ kind: "relayed", response });
+    const isFromMember = cluster === inForce.context().cluster && inForce.memberOf(from.store) !== undefined;
+    // An earlier process of this node may have served a request that names it.
+    const isNew = body.process === process && body.sequence > (this.#highest.get(from.process) ?? 0);
+    if (handler === undefined || !isFromMember || !isNew) return answer(undefined);
+    this.#highest.set(from.process, body.sequence);
+    const serve = async (): Promise<Uint8Array> => handler(body.request, from.store, clock.now() + body.timeoutMs);
+    serve().then(answer, () => answer(undefined));
+  }
+}

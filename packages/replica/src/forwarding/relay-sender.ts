@@ -1,0 +1,147 @@
+import { levelOf, memberWith, membersOf } from "@quorate/membership";
+import type { StoreId } from "@quorate/synod";
+import type { Clock } from "../api/ports.ts";
+import type { Relay } from "../api/relay.ts";
+import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
+import type { Exchange } from "../rounds/exchange.ts";
+import type { Peers } from "../rounds/peers.ts";
+
+export interface RelaySenderOptions {
+  readonly self: StoreId;
+  readonly exchange: Pick<Exchange, "forward" | "lastAttempt">;
+  readonly inForce: Pick<ConfigurationInForce, "configuration" | "context">;
+  readonly peers: Peers;
+  readonly clock: Clock;
+  readonly isContended: Relay["isContended"];
+}
+
+interface Wait {
+  readonly store: StoreId;
+  readonly sentAtMs: number;
+  readonly untilMs: number;
+  readonly end: (response: Uint8Array | undefined) => void;
+}
+
+/** The first format level at which every member can serve relayed requests. */
+const relayLevel = 4;
+
+/**
+ * A coordinator that sends no frame for this long, plus a few round trips, counts as failed. A shorter timeout would
+ * gain nothing, because other nodes wait as long before they abort its transactions.
+ */
+const silentMs = 100;
+
+/** The timeout for a coordinator that is alive. It matters only if a message was lost. */
+const responseMsMax = 2_000;
+
+/** How long a member that declined is not the coordinator. */
+const avoidMs = 1_000;
+
+/** All waits share one timer with this period. */
+const checkMs = 20;
+
+/** The sending side of {@link Relay}. The coordinator is the responsive member with the lowest store id. */
+export class RelaySender implements Relay {
+  readonly #options: RelaySenderOptions;
+  readonly #waiting = new Set<Wait>();
+  readonly #avoidedUntilMs = new Map<StoreId, number>();
+  #lastSequence = 0;
+  #cancelCheck: (() => void) | undefined;
+  #isClosed = false;
+
+  constructor(options: RelaySenderOptions) {
+    this.#options = options;
+  }
+
+  /** The number of requests that wait for a response. */
+  get pending(): number {
+    return this.#waiting.size;
+  }
+
+  isContended(key: string, sinceMs: number): boolean {
+    return this.#options.isContended(key, sinceMs);
+  }
+
+  coordinator(): StoreId | undefined {
+    const { self, inForce } = this.#options;
+    const { configuration } = inForce;
+    if (this.#isClosed || configuration === undefined || levelOf(configuration) < relayLevel) return undefined;
+    let lowest = self;
+    for (const { store } of membersOf(configuration)) if (store < lowest && this.#isEligible(store)) lowest = store;
+    return lowest === self ? undefined : lowest;
+  }
+
+  send(store: StoreId, request: Uint8Array, deadline: number): Promise<Uint8Array | undefined> {
+    const { exchange, inForce, peers, clock } = this.#options;
+    const member = inForce.configuration && memberWith(inForce.configuration, store);
+    const process = peers.processOf(store);
+    const sentAtMs = clock.now();
+    if (this.#isClosed || member === undefined || process === undefined || !peers.understands(store, "relay")) {
+      return Promise.resolve(undefined);
+    }
+    const timeoutMs = Math.max(0, deadline - sentAtMs);
+    // The other half of the time is left for the sender to take over.
+    const untilMs = sentAtMs + Math.min(responseMsMax, timeoutMs / 2);
+    return new Promise((resolve) => {
+      const end = (response: Uint8Array | undefined): void => {
+        this.#waiting.delete(wait);
+        forget();
+        resolve(response);
+      };
+      const wait: Wait = { store, sentAtMs, untilMs, end };
+      this.#waiting.add(wait);
+      const body = { kind: "relay", process, sequence: ++this.#lastSequence, timeoutMs, request } as const;
+      const forget = exchange.forward(member, inForce.context(), body, (_, reply) =>
+        end(reply.kind === "relayed" ? reply.response : undefined),
+      );
+      this.#checkLater();
+    });
+  }
+
+  avoid(store: StoreId): void {
+    this.#avoidedUntilMs.set(store, this.#options.clock.now() + avoidMs);
+  }
+
+  /** Sends no further requests. */
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  /** Also ends every wait. */
+  stop(): void {
+    this.close();
+    this.#cancelCheck?.();
+    for (const { end } of this.#waiting) end(undefined);
+  }
+
+  #isEligible(store: StoreId): boolean {
+    const { peers, clock } = this.#options;
+    if (peers.isGone(store) || !peers.understands(store, "relay")) return false;
+    const untilMs = this.#avoidedUntilMs.get(store);
+    return untilMs === undefined || (untilMs <= clock.now() && this.#avoidedUntilMs.delete(store));
+  }
+
+  #checkLater(): void {
+    if (this.#cancelCheck !== undefined || this.#waiting.size === 0) return;
+    const { clock } = this.#options;
+    const dueMs = clock.now() + checkMs;
+    this.#cancelCheck = clock.after(checkMs, () => {
+      this.#cancelCheck = undefined;
+      // If this process stalled, responses may be waiting unread. Judging by the due time gives them one more period.
+      this.#expire(dueMs);
+      this.#checkLater();
+    });
+  }
+
+  #expire(nowMs: number): void {
+    const { peers, exchange } = this.#options;
+    const silent = new Set<StoreId>();
+    // The oldest request comes first, so a silent coordinator loses all its requests at once.
+    for (const { store, sentAtMs, untilMs, end } of this.#waiting) {
+      const silentSinceMs = Math.max(sentAtMs, peers.heardAtMs(store) ?? sentAtMs);
+      if (nowMs - silentSinceMs >= silentMs + 4 * (peers.distanceOf(store) ?? 0)) silent.add(store);
+      if (silent.has(store) || nowMs >= untilMs) end(undefined);
+    }
+    for (const store of silent) peers.gone(store, exchange.lastAttempt);
+  }
+}
