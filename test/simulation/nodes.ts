@@ -1,12 +1,13 @@
 import { inspect } from "node:util";
 import type { Call, CallEvents } from "@quorate/client/local";
-import { withPrefix } from "@quorate/replica";
+import { type RelayHandler, withPrefix } from "@quorate/replica";
 import { type Services, createServices, inlineMachines, withCaller } from "@quorate/services";
 import { acquireWithKeepAlive } from "@quorate/services/api/operations/locks";
 import { inProcessConnection } from "@quorate/services/api/rpc/in-process";
 import { RpcServer } from "@quorate/services/api/rpc/server";
 import { registerOfKey } from "@quorate/services/kv/kv";
 import { leasePrefix } from "@quorate/services/leases/content";
+import { decodeRequest } from "@quorate/services/txn/relay-messages";
 import type { Clock, Guest, Simulation } from "@quorate/simulator/services";
 import { account } from "./account.ts";
 import { epochMs } from "./globals.ts";
@@ -32,12 +33,15 @@ export function urlOf(node: string): string {
 export class Nodes {
   readonly #simulation: Simulation;
   readonly #plan: Plan;
+  readonly #count: (event: string) => void;
+  readonly #servedSlots = new Set<string>();
   /** The latest process of each node, by URL. */
   readonly #processes = new Map<string, Server & { readonly services: Services }>();
   /** The ages of leases and TTLs that each node has saved, by name. */
   readonly #ageLogs = new Map<string, string>();
 
-  constructor(simulation: Simulation, plan: Plan) {
+  constructor(simulation: Simulation, plan: Plan, count: (event: string) => void) {
+    this.#count = count;
     this.#simulation = simulation;
     this.#plan = plan;
   }
@@ -72,7 +76,22 @@ export class Nodes {
     const call: Server["call"] = (path, timeoutMs, events) =>
       path === restLockPath ? restLockCall(server, events) : connection.call(path, timeoutMs, events);
     this.#processes.set(urlOf(name), { process, services, call });
-    return { clock, ...services.replicaOptions, opened: (replica) => services.start(replica) };
+    const onRelay = this.#checked(services.replicaOptions.onRelay);
+    return { clock, ...services.replicaOptions, onRelay, opened: (replica) => services.start(replica) };
+  }
+
+  /** Counts the relayed transactions, and checks that no node serves a write twice. */
+  #checked(onRelay: RelayHandler): RelayHandler {
+    return (request, origin, deadline) => {
+      this.#count("relayed transaction");
+      const { slot } = decodeRequest(request);
+      const name = slot && `${slot.register} ${slot.number}`;
+      if (name !== undefined && this.#servedSlots.has(name)) {
+        this.#simulation.watch.accuse("a relayed write is served at most once", "R16", name);
+      }
+      if (name !== undefined) this.#servedSlots.add(name);
+      return onRelay(request, origin, deadline);
+    };
   }
 
   serverAt(url: string): Server | undefined {
@@ -83,7 +102,8 @@ export class Nodes {
   async leak(member: string): Promise<string | undefined> {
     for (const { process, services } of this.#processes.values()) {
       if (!process.alive) continue;
-      const { inFlight, watchers } = services;
+      const { inFlight, watchers, reservations } = services;
+      if (reservations.size > 0) return `${process.name} has ${reservations.size} reservations`;
       if (inFlight.count > 0) return `${process.name} has ${inFlight.count} requests in flight`;
       if (watchers.streams > 0 || watchers.watches !== 0)
         return `${process.name} has ${watchers.streams} watch streams and ${watchers.watches} watches`;

@@ -1,7 +1,7 @@
 import { type Stream, streamOf } from "@quorate/simulator/services";
 import type { Transition } from "./model.ts";
 
-// Each seed enables a random subset of operations and faults (swarm testing). A quarter of the seeds draw all
+// Each seed enables a random subset of operations and faults (swarm testing). A fifth of the seeds draw all
 // parameters independently. The others then narrow them to one kind of stress, because a race that needs several unusual
 // parameters at once would almost never be drawn.
 
@@ -84,6 +84,7 @@ export interface Plan {
 export function planOf(seed: number): Plan {
   const stream = streamOf(seed).fork("client plan");
   const plan = mixedPlan(stream);
+  if (seed % 5 === 0) return { ...plan, ...contendedTransactions(stream, plan) };
   return { ...plan, ...stream.pick([() => ({}), contention, outages, coordination])(stream, plan) };
 }
 
@@ -174,6 +175,31 @@ function contention(stream: Stream, { cluster }: Plan): Partial<Plan> {
       cachedRegisters: 1_000,
       cachedPromises: 1_000,
     },
+  };
+}
+
+/** Transactions on the same subjects from every node, so that they go to a coordinator, which freezes, crashes or leaves. */
+function contendedTransactions(stream: Stream, { cluster }: Plan): Partial<Plan> {
+  return {
+    ...storeOnly,
+    keys: keyNames.slice(0, 2),
+    accounts: accountNames.slice(0, stream.between(1, 2)),
+    mix: ["txn", "txn", "txn", "function", "function", "execute", "readState"],
+    transitions: ["deposit", "deposit", "take"],
+    clients: 4,
+    workers: 1,
+    operations: 150,
+    thinkMs: 2,
+    burst: 2,
+    shortTimeouts: stream.pick([0, 0.1]),
+    shortTimeoutMsMax: 300,
+    idempotent: stream.pick([0, 0.5]),
+    delayMs: 1,
+    lateResponses: 0,
+    sandboxMs: stream.pick([0, 3]),
+    faults: ["freezeNode", "freezeNode", "crashNode"],
+    faultMs: 400,
+    cluster: { ...cluster, nodes: 3, delayMs: 1, syncMs: 1, cachedRegisters: 1_000, cachedPromises: 1_000 },
   };
 }
 

@@ -82,9 +82,9 @@ class Run {
     this.#seed = seed;
     this.#plan = plan;
     this.#simulation = simulation;
-    this.#nodes = new Nodes(simulation, plan);
-    this.#network = new ClientNetwork(simulation, plan, (url) => this.#nodes.serverAt(url));
     const count = (event: string): void => void (this.#counts[event] = (this.#counts[event] ?? 0) + 1);
+    this.#nodes = new Nodes(simulation, plan, count);
+    this.#network = new ClientNetwork(simulation, plan, (url) => this.#nodes.serverAt(url));
     this.#context = { plan, simulation, history: new History(simulation), isOver: () => this.#isOver, count };
   }
 

@@ -15,8 +15,13 @@ const pauseMsMax = 250;
 /** The transaction whose function is currently running, used to detect nesting. */
 const around = new AsyncLocalStorage<{ readonly operator: Operator; isOver: boolean }>();
 
-/** The result of one run. `changed` means that its reads are out of date and it must run again. */
-export type Ended<Result> = { readonly kind: "done"; readonly result: Result } | { readonly kind: "changed" };
+/**
+ * The result of one run. `changed` means that its reads are out of date and it must run again. `isRefreshed`
+ * means that the next run has the current values, which a backoff would only let go stale.
+ */
+export type Ended<Result> =
+  | { readonly kind: "done"; readonly result: Result }
+  | { readonly kind: "changed"; readonly isRefreshed?: boolean };
 
 /** Applies the deadline and the signal that all runs of a function share. */
 export interface Attempt {
@@ -73,7 +78,7 @@ export async function repeat<Result>(
       const ended = await runOnce(attempt);
       if (ended.kind === "done") return ended.result;
       const most = Math.min(pauseMsMax, (now() - beganAt) / runs);
-      await pause(Math.min(Math.random() * most, startBy - now()), stop);
+      if (ended.isRefreshed !== true) await pause(Math.min(Math.random() * most, startBy - now()), stop);
       if (stop.aborted) throw interruption("not-applied");
       if (now() >= startBy) throw late(`all ${runs} attempts conflicted with concurrent writes`);
     }

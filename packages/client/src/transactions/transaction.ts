@@ -1,13 +1,24 @@
+import { randomUUID } from "node:crypto";
 import type { Txn, TxnStep } from "@quorate/protos/contract";
 import { QuorateError, isTransient } from "../error.ts";
 import { invalid, typeName } from "../input/validate.ts";
 import type { AnswerTo, CallOptions, Operator, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
+import { now } from "../wait.ts";
 import { type Attempt, type Ended, repeat } from "./retry.ts";
 import { type Known, Run, type Transaction } from "./run.ts";
 import { kindOf } from "./txn.ts";
 
 type Ask = (txn: Partial<Txn<TxnStep>>) => Promise<AnswerTo<Txn<TxnStep>>>;
+
+/**
+ * After this many conflicts, a transaction asks the node to reserve its keys. A reservation stops starvation, but also
+ * delays transactions that might have committed together with this one.
+ */
+const optimisticRuns = 3;
+
+/** The allowance for the round trip between two attempts. */
+const roundTripMs = 50;
 
 /**
  * Runs a function as an atomic transaction. The function runs again if a value that it read has changed, even if it
@@ -22,9 +33,17 @@ export async function transaction<Result>(
   if (typeof act !== "function")
     throw invalid(`transaction requires a function such as async (tx) => { … }, got ${typeName(act)}`);
   let known: Known = new Map();
+  const beganAt = now();
+  let [runs, id] = [0, ""];
   return await repeat({ runner, operator, name: "transaction" }, options, async (attempt) => {
+    if (runs++ === optimisticRuns) id = randomUUID();
+    const runBeganAt = now();
     const ask: Ask = async (parts) => {
-      const txn: Txn<TxnStep> = { kind: "txn", compare: [], success: [], failure: [], preview: false, ...parts };
+      let txn: Txn<TxnStep> = { kind: "txn", compare: [], success: [], failure: [], preview: false, ...parts };
+      if (id !== "" && txn.compare.length > 0) {
+        const reserveMs = Math.ceil(roundTripMs + 2 * (now() - runBeganAt));
+        txn = { ...txn, retry: { id, ageMs: Math.ceil(now() - beganAt), reserveMs } };
+      }
       return await attempt.ask((within) => operator.operate("transaction", kindOf(txn), txn, within));
     };
     const run = new Run(async (success) => (await ask({ success, preview: true })).results, known);
@@ -35,7 +54,7 @@ export async function transaction<Result>(
     const { succeeded, results } = await commit(run, ask);
     if (succeeded) return ended;
     known = run.knownBy(results);
-    return { kind: "changed" };
+    return { kind: "changed", isRefreshed: known.size > 0 };
   });
 }
 

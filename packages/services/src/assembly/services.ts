@@ -1,5 +1,5 @@
 import { levelOf, memberWith } from "@quorate/membership";
-import type { Attention, Clock, Commands, Random, Replica } from "@quorate/replica";
+import type { Attention, Clock, Commands, Random, RelayHandler, Replica } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
 import { AlarmScheduler } from "../alarms/alarm-scheduler.ts";
 import { fireAlarm, machinePrefix } from "../alarms/fire.ts";
@@ -17,6 +17,7 @@ import type { Tracing } from "../base/tracing.ts";
 import { HealthMonitor } from "../cluster/health.ts";
 import type { HostDiagnostics } from "../cluster/host.ts";
 import type { StatusContext } from "../cluster/status.ts";
+import { coordinate } from "../idempotency/coordinator.ts";
 import { kvCommands } from "../kv/commands.ts";
 import { lockCommands } from "../leases/commands.ts";
 import { leasePrefix, timePrefix } from "../leases/content.ts";
@@ -31,6 +32,9 @@ import type { LeaseContext } from "../leases/permissions.ts";
 import { transitionCommands } from "../transitions/commands.ts";
 import { FailureLog } from "../transitions/failure-log.ts";
 import type { Machines } from "../transitions/hosted-machine.ts";
+import type { TxnContext } from "../txn/plan.ts";
+import { Reservations } from "../txn/reservations.ts";
+import { Router } from "../txn/router.ts";
 import type { WatchContext } from "../watch/watch.ts";
 import { Watchers } from "../watch/watchers.ts";
 
@@ -70,7 +74,7 @@ export interface ServicesOptions {
 }
 
 /** The services of one node. A request also needs a principal: see {@link RequestContext}. */
-export interface Services extends Omit<LeaseContext & WatchContext & StatusContext, "caller">, LockFollowers {
+export interface Services extends Omit<TxnContext & WatchContext & StatusContext, "caller">, LockFollowers {
   readonly reconfigTimeoutMs: number;
   readonly inFlight: InFlight;
   /** Bounds the memory of large values between their arrival and the response. */
@@ -78,8 +82,12 @@ export interface Services extends Omit<LeaseContext & WatchContext & StatusConte
   readonly tracing: Tracing | undefined;
   readonly host: HostDiagnostics;
   readonly health: Pick<HealthMonitor, "stop" | "stopped">;
-  /** Must be passed to `openReplica`: they execute forwarded commands and follow the local store. */
-  readonly replicaOptions: { readonly commands: Commands; readonly attention: Attention };
+  /** Must be passed to `openReplica`: they execute forwarded commands and transactions, and follow the local store. */
+  readonly replicaOptions: {
+    readonly commands: Commands;
+    readonly attention: Attention;
+    readonly onRelay: RelayHandler;
+  };
   /** Attaches the replica and starts lease expiry, alarms and the health check, which refreshes the user index. */
   readonly start: (replica: Replica) => void;
   /** Stops the background work and wakes all lock waiters. The replica stays open. */
@@ -124,11 +132,17 @@ export function createServices(options: ServicesOptions): Services {
     ttlBytesMax: options.ttlBytesMax ?? 1024 ** 3,
     failureLog: options.failureLog ?? new FailureLog(clock, log),
     inFlight: new InFlight(),
+    router: new Router(base),
+    reservations: new Reservations(clock),
     arriving: new ByteBudget(clock, budgets?.arriving ?? defaultBudget),
     answering: new ByteBudget(clock, budgets?.answering ?? defaultBudget),
     tracing: options.tracing,
     host: options.host ?? noDiagnostics,
-    replicaOptions: { commands: commandsOf(machines), attention: attentionOf({ access, leaseExpiry, alarms }, locks) },
+    replicaOptions: {
+      commands: commandsOf(machines),
+      attention: attentionOf({ access, leaseExpiry, alarms }, locks),
+      onRelay: (request, origin, deadline) => coordinate(services, request, origin, deadline),
+    },
     start(opened) {
       attached = opened;
       startSchedulers(withCaller(services, system));
@@ -140,6 +154,7 @@ export function createServices(options: ServicesOptions): Services {
       locks.lockWaiters.stop();
       locks.lockMaintenance.stop();
       alarms.stop();
+      services.reservations.stop();
     },
   };
   return services;

@@ -1,9 +1,10 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { txnAnswerOf } from "@quorate/protos/calls";
 import { services, txnResponseOf } from "@quorate/protos/codecs";
 import type { Contents, Current, Resolution, Transform } from "@quorate/replica";
 import { ServiceError, type ErrorReason, invalid } from "../base/error.ts";
 import type { Refusal } from "../txn/plan.ts";
+import type { RecordName } from "../txn/relay-messages.ts";
 import type { Answer, Recorder } from "../txn/txn.ts";
 import { type Lease, encoded, leasePrefix } from "../leases/content.ts";
 
@@ -15,7 +16,7 @@ const recordTtlMs = 10 * 60_000;
 const answerBytesMax = 64 * 1024;
 
 /** The first format level at which every member can read a recorded rejection and finds the records of each user. */
-const recordsLevel = 4;
+export const recordsLevel = 4;
 
 /** Rejections that a client does not retry. Any other error leaves the key unused. */
 const finalReasons: ReadonlySet<ErrorReason> = new Set([
@@ -52,14 +53,19 @@ export interface KeyedRequest {
   readonly level: number;
 }
 
+/** The recorder of a request with an idempotency key. */
+export function recorderOf({ idempotencyKey, content, user, level }: KeyedRequest): Recorder {
+  return recorderAt({ key: digestOf(idempotencyKey), request: digestOf(content), user }, level);
+}
+
 /**
  * The first user of a key takes the key's shared register, the only one that release 0.2.0 and a node without
  * authentication read. Other users of the same key each have a register of their own.
  */
-export function recorderOf({ idempotencyKey, content, user, level }: KeyedRequest): Recorder {
-  const request = digestOf(content);
+export function recorderAt(name: RecordName, level: number): Recorder {
+  const { key, request, user } = name;
   // No lease id that a user can choose starts with "~".
-  const shared = `${leasePrefix}~done.${digestOf(idempotencyKey)}`;
+  const shared = `${leasePrefix}~done.${key}`;
   const own = user === undefined ? undefined : `${shared}.${digestOf(user)}`;
 
   function recordIn(contents: Contents): Stored | undefined {
@@ -99,6 +105,7 @@ export function recorderOf({ idempotencyKey, content, user, level }: KeyedReques
 
   return {
     registers: own === undefined ? [shared] : [shared, own],
+    record: name,
     around: (transform) => (contents) => resolve(contents, transform),
   };
 }
@@ -140,5 +147,5 @@ function serialized(answer: Answer): string {
 }
 
 function digestOf(text: string | Uint8Array): string {
-  return createHash("sha256").update(text).digest("base64url").slice(0, 32);
+  return hash("sha256", text, "base64url").slice(0, 32);
 }

@@ -5,7 +5,7 @@ import { unreachable } from "@quorate/synod";
 import { momentOf } from "../transitions/job.ts";
 import type { Ran } from "../transitions/transition-result.ts";
 import { type ServiceError, invalid } from "../base/error.ts";
-import { checkedValue, registerOfKey } from "../kv/kv.ts";
+import { checkText, checkedValue, registerOfKey } from "../kv/kv.ts";
 import {
   type Prepared,
   machineNamed,
@@ -25,15 +25,24 @@ import {
   storedExpiry,
   leaseFull,
 } from "../leases/attach.ts";
+import type { Reservations } from "./reservations.ts";
+import type { Router } from "./router.ts";
 
 /** The dependencies of transactions. */
-export type TxnContext = MachineContext & LeaseContext;
+export interface TxnContext extends MachineContext, LeaseContext {
+  readonly router: Router;
+  readonly reservations: Reservations;
+}
 
 /** The maximum number of comparisons, and of operations in each list. */
 const partsMax = 128;
 
+const retryIdBytesMax = 64;
+
 /** A fully validated transaction. */
 export interface Plan {
+  /** The request, if the plan does exactly what it says. Only then can another node run it. */
+  readonly txn?: Txn<TxnStep>;
   readonly compare: readonly Comparison[];
   readonly success: readonly Operation[];
   readonly failure: readonly Operation[];
@@ -75,12 +84,18 @@ export async function planOf(node: TxnContext, txn: Txn<TxnStep>, deadline: numb
       name === "compare" ? "; a transaction function needs one for each key and machine instance that it reads" : "";
     throw invalid(name, `"${name}" must have at most ${partsMax} entries, got ${parts.length}${hint}`, facts);
   }
+  if (txn.retry !== undefined) checkText("retry.id", txn.retry.id, retryIdBytesMax);
   const compare = txn.compare.map((comparison) => comparisonOf(node, comparison));
   const checked = (steps: Txn<TxnStep>["success"]): Promise<readonly Operation[]> =>
     Promise.all(steps.map((step) => operationOf(node, step, deadline, txn.preview)));
   const [success, failure] = await Promise.all([checked(txn.success), checked(txn.failure)]);
   await Promise.all([success, failure].map((operations) => pruneLeases(node, operations, deadline)));
-  return { compare, success, failure };
+  return { txn, compare, success, failure };
+}
+
+/** The registers of the keys and instances that a transaction names. */
+export function registersOf({ compare, success, failure }: Plan): readonly string[] {
+  return [...new Set([...compare, ...success, ...failure].map(({ register }) => register))];
 }
 
 /** Makes room in each shared lease for the keys that these operations attach to it. */

@@ -4,7 +4,8 @@ import { type DueBy, afterDueAlarms, checkAlarms } from "../alarms/catch-up.ts";
 import { smallBytes } from "../base/byte-budget.ts";
 import { ServiceError } from "../base/error.ts";
 import { readRegister } from "../kv/kv.ts";
-import { type Plan, type Refusal, planOf, type TxnContext } from "./plan.ts";
+import { type Operation, type Plan, type Refusal, type TxnContext, planOf, registersOf } from "./plan.ts";
+import type { RecordName, RelayHeader } from "./relay-messages.ts";
 import { leasePrefix } from "../leases/content.ts";
 import { LeaseChanges } from "../leases/attach.ts";
 
@@ -20,6 +21,8 @@ export type Answer = TxnAnswer<TxnStepAnswer>;
 export interface Recorder {
   /** The registers that `around` reads and writes. */
   readonly registers: readonly string[];
+  /** Lets the coordinator rebuild the recorder of an idempotency key. */
+  readonly record?: RecordName;
   readonly around: (transform: Transform<Answer | Refusal>) => Transform<Answer | Refusal>;
 }
 
@@ -28,19 +31,62 @@ export interface Recorder {
  * anything is read, and if one operation is rejected none is applied.
  */
 export async function transact(node: TxnContext, txn: Txn<TxnStep>, deadline: number): Promise<Answer> {
-  const plan = await planOf(node, txn, deadline);
-  const isReading = txn.preview || ![...plan.success, ...plan.failure].some(({ mayChange }) => mayChange);
-  return answerOf(await run(node, plan, isReading, deadline));
+  return await runPlan(node, await planOf(node, txn, deadline), undefined, deadline);
 }
 
-/** Runs a validated transaction, through a recorder if there is one. */
+/** Runs a validated transaction, through a recorder if there is one. A contended one goes to the coordinator. */
 export async function runPlan(
   node: TxnContext,
   plan: Plan,
   recorder: Recorder | undefined,
   deadline: number,
 ): Promise<Answer> {
-  return answerOf(await run(node, plan, false, deadline, recorder));
+  const { txn } = plan;
+  const registers = registersOf(plan);
+  const mayWrite = !isReadOnly(plan, recorder);
+  // A write of one register is an ordinary change, which takes no locks.
+  const isPlain = mayWrite && recorder === undefined && registers.length < 2;
+  const coordinator = txn === undefined || isPlain ? undefined : node.router.coordinatorFor(registers);
+  // Attaching a key to a lease needs the caller's permissions, which do not travel.
+  if (txn !== undefined && coordinator !== undefined && !operationsOf(plan).some(({ lease }) => lease !== undefined)) {
+    const header = { actor: node.caller.actor, record: recorder?.record, machines: machinesOf(node, txn) };
+    const answer = await node.router.send(coordinator, { txn, header, registers, mayWrite }, deadline);
+    if (answer !== undefined) return answer;
+  }
+  return await runLocally(node, plan, recorder, deadline);
+}
+
+/** Runs a validated transaction on this node, after the older retries that it would invalidate. */
+export async function runLocally(
+  node: TxnContext,
+  plan: Plan,
+  recorder: Recorder | undefined,
+  deadline: number,
+): Promise<Answer> {
+  const isReading = isReadOnly(plan, recorder);
+  const start = () => run(node, plan, isReading, deadline, recorder);
+  const retry = plan.txn?.retry;
+  if (retry === undefined && node.reservations.size === 0) return answerOf(await start());
+  const compared = plan.compare.map(({ register }) => register);
+  const changed = isReading ? [] : operationsOf(plan).filter(({ mayChange }) => mayChange);
+  const footprint = { compared, written: changed.map(({ register }) => register) };
+  const hasConflicted = (outcome: Answer | Refusal) => typeof outcome !== "function" && !outcome.succeeded;
+  return answerOf(await node.reservations.run(footprint, retry, deadline, start, hasConflicted));
+}
+
+function operationsOf({ success, failure }: Plan): readonly Operation[] {
+  return [...success, ...failure];
+}
+
+function isReadOnly(plan: Plan, recorder: Recorder | undefined): boolean {
+  if (recorder !== undefined) return false;
+  return plan.txn?.preview === true || !operationsOf(plan).some(({ mayChange }) => mayChange);
+}
+
+/** The machines whose code a transaction runs. */
+function machinesOf({ machines }: TxnContext, { success, failure }: Txn<TxnStep>): RelayHeader["machines"] {
+  const names = [...success, ...failure].flatMap((step) => (step && "machine" in step ? [step.machine] : []));
+  return [...new Set(names)].map((name) => [name, machines.get(name)?.fingerprint ?? ""]);
 }
 
 /** Throws the error of a transaction that was rejected. */
@@ -70,16 +116,21 @@ async function attempt(
   dueBy: DueBy,
   recorder?: Recorder,
 ): Promise<Answer | Refusal> {
-  const operations = [...plan.success, ...plan.failure];
-  const named = [...new Set([...plan.compare, ...operations].map(({ register }) => register))];
+  const operations = operationsOf(plan);
+  const named = registersOf(plan);
   const registers = [...named, ...new Set(operations.flatMap(({ lease }) => (lease ? [leasePrefix + lease.id] : [])))];
   if (registers.length === 0 && recorder === undefined) return { kind: "txn", succeeded: true, results: [] };
-  const together = isReading ? await readTogether(node, registers, deadline) : undefined;
+  const { busy } = node.router;
+  // Groups of writers follow each other without a gap, so a read of their keys joins the next group instead of waiting.
+  const together = isReading && !busy.hasAny(registers) ? await readTogether(node, registers, deadline) : undefined;
   if (together !== undefined) return (await resolve(plan, together, dueBy)).output;
   const replica = node.replica();
   const bytes = named.reduce((sum, register) => sum + (replica.sizeAtHand?.(register) ?? node.valueBytesMax), 0);
   const isLarge = bytes > smallBytes;
   if (isLarge) await node.answering.take(bytes, deadline);
+  // Readers do not count: they would otherwise keep each other taking locks.
+  const locked = isReading || (registers.length < 2 && recorder === undefined) ? [] : named;
+  busy.count(locked, 1);
   try {
     const transform = async (contents: Contents): Promise<Resolution<Answer | Refusal>> => {
       const resolution = await resolve(plan, contents, dueBy);
@@ -88,6 +139,7 @@ async function attempt(
     if (recorder === undefined) return await replica.transact(registers, transform, deadline);
     return await replica.transact([...registers, ...recorder.registers], recorder.around(transform), deadline);
   } finally {
+    busy.count(locked, -1);
     if (isLarge) node.answering.give(bytes);
   }
 }

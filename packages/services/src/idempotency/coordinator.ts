@@ -1,0 +1,76 @@
+import { OperationError } from "@quorate/replica";
+import { RelayedCaller } from "../auth/relayed-caller.ts";
+import { withCaller } from "../auth/context.ts";
+import { ServiceError, wireStatus } from "../base/error.ts";
+import { type Plan, type TxnContext, planOf, registersOf } from "../txn/plan.ts";
+import { type RelayHeader, decodeRequest, encodeResult, relayStatus } from "../txn/relay-messages.ts";
+import { inSlot } from "../txn/relay-session.ts";
+import { type Answer, type Recorder, runLocally } from "../txn/txn.ts";
+import { isFinal, recorderAt, recordsLevel } from "./record.ts";
+
+/** A larger result is not sent. It belongs to a transaction that wrote nothing, which the sender can repeat. */
+const resultBytesMax = 256 * 1024;
+
+/** The errors after which senders should choose another coordinator. */
+const unavailable: ReadonlySet<string> = new Set(["DRAINING", "NOT_READY", "NOT_A_MEMBER", "NO_QUORUM"]);
+
+/**
+ * Runs a transaction that another node relayed, and returns the encoded response. Rejects if the outcome is unknown; the
+ * sender then resolves it through its session.
+ */
+export async function coordinate(
+  services: Omit<TxnContext, "caller">,
+  request: Uint8Array,
+  origin: string,
+  deadline: number,
+): Promise<Uint8Array> {
+  const { txn, ...header } = decodeRequest(request);
+  const node = withCaller(services, new RelayedCaller(header.actor));
+  const hasSameCode = header.machines.every(([name, code]) => node.machines.get(name)?.fingerprint === code);
+  // The sender found the request valid. If this node's limits differ, the sender's apply.
+  const plan = hasSameCode ? await planOf(node, txn, deadline).catch(() => undefined) : undefined;
+  if (plan === undefined) return Uint8Array.of(relayStatus.declined);
+  const isShared = node.router.users.relayed(registersOf(plan), origin, node.clock.now());
+  const result = await resultOf(node, plan, recorderFor(header), deadline);
+  if (typeof result === "number") return Uint8Array.of(result);
+  if (result.length > resultBytesMax) return Uint8Array.of(relayStatus.declined);
+  return Buffer.concat([Uint8Array.of(isShared ? relayStatus.doneShared : relayStatus.done), result]);
+}
+
+/** The encoded result, or the status that tells the sender to run the transaction itself. */
+async function resultOf(
+  node: TxnContext,
+  plan: Plan,
+  recorder: Recorder | undefined,
+  deadline: number,
+): Promise<Buffer | number> {
+  try {
+    return encodeResult(await runLocally(node, plan, recorder, deadline));
+  } catch (error) {
+    if (isFinal(error) && error.outcome === "not-applied") {
+      const { reason, message, outcome, metadata } = error;
+      return encodeResult({ kind: "error", code: wireStatus[reason].code, message, reason, outcome, metadata });
+    }
+    const isKnown = error instanceof ServiceError || error instanceof OperationError;
+    if (!isKnown || error.outcome !== "not-applied") throw error;
+    return unavailable.has(error.reason) ? relayStatus.unavailable : relayStatus.declined;
+  }
+}
+
+/** Stores the result in the sender's session, and in the idempotency record if the request has a key. */
+function recorderFor({ slot, record }: RelayHeader): Recorder | undefined {
+  if (slot === undefined) return undefined;
+  const inner = record && recorderAt(record, recordsLevel);
+  return {
+    registers: [...(inner?.registers ?? []), slot.register],
+    around: (transform) => inSlot(slot, inner?.around(transform) ?? transform, encodedAnswer, declined),
+  };
+}
+
+function encodedAnswer(output: Answer | (() => ServiceError)): Buffer | undefined {
+  return typeof output === "function" ? undefined : encodeResult(output);
+}
+
+function declined(): ServiceError {
+  return new ServiceError("OVERLOADED", "the result of a relayed transaction cannot be stored in its session");
+}

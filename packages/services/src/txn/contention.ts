@@ -1,0 +1,76 @@
+import type { Relay } from "@quorate/replica";
+
+// Tracks which registers the transactions of several nodes compete for. These are hints only. Pure.
+
+/** How long contention on a register is remembered. */
+const windowMs = 1_000;
+
+/** The number of registers that are tracked. The least recently updated ones are forgotten. */
+const registersMax = 4_096;
+
+/** The sender's view: a register is hot while its transactions should go to the coordinator. */
+export class HotRegisters {
+  readonly #sharedAtMs = new Map<string, number>();
+
+  /** Whether this node, or the coordinator, has recently seen contention on any of the registers. */
+  hasAny(registers: readonly string[], relay: Pick<Relay, "isContended">, nowMs: number): boolean {
+    const sinceMs = nowMs - windowMs;
+    return registers.some(
+      (register) => (this.#sharedAtMs.get(register) ?? sinceMs) > sinceMs || relay.isContended(register, sinceMs),
+    );
+  }
+
+  /** Records that the coordinator found these registers shared with other nodes. */
+  renew(registers: readonly string[], nowMs: number): void {
+    for (const register of registers) remember(this.#sharedAtMs, register, nowMs);
+  }
+}
+
+/** The coordinator's view: which nodes have recently used the registers of relayed transactions. */
+export class RegisterUsers {
+  readonly #last = new Map<string, { readonly user: string; readonly atMs: number; readonly otherAtMs: number }>();
+
+  /** Records a relayed transaction, and returns whether another node used one of its registers within the window. */
+  relayed(registers: readonly string[], origin: string, nowMs: number): boolean {
+    let isShared = false;
+    for (const register of registers) if (nowMs - this.#use(register, origin, nowMs) < windowMs) isShared = true;
+    return isShared;
+  }
+
+  /** Records a transaction of this node's own clients. */
+  local(registers: readonly string[], nowMs: number): void {
+    for (const register of registers) if (this.#last.has(register)) this.#use(register, "", nowMs);
+  }
+
+  /** Returns when a different node last used the register. */
+  #use(register: string, user: string, atMs: number): number {
+    const last = this.#last.get(register);
+    const otherAtMs = (last?.user === user ? last.otherAtMs : last?.atMs) ?? Number.NEGATIVE_INFINITY;
+    remember(this.#last, register, { user, atMs, otherAtMs });
+    return otherAtMs;
+  }
+}
+
+/** The registers of the transactions that are locking and writing on this node. */
+export class BusyRegisters {
+  readonly #counts = new Map<string, number>();
+
+  hasAny(registers: readonly string[]): boolean {
+    return registers.some((register) => this.#counts.has(register));
+  }
+
+  /** Counts the start (1) or the end (-1) of a transaction. */
+  count(registers: readonly string[], step: 1 | -1): void {
+    for (const register of registers) {
+      const count = (this.#counts.get(register) ?? 0) + step;
+      if (count === 0) this.#counts.delete(register);
+      else this.#counts.set(register, count);
+    }
+  }
+}
+
+function remember<Value>(map: Map<string, Value>, register: string, value: Value): void {
+  map.delete(register);
+  map.set(register, value);
+  if (map.size > registersMax) map.delete(map.keys().next().value as string);
+}

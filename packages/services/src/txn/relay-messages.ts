@@ -1,0 +1,85 @@
+import {
+  type SessionResult,
+  type Txn,
+  type TxnStep,
+  WireWriter,
+  readRequests,
+  readResponses,
+  writeRequest,
+  writeResponse,
+} from "@quorate/protos/codecs";
+import { decodeJson, encodeJson } from "../base/commands.ts";
+import type { Slot } from "./relay-session.ts";
+
+// The messages between a node and the coordinator of its transactions. They reuse the client session's encoding. Pure.
+
+/** Names the idempotency record of a request. */
+export interface RecordName {
+  /** The digests of the idempotency key and of the request. */
+  readonly key: string;
+  readonly request: string;
+  /** Undefined while authentication is disabled. */
+  readonly user?: string | undefined;
+}
+
+/** Everything besides the transaction that the coordinator needs. The sender has already authorized the caller (R27). */
+export interface RelayHeader {
+  /** Absent for a transaction that cannot write. */
+  readonly slot?: Slot | undefined;
+  /** The id of the user, which scheduled transitions record. */
+  readonly actor?: string | undefined;
+  readonly record?: RecordName | undefined;
+  /** The code fingerprint of each machine in the transaction, by name (R30). */
+  readonly machines: readonly (readonly [name: string, fingerprint: string])[];
+}
+
+/** The first byte of a request. A change of the format needs another value. */
+const format = 1;
+
+/** The first byte of a response. The last two guarantee that the transaction had no effect, and never will. */
+export const relayStatus = {
+  /** A result follows. */
+  done: 1,
+  /** A result follows, and other nodes use the same registers. */
+  doneShared: 2,
+  /** The sender must run this transaction itself. */
+  declined: 3,
+  /** The sender must also choose another coordinator. */
+  unavailable: 4,
+} as const;
+
+/** Shared, because a writer allocates a large buffer. */
+const writer = new WireWriter();
+
+export function encodeRequest(header: RelayHeader, txn: Txn<TxnStep>): Buffer {
+  const json = encodeJson(header);
+  const prefix = Buffer.of(format, 0, 0, 0, 0);
+  prefix.writeUInt32BE(json.length, 1);
+  writer.reset();
+  writeRequest(writer, 0, 0, txn);
+  return Buffer.concat([prefix, json, writer.finish()]);
+}
+
+/** Throws if the request is malformed or has an unknown format. */
+export function decodeRequest(request: Uint8Array): RelayHeader & { readonly txn: Txn<TxnStep> } {
+  const bytes = bufferOf(request);
+  if (bytes[0] !== format) throw new TypeError(`a relayed request must have format ${format}, got ${bytes[0]}`);
+  const end = 5 + bytes.readUInt32BE(1);
+  const txn = readRequests(bytes.subarray(end))[0]?.operation;
+  if (txn?.kind !== "txn") throw new TypeError(`a relayed request must be a transaction, got ${txn?.kind}`);
+  return { ...decodeJson<RelayHeader>(bytes.subarray(5, end)), txn };
+}
+
+export function encodeResult(result: SessionResult): Buffer {
+  writer.reset();
+  writeResponse(writer, 0, result);
+  return writer.finish();
+}
+
+export function decodeResult(bytes: Uint8Array): SessionResult | undefined {
+  return readResponses(bufferOf(bytes)).responses[0]?.result;
+}
+
+function bufferOf({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
+  return Buffer.from(buffer, byteOffset, byteLength);
+}

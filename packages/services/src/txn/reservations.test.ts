@@ -1,0 +1,71 @@
+import { describe, expect, it } from "vitest";
+import { VirtualClock } from "../testing/virtual-cluster.test-support.ts";
+import { Reservations, type Retry } from "./reservations.ts";
+
+function setUp() {
+  const clock = new VirtualClock();
+  const reservations = new Reservations(clock);
+  const order: string[] = [];
+  /** An attempt on one key that takes 1 ms. Resolves with its start time. */
+  const attempt = async (
+    name: string,
+    retry?: Omit<Retry, "id">,
+    { conflicts = false, key = "k", timeoutMs = 5_000 } = {},
+  ) => {
+    const act = async (): Promise<number> => {
+      order.push(name);
+      await clock.sleep(1);
+      return clock.now() - 1;
+    };
+    const footprint = { compared: [key], written: [key] };
+    return await reservations.run(
+      footprint,
+      retry && { id: name, ...retry },
+      clock.now() + timeoutMs,
+      act,
+      () => conflicts,
+    );
+  };
+  return { clock, reservations, order, attempt };
+}
+
+describe("a reservation", () => {
+  it("lets retries run oldest first, before new transactions", async () => {
+    const { clock, reservations, order, attempt } = setUp();
+    await clock.run(attempt("oldest", { ageMs: 90, reserveMs: 50 }, { conflicts: true }));
+    const waiting = [
+      attempt("new"),
+      attempt("young", { ageMs: 10, reserveMs: 50 }),
+      attempt("old", { ageMs: 50, reserveMs: 50 }),
+    ];
+    await clock.run(attempt("unrelated", undefined, { key: "other" }));
+    await clock.run(Promise.all([...waiting, attempt("oldest", { ageMs: 92, reserveMs: 50 })]));
+    expect(order).toEqual(["oldest", "unrelated", "oldest", "old", "young", "new"]);
+    expect(reservations.size).toBe(0);
+  });
+
+  it.each([
+    [50, 5_000, 51],
+    [60_000, 5_000, 1_001],
+    [1_000, 400, 101],
+  ])(
+    "of %i ms that is never used delays a call with a timeout of %i ms until %i ms",
+    async (reserveMs, timeoutMs, atMs) => {
+      const { clock, reservations, attempt } = setUp();
+      await clock.run(attempt("gone", { ageMs: 10, reserveMs }, { conflicts: true }));
+      expect(await clock.run(attempt("new", undefined, { timeoutMs }))).toBe(atMs);
+      await clock.run(clock.sleep(1_000));
+      expect(reservations.size).toBe(0);
+    },
+  );
+
+  it("is released when its attempt fails", async () => {
+    const { reservations } = setUp();
+    const fail = () => Promise.reject(new Error("no quorum"));
+    const retry = { id: "a", ageMs: 0, reserveMs: 50 };
+    await expect(reservations.run({ compared: ["k"], written: [] }, retry, 5_000, fail, () => true)).rejects.toThrow(
+      "no quorum",
+    );
+    expect(reservations.size).toBe(0);
+  });
+});

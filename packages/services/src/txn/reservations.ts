@@ -1,0 +1,140 @@
+import type { Txn, TxnStep } from "@quorate/protos/codecs";
+import type { Clock } from "@quorate/replica";
+
+/** Identifies the attempts of one read-modify-write. */
+export type Retry = NonNullable<Txn<TxnStep>["retry"]>;
+
+/** The registers of a transaction, as far as they affect the order of transactions. */
+export interface Footprint {
+  readonly compared: readonly string[];
+  readonly written: readonly string[];
+}
+
+interface Reservation {
+  readonly id: string;
+  /** When the first attempt began. */
+  readonly beganAtMs: number;
+  registers: readonly string[];
+  /** Stops the expiry timer, which runs only between attempts. */
+  cancelExpiry: () => void;
+  readonly waiters: Set<() => void>;
+}
+
+/** The limit on a reservation between two attempts, and on the total delay of one transaction. */
+const waitMsMax = 1_000;
+
+/** Further retries run without a reservation. */
+const reservationsMax = 4_096;
+
+/**
+ * Keeps a retried read-modify-write from starving. Its compared registers are reserved until an attempt succeeds, and
+ * younger transactions that write them wait. A transaction waits only for older ones, so waits form no cycle.
+ * Reservations are local and advisory: they change the order of transactions, never their results.
+ */
+export class Reservations {
+  readonly #clock: Clock;
+  readonly #byId = new Map<string, Reservation>();
+  /** In ascending order of `beganAtMs`. */
+  readonly #byRegister = new Map<string, Reservation[]>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  get size(): number {
+    return this.#byId.size;
+  }
+
+  /** Runs an attempt after the older retries that it would invalidate. `hasConflicted` tells whether another will follow. */
+  async run<Result>(
+    { compared, written }: Footprint,
+    retry: Retry | undefined,
+    deadline: number,
+    attempt: () => Promise<Result>,
+    hasConflicted: (result: Result) => boolean,
+  ): Promise<Result> {
+    const nowMs = this.#clock.now();
+    const own = retry && this.#reserve(retry, compared, nowMs);
+    const untilMs = nowMs + Math.min(waitMsMax, (deadline - nowMs) / 4);
+    let keepMs = 0;
+    try {
+      for (;;) {
+        const older = this.#lastBefore(own?.beganAtMs ?? nowMs, written);
+        if (older === undefined || !(await this.#isReleased(older, untilMs))) break;
+      }
+      const result = await attempt();
+      if (retry !== undefined && hasConflicted(result)) keepMs = Math.min(waitMsMax, retry.reserveMs);
+      return result;
+    } finally {
+      if (own !== undefined) this.#keep(own, keepMs);
+    }
+  }
+
+  /** Releases all reservations. */
+  stop(): void {
+    for (const reservation of this.#byId.values()) this.#release(reservation);
+  }
+
+  #reserve({ id, ageMs }: Retry, registers: readonly string[], nowMs: number): Reservation | undefined {
+    const known = this.#byId.get(id);
+    if (known === undefined && this.#byId.size >= reservationsMax) return undefined;
+    const own = known ?? { id, beganAtMs: nowMs - ageMs, registers: [], cancelExpiry: () => {}, waiters: new Set() };
+    own.cancelExpiry();
+    this.#byId.set(id, own);
+    this.#index(own, [...new Set(registers)]);
+    return own;
+  }
+
+  #index(reservation: Reservation, registers: readonly string[]): void {
+    for (const register of reservation.registers) {
+      const queue = this.#byRegister.get(register) ?? [];
+      queue.splice(queue.indexOf(reservation), 1);
+      if (queue.length === 0) this.#byRegister.delete(register);
+    }
+    reservation.registers = registers;
+    for (const register of registers) {
+      const queue = this.#byRegister.get(register) ?? [];
+      queue.splice(queue.findLastIndex(({ beganAtMs }) => beganAtMs <= reservation.beganAtMs) + 1, 0, reservation);
+      this.#byRegister.set(register, queue);
+    }
+  }
+
+  /** Waiting for the youngest of the older reservations means that a release wakes few waiters. */
+  #lastBefore(beganAtMs: number, registers: readonly string[]): Reservation | undefined {
+    let last: Reservation | undefined;
+    for (const register of registers) {
+      const older = this.#byRegister.get(register)?.findLast((other) => other.beganAtMs < beganAtMs);
+      if (older !== undefined && (last === undefined || older.beganAtMs > last.beganAtMs)) last = older;
+    }
+    return last;
+  }
+
+  #isReleased({ waiters }: Reservation, untilMs: number): Promise<boolean> {
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        cancel();
+        resolve(true);
+      };
+      const cancel = this.#clock.after(Math.max(0, untilMs - this.#clock.now()), () => {
+        waiters.delete(wake);
+        resolve(false);
+      });
+      waiters.add(wake);
+    });
+  }
+
+  #keep(reservation: Reservation, forMs: number): void {
+    // A concurrent attempt with the same id may have released it.
+    if (this.#byId.get(reservation.id) !== reservation) return;
+    if (forMs === 0) return this.#release(reservation);
+    reservation.cancelExpiry();
+    reservation.cancelExpiry = this.#clock.after(forMs, () => this.#release(reservation));
+  }
+
+  #release(reservation: Reservation): void {
+    reservation.cancelExpiry();
+    this.#byId.delete(reservation.id);
+    this.#index(reservation, []);
+    for (const wake of reservation.waiters) wake();
+  }
+}

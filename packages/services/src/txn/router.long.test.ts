@@ -1,0 +1,230 @@
+import type { Txn, TxnComparison, TxnStep } from "@quorate/protos/codecs";
+import type { Frame, Message } from "@quorate/replica";
+import { describe, expect, it, vi } from "vitest";
+import type { RequestContext } from "../assembly/services.ts";
+import { getKey } from "../kv/kv.ts";
+import { grantLease } from "../leases/lease.ts";
+import { type VirtualCluster, virtualCluster } from "../testing/virtual-cluster.test-support.ts";
+import { put, runTxn } from "../writes/write.ts";
+import { sessionTtlMs } from "./relay-session.ts";
+
+type Kind = Message["body"]["kind"];
+
+const value = Buffer.from("v");
+const has = ({ messages }: Frame, kind: Kind): boolean => messages.some(({ body }) => body.kind === kind);
+const storeOf = (node: RequestContext) => node.replica().status().store;
+const deadlineOf = ({ clock }: RequestContext): number => clock.now() + 5_000;
+const txnOf = (success: readonly TxnStep[], compare: readonly TxnComparison[] = []): Txn<TxnStep> => ({
+  kind: "txn",
+  compare,
+  success,
+  failure: [],
+  preview: false,
+});
+const putBoth: readonly TxnStep[] = ["a", "b"].map((key) => ({ kind: "put", key, value }));
+const send = (node: RequestContext, txn = txnOf(putBoth), idempotencyKey?: string) =>
+  runTxn(node, { txn, idempotencyKey }, deadlineOf(node));
+
+/** The number of times that each of the two keys was written. */
+async function writesOf({ clock }: VirtualCluster, node: RequestContext): Promise<readonly number[]> {
+  const found = await clock.run(Promise.all(["a", "b"].map((key) => getKey(node, key, deadlineOf(node)))));
+  return found.map((current) => current?.version ?? 0);
+}
+
+/** A cluster whose second node relays every transaction. */
+async function relaying(options?: Parameters<typeof virtualCluster>[0]) {
+  const cluster = await virtualCluster(options);
+  const [coordinator, sender, other] = cluster.nodes;
+  vi.spyOn(sender.router, "coordinatorFor").mockImplementation(() => sender.replica().relay?.coordinator());
+  const ranLocally = vi.spyOn(sender.replica(), "transact");
+  return { cluster, clock: cluster.clock, coordinator, sender, other, ranLocally };
+}
+
+/** Withholds the frames with this kind of message. Returns a function that delivers them, and waits for the effects. */
+function withhold(cluster: VirtualCluster, kind: Kind, isCopy = false): () => Promise<void> {
+  const held: (() => void)[] = [];
+  cluster.route = (frame, deliver) => {
+    if (has(frame, kind)) held.push(deliver);
+    if (isCopy || !has(frame, kind)) deliver();
+  };
+  return async () => {
+    expect(held).not.toEqual([]);
+    for (const deliver of held) deliver();
+    await cluster.clock.run(cluster.clock.sleep(500));
+  };
+}
+
+/** Runs callers on the nodes for a time, and returns the numbers of transactions and of relayed requests. */
+async function load(
+  cluster: VirtualCluster,
+  nodes: readonly RequestContext[],
+  forMs: number,
+  act = (node: RequestContext, _: number): Promise<unknown> => send(node),
+) {
+  const counts = { done: 0, relayed: 0 };
+  cluster.route = (frame, deliver) => {
+    counts.relayed += frame.messages.filter(({ body }) => body.kind === "relay").length;
+    deliver();
+  };
+  const untilMs = cluster.clock.now() + forMs;
+  let started = 0;
+  const work = async (node: RequestContext): Promise<void> => {
+    for (; cluster.clock.now() < untilMs; counts.done++) await act(node, started++);
+  };
+  await cluster.clock.run(Promise.all(nodes.map(work)));
+  return { ...counts };
+}
+
+describe("routing", () => {
+  it("sends contended transactions to one node, and stops when the contention ends", async () => {
+    const cluster = await virtualCluster();
+    const { nodes, clock } = cluster;
+    const first = await load(cluster, [...nodes, ...nodes], 300);
+    const second = await load(cluster, [...nodes, ...nodes], 100);
+    expect(second.relayed).toBeGreaterThan(second.done / 2);
+    expect(await writesOf(cluster, nodes[0])).toEqual([first.done + second.done, first.done + second.done]);
+    const slowly = (node: RequestContext) => send(node).then(() => clock.sleep(100));
+    await load(cluster, [nodes[1]], 2_500, slowly);
+    expect((await load(cluster, [nodes[1]], 300, slowly)).relayed).toBe(0);
+  });
+
+  it("keeps transactions on different keys local", async () => {
+    const cluster = await virtualCluster();
+    const apart = (node: RequestContext) =>
+      send(node, txnOf(["a", "b"].map((key) => ({ kind: "put", key: node.name + key, value }))));
+    expect((await load(cluster, cluster.nodes, 100, apart)).relayed).toBe(0);
+  });
+
+  it("relays idempotent writes to one key, and applies each key once", async () => {
+    const cluster = await virtualCluster();
+    const write = (node: RequestContext, count: number) =>
+      put(node, { key: "a", value, idempotencyKey: `key ${Math.floor(count / 2)}` }, deadlineOf(node));
+    const { done, relayed } = await load(cluster, [...cluster.nodes, ...cluster.nodes], 400, write);
+    expect(relayed).toBeGreaterThan(0);
+    expect(await writesOf(cluster, cluster.nodes[0])).toEqual([Math.ceil(done / 2), 0]);
+  });
+
+  it("relays nothing below format level 4", async () => {
+    const cluster = await virtualCluster({ firstLevel: 3 });
+    expect((await load(cluster, [...cluster.nodes, ...cluster.nodes], 300)).relayed).toBe(0);
+  });
+
+  it("serves more concurrent writes than one session holds", async () => {
+    const { cluster, clock, sender, ranLocally } = await relaying();
+    await clock.run(Promise.all(Array.from({ length: 300 }, () => send(sender))));
+    expect(ranLocally).not.toHaveBeenCalled();
+    expect(await writesOf(cluster, sender)).toEqual([300, 300]);
+  });
+});
+
+describe("a relayed transaction", () => {
+  it.each([undefined, "key"])("returns its result if the response is lost (idempotency key: %s)", async (key) => {
+    const { cluster, clock, sender, ranLocally } = await relaying();
+    withhold(cluster, "relayed");
+    const answer = await clock.run(send(sender, txnOf(putBoth), key));
+    expect(answer).toMatchObject({ succeeded: true, results: [{ created: true }, { created: true }] });
+    expect(ranLocally).not.toHaveBeenCalled();
+    expect(await writesOf(cluster, sender)).toEqual([1, 1]);
+  });
+
+  it("is not applied again when its request arrives after the takeover", async () => {
+    const { cluster, clock, sender } = await relaying();
+    const deliver = withhold(cluster, "relay");
+    await clock.run(send(sender));
+    await deliver();
+    expect(await writesOf(cluster, sender)).toEqual([1, 1]);
+  });
+
+  it("is not applied again after its slot was dropped from the session", async () => {
+    const { cluster, clock, sender, coordinator } = await relaying();
+    vi.spyOn(sender.router, "coordinatorFor").mockReturnValue(storeOf(coordinator));
+    const deliver = withhold(cluster, "relay");
+    await clock.run(send(sender));
+    await clock.run(send(sender));
+    await deliver();
+    expect(await writesOf(cluster, sender)).toEqual([2, 2]);
+  });
+
+  it("is not applied again after its session has expired", async () => {
+    const { cluster, clock, sender, coordinator } = await relaying();
+    const before = coordinator.replica().status().registers;
+    const deliver = withhold(cluster, "relay");
+    await clock.run(send(sender));
+    await clock.run(clock.sleep(sessionTtlMs + 20_000));
+    expect(coordinator.replica().status().registers).toBe(before + 2);
+    await deliver();
+    expect(await writesOf(cluster, sender)).toEqual([1, 1]);
+  });
+
+  it("does not succeed through a duplicate frame after its comparison failed", async () => {
+    const { cluster, clock, sender } = await relaying();
+    const deliver = withhold(cluster, "relay", true);
+    const exists = { key: "c", machine: "", id: "", result: "NOT_EQUAL", target: { kind: "absent" } } as const;
+    expect(await clock.run(send(sender, txnOf(putBoth, [exists])))).toMatchObject({ succeeded: false });
+    await clock.run(put(sender, { key: "c", value }, deadlineOf(sender)));
+    await deliver();
+    expect(await writesOf(cluster, sender)).toEqual([0, 0]);
+  });
+
+  it("has an unknown outcome if its sender is cut off after sending it", async () => {
+    const { cluster, clock, sender, other } = await relaying();
+    let isCutOff = false;
+    cluster.route = (frame, deliver) => {
+      if (!isCutOff || (frame.from.store !== storeOf(sender) && frame.to !== storeOf(sender))) deliver();
+      isCutOff ||= has(frame, "relay");
+    };
+    await expect(clock.run(send(sender))).rejects.toMatchObject({ reason: "OUTCOME_UNKNOWN", outcome: "unknown" });
+    expect(await writesOf(cluster, other)).toEqual([1, 1]);
+  });
+
+  it("is applied once within a second, whenever its coordinator freezes", async () => {
+    const { cluster, clock, sender, coordinator } = await relaying();
+    const frozen = storeOf(coordinator);
+    vi.spyOn(sender.router, "coordinatorFor").mockReturnValue(frozen);
+    for (let step = 1; step <= 16; step++) {
+      const held: (() => void)[] = [];
+      const startedAt = clock.now();
+      cluster.route = (frame, deliver) => {
+        const isFrozen = clock.now() >= startedAt + step / 2 && (frame.from.store === frozen || frame.to === frozen);
+        if (isFrozen) held.push(deliver);
+        else deliver();
+      };
+      await clock.run(send(sender));
+      expect(clock.now() - startedAt).toBeLessThan(1_000);
+      cluster.route = (_, deliver) => deliver();
+      for (const deliver of held) deliver();
+      await clock.run(clock.sleep(1_500));
+      expect(await writesOf(cluster, sender)).toEqual([step, step]);
+    }
+  });
+
+  it("goes to another coordinator while the first one drains", async () => {
+    const { cluster, clock, sender, coordinator } = await relaying();
+    await clock.run(coordinator.replica().drain(clock.now() + 100));
+    await clock.run(send(sender));
+    expect(sender.replica().relay?.coordinator()).toBeUndefined();
+    expect(await writesOf(cluster, sender)).toEqual([1, 1]);
+  });
+
+  it("runs locally, once, if its result is too large for the session", async () => {
+    const { cluster, clock, sender, ranLocally } = await relaying();
+    await clock.run(put(sender, { key: "c", value: Buffer.alloc(2_000) }, deadlineOf(sender)));
+    const { results } = await clock.run(send(sender, txnOf([{ kind: "get", key: "c" }, ...putBoth])));
+    expect(results[0]).toMatchObject({ value: { length: 2_000 } });
+    expect(ranLocally).toHaveBeenCalledOnce();
+    expect(await writesOf(cluster, sender)).toEqual([1, 1]);
+  });
+
+  it("stays local if it attaches a key to a lease, which needs the caller's permissions", async () => {
+    const { clock, sender, coordinator } = await relaying();
+    const ranThere = vi.spyOn(coordinator.replica(), "transact");
+    await clock.run(grantLease(sender, { id: "l", ttlMs: 60_000 }, deadlineOf(sender)));
+    await clock.run(
+      send(
+        sender,
+        txnOf([...putBoth, { kind: "expiringPut", key: "c", value, expiry: { kind: "lease", lease: "l" } }]),
+      ),
+    );
+    expect(ranThere).not.toHaveBeenCalled();
+  });
+});

@@ -1,0 +1,151 @@
+import type { Txn, TxnAnswer, TxnStep, TxnStepAnswer } from "@quorate/protos/codecs";
+import type { Relay } from "@quorate/replica";
+import type { StoreId } from "@quorate/synod";
+import type { BaseContext } from "../base/context.ts";
+import { type ErrorReason, ServiceError } from "../base/error.ts";
+import { randomId } from "../base/random.ts";
+import { BusyRegisters, HotRegisters, RegisterUsers } from "./contention.ts";
+import { type RelayHeader, decodeResult, encodeRequest, relayStatus } from "./relay-messages.ts";
+import { type Slot, closeSlot, openSession, sessionPrefix, sessionTtlMs } from "./relay-session.ts";
+
+type Answer = TxnAnswer<TxnStepAnswer>;
+
+/** A transaction that is ready to be sent to the coordinator. */
+export interface Relayed {
+  readonly txn: Txn<TxnStep>;
+  readonly header: Omit<RelayHeader, "slot">;
+  readonly registers: readonly string[];
+  readonly mayWrite: boolean;
+}
+
+interface OpenSession {
+  readonly register: string;
+  /** Resolves with whether the register was created. */
+  readonly opened: Promise<boolean>;
+  isOpen: boolean;
+  readonly usableUntilMs: number;
+  /** The slots whose outcome is not known yet, in ascending order. */
+  readonly pending: Set<number>;
+  next: number;
+}
+
+/** The most slots from a session's oldest pending one on. This bounds the register's size. */
+const windowMax = 128;
+
+/** A larger transaction runs locally, so that it does not delay the other messages to the coordinator. */
+const requestBytesMax = 64 * 1024;
+
+/**
+ * Sends transactions on contended registers to one coordinator, where they commit in groups. If the coordinator does not
+ * respond, this node finds out whether the transaction was applied, and otherwise runs it itself.
+ */
+export class Router {
+  /** Used while this node is the coordinator. */
+  readonly users: RegisterUsers = new RegisterUsers();
+  readonly busy: BusyRegisters = new BusyRegisters();
+  readonly #node: BaseContext;
+  readonly #hot = new HotRegisters();
+  /** One per coordinator, so that coordinators do not compete for a session. */
+  readonly #sessions = new Map<StoreId, OpenSession>();
+
+  constructor(node: BaseContext) {
+    this.#node = node;
+  }
+
+  /** The member that should run a transaction on these registers; undefined for this node. */
+  coordinatorFor(registers: readonly string[]): StoreId | undefined {
+    const { relay } = this.#node.replica();
+    const nowMs = this.#node.clock.now();
+    this.users.local(registers, nowMs);
+    const isHot = relay !== undefined && this.#hot.hasAny(registers, relay, nowMs);
+    return isHot ? relay.coordinator() : undefined;
+  }
+
+  /** Runs a transaction on the coordinator. Resolves with undefined if it was not applied there, and never will be. */
+  async send(coordinator: StoreId, relayed: Relayed, deadline: number): Promise<Answer | undefined> {
+    if (!relayed.mayWrite) return await this.#ask(coordinator, relayed, undefined, deadline);
+    const session = this.#sessionWith(coordinator);
+    const { register, pending, opened } = session;
+    const number = session.next++;
+    pending.add(number);
+    try {
+      if (!session.isOpen && !(await this.#node.deadlines.within(deadline, opened, noQuorum))) return undefined;
+      return await this.#ask(coordinator, relayed, { register, number, floor: floorOf(session) }, deadline);
+    } finally {
+      pending.delete(number);
+    }
+  }
+
+  async #ask(
+    coordinator: StoreId,
+    { txn, header, registers }: Relayed,
+    slot: Slot | undefined,
+    deadline: number,
+  ): Promise<Answer | undefined> {
+    const relay = this.#node.replica().relay as Relay;
+    const request = encodeRequest({ ...header, slot }, txn);
+    if (request.length > requestBytesMax) return undefined;
+    const response = await relay.send(coordinator, request, deadline);
+    const status = response?.[0];
+    if (status === relayStatus.unavailable) relay.avoid(coordinator);
+    if (status === relayStatus.unavailable || status === relayStatus.declined) return undefined;
+    if (response === undefined || (status !== relayStatus.done && status !== relayStatus.doneShared)) {
+      return slot && (await this.#takeOver(slot, deadline));
+    }
+    if (status === relayStatus.doneShared) this.#hot.renew(registers, this.#node.clock.now());
+    return answerIn(response.subarray(1));
+  }
+
+  /** Resolves with the result if the coordinator applied the transaction. Otherwise ensures that it never will. */
+  async #takeOver(slot: Slot, deadline: number): Promise<Answer | undefined> {
+    const closing = this.#node.replica().change(slot.register, closeSlot(slot), deadline);
+    // If the slot cannot be closed, the coordinator may have applied the transaction, or may still do so.
+    const fate = await closing.then(({ output }) => output).catch(() => "unknown" as const);
+    if (fate === "unknown") throw outcomeUnknown();
+    return fate === "not-applied" ? undefined : answerIn(fate);
+  }
+
+  #sessionWith(coordinator: StoreId): OpenSession {
+    const { clock, random, replica, requestTimeoutMs } = this.#node;
+    const nowMs = clock.now();
+    const known = this.#sessions.get(coordinator);
+    if (known !== undefined && nowMs < known.usableUntilMs && known.next - floorOf(known) < windowMax) return known;
+    for (const [store, { usableUntilMs }] of this.#sessions) if (usableUntilMs <= nowMs) this.#sessions.delete(store);
+    const register = sessionPrefix + randomId(random, 12);
+    const opened = replica()
+      .change(register, openSession, nowMs + requestTimeoutMs)
+      .then(
+        () => (session.isOpen = true),
+        () => {
+          if (this.#sessions.get(coordinator) === session) this.#sessions.delete(coordinator);
+          return false;
+        },
+      );
+    const usableUntilMs = nowMs + sessionTtlMs / 4;
+    const session: OpenSession = { register, opened, isOpen: false, usableUntilMs, pending: new Set(), next: 0 };
+    this.#sessions.set(coordinator, session);
+    return session;
+  }
+}
+
+function floorOf({ pending, next }: OpenSession): number {
+  return pending.values().next().value ?? next;
+}
+
+/** Throws the error of a transaction that was rejected. */
+function answerIn(bytes: Uint8Array): Answer {
+  const result = decodeResult(bytes);
+  if (result?.kind === "txn") return result as Answer;
+  if (result?.kind !== "error") throw outcomeUnknown();
+  throw new ServiceError(result.reason as ErrorReason, result.message, result.metadata);
+}
+
+function noQuorum(): ServiceError {
+  return new ServiceError("NO_QUORUM", "no quorum answered in time; it is safe to try again");
+}
+
+function outcomeUnknown(): ServiceError {
+  const detail =
+    "the node that coordinates this transaction did not respond; read its keys to learn whether it committed";
+  return new ServiceError("OUTCOME_UNKNOWN", detail, {}, "unknown");
+}
