@@ -58,6 +58,12 @@ export interface ConnectOptions {
    * a load balancer. A client with an `https://` endpoint never uses an advertised `http://` URL.
    */
   readonly discovery?: boolean | undefined;
+  /**
+   * Whether puts, deletes and compare-and-sets go directly to the member that a busy endpoint would forward them to;
+   * false by default. It raises the throughput on keys that several nodes write. In return, if that member fails,
+   * the writes in flight time out or end with an unknown outcome, which forwarding would have hidden.
+   */
+  readonly directWrites?: boolean | undefined;
   /** The CA certificates and client certificate for `https://` endpoints. */
   readonly tls?: TlsOptions | undefined;
   /** The default timeout of each operation, in milliseconds. Default: 10 seconds. */
@@ -223,7 +229,8 @@ export function connect(options: ConnectOptions): Client {
     clusterId,
     timeoutMs,
     http2Transport(encryption),
-    checkDiscovery(options.discovery),
+    checkFlag("discovery", options.discovery, true),
+    checkFlag("directWrites", options.directWrites, false),
   );
   return clientOf(runner, runner, new NetworkSource(runner));
 }
@@ -313,6 +320,7 @@ function listOf(operator: Operator): Client["list"] {
 const connectOptions = Object.keys({
   endpoints: 0,
   discovery: 0,
+  directWrites: 0,
   tls: 0,
   timeoutMs: 0,
   clusterId: 0,
@@ -344,9 +352,10 @@ function checkOptions(options: ConnectOptions): {
   return { endpoints: urls, timeoutMs: checkTimeout(timeoutMs), clusterId, encryption: checkTls(tls, token) };
 }
 
-function checkDiscovery(discovery: unknown = true): boolean {
-  if (typeof discovery === "boolean") return discovery;
-  throw new TypeError(`\`discovery\` must be true or false, got ${discovery === null ? "null" : typeof discovery}`);
+function checkFlag(name: string, flag: unknown, byDefault: boolean): boolean {
+  if (flag === undefined) return byDefault;
+  if (typeof flag === "boolean") return flag;
+  throw new TypeError(`\`${name}\` must be true or false, got ${flag === null ? "null" : typeof flag}`);
 }
 
 function checkTls(tls: TlsOptions | undefined, token: string | undefined): Renewal {

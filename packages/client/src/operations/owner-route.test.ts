@@ -13,7 +13,7 @@ async function start(options: Omit<ConnectOptions, "endpoints"> = {}) {
   const [home, owner, third] = all;
   for (const node of all) node.members = all.map(({ name, url }) => ({ name, peerUrl: url }));
   home.ownerUrl = owner.url;
-  return { home, owner, third, client: clientOf([home], options) };
+  return { home, owner, third, client: clientOf([home], { directWrites: true, ...options }) };
 }
 
 async function putUntil(client: Client, isDone: () => boolean): Promise<void> {
@@ -80,10 +80,18 @@ describe("a hint at the owner", () => {
     expect(owner.calls).toEqual([]);
   });
 
-  it("is ignored without discovery, even if it names a configured endpoint", async () => {
+  it("is ignored by default", async () => {
     const { home, owner } = await start();
-    await putMany(clientOf([home, owner], { discovery: false }));
+    await putMany(clientOf([home, owner]));
     expect(owner.calls).toEqual([]);
+    expect(() => clientOf([home], { directWrites: "yes" as never })).toThrow("`directWrites` must be true or false");
+  });
+
+  it("is followed without discovery only to a configured endpoint", async () => {
+    const { home, owner, client } = await start({ discovery: false });
+    await putMany(client);
+    expect(owner.calls).toEqual([]);
+    await putUntilAt(clientOf([home, owner], { discovery: false, directWrites: true }), owner);
   });
 
   it("sends no write to a node of another cluster", async () => {

@@ -8,7 +8,7 @@ import type { Network } from "./operation.ts";
 /**
  * Sends writes of single keys directly to the member that the preferred endpoint would forward them to.
  *
- * A hint is advice only. The client follows it to an endpoint that discovery has already admitted, once that endpoint
+ * A hint is advice only. The client follows it to an endpoint that is already in the pool, once that endpoint
  * has passed a liveness check in the background, so no write waits for it. Only the preferred endpoint's hints are
  * followed, and only one at a time, so nodes cannot pass a client on from one to the next.
  */
@@ -35,7 +35,7 @@ export class OwnerRoute {
   hinted(from: Endpoint, url: string): void {
     const { pool } = this.network;
     const time = now();
-    if (!pool.discovery || time < this.ignoreUntil) return;
+    if (time < this.ignoreUntil) return;
     // The owner forwards most writes itself now, so it has lost the keys.
     if (from === this.owner) this.owner = undefined;
     if (from !== pool.first(time) || this.usable(time) !== undefined) return;

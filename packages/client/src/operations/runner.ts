@@ -59,7 +59,7 @@ export interface Operator {
 /** Runs a client's operations and ends them all when the client is closed. */
 export class Runner implements DirectCallOwner, Operator {
   private readonly network: Network;
-  private readonly route: OwnerRoute;
+  private readonly route: OwnerRoute | undefined;
   private readonly timeoutMs: number;
   private readonly closing = new AbortController();
   /** One controller for each operation in flight. */
@@ -82,11 +82,12 @@ export class Runner implements DirectCallOwner, Operator {
     timeoutMs: number,
     transport: Transport,
     discovery = true,
+    directWrites = false,
   ) {
     const pool = new Pool(endpoints, transport, discovery);
     const directory = new Directory(pool, clusterId, this.closing.signal);
     this.network = { pool, directory };
-    this.route = new OwnerRoute(this.network, this.closing.signal);
+    this.route = directWrites ? new OwnerRoute(this.network, this.closing.signal) : undefined;
     this.timeoutMs = timeoutMs;
   }
 
@@ -153,7 +154,7 @@ export class Runner implements DirectCallOwner, Operator {
     const asked = this.asked(name, options);
     this.admit(operation);
     const time = now();
-    const endpoint = this.route.endpointFor(operation, time) ?? this.network.pool.first(time);
+    const endpoint = this.route?.endpointFor(operation, time) ?? this.network.pool.first(time);
     const session = endpoint?.ready(kind, time);
     if (endpoint === undefined || session === undefined || asked.signal?.aborted === true) {
       return this.attempts(operation, kind, asked) as Promise<AnswerTo<Operation>>;
@@ -169,7 +170,7 @@ export class Runner implements DirectCallOwner, Operator {
     if (this.network.directory.heard(endpoint, header, "read") !== undefined) return false;
     this.known = header ?? undefined;
     this.network.pool.worked(endpoint);
-    if (endpoint.ownerUrl !== undefined) this.route.hinted(endpoint, endpoint.ownerUrl);
+    if (endpoint.ownerUrl !== undefined) this.route?.hinted(endpoint, endpoint.ownerUrl);
     endpoint.ownerUrl = undefined;
     return true;
   }
