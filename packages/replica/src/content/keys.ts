@@ -37,7 +37,7 @@ export function checkKey(key: string, keyBytesMax: number): void {
   if (isReserved(key)) throw refuse("this key is reserved for the cluster's internal use");
 }
 
-/** Whether a key is within the upper bound `end`. */
+/** Whether a key is at or below the inclusive upper bound `end`, if there is one. */
 export function isWithin(key: string, end: string | undefined): boolean {
   return end === undefined || compareKeys(key, end) <= 0;
 }

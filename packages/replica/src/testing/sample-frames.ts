@@ -30,7 +30,7 @@ const ballot: Ballot = { epoch: 3, counter: 7, proposer: process };
 const highBallot: Ballot = { epoch: 4_294_967_297, counter: counterLimit, proposer: other };
 const value: Uint8Array = Uint8Array.from({ length: 256 }, (_, index) => index);
 const empty = new Uint8Array(0);
-// A reserved key whose UTF-8 and UTF-16 lengths both exceed its number of characters.
+// Includes a key with multi-byte characters and a surrogate pair, and a reserved key.
 const keys = ["plain", "grüße/中文/🚀", "\u0000configuration", " "] as const;
 
 const members = ["n1", "n2", "n3"].map((name, index): Member => {
