@@ -22,7 +22,7 @@ export interface Plan {
   readonly repetitions: number;
   readonly warmUpMs: number;
   readonly measureMs: number;
-  readonly practiceMs: number;
+  readonly jitWarmUpMs: number;
   /** The number of keys that loads choose from. */
   readonly keys: number;
 }
@@ -31,9 +31,9 @@ const SMALL = 128;
 const KIBIBYTE = 1024;
 
 const times: Readonly<Record<Mode, Omit<Plan, "mode" | "cells">>> = {
-  quick: { repetitions: 1, warmUpMs: 500, measureMs: 1_500, practiceMs: 0, keys: 3_000 },
-  normal: { repetitions: 5, warmUpMs: 500, measureMs: 1_800, practiceMs: 12_000, keys: 10_000 },
-  full: { repetitions: 5, warmUpMs: 2_000, measureMs: 6_000, practiceMs: 12_000, keys: 10_000 },
+  quick: { repetitions: 1, warmUpMs: 500, measureMs: 1_500, jitWarmUpMs: 0, keys: 3_000 },
+  normal: { repetitions: 5, warmUpMs: 500, measureMs: 1_800, jitWarmUpMs: 12_000, keys: 10_000 },
+  full: { repetitions: 5, warmUpMs: 2_000, measureMs: 6_000, jitWarmUpMs: 12_000, keys: 10_000 },
 };
 
 /** Builds the plan for a command line. Throws a {@link UsageError} if it selects no cell. */

@@ -20,7 +20,7 @@ function cellOf(id: string, run: Cell["run"]): Cell {
 }
 
 function runOf(cells: readonly Cell[], mode: Plan["mode"] = "full"): Promise<readonly string[]> {
-  const plan = { mode, cells, repetitions: 2, warmUpMs: 1, measureMs: 1, practiceMs: 0, keys: 1 };
+  const plan = { mode, cells, repetitions: 2, warmUpMs: 1, measureMs: 1, jitWarmUpMs: 0, keys: 1 };
   return runPlan(plan, { folder, say: (line) => said.push(line) });
 }
 

@@ -11,19 +11,19 @@ import { startWatchers } from "./generators/watchers.ts";
 import { findTools } from "./report/machine-facts.ts";
 import type { Sample } from "./samples/sample.ts";
 import { applicationCell, applications } from "./workloads/applications.ts";
-import { type Arena, createArena, endpointsOf } from "./workloads/arena.ts";
+import { type Testbed, createTestbed, endpointsOf } from "./workloads/arena.ts";
 import type { Context } from "./workloads/cell.ts";
 import { contendersFor } from "./workloads/contenders.ts";
 import { throughputCell } from "./workloads/throughput.ts";
 
 const DEADLINE_MS = 90_000;
 const tools = findTools();
-let arena: Arena;
+let testbed: Testbed;
 
 beforeAll(() => {
-  arena = createArena(50, () => undefined);
+  testbed = createTestbed(50, () => undefined);
 });
-afterAll(() => arena.close(), DEADLINE_MS);
+afterAll(() => testbed.close(), DEADLINE_MS);
 
 it.each(["put", "get", "modify"] as const)(
   "measures a %s with every contender that is installed",
@@ -33,9 +33,9 @@ it.each(["put", "get", "modify"] as const)(
       repetitions: 1,
       warmUpMs: 100,
       measureMs: 1_000,
-      practiceMs: 0,
+      jitWarmUpMs: 0,
       tools,
-      arena,
+      testbed,
       note: (sample) => noted.push(sample),
       say: () => undefined,
     };
@@ -58,9 +58,9 @@ it.each(applications)(
       repetitions: 1,
       warmUpMs: 100,
       measureMs: 1_000,
-      practiceMs: 0,
+      jitWarmUpMs: 0,
       tools,
-      arena,
+      testbed,
       note: () => undefined,
       say: () => undefined,
     });
@@ -102,7 +102,7 @@ it(
       const keys = { prefix: `${name}/watched`, count: 10, digits: 1 };
       const watchers = await startWatchers(driver, { keys, watchers: 100, withinMs: DEADLINE_MS });
       const puts = Array.from({ length: 10 }, (_, index) => driver.put(keyOf(keys, index), dated(Buffer.alloc(8))));
-      const { operations, errors } = await watchers.hear(0, Promise.all(puts));
+      const { operations, errors } = await watchers.record(0, Promise.all(puts));
       expect(errors, name).toEqual({});
       expect(operations, name).toBeLessThanOrEqual(100);
       watchers.close();
@@ -112,12 +112,12 @@ it(
 );
 
 async function drivers(): Promise<readonly (readonly [string, Driver])[]> {
-  const quorate = endpointsOf(await arena.quorate());
+  const quorate = endpointsOf(await testbed.quorate());
   const ours = [
     ["session", sessionDriver(quorate)],
     ["unary", unaryDriver(quorate)],
   ] as const;
   if (tools.etcd === undefined) return ours;
-  const etcd = endpointsOf(await arena.etcd());
+  const etcd = endpointsOf(await testbed.etcd());
   return [...ours, ["etcd", etcdDriver(etcd)], ["etcd3", etcd3Driver(etcd)]];
 }

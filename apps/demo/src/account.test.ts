@@ -1,19 +1,19 @@
 import { describe, expect, it } from "vitest";
-import { createAccount } from "./account.ts";
+import { createStatistics } from "./account.ts";
 
 describe("the account", () => {
   it("counts operations and failures in the phase they end in", () => {
-    const account = createAccount();
-    account.beginPhase("one", 0);
-    account.enter("a", 0);
-    account.acknowledge("a", 10);
-    account.fail("unknown");
-    account.beginPhase("two", 20);
-    account.acknowledge("a", 30);
-    account.acknowledge("a", 31);
-    account.fail("not-applied");
-    account.end(40);
-    expect(account.phases()).toMatchObject([
+    const statistics = createStatistics();
+    statistics.beginPhase("one", 0);
+    statistics.enter("a", 0);
+    statistics.acknowledge("a", 10);
+    statistics.fail("unknown");
+    statistics.beginPhase("two", 20);
+    statistics.acknowledge("a", 30);
+    statistics.acknowledge("a", 31);
+    statistics.fail("not-applied");
+    statistics.end(40);
+    expect(statistics.phases()).toMatchObject([
       { name: "one", startedAtMs: 0, endedAtMs: 20, operations: 1, unknown: 1, notApplied: 0 },
       {
         name: "two",
@@ -28,37 +28,37 @@ describe("the account", () => {
   });
 
   it("shows the longest pause of any one client, not of all together", () => {
-    const account = createAccount();
-    account.beginPhase("one", 0);
-    account.enter("slow", 0);
-    account.enter("quick", 0);
-    for (let atMs = 10; atMs <= 500; atMs += 10) account.acknowledge("quick", atMs);
-    account.acknowledge("slow", 500);
-    expect(account.phases()).toMatchObject([{ longestPauseMs: 500, longestPauseClient: "slow" }]);
+    const statistics = createStatistics();
+    statistics.beginPhase("one", 0);
+    statistics.enter("slow", 0);
+    statistics.enter("quick", 0);
+    for (let atMs = 10; atMs <= 500; atMs += 10) statistics.acknowledge("quick", atMs);
+    statistics.acknowledge("slow", 500);
+    expect(statistics.phases()).toMatchObject([{ longestPauseMs: 500, longestPauseClient: "slow" }]);
   });
 
   it("counts a pause for every phase it touches, and for no other", () => {
-    const account = createAccount();
-    account.beginPhase("before", 0);
-    account.enter("a", 0);
-    account.acknowledge("a", 10);
-    account.acknowledge("a", 20);
-    account.beginPhase("stall begins", 20);
-    account.beginPhase("within", 30);
-    account.beginPhase("stall ends", 40);
-    account.acknowledge("a", 120);
-    account.beginPhase("after", 120);
-    account.acknowledge("a", 125);
-    expect(account.phases().map(({ longestPauseMs }) => longestPauseMs)).toEqual([10, 100, 100, 100, 5]);
+    const statistics = createStatistics();
+    statistics.beginPhase("before", 0);
+    statistics.enter("a", 0);
+    statistics.acknowledge("a", 10);
+    statistics.acknowledge("a", 20);
+    statistics.beginPhase("stall begins", 20);
+    statistics.beginPhase("within", 30);
+    statistics.beginPhase("stall ends", 40);
+    statistics.acknowledge("a", 120);
+    statistics.beginPhase("after", 120);
+    statistics.acknowledge("a", 125);
+    expect(statistics.phases().map(({ longestPauseMs }) => longestPauseMs)).toEqual([10, 100, 100, 100, 5]);
   });
 
   it("counts the pause of a client that never comes back, when it leaves", () => {
-    const account = createAccount();
-    account.beginPhase("one", 0);
-    account.enter("a", 0);
-    account.acknowledge("a", 10);
-    account.leave("a", 1_000);
-    account.end(1_000);
-    expect(account.phases()).toMatchObject([{ longestPauseMs: 990, operations: 1 }]);
+    const statistics = createStatistics();
+    statistics.beginPhase("one", 0);
+    statistics.enter("a", 0);
+    statistics.acknowledge("a", 10);
+    statistics.leave("a", 1_000);
+    statistics.end(1_000);
+    expect(statistics.phases()).toMatchObject([{ longestPauseMs: 990, operations: 1 }]);
   });
 });

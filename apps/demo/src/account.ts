@@ -18,7 +18,7 @@ export interface Phase {
 }
 
 /** Records the statistics of a run. The caller supplies all times, as monotonic milliseconds since the start. */
-export interface Account {
+export interface Statistics {
   beginPhase(name: string, atMs: number): void;
   /** Registers a client, and starts timing its first pause. */
   enter(client: string, atMs: number): void;
@@ -35,7 +35,7 @@ export interface Account {
 type Entry = { -readonly [Key in keyof Phase]: Phase[Key] } & { operationsByClient: Record<string, number> };
 
 /** Call `beginPhase` before recording any operation. */
-export function createAccount(): Account {
+export function createStatistics(): Statistics {
   const entries: Entry[] = [];
   const lastSeen = new Map<string, number>();
 

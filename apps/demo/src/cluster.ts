@@ -117,13 +117,14 @@ export async function createCluster(options: Omit<ClusterOptions, "names">): Pro
     },
     spawn: spawnOne,
     async form(...founders) {
-      const words = (index: number) => (index === 0 ? "--form" : "--standby");
+      const bootstrapFlag = (index: number) => (index === 0 ? "--form" : "--standby");
       const starting = founders.map(async ({ name, flags = [], ...settings }, index) =>
-        whenReady(spawnOne(name, [words(index), ...(await listening(flags))], settings)),
+        whenReady(spawnOne(name, [bootstrapFlag(index), ...(await listening(flags))], settings)),
       );
       const ready = await Promise.all(starting);
       nodes.push(...ready);
-      if (ready.length > 1) await within("the initial members to form a cluster", MEMBERS_MS, unite(ready, tls));
+      if (ready.length > 1)
+        await within("the initial members to form a cluster", MEMBERS_MS, addAllMembers(ready, tls));
     },
     async start(name, flags, settings) {
       const node = await whenReady(spawnOne(name, await listening(flags), settings));
@@ -173,7 +174,7 @@ async function isFree(port: number): Promise<boolean> {
 }
 
 /** Adds all nodes as members, through the first. */
-async function unite(nodes: readonly ReadyNode[], tls: Cluster["tls"]): Promise<void> {
+async function addAllMembers(nodes: readonly ReadyNode[], tls: Cluster["tls"]): Promise<void> {
   const members = nodes.map(({ name, info }) => ({ name, peerUrl: info.grpcUrl }));
   const client = connect({ endpoints: members.slice(0, 1).map(({ peerUrl }) => peerUrl), timeoutMs: MEMBERS_MS, tls });
   const endMs = performance.now() + MEMBERS_MS;

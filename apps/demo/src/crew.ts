@@ -1,5 +1,5 @@
 import { type Client, connect, type QuorateError } from "@quorate/client";
-import type { Account } from "./account.ts";
+import type { Statistics } from "./account.ts";
 import type { Cluster } from "./cluster.ts";
 import { within } from "./deadline.ts";
 import { type LoadOptions, runGeneral, runIncrements, type SentIncrements } from "./load.ts";
@@ -13,7 +13,7 @@ export interface LoadResult {
 }
 
 /** The clients that generate the load. Each prefers one node and fails over to the others. */
-export interface Crew {
+export interface LoadClients {
   /** Starts a general that connects through this node. */
   addGeneral(general: string, node: string): void;
   /** Starts a client that increments the counters through this node until the load ends. */
@@ -31,7 +31,12 @@ const FINISH_WITHIN_MS = 20_000;
 const ERRORS_KEPT_MAX = 50;
 const CLIENT_TIMEOUT_MS = 5_000;
 
-export function createCrew(cluster: Cluster, account: Account, now: () => number, counters: readonly string[]): Crew {
+export function createLoadClients(
+  cluster: Cluster,
+  statistics: Statistics,
+  now: () => number,
+  counters: readonly string[],
+): LoadClients {
   const stop = new AbortController();
   const errors: string[] = [];
   const generals: Promise<readonly [string, readonly string[]]>[] = [];
@@ -41,7 +46,7 @@ export function createCrew(cluster: Cluster, account: Account, now: () => number
   broken.catch(() => undefined);
 
   const options: LoadOptions = {
-    account,
+    statistics,
     now,
     stop: stop.signal,
     onError: (client, error) => {

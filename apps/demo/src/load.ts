@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError } from "@quorate/client";
-import type { Account } from "./account.ts";
+import type { Statistics } from "./account.ts";
 import counter from "./machines/counter.ts";
 import icbm from "./machines/icbm.ts";
 
@@ -17,7 +17,7 @@ export interface SentIncrements {
 
 /** The options that all load clients share. */
 export interface LoadOptions {
-  readonly account: Account;
+  readonly statistics: Statistics;
   /** Milliseconds since the start. */
   readonly now: () => number;
   /** Aborted to end the load. An operation in flight is finished first. */
@@ -35,9 +35,9 @@ const AFTER_FAILURE_MS = 20;
  * Alternates `unsign` and `sign` until a launch happens, then moves to the next. Resolves with the observed launches.
  */
 export async function runGeneral(general: string, client: Client, options: LoadOptions): Promise<readonly string[]> {
-  const { account, now, stop } = options;
+  const { statistics, now, stop } = options;
   const launched: string[] = [];
-  account.enter(general, now());
+  statistics.enter(general, now());
   for (let turn = 0; !stop.aborted; turn += 1) {
     const id = launchId(launched.length + 1);
     const transition = turn % 2 === 0 ? "unsign" : "sign";
@@ -50,7 +50,7 @@ export async function runGeneral(general: string, client: Client, options: LoadO
     }
     await sleep(THINKING_MS);
   }
-  account.leave(general, now());
+  statistics.leave(general, now());
   return launched;
 }
 
@@ -69,9 +69,9 @@ export async function runIncrements(
   counters: readonly string[],
   options: LoadOptions,
 ): Promise<readonly SentIncrements[]> {
-  const { account, now, stop } = options;
+  const { statistics, now, stop } = options;
   const books = counters.map((id) => ({ client: name, counter: id, ...emptyBook() }));
-  account.enter(name, now());
+  statistics.enter(name, now());
   for (let turn = 0; !stop.aborted; turn += 1) {
     const book = books[turn % books.length];
     if (book === undefined) throw new Error("there are no counters to increment");
@@ -89,7 +89,7 @@ export async function runIncrements(
     } while (refused && !stop.aborted);
     if (refused) book.refused.push(sequence);
   }
-  account.leave(name, now());
+  statistics.leave(name, now());
   return books;
 }
 
@@ -100,17 +100,17 @@ type Attempt<Output> =
 
 async function attempt<Output>(
   client: string,
-  { account, now, onError }: LoadOptions,
+  { statistics, now, onError }: LoadOptions,
   operation: () => Promise<{ readonly output: Output }>,
 ): Promise<Attempt<Output>> {
   try {
     const { output } = await operation();
-    account.acknowledge(client, now());
+    statistics.acknowledge(client, now());
     return { kind: "acknowledged", output };
   } catch (error) {
     if (!(error instanceof QuorateError)) throw error;
     const kind = error.outcome === "not-applied" ? "not-applied" : "unknown";
-    account.fail(kind);
+    statistics.fail(kind);
     onError(client, error);
     await sleep(AFTER_FAILURE_MS);
     return { kind };

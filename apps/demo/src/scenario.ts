@@ -1,7 +1,7 @@
 import { rm } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ChangeOptions, type Client, connect } from "@quorate/client";
-import { type Account, createAccount, type Phase } from "./account.ts";
+import { type Statistics, createStatistics, type Phase } from "./account.ts";
 import {
   type Check,
   check,
@@ -13,13 +13,13 @@ import {
   checkOrders,
 } from "./checks.ts";
 import type { Cluster } from "./cluster.ts";
-import { type Crew, createCrew, type LoadResult } from "./crew.ts";
+import { type LoadClients, createLoadClients, type LoadResult } from "./crew.ts";
 import { within } from "./deadline.ts";
 import { readCounters, readLaunches } from "./final-state.ts";
 import { launchId } from "./load.ts";
 import icbm from "./machines/icbm.ts";
 import { type Exit, exitInWords } from "./node-process.ts";
-import { type Watch, watchNodes } from "./watch.ts";
+import { type ExitMonitor, createExitMonitor } from "./watch.ts";
 
 /** The statistics and check results of a run. */
 export interface RunResult {
@@ -59,48 +59,57 @@ const PAUSE_MAX_MS = 10_000;
 /** Runs the demo on the members n1, n2 and n3: load, a kill, four membership changes, and the checks. */
 export async function runScenario(stage: Stage): Promise<RunResult> {
   const { cluster, now } = stage;
-  const account = createAccount();
-  const crew = createCrew(cluster, account, now, COUNTERS);
-  const watch = watchNodes();
-  for (const node of cluster.running()) watch.add(node);
+  const statistics = createStatistics();
+  const loadClients = createLoadClients(cluster, statistics, now, COUNTERS);
+  const exitMonitor = createExitMonitor();
+  for (const node of cluster.running()) exitMonitor.add(node);
   let load: LoadResult | undefined;
   try {
-    const removed = await Promise.race([playPhases(stage, account, crew, watch), crew.broken, watch.lost]);
-    load = await crew.finish();
-    return { phases: account.phases(), load, checks: await runChecks(stage, account, load, removed) };
+    const removed = await Promise.race([
+      playPhases(stage, statistics, loadClients, exitMonitor),
+      loadClients.broken,
+      exitMonitor.lost,
+    ]);
+    load = await loadClients.finish();
+    return { phases: statistics.phases(), load, checks: await runChecks(stage, statistics, load, removed) };
   } finally {
-    if (load === undefined) crew.abandon();
-    watch.end();
+    if (load === undefined) loadClients.abandon();
+    exitMonitor.end();
   }
 }
 
-async function playPhases(stage: Stage, account: Account, crew: Crew, watch: Watch): Promise<Exit> {
+async function playPhases(
+  stage: Stage,
+  statistics: Statistics,
+  loadClients: LoadClients,
+  exitMonitor: ExitMonitor,
+): Promise<Exit> {
   const { cluster, now, stop } = stage;
   const phase = async (name: string, lengthMs: number, act: () => Promise<void>): Promise<void> => {
     stop.throwIfAborted();
     const endsAtMs = now() + lengthMs;
-    account.beginPhase(name, now());
+    statistics.beginPhase(name, now());
     stage.say(`${name} …`);
     await act();
     await sleep(Math.max(0, endsAtMs - now()), undefined, { signal: stop });
-    account.end(now());
-    const done = account.phases().at(-1);
+    statistics.end(now());
+    const done = statistics.phases().at(-1);
     if (done !== undefined) stage.onPhase(done);
   };
   const startStandby = async (name: string): Promise<string> => {
     const node = await cluster.start(name, ["--standby"]);
-    watch.add(node);
+    exitMonitor.add(node);
     return node.info.grpcUrl;
   };
   let removed: Exit | undefined;
   await phase("three members, steady load", STEADY_MS, async () => {
-    crew.addGeneral("Lee", "n1");
-    crew.addGeneral("Ross", "n2");
-    for (const { name } of cluster.running()) crew.addIncrements(name);
+    loadClients.addGeneral("Lee", "n1");
+    loadClients.addGeneral("Ross", "n2");
+    for (const { name } of cluster.running()) loadClients.addIncrements(name);
     await giveOrders(cluster);
   });
   await phase("kill -9 n2, the node that Ross uses", PHASE_MS, async () => {
-    watch.release("n2");
+    exitMonitor.release("n2");
     await cluster.node("n2").kill();
   });
   await phase("add n4 and n5", PHASE_MS, async () => {
@@ -108,7 +117,7 @@ async function playPhases(stage: Stage, account: Account, crew: Crew, watch: Wat
       const members = cluster.endpoints();
       const url = await startStandby(name);
       await change(stage, `add ${name}`, members, (client, options) => client.addMember(name, url, options));
-      crew.addIncrements(name);
+      loadClients.addIncrements(name);
     }
   });
   await phase("remove the failed node n2", PHASE_MS, async () => {
@@ -118,11 +127,11 @@ async function playPhases(stage: Stage, account: Account, crew: Crew, watch: Wat
   await phase("replace n1, the node that Lee uses, with n6", PHASE_MS, async () => {
     const members = cluster.endpoints();
     const url = await startStandby("n6");
-    watch.release("n1");
+    exitMonitor.release("n1");
     await change(stage, "replace n1 with n6", members, (client, options) =>
       client.replaceMember("n1", "n6", url, options),
     );
-    crew.addIncrements("n6");
+    loadClients.addIncrements("n6");
     removed = await within("the removed node n1 to exit", REMOVED_EXIT_MS, cluster.node("n1").exited);
     await rm(cluster.node("n1").directory, { recursive: true });
   });
@@ -169,7 +178,12 @@ async function change(
   }
 }
 
-async function runChecks(stage: Stage, account: Account, load: LoadResult, removed: Exit): Promise<readonly Check[]> {
+async function runChecks(
+  stage: Stage,
+  statistics: Statistics,
+  load: LoadResult,
+  removed: Exit,
+): Promise<readonly Check[]> {
   const { cluster } = stage;
   const nodes = cluster.running();
   stage.say(`reading the final state through ${nodes.map(({ name }) => name).join(", ")} …`);
@@ -207,7 +221,7 @@ async function runChecks(stage: Stage, account: Account, load: LoadResult, remov
         [`it exited with ${exitInWords(removed)}`],
         "n1",
       ),
-      ...checkLoad(account.phases(), firstClients, PAUSE_MAX_MS),
+      ...checkLoad(statistics.phases(), firstClients, PAUSE_MAX_MS),
     ];
   } finally {
     for (const client of clients) client.close();

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Exit, NodeProcess } from "./node-process.ts";
-import { watchNodes } from "./watch.ts";
+import { createExitMonitor } from "./watch.ts";
 
 function fakeNode(name: string): { readonly node: NodeProcess; readonly end: (exit: Exit) => void } {
   const { promise, resolve } = Promise.withResolvers<Exit>();
@@ -10,7 +10,7 @@ function fakeNode(name: string): { readonly node: NodeProcess; readonly end: (ex
 
 describe("the watch", () => {
   it("tells of a node that ends though nobody asked it to, with its last words", async () => {
-    const watch = watchNodes();
+    const watch = createExitMonitor();
     const { node, end } = fakeNode("n1");
     watch.add(node);
     end({ code: 1, signal: null });
@@ -18,7 +18,7 @@ describe("the watch", () => {
   });
 
   it("says nothing of a node that was released, or of any after the end", async () => {
-    const watch = watchNodes();
+    const watch = createExitMonitor();
     const [first, second, third] = [fakeNode("n1"), fakeNode("n2"), fakeNode("n3")];
     for (const { node } of [first, second, third]) watch.add(node);
     watch.release("n1");
@@ -27,7 +27,7 @@ describe("the watch", () => {
     second.end({ code: null, signal: "SIGKILL" });
     await expect(watch.lost).rejects.toThrow("n2 exited");
 
-    const ended = watchNodes();
+    const ended = createExitMonitor();
     ended.add(third.node);
     ended.end();
     third.end({ code: 0, signal: null });

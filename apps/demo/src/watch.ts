@@ -1,7 +1,7 @@
 import { exitInWords, lastLines, type NodeProcess } from "./node-process.ts";
 
 /** Detects nodes that exit unexpectedly. */
-export interface Watch {
+export interface ExitMonitor {
   /** Rejects with the last log lines of a node that exits unexpectedly; never resolves. */
   readonly lost: Promise<never>;
   add(node: NodeProcess): void;
@@ -11,7 +11,7 @@ export interface Watch {
   end(): void;
 }
 
-export function watchNodes(): Watch {
+export function createExitMonitor(): ExitMonitor {
   const released = new Set<string>();
   let ended = false;
   const { promise: lost, reject } = Promise.withResolvers<never>();

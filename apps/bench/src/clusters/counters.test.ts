@@ -10,7 +10,7 @@ quorate_proposer_requests_total{op="change",outcome="unknown"} 3
 quorate_proposer_requests_total{op="change",outcome="not-applied"} 2
 quorate_proposer_pending 7
 `;
-  expect(servedIn(page, "quorate")).toEqual({ well: 120, badly: 5 });
+  expect(servedIn(page, "quorate")).toEqual({ succeeded: 120, failed: 5 });
 });
 
 it("reads what etcd served by code, of the service of keys only", () => {
@@ -18,13 +18,13 @@ it("reads what etcd served by code, of the service of keys only", () => {
 grpc_server_handled_total{grpc_code="Unknown",grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"} 22
 grpc_server_handled_total{grpc_code="OK",grpc_method="Status",grpc_service="etcdserverpb.Maintenance",grpc_type="unary"} 9
 `;
-  expect(servedIn(page, "etcd")).toEqual({ well: 69_723, badly: 22 });
+  expect(servedIn(page, "etcd")).toEqual({ succeeded: 69_723, failed: 22 });
 });
 
 it("finds failures that h2load took for successes", () => {
-  const before = { well: 1_000, badly: 5 };
-  expect(plainErrors({ failed: 0, requests: 500 }, before, { well: 1_600, badly: 15 }, 10)).toEqual({});
-  expect(plainErrors({ failed: 1, requests: 500 }, before, { well: 1_400, badly: 75 }, 10)).toEqual({
+  const before = { succeeded: 1_000, failed: 5 };
+  expect(plainErrors({ failed: 0, requests: 500 }, before, { succeeded: 1_600, failed: 15 }, 10)).toEqual({});
+  expect(plainErrors({ failed: 1, requests: 500 }, before, { succeeded: 1_400, failed: 75 }, 10)).toEqual({
     "HTTP failure": 1,
     "failed at the node": 60,
     "not served by a node": 100,

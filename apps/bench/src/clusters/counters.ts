@@ -2,8 +2,8 @@ import type { StoreCluster, System } from "./cluster.ts";
 
 /** The numbers of successful and failed operations that a cluster's nodes have counted since they started. */
 export interface Served {
-  readonly well: number;
-  readonly badly: number;
+  readonly succeeded: number;
+  readonly failed: number;
 }
 
 const SCRAPE_MS = 5_000;
@@ -11,7 +11,10 @@ const SCRAPE_MS = 5_000;
 /** Scrapes every node. h2load sees only the HTTP status, which in gRPC is the same for success and failure. */
 export async function servedBy(cluster: StoreCluster): Promise<Served> {
   const pages = (await scrape(cluster)).map((page) => servedIn(page, cluster.system));
-  return pages.reduce((one, other) => ({ well: one.well + other.well, badly: one.badly + other.badly }));
+  return pages.reduce((one, other) => ({
+    succeeded: one.succeeded + other.succeeded,
+    failed: one.failed + other.failed,
+  }));
 }
 
 /** The replication work of a node since it started. */
@@ -58,22 +61,22 @@ function scrape({ nodes }: StoreCluster): Promise<string[]> {
 
 /** Extracts the operation counts from Prometheus text. */
 export function servedIn(page: string, system: System): Served {
-  const { line, isWell } = lines[system];
-  let [well, badly] = [0, 0];
+  const { line, isSuccess } = lines[system];
+  let [succeeded, failed] = [0, 0];
   for (const [, labels = "", value] of page.matchAll(line)) {
-    if (isWell(labels)) well += Number(value);
-    else badly += Number(value);
+    if (isSuccess(labels)) succeeded += Number(value);
+    else failed += Number(value);
   }
-  return { well, badly };
+  return { succeeded, failed };
 }
 
-const lines: Readonly<Record<System, { readonly line: RegExp; readonly isWell: (labels: string) => boolean }>> = {
+const lines: Readonly<Record<System, { readonly line: RegExp; readonly isSuccess: (labels: string) => boolean }>> = {
   quorate: {
     line: /^quorate_proposer_requests_total\{([^}]*)\} (\S+)$/gm,
-    isWell: (labels) => labels.includes('outcome="applied"'),
+    isSuccess: (labels) => labels.includes('outcome="applied"'),
   },
   etcd: {
     line: /^grpc_server_handled_total\{([^}]*grpc_service="etcdserverpb\.KV"[^}]*)\} (\S+)$/gm,
-    isWell: (labels) => labels.includes('grpc_code="OK"'),
+    isSuccess: (labels) => labels.includes('grpc_code="OK"'),
   },
 };

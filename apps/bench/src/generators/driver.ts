@@ -22,7 +22,7 @@ export interface Driver {
    * Reports each new value of a key or prefix until the driver is closed. Resolves when the watch is established.
    * Absent in drivers that make only unary calls.
    */
-  readonly watch?: (what: Watched, tell: Tell) => Promise<void>;
+  readonly watch?: (what: Watched, onChange: OnChange) => Promise<void>;
   close(): void;
 }
 
@@ -35,7 +35,7 @@ export interface Listed {
 export type Watched = { readonly key: string } | { readonly prefix: string };
 
 /** Called with every change. */
-export type Tell = (key: string, value: Uint8Array) => void;
+export type OnChange = (key: string, value: Uint8Array) => void;
 
 /** The clients that can generate a load. */
 export type DriverKind =

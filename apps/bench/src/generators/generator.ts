@@ -4,13 +4,13 @@ import { fileURLToPath } from "node:url";
 import { within } from "@quorate/demo";
 import { endOwned, own } from "../clusters/belongings.ts";
 import { type DriverOptions, OPERATION_MS } from "./driver.ts";
-import type { Filling, Load, LoadReport, Request, Response, Watching } from "./load.ts";
+import type { Preload, Load, LoadReport, Request, Response, Watching } from "./load.ts";
 
 /** A process that runs loads, one at a time, over persistent connections. */
 export interface Generator {
   /** Runs a load to completion. Returns one report per interval; see {@link mark}. */
   run(load: Load): Promise<readonly LoadReport[]>;
-  preload(filling: Filling): Promise<LoadReport>;
+  preload(preload: Preload): Promise<LoadReport>;
   /** Replaces the current watchers. While there are any, `run` appends a report of the events that they received. */
   watch(watching: Watching): Promise<void>;
   /** Starts a new measurement interval in the running load. */
@@ -45,8 +45,8 @@ export async function startGenerator(drivers: readonly DriverOptions[]): Promise
       const { warmUpMs, measureMs, lastMs = 0 } = load;
       return ask("the load run", warmUpMs + measureMs + lastMs + SLACK_MS, { kind: "run", load });
     },
-    async preload(filling) {
-      const [report] = await ask("the key preload", filling.withinMs + SLACK_MS, { kind: "fill", filling });
+    async preload(preload) {
+      const [report] = await ask("the key preload", preload.withinMs + SLACK_MS, { kind: "fill", preload });
       if (report === undefined) throw new Error("the key preload returned no result");
       return report;
     },

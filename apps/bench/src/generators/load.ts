@@ -57,7 +57,7 @@ export interface Load {
 }
 
 /** The preload that writes every key once before a load. */
-export interface Filling {
+export interface Preload {
   readonly what: "put" | "prepare";
   readonly keys: Keys;
   readonly valueBytes: number;
@@ -98,7 +98,7 @@ export interface LoadReport {
 export type Request =
   | { readonly kind: "open"; readonly drivers: readonly DriverOptions[] }
   | { readonly kind: "run"; readonly load: Load }
-  | { readonly kind: "fill"; readonly filling: Filling }
+  | { readonly kind: "fill"; readonly preload: Preload }
   | { readonly kind: "watch"; readonly watching: Watching }
   /** Starts a new measurement interval in the running load. */
   | { readonly kind: "mark" }

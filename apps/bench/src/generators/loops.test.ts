@@ -132,15 +132,15 @@ describe("a filling", () => {
       }
       written.add(key);
     };
-    const filling = { what: "prepare", keys: { prefix: "k", count: 20 }, valueBytes: 1, inFlight: 3 } as const;
-    const report = await fill([{ ...idle, prepare }], { ...filling, withinMs: 5_000 });
+    const preload = { what: "prepare", keys: { prefix: "k", count: 20 }, valueBytes: 1, inFlight: 3 } as const;
+    const report = await fill([{ ...idle, prepare }], { ...preload, withinMs: 5_000 });
     expect(written.size).toBe(20);
     expect(report).toMatchObject({ operations: 20, errors: { lost: 1 } });
   });
 
   it("gives up in time", async () => {
     const put = (): Promise<void> => new Promise(() => undefined);
-    const filling = { what: "put", keys: { prefix: "k", count: 2 }, valueBytes: 1, inFlight: 1 } as const;
-    await expect(fill([{ ...idle, put }], { ...filling, withinMs: 20 })).rejects.toThrow("2 keys to be written");
+    const preload = { what: "put", keys: { prefix: "k", count: 2 }, valueBytes: 1, inFlight: 1 } as const;
+    await expect(fill([{ ...idle, put }], { ...preload, withinMs: 20 })).rejects.toThrow("2 keys to be written");
   });
 });

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { within } from "@quorate/demo";
 import { type Driver, OPERATION_MS } from "./driver.ts";
-import type { Filling, Keys, Load, LoadReport } from "./load.ts";
+import type { Preload, Keys, Load, LoadReport } from "./load.ts";
 import { createRecorder, type Recorder } from "./recorder.ts";
 import { dated } from "./dated.ts";
 import { unreachable } from "../unreachable.ts";
@@ -182,8 +182,8 @@ function someOf(keys: Keys, count: number, random: () => number): readonly strin
 }
 
 /** Writes every key once, retrying failures. Rejects on timeout. */
-export async function fill(drivers: readonly Driver[], filling: Filling): Promise<LoadReport> {
-  const { keys, what, valueBytes, inFlight, withinMs } = filling;
+export async function fill(drivers: readonly Driver[], preload: Preload): Promise<LoadReport> {
+  const { keys, what, valueBytes, inFlight, withinMs } = preload;
   const value = valueOf(valueBytes);
   const recorder = createRecorder(inFlight, performance.now());
   let next = 0;

@@ -40,12 +40,12 @@ export function sessionDriver(endpoints: readonly string[]): Driver {
       });
       return runs - 1;
     },
-    watch: (what, tell) =>
+    watch: (what, onChange) =>
       new Promise((resolve, reject) => {
         const listen = async (): Promise<void> => {
           for await (const event of client.watch(what)) {
             if (event.type === "synced") resolve();
-            if (event.type === "put") tell(event.key, event.value);
+            if (event.type === "put") onChange(event.key, event.value);
           }
           throw new Error("a watch ended unexpectedly");
         };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { dated } from "./dated.ts";
-import type { Driver, Tell, Watched } from "./driver.ts";
+import type { Driver, OnChange, Watched } from "./driver.ts";
 import { latenciesOf } from "./recorder.ts";
 import { rangesOf, startWatchers } from "./watchers.ts";
 
@@ -20,27 +20,27 @@ describe("the ranges of watchers", () => {
 
 describe("watchers", () => {
   it("count what each is told, and how long after it was sent", async () => {
-    const { driver, put, tell } = fakeStore();
+    const { driver, put, onChange } = fakeStore();
     const watchers = await startWatchers(driver, { keys, watchers: 10_000, withinMs: 1_000 });
     const load = soon().then(async () => {
       put("k/007");
       await soon();
-      tell();
+      onChange();
     });
-    const report = await watchers.hear(0, load);
+    const report = await watchers.record(0, load);
     expect(report).toMatchObject({ operations: 10, errors: {} });
     expect(latenciesOf(report).p50Ms).toBeGreaterThan(5);
   });
 
   it("wait for the last state of each key, and for no older one", async () => {
-    const { driver, put, tell } = fakeStore();
+    const { driver, put, onChange } = fakeStore();
     const watchers = await startWatchers(driver, { keys, watchers: 1, withinMs: 1_000 });
     put("k/007");
-    tell();
+    onChange();
     put("k/007");
-    const report = watchers.hear(0, Promise.resolve());
+    const report = watchers.record(0, Promise.resolve());
     await soon();
-    tell();
+    onChange();
     expect(await report).toMatchObject({ operations: 1, errors: {} });
   });
 
@@ -49,7 +49,7 @@ describe("watchers", () => {
     const watchers = await startWatchers(driver, { keys, watchers: 10_000, withinMs: 1_000 }, 20);
     put("k/007");
     put("k/008");
-    const report = await watchers.hear(0, Promise.resolve());
+    const report = await watchers.record(0, Promise.resolve());
     expect(report).toMatchObject({ operations: 0, errors: { "final state not delivered": 20 } });
   });
 });
@@ -58,10 +58,10 @@ describe("watchers", () => {
 function fakeStore(): {
   readonly driver: Driver;
   readonly put: (key: string) => void;
-  readonly tell: () => void;
+  readonly onChange: () => void;
 } {
   const entries = new Map<string, Uint8Array>([["k/000", Buffer.from("of another load")]]);
-  const watches: { readonly what: Watched; readonly tell: Tell }[] = [];
+  const watches: { readonly what: Watched; readonly onChange: OnChange }[] = [];
   const nothing = async (): Promise<void> => undefined;
   return {
     driver: {
@@ -71,14 +71,14 @@ function fakeStore(): {
       prepare: nothing,
       transfer: async () => 0,
       list: async () => [...entries].map(([key, value]) => ({ key, value })),
-      watch: async (what, tell) => void watches.push({ what, tell }),
+      watch: async (what, onChange) => void watches.push({ what, onChange }),
       close: () => undefined,
     },
     put: (key) => void entries.set(key, dated(Buffer.alloc(8))),
-    tell() {
-      for (const { what, tell } of watches) {
+    onChange() {
+      for (const { what, onChange } of watches) {
         for (const [key, value] of entries) {
-          if (key !== "k/000" && ("key" in what ? key === what.key : key.startsWith(what.prefix))) tell(key, value);
+          if (key !== "k/000" && ("key" in what ? key === what.key : key.startsWith(what.prefix))) onChange(key, value);
         }
       }
     },

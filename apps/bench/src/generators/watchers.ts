@@ -12,7 +12,7 @@ export interface Watchers {
    * Records the events of a load of timestamped puts, from the end of its warm-up until every watcher has the final
    * state of its keys. Latency is the time from sending a put to receiving its event.
    */
-  hear(warmUpMs: number, load: Promise<unknown>): Promise<LoadReport>;
+  record(warmUpMs: number, load: Promise<unknown>): Promise<LoadReport>;
   close(): void;
 }
 
@@ -73,7 +73,7 @@ export async function startWatchers(
   const rangeLength = ranges[0]?.length ?? 0;
   await within(`${watchers} watches to start`, withinMs, Promise.all(ranges.map(begin)));
   return {
-    async hear(warmUpMs, load) {
+    async record(warmUpMs, load) {
       await Promise.race([sleep(warmUpMs, undefined, { ref: false }), load]);
       const counting = createRecorder(1, performance.now());
       recorder = counting;

@@ -40,7 +40,7 @@ async function answer(request: Request): Promise<Response | undefined> {
     case "run":
       return { kind: "done", reports: await run(request.load) };
     case "fill":
-      return { kind: "done", reports: [await fill(drivers, request.filling)] };
+      return { kind: "done", reports: [await fill(drivers, request.preload)] };
     case "watch":
       await watch(request.watching);
       return { kind: "opened" };
@@ -59,8 +59,8 @@ async function run(load: Load): Promise<readonly LoadReport[]> {
   running = runLoad(drivers, load);
   const { done } = running;
   if (watchers === undefined) return await done;
-  const [reports, told] = await Promise.all([done, watchers.hear(load.warmUpMs, done)]);
-  return [...reports, told];
+  const [reports, events] = await Promise.all([done, watchers.record(load.warmUpMs, done)]);
+  return [...reports, events];
 }
 
 /** The watchers use a separate client. */

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 
-interface Parcel {
+interface Chunk {
   readonly bytes: Buffer;
   readonly dueAt: number;
 }
@@ -8,9 +8,9 @@ interface Parcel {
 /** A timer may fire this late, so the rest of a delay is polled on each turn of the event loop. */
 const TIMER_SLACK_MS = 2;
 /** The sleep in each such turn. Spinning would take a CPU from the nodes under test. */
-const NAP_MS = 0.1;
+const SLEEP_MS = 0.1;
 /** Never notified, so that `Atomics.wait` on it is a plain sleep. */
-const BED = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+const SLEEP_CELL = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 /** The most queued bytes before the source is paused; more than is in flight on the link with the longest delay. */
 const WAITING_BYTES_MAX = 16 * 1024 ** 2;
 
@@ -22,8 +22,8 @@ export interface Impairment {
 }
 
 /** Forwards bytes from one socket to another with the current impairment. Delays are accurate to 0.1 ms. */
-export function carryLate(from: Socket, to: Socket, impairment: () => Impairment): void {
-  const waiting: Parcel[] = [];
+export function forwardDelayed(from: Socket, to: Socket, impairment: () => Impairment): void {
+  const waiting: Chunk[] = [];
   let waitingBytes = 0;
   let scheduled = false;
   let hasEnded = false;
@@ -49,7 +49,7 @@ export function carryLate(from: Socket, to: Socket, impairment: () => Impairment
     else setImmediate(turn);
   };
   const turn = (): void => {
-    Atomics.wait(BED, 0, 0, NAP_MS);
+    Atomics.wait(SLEEP_CELL, 0, 0, SLEEP_MS);
     pump();
   };
   from.on("data", (bytes) => {

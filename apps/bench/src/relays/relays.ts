@@ -1,5 +1,5 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
-import { carryLate, type Impairment } from "./late-pipe.ts";
+import { forwardDelayed, type Impairment } from "./late-pipe.ts";
 import { ownerOf } from "./owner.ts";
 
 /**
@@ -46,8 +46,8 @@ export function createRelays(): Relays {
     const connection = { from, to, sockets: [near, far] };
     connections.add(connection);
     const impairment = (): Impairment => ({ delayMs: delays.get(linkOf(from, to)) ?? 0, isCut: isCut(connection) });
-    carryLate(near, far, impairment);
-    carryLate(far, near, impairment);
+    forwardDelayed(near, far, impairment);
+    forwardDelayed(far, near, impairment);
     far.on("error", () => near.resetAndDestroy());
     for (const [one, other] of [
       [near, far],

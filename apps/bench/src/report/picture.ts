@@ -13,7 +13,7 @@ const colors: Readonly<Record<string, string>> = {
 };
 
 /** The chart of a run: each contender's throughput, grouped by cell. */
-export function pictureOf(results: Results): string {
+export function chartOf(results: Results): string {
   const groups = [...results].flatMap(([cell, samples]): BarGroup[] => {
     const bars = Object.entries(colors).flatMap(([label, color]): Bar[] => {
       const values = [...series(samples, label, "perSecond").values()];

@@ -39,8 +39,8 @@ export function repairCell(): Cell {
         const endpoints = ["n1", "n2"].map((name) => nodeNamed(cluster, name).endpoint);
         generator = await startGenerator([{ kind: "session", endpoints }]);
         say(`writing ${KEYS.count} keys`);
-        const filling = { what: "put", keys: KEYS, valueBytes: VALUE_BYTES, inFlight: FILL_IN_FLIGHT } as const;
-        await generator.preload({ ...filling, withinMs: FILL_MS });
+        const preload = { what: "put", keys: KEYS, valueBytes: VALUE_BYTES, inFlight: FILL_IN_FLIGHT } as const;
+        await generator.preload({ ...preload, withinMs: FILL_MS });
         const samples: Sample[] = [];
         const victim = { node: nodeNamed(cluster, "n3") };
         for (let repetition = 1; repetition <= repetitions; repetition++) {

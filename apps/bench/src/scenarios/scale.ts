@@ -34,7 +34,7 @@ const FILL_START_MS = 60_000;
 /** The most disk space per key: value, envelope and key, doubled during a LevelDB compaction. */
 const DISK_BYTES_PER_KEY = 2 * (VALUE_BYTES + 256);
 
-interface Standing {
+interface Prepared {
   readonly count: number;
   readonly cluster: StoreCluster;
   readonly generator: Generator;
@@ -48,12 +48,12 @@ export function scaleCell(count: number): Cell {
     title: `${count} vs ${BASE} keys of ${VALUE_BYTES} B: put throughput and node memory`,
     async run(context) {
       requireSpace(count, context.say);
-      const standing: Standing[] = [];
+      const prepared: Prepared[] = [];
       const samples: Sample[] = [];
       try {
-        for (const each of [BASE, count]) standing.push(await filled(each, context.say));
+        for (const each of [BASE, count]) prepared.push(await filled(each, context.say));
         for (let repetition = 1; repetition <= context.repetitions; repetition++) {
-          for (const one of standing) {
+          for (const one of prepared) {
             const sample = await sampleOf(one, repetition, context);
             context.note(sample);
             samples.push(sample);
@@ -61,13 +61,13 @@ export function scaleCell(count: number): Cell {
         }
         return samples;
       } finally {
-        await Promise.all(standing.flatMap(({ cluster, generator }) => [generator.close(), cluster.close()]));
+        await Promise.all(prepared.flatMap(({ cluster, generator }) => [generator.close(), cluster.close()]));
       }
     },
   };
 }
 
-async function filled(count: number, say: (line: string) => void): Promise<Standing> {
+async function filled(count: number, say: (line: string) => void): Promise<Prepared> {
   const cluster = await startQuorate({ members: MEMBERS });
   let generator: Generator | undefined;
   try {
@@ -89,7 +89,7 @@ async function filled(count: number, say: (line: string) => void): Promise<Stand
 }
 
 async function sampleOf(
-  { count, cluster, generator, fillPerSecond }: Standing,
+  { count, cluster, generator, fillPerSecond }: Prepared,
   repetition: number,
   { warmUpMs, measureMs }: Context,
 ): Promise<Sample> {

@@ -69,7 +69,7 @@ export function applicationCell({ id, title, keys, ...task }: Omit<Application, 
       takeTurns(
         context,
         { ...task, valueBytes: VALUE_BYTES },
-        (contender) => context.arena.named({ prefix: id, count: keys }, VALUE_BYTES, keysOf[contender]),
+        (contender) => context.testbed.named({ prefix: id, count: keys }, VALUE_BYTES, keysOf[contender]),
         context.tools.etcd === undefined ? [quorateClients] : [quorateClients, etcd3Clients],
       ),
   };

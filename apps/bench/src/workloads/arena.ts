@@ -3,10 +3,10 @@ import { startEtcd } from "../clusters/etcd.ts";
 import { startQuorate } from "../clusters/quorate.ts";
 import { type DriverKind } from "../generators/driver.ts";
 import { type Generator, startGenerator } from "../generators/generator.ts";
-import type { Filling, Keys } from "../generators/load.ts";
+import type { Preload, Keys } from "../generators/load.ts";
 
 /** The three-node clusters of quorate and etcd that the cells share. Clusters and keys are created on demand. */
-export interface Arena {
+export interface Testbed {
   readonly quorate: () => Promise<StoreCluster>;
   readonly etcd: () => Promise<StoreCluster>;
   /** The generator process for this kind of client, connected to its current endpoints. */
@@ -19,7 +19,7 @@ export interface Arena {
   readonly keys: (valueBytes: number, user: DriverKind) => Promise<Keys>;
   /** Like {@link keys}, with the given key names and only for puts and gets. */
   readonly named: (keys: Keys, valueBytes: number, user: DriverKind) => Promise<Keys>;
-  /** Whether this is the first call with this label since the arena was created. */
+  /** Whether this is the first call with this label since the testbed was created. */
   readonly isFirst: (what: string) => boolean;
   readonly close: () => Promise<void>;
 }
@@ -31,8 +31,8 @@ const FILL_IN_FLIGHT_MAX = 128;
 const FILL_IN_FLIGHT_BYTES_MAX = 4 * 1024 ** 2;
 const FILL_MS = 600_000;
 
-/** Creates an empty arena, which will hold at most `keysMax` keys of each value size. */
-export function createArena(keysMax: number, say: (line: string) => void): Arena {
+/** Creates an empty testbed, which will hold at most `keysMax` keys of each value size. */
+export function createTestbed(keysMax: number, say: (line: string) => void): Testbed {
   const clusters = new Map<string, Promise<StoreCluster>>();
   const generators = new Map<DriverKind, { readonly goal: string; readonly generator: Promise<Generator> }>();
   const filled = new Map<string, Promise<Keys>>();
@@ -57,7 +57,7 @@ export function createArena(keysMax: number, say: (line: string) => void): Arena
     return started;
   };
 
-  const write = async (what: Filling["what"], keys: Keys, valueBytes: number, user: DriverKind): Promise<void> => {
+  const write = async (what: Preload["what"], keys: Keys, valueBytes: number, user: DriverKind): Promise<void> => {
     const inFlight = Math.min(FILL_IN_FLIGHT_MAX, Math.ceil(FILL_IN_FLIGHT_BYTES_MAX / valueBytes));
     await (await generator(user)).preload({ what, keys, valueBytes, inFlight, withinMs: FILL_MS });
   };
@@ -88,8 +88,8 @@ export function createArena(keysMax: number, say: (line: string) => void): Arena
     },
     async close() {
       const running = await Promise.allSettled([...generators.values()].map(({ generator }) => generator));
-      const standing = await Promise.allSettled(clusters.values());
-      const open = [...running, ...standing].filter((one) => one.status === "fulfilled");
+      const prepared = await Promise.allSettled(clusters.values());
+      const open = [...running, ...prepared].filter((one) => one.status === "fulfilled");
       await Promise.all(open.map(({ value }) => value.close()));
     },
   };

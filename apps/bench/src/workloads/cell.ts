@@ -1,5 +1,5 @@
 import type { Sample } from "../samples/sample.ts";
-import type { Arena } from "./arena.ts";
+import type { Testbed } from "./arena.ts";
 
 /** One workload with fixed parameters, measured for all of its contenders in each repetition. */
 export interface Cell {
@@ -22,10 +22,10 @@ export interface Context {
   readonly warmUpMs: number;
   readonly measureMs: number;
   /** The JIT warm-up before a contender's first measurement of an operation. */
-  readonly practiceMs: number;
+  readonly jitWarmUpMs: number;
   readonly tools: Tools;
   /** The clusters that last for the whole run. */
-  readonly arena: Arena;
+  readonly testbed: Testbed;
   /** Reports a sample as soon as it is measured. */
   readonly note: (sample: Sample) => void;
   /** Prints a progress message. */

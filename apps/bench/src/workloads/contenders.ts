@@ -75,27 +75,27 @@ export async function measure(context: Context, contender: Contender, task: Task
     case "etcd h2load alone":
       return await measurePlain(context, contender, task);
     case "quorate grpc-js":
-      return await measureDriver(context, "unary", await context.arena.quorate(), task);
+      return await measureDriver(context, "unary", await context.testbed.quorate(), task);
     case "quorate session":
-      return await measureDriver(context, "session", await context.arena.quorate(), task);
+      return await measureDriver(context, "session", await context.testbed.quorate(), task);
     case "quorate sessions":
-      return await measureDriver(context, "sessions", await context.arena.quorate(), task);
+      return await measureDriver(context, "sessions", await context.testbed.quorate(), task);
     case "quorate clients":
-      return await measureDriver(context, "clients", await context.arena.quorate(), task);
+      return await measureDriver(context, "clients", await context.testbed.quorate(), task);
     case "etcd3 clients":
-      return await measureDriver(context, "etcd3", await context.arena.etcd(), task);
+      return await measureDriver(context, "etcd3", await context.testbed.etcd(), task);
     case "etcd grpc-js":
-      return await measureDriver(context, "etcd", await context.arena.etcd(), task);
+      return await measureDriver(context, "etcd", await context.testbed.etcd(), task);
   }
 }
 
 async function measureDriver(
-  { arena, warmUpMs, measureMs }: Context,
+  { testbed, warmUpMs, measureMs }: Context,
   kind: DriverKind,
   cluster: StoreCluster,
   { inFlight, repetition, ...what }: Task,
 ): Promise<Measured> {
-  const generator = await arena.generator(kind);
+  const generator = await testbed.generator(kind);
   const pace = { kind: "closed", inFlight } as const;
   const load: Load = { ...what, pace, seed: repetition, warmUpMs, measureMs };
   const { result, usage } = await watched(cluster, () => generator.run(load));
@@ -119,13 +119,13 @@ export function loadMetrics(report: LoadReport): Readonly<Record<string, number>
 }
 
 async function measurePlain(
-  { arena, warmUpMs, measureMs }: Context,
+  { testbed, warmUpMs, measureMs }: Context,
   contender: "quorate h2load" | "etcd h2load" | "etcd h2load alone",
   { operation, inFlight, valueBytes, keys }: Task,
 ): Promise<Measured> {
   const isEtcd = contender !== "quorate h2load";
   const processes = contender === "etcd h2load alone" ? 1 : Math.min(inFlight, PLAIN_PROCESSES);
-  const cluster = await (isEtcd ? arena.etcd() : arena.quorate());
+  const cluster = await (isEtcd ? testbed.etcd() : testbed.quorate());
   const value = Buffer.alloc(valueBytes, "v");
   const calls = isEtcd
     ? etcdCalls(operation, await cluster.leader(), keys, value)
@@ -153,8 +153,8 @@ export function plainErrors(
 ): Readonly<Record<string, number>> {
   const errors = {
     "HTTP failure": failed,
-    "failed at the node": Math.max(0, after.badly - before.badly - inFlight),
-    "not served by a node": Math.max(0, requests - (after.well - before.well)),
+    "failed at the node": Math.max(0, after.failed - before.failed - inFlight),
+    "not served by a node": Math.max(0, requests - (after.succeeded - before.succeeded)),
   };
   return Object.fromEntries(Object.entries(errors).filter(([, count]) => count > 0));
 }

@@ -22,11 +22,11 @@ export function listCell(count: number): Cell {
     run: (context) =>
       // No warm-up, because it would end in the middle of a list.
       takeTurns(
-        { ...context, warmUpMs: 0, practiceMs: 0 },
+        { ...context, warmUpMs: 0, jitWarmUpMs: 0 },
         { operation: "all", inFlight: 1, valueBytes: VALUE_BYTES, lastMs: LAST_MS },
         // The keys are never written again, so it does not matter which client wrote them.
         (contender) =>
-          context.arena.named({ prefix: id, count }, VALUE_BYTES, keysOf[contender] === "etcd" ? "etcd" : "session"),
+          context.testbed.named({ prefix: id, count }, VALUE_BYTES, keysOf[contender] === "etcd" ? "etcd" : "session"),
       ),
   };
 }

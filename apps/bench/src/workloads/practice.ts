@@ -9,20 +9,20 @@ const IN_FLIGHT_MIN = 64;
  * Runs a task on each contender before its first measurement, so that nodes and clients perform like long-running ones.
  * JIT compilation doubles their throughput in the first minute.
  */
-export async function practise(
+export async function warmUpJit(
   context: Context,
   task: Omit<Task, "keys" | "repetition">,
   keysFor: (contender: Contender) => Promise<Keys>,
   contenders: readonly Contender[],
 ): Promise<void> {
-  const { arena, practiceMs, say } = context;
-  if (practiceMs === 0) return;
+  const { testbed, jitWarmUpMs, say } = context;
+  if (jitWarmUpMs === 0) return;
   const inFlight = Math.max(IN_FLIGHT_MIN, task.inFlight);
   for (const contender of contenders) {
-    if (!arena.isFirst(`${contender}: ${task.operation}`)) continue;
+    if (!testbed.isFirst(`${contender}: ${task.operation}`)) continue;
     say(`  warming up ${contender}`);
     const keys = await keysFor(contender);
-    await measure({ ...context, warmUpMs: 0, measureMs: practiceMs }, contender, {
+    await measure({ ...context, warmUpMs: 0, measureMs: jitWarmUpMs }, contender, {
       ...task,
       inFlight,
       keys,

@@ -20,14 +20,14 @@ export function sharedCell(inFlight: number): Cell {
     id: sharedId(inFlight),
     title: `put of shared keys through all nodes, ${inFlight} in flight`,
     run: (context) => {
-      const { arena, tools } = context;
+      const { testbed, tools } = context;
       const { etcdH2loadAlone, etcdUnary, quorateSession, quorateSessions, quorateUnary } = contenders;
       const theirs = tools.etcd === undefined ? [] : [etcdUnary];
       const best = tools.etcd === undefined || tools.h2load === undefined ? [] : [etcdH2loadAlone];
       return takeTurns(
         context,
         { operation: "put", inFlight, valueBytes: VALUE_BYTES },
-        (contender) => arena.keys(VALUE_BYTES, keysOf[contender]),
+        (contender) => testbed.keys(VALUE_BYTES, keysOf[contender]),
         [quorateUnary, ...theirs, quorateSessions, ...best, quorateSession],
       );
     },

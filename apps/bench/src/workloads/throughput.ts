@@ -2,7 +2,7 @@ import type { Keys } from "../generators/load.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Cell, Context } from "./cell.ts";
 import { type Contender, contendersFor, keysOf, measure, type Task } from "./contenders.ts";
-import { practise } from "./practice.ts";
+import { warmUpJit } from "./practice.ts";
 
 export type ThroughputOperation = "put" | "get" | "modify" | "mixed" | "hot" | "list";
 
@@ -13,7 +13,7 @@ export function throughputCell(operation: ThroughputOperation, inFlight: number,
     title: `${words[operation]}, ${inFlight} in flight, ${sizeInWords(valueBytes)}`,
     run: (context) =>
       takeTurns(context, { operation, inFlight, valueBytes }, (contender) =>
-        context.arena.keys(valueBytes, keysOf[contender]),
+        context.testbed.keys(valueBytes, keysOf[contender]),
       ),
   };
 }
@@ -25,7 +25,7 @@ export async function takeTurns(
   keysFor: (contender: Contender) => Promise<Keys>,
   contenders: readonly Contender[] = contendersFor(task, context),
 ): Promise<readonly Sample[]> {
-  await practise(context, task, keysFor, contenders);
+  await warmUpJit(context, task, keysFor, contenders);
   const samples: Sample[] = [];
   for (let repetition = 1; repetition <= context.repetitions; repetition++) {
     for (const contender of contenders) {

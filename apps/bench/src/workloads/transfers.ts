@@ -33,7 +33,7 @@ export function transferCell({ id, accounts, accountsTotal }: Transfers): Cell {
         // Each kind of client has its own keys, as in the put workloads.
         (contender) => {
           const user = keysOf[contender];
-          return context.arena.named({ prefix: `${user}/${id}`, count: accountsTotal }, VALUE_BYTES, user);
+          return context.testbed.named({ prefix: `${user}/${id}`, count: accountsTotal }, VALUE_BYTES, user);
         },
       ),
   };

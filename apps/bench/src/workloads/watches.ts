@@ -46,12 +46,12 @@ export function watchCell(watchers: number): Cell {
 }
 
 async function sampleOf(context: Context, contender: Contender, watchers: number, repetition: number): Promise<Sample> {
-  const { arena, warmUpMs, measureMs } = context;
+  const { testbed, warmUpMs, measureMs } = context;
   const kind = keysOf[contender];
   const endpoints =
-    kind === "etcd" ? [(await (await arena.etcd()).leader()).endpoint] : endpointsOf(await arena.quorate());
-  const others = await arena.generator(kind);
-  const keys = await arena.keys(VALUE_BYTES, kind);
+    kind === "etcd" ? [(await (await testbed.etcd()).leader()).endpoint] : endpointsOf(await testbed.quorate());
+  const others = await testbed.generator(kind);
+  const keys = await testbed.keys(VALUE_BYTES, kind);
   const base = { valueBytes: VALUE_BYTES, seed: repetition, warmUpMs, measureMs };
   const steady: Load = { ...base, operation: "dated", keys: KEYS, pace: { kind: "paced", perSecond: PER_SECOND } };
   const most: Load = { ...base, operation: "put", keys, pace: { kind: "closed", inFlight: OTHERS_IN_FLIGHT } };
@@ -77,10 +77,10 @@ async function sampleOf(context: Context, contender: Contender, watchers: number
 }
 
 /** The metrics of the watch events, and the latency of the puts that caused them. */
-function metricsOf([puts, told]: readonly LoadReport[]): Readonly<Record<string, number>> {
-  if (puts === undefined || told === undefined) throw new Error("the watchers returned no result");
+function metricsOf([puts, events]: readonly LoadReport[]): Readonly<Record<string, number>> {
+  if (puts === undefined || events === undefined) throw new Error("the watchers returned no result");
   const { p50Ms: putP50Ms, p99Ms: putP99Ms } = latenciesOf(puts);
-  return { ...loadMetrics(told), putP50Ms, putP99Ms };
+  return { ...loadMetrics(events), putP50Ms, putP99Ms };
 }
 
 function rateOf([first]: readonly LoadReport[]): number {

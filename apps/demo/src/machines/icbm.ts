@@ -25,32 +25,33 @@ export default defineMachine({
     sign: {
       input: z.object({ general }),
       apply: (state, { general }) => {
-        if (state.launchedBy !== null || state.limit === "passed" || state.signed.includes(general)) return told(state);
+        if (state.launchedBy !== null || state.limit === "passed" || state.signed.includes(general))
+          return resultOf(state);
         const signed = [...state.signed, general];
-        if (signed.length < SIGN_OFFS_NEEDED) return told({ ...state, signed });
-        return { ...told({ ...state, signed, launchedBy: signed }), alarms: { expire: null } };
+        if (signed.length < SIGN_OFFS_NEEDED) return resultOf({ ...state, signed });
+        return { ...resultOf({ ...state, signed, launchedBy: signed }), alarms: { expire: null } };
       },
     },
     /** The first sign-off of an order that expires unless another general signs in time. */
     order: {
       input: z.object({ general, withinMs: z.int().positive() }),
       apply: (state, { general, withinMs }) => {
-        if (state.signed.length > 0 || state.launchedBy !== null) return told(state);
-        const step = told({ signed: [general], launchedBy: null, limit: "open" });
+        if (state.signed.length > 0 || state.launchedBy !== null) return resultOf(state);
+        const step = resultOf({ signed: [general], launchedBy: null, limit: "open" });
         return { ...step, alarms: { expire: { afterMs: withinMs, transition: "expire" } } };
       },
     },
-    expire: { apply: () => told({ signed: [], launchedBy: null, limit: "passed" }) },
+    expire: { apply: () => resultOf({ signed: [], launchedBy: null, limit: "passed" }) },
     unsign: {
       input: z.object({ general }),
       apply: (state, { general }) => {
-        if (state.launchedBy !== null) return told(state);
-        return told({ ...state, signed: state.signed.filter((name) => name !== general) });
+        if (state.launchedBy !== null) return resultOf(state);
+        return resultOf({ ...state, signed: state.signed.filter((name) => name !== general) });
       },
     },
   },
 });
 
-function told(state: LaunchState): { state: LaunchState; output: { launched: boolean } } {
+function resultOf(state: LaunchState): { state: LaunchState; output: { launched: boolean } } {
   return { state, output: { launched: state.launchedBy !== null } };
 }

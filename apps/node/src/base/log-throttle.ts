@@ -1,4 +1,4 @@
-const againMs = 60_000;
+const repeatIntervalMs = 60_000;
 
 /** Throttles the log of a retry loop: a new message passes immediately, a repeated one once a minute. */
 export class LogThrottle {
@@ -6,7 +6,7 @@ export class LogThrottle {
   #atMs = 0;
 
   isNews(text: string, nowMs: number = performance.now()): boolean {
-    if (text === this.#said && nowMs - this.#atMs < againMs) return false;
+    if (text === this.#said && nowMs - this.#atMs < repeatIntervalMs) return false;
     this.#said = text;
     this.#atMs = nowMs;
     return true;

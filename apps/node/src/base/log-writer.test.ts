@@ -3,7 +3,7 @@ import type * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { Lines } from "./log-writer.ts";
+import { LogWriter } from "./log-writer.ts";
 
 const disk = vi.hoisted(() => ({ isFull: false }));
 vi.mock("node:fs", async (original) => {
@@ -33,7 +33,7 @@ afterEach(() => {
 
 describe("lines for a log", () => {
   it("arrive whole and in order", async () => {
-    const lines = new Lines(descriptor, () => undefined);
+    const lines = new LogWriter(descriptor, () => undefined);
     const all = Array.from({ length: 100 }, (_, index) => `line ${index} – ✓\n`);
     for (const line of all) lines.write(line);
     await lines.settle();
@@ -41,7 +41,7 @@ describe("lines for a log", () => {
   });
 
   it("are lost while the disk is full, and counted when there is room again", async () => {
-    const lines = new Lines(descriptor, (lost) => lines.write(`${lost} lost\n`));
+    const lines = new LogWriter(descriptor, (lost) => lines.write(`${lost} lost\n`));
     disk.isFull = true;
     for (const line of ["a\n", "b\n", "c\n"]) lines.write(line);
     await lines.settle();

@@ -10,7 +10,7 @@ const stuckMs = 500;
  * Writes lines to a descriptor without blocking or crashing the process if it is full, closed or unread. Lines that
  * cannot be written are dropped and counted.
  */
-export class Lines {
+export class LogWriter {
   readonly #descriptor: number;
   readonly #onLost: (lines: number) => void;
   #waiting: string[] = [];
@@ -75,12 +75,12 @@ export class Lines {
       if (error === null && written < bytes.length) return this.#put(bytes.subarray(written), lines);
       this.#writingSince = undefined;
       if (error !== null) this.#lost += lines;
-      else this.#tellLoss();
+      else this.#reportLoss();
       this.#next();
     });
   }
 
-  #tellLoss(): void {
+  #reportLoss(): void {
     const lost = this.#lost;
     this.#lost = 0;
     if (lost > 0) this.#onLost(lost);

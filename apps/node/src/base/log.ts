@@ -1,5 +1,5 @@
 import { type DestinationStream, type Logger as ProcessLogger, pino } from "pino";
-import { Lines } from "./log-writer.ts";
+import { LogWriter } from "./log-writer.ts";
 import type { LogFormat, LogLevel } from "./log-options.ts";
 
 export { type LogFormat, type LogLevel, logFormats, logLevels } from "./log-options.ts";
@@ -8,7 +8,7 @@ export type { Logger } from "@quorate/services/internal";
 export type { ProcessLogger };
 
 /** Shared by all loggers of the process, so that their lines do not interleave. */
-let stderr: Lines | undefined;
+let stderr: LogWriter | undefined;
 
 /**
  * Creates a logger on stderr; stdout is reserved for the ready line. A full or closed stderr neither blocks nor ends
@@ -25,8 +25,8 @@ export function createLogger(name: string, level: LogLevel, format: LogFormat): 
   return log;
 }
 
-function openStderr(onLost: (lines: number) => void): Lines {
-  const lines = new Lines(2, onLost);
+function openStderr(onLost: (lines: number) => void): LogWriter {
+  const lines = new LogWriter(2, onLost);
   process.on("exit", () => lines.finish());
   return lines;
 }

@@ -8,8 +8,8 @@ import type { Crowd } from "../net/connection-limiter.ts";
 import { isolated } from "../net/isolate.ts";
 import { Listener } from "../net/listener.ts";
 import type { Certificates } from "../net/tls/certificates.ts";
-import { entryOf } from "../net/tls/http2-listener.ts";
-import { plainly } from "../net/tls/first-byte.ts";
+import { terminateTls } from "../net/tls/http2-listener.ts";
+import { plaintextOnly } from "../net/tls/first-byte.ts";
 import { rejectPeerCalls } from "./peer-only.ts";
 import { type PeerVerification, peerVerification } from "../net/tls/settings.ts";
 import { sanitizeStatus } from "./error-boundary.ts";
@@ -75,8 +75,8 @@ export function createGrpcServer(
   const nodes = forNodes && injectorOf(forNodes);
   const placeIn = (server: Server): ((socket: Socket) => void) => {
     const injector = injectorOf(server);
-    if (certificates === undefined) return plainly(node.log, (socket) => injector.injectConnection(socket));
-    return entryOf(certificates, node.log, (socket, isNode) => {
+    if (certificates === undefined) return plaintextOnly(node.log, (socket) => injector.injectConnection(socket));
+    return terminateTls(certificates, node.log, (socket, isNode) => {
       if (!isNode || nodes === undefined) return injector.injectConnection(socket);
       crowd.keep(`${socket.remoteAddress}:${socket.remotePort}`);
       nodes.injectConnection(socket);

@@ -14,9 +14,9 @@ export interface CrowdLimits {
 export type Place = "served" | "spare" | "none";
 
 /** After this long, a connection that has sent nothing, or was rejected, may be closed to free its slot. */
-const patienceMs = 1_000;
+const evictAfterMs = 1_000;
 /** The minimum interval between warnings about rejected connections. */
-const tellMs = 60_000;
+const warnIntervalMs = 60_000;
 
 /** Limits connections, so that file descriptors remain for the store and for peers. */
 export class Crowd {
@@ -26,7 +26,7 @@ export class Crowd {
   readonly #open: Map<Socket, number> = new Map();
   /** Rejected connections by remote address; they are closed when their slots are needed. */
   readonly #refused: Map<string, Socket> = new Map();
-  #toldAt = Number.NEGATIVE_INFINITY;
+  #warnedAt = Number.NEGATIVE_INFINITY;
 
   constructor(limits: CrowdLimits, log: Logger) {
     this.#limits = limits;
@@ -38,7 +38,7 @@ export class Crowd {
     const { clients, spare } = this.#limits;
     // Close idle connections that have sent nothing first.
     if (this.#open.size >= clients) this.#close(this.#open.keys(), ({ bytesRead }) => bytesRead === 0);
-    if (this.#open.size >= clients) this.#tell();
+    if (this.#open.size >= clients) this.#warn();
     if (this.#open.size >= clients + spare) this.#close(this.#refused.values(), () => true);
     if (this.#open.size >= clients + spare) return "none";
     this.#open.set(socket, performance.now());
@@ -76,20 +76,20 @@ export class Crowd {
   }
 
   /** Closes matching connections, oldest first, except recent ones. */
-  #close(sockets: Iterable<Socket>, isSuch: (socket: Socket) => boolean): void {
-    const since = performance.now() - patienceMs;
+  #close(sockets: Iterable<Socket>, matches: (socket: Socket) => boolean): void {
+    const since = performance.now() - evictAfterMs;
     for (const socket of sockets) {
       if ((this.#open.get(socket) ?? 0) > since) return;
-      if (!isSuch(socket)) continue;
+      if (!matches(socket)) continue;
       socket.destroy();
       this.#open.delete(socket);
     }
   }
 
-  #tell(): void {
+  #warn(): void {
     const now = performance.now();
-    if (now - this.#toldAt < tellMs) return;
-    this.#toldAt = now;
+    if (now - this.#warnedAt < warnIntervalMs) return;
+    this.#warnedAt = now;
     this.#log.warn(
       { connections: this.#open.size },
       "too many connections; rejecting new clients. Raise the open file limit (ulimit -n) or the memory limit",

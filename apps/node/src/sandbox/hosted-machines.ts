@@ -23,7 +23,7 @@ function hosted(facts: MachineFacts, runner: Runner): HostedMachine {
     machine,
     id,
     isForwarded,
-    bornAt: performance.now(),
+    submittedAt: performance.now(),
   });
   const change = (id: string, step: Step, isForwarded: boolean): Change<Ran> => {
     const subject = subjectOf(id, isForwarded);

@@ -2,7 +2,7 @@ import type { MachineProcess } from "./machine-process.ts";
 import type { Done, Job } from "@quorate/services/runner";
 import { type Failure, type Limits, Watchdog } from "./watchdog.ts";
 
-const looksPerPatience = 10;
+const checksPerTimeout = 10;
 
 /** A job that did not complete, because its process was killed or exited. */
 export interface Stopped {
@@ -27,7 +27,7 @@ export interface JobQueueOptions {
   /** How long to wait before the next message. */
   readonly restMs: () => number;
   /** A job that has been queued this long is not started. */
-  readonly patienceMs: number;
+  readonly queueTimeoutMs: number;
   readonly failed: (why: Failure) => void;
 }
 
@@ -36,7 +36,7 @@ export interface Client {
   /** Whether the job came from this node's own client, and so merits a second chance. */
   readonly isOwn: boolean;
   /** When it was first queued, here or in the other queue. */
-  readonly bornAt: number;
+  readonly submittedAt: number;
   /** Records that the job stopped a process. `isCertain` means that it ran alone and had its full time. */
   readonly blame: (isCertain: boolean) => void;
   /** Whether it or a similar job was killed recently, which excludes it from this queue. */
@@ -63,7 +63,7 @@ export class JobQueue {
   #isFlushing = false;
   #lateTimer: NodeJS.Timeout | undefined;
   /** The number of responses received. */
-  #heard = 0;
+  #responses = 0;
 
   constructor(options: JobQueueOptions, child: MachineProcess) {
     this.#options = options;
@@ -101,11 +101,11 @@ export class JobQueue {
 
   /** Asks the process which job is running. It may have moved on meanwhile, or be unable to answer. */
   async #exceeded(child: MachineProcess, why: Failure): Promise<void> {
-    const heard = this.#heard;
+    const heard = this.#responses;
     const index = await child.busyWith();
     // The process has exited, and that was already handled.
     if (this.#child !== child || this.#sent.length === 0) return;
-    if (this.#heard === heard || why !== "time") this.#fail(why, index);
+    if (this.#responses === heard || why !== "time") this.#fail(why, index);
     else this.#watchOver(child);
   }
 
@@ -148,14 +148,14 @@ export class JobQueue {
   /** Fails jobs that have been queued too long, even if the process hangs. */
   #dropLate(): void {
     if (this.#waiting.length === 0 || this.#lateTimer !== undefined) return;
-    const { patienceMs } = this.#options;
+    const { queueTimeoutMs } = this.#options;
     const look = (): void => {
       this.#lateTimer = undefined;
-      const oldest = performance.now() - patienceMs;
-      this.#sendAway("late", true, ({ client }) => client.bornAt <= oldest);
+      const oldest = performance.now() - queueTimeoutMs;
+      this.#sendAway("late", true, ({ client }) => client.submittedAt <= oldest);
       this.#dropLate();
     };
-    this.#lateTimer = setTimeout(look, patienceMs / looksPerPatience).unref();
+    this.#lateTimer = setTimeout(look, queueTimeoutMs / checksPerTimeout).unref();
   }
 
   #sendAway(why: Failure, wasApart: boolean, isMeant: (task: Task) => boolean): void {
@@ -167,7 +167,7 @@ export class JobQueue {
   }
 
   #answered(done: readonly Done[]): void {
-    this.#heard++;
+    this.#responses++;
     this.#watch?.heard();
     for (const each of done) {
       const [first] = this.#sent;

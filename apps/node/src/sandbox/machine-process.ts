@@ -101,7 +101,7 @@ export class MachineProcess {
 
   /** Submits jobs. The results arrive through `events`. */
   send(jobs: readonly Job[]): void {
-    this.#tell({ kind: "work", jobs });
+    this.#post({ kind: "work", jobs });
   }
 
   /** The index of the running job among the pending ones; undefined if it is unknown. */
@@ -174,7 +174,7 @@ export class MachineProcess {
         if (response.kind === "refused") fail(response.message);
         this.#hear(response);
       });
-      this.#tell({ kind: "load", files, timeoutMs, sources });
+      this.#post({ kind: "load", files, timeoutMs, sources });
     });
   }
 
@@ -190,7 +190,7 @@ export class MachineProcess {
     this.#log.warn({ err: { stack: response.error } }, message);
   }
 
-  #tell(request: Request): void {
+  #post(request: Request): void {
     // The exit event reports a dead process.
     if (this.#process.connected) this.#process.send(request, () => undefined);
   }

@@ -8,7 +8,7 @@ import { Runner, type Subject } from "./runner.ts";
 import { realClock } from "@quorate/services/testing/platform.test-support";
 
 const execFileAsync = promisify(execFile);
-const patienceMs = 60_000;
+const queueTimeoutMs = 60_000;
 const untidy = fileURLToPath(new URL("./untidy.test-support.ts", import.meta.url));
 
 describe("a process that runs machines", () => {
@@ -22,8 +22,14 @@ describe("a process that runs machines", () => {
 
   beforeAll(async () => {
     const failureLog = new FailureLog(realClock, log);
-    runner = await Runner.open({ files: [untidy], timeoutMs: patienceMs, operationMs: patienceMs, log, failureLog });
-  }, patienceMs);
+    runner = await Runner.open({
+      files: [untidy],
+      timeoutMs: queueTimeoutMs,
+      operationMs: queueTimeoutMs,
+      log,
+      failureLog,
+    });
+  }, queueTimeoutMs);
 
   it("says what is wrong with a result, whatever that leaves behind", async () => {
     const message = "an instance of Promise at state is not JSON-serializable";
@@ -55,7 +61,7 @@ describe("a process that runs machines", () => {
       const known = "it was killed recently for exceeding a limit, and is blocked for up to 10s";
       expect(messages.filter((message) => !isNew(message))).toEqual(instances.slice(1).map(() => known));
     },
-    patienceMs,
+    queueTimeoutMs,
   );
 
   it("checks inputs together, and each by itself where one of them never ends", async () => {
@@ -107,5 +113,5 @@ describe("a process that runs machines", () => {
 });
 
 function subjectOf(id: string): Subject {
-  return { machine: "untidy", id, isForwarded: false, bornAt: performance.now() };
+  return { machine: "untidy", id, isForwarded: false, submittedAt: performance.now() };
 }

@@ -2,7 +2,7 @@ import type { Logger } from "../base/log.ts";
 import { formatDurationMs } from "@quorate/services/values";
 import type { FailureLog, RunnerRejection, RunnerResult, Start } from "@quorate/services/internal";
 import type { Checked, CheckedText, Done, Job, MachineFacts, Step } from "@quorate/services/runner";
-import { Checks } from "./input-checks.ts";
+import { InputChecks } from "./input-checks.ts";
 import { MachineProcess, type Loaded, memoryBytesMax } from "./machine-process.ts";
 import { JobQueue, type Stopped } from "./job-queue.ts";
 import { Quarantine, type Try } from "./quarantine.ts";
@@ -15,7 +15,7 @@ export interface Subject {
   readonly id: string;
   readonly isForwarded: boolean;
   /** When the request was made. */
-  readonly bornAt: number;
+  readonly submittedAt: number;
 }
 
 /** The limits of one transition. */
@@ -49,8 +49,8 @@ export class Runner {
   readonly #suspects = new Quarantine();
   readonly #failureLog: FailureLog;
   /** A failed batch blames no input; each is then checked alone. */
-  readonly #checks = new Checks(async (machine, steps, bornAt) => {
-    const client = { isOwn: false, bornAt, blame: () => undefined, isSuspect: () => false };
+  readonly #checks = new InputChecks(async (machine, steps, submittedAt) => {
+    const client = { isOwn: false, submittedAt, blame: () => undefined, isSuspect: () => false };
     const done = await this.#shared.do({ kind: "check", machine, steps }, client);
     return done.kind === "checked" ? done.results : [];
   });
@@ -73,7 +73,7 @@ export class Runner {
         limits: { ...limits, silentMs: 0.3 * operationMs },
         jobsMax: 1,
         messagesMax: 1,
-        patienceMs: 0.5 * operationMs,
+        queueTimeoutMs: 0.5 * operationMs,
         start: another,
         restMs: () => waste.restMs,
         failed: (why) => waste.add(why === "time" ? limits.cpuMs : 0),
@@ -85,7 +85,7 @@ export class Runner {
         limits: sharedLimits,
         jobsMax: 512,
         messagesMax: 2,
-        patienceMs: operationMs,
+        queueTimeoutMs: operationMs,
         start: () => this.#apart.handOver() ?? another(),
         trade: (child, sent) => this.#apart.trade(child, sent),
         restMs: () => 0,
@@ -107,9 +107,9 @@ export class Runner {
 
   /** Validates an input against its transition's schema. */
   async check(subject: Subject, step: Step): Promise<CheckedText | RunnerRejection> {
-    const { machine, bornAt } = subject;
+    const { machine, submittedAt } = subject;
     const result =
-      (this.isSuspect(subject, step) ? undefined : await this.#checks.do(machine, step, bornAt)) ??
+      (this.isSuspect(subject, step) ? undefined : await this.#checks.do(machine, step, submittedAt)) ??
       (await this.#checkByItself(subject, step));
     return result === 0 ? { kind: "ok", input: step[1] ?? undefined } : result;
   }
@@ -143,20 +143,20 @@ export class Runner {
       const [step, ...others] = steps;
       if (isCertain && step !== undefined && others.length === 0) this.#suspects.bar(tryOf(job, step));
     };
-    const { bornAt, isForwarded } = subject;
-    const done = await this.#shared.do(job, { isOwn: !isForwarded, bornAt, blame, isSuspect });
+    const { submittedAt, isForwarded } = subject;
+    const done = await this.#shared.do(job, { isOwn: !isForwarded, submittedAt, blame, isSuspect });
     return done.kind === "stopped" && !done.wasApart ? undefined : done;
   }
 
   /** Runs the job in isolation, unless it is blocked. */
-  async #alone({ bornAt }: Subject, job: Job, step: Step): Promise<Done | Stopped> {
+  async #alone({ submittedAt }: Subject, job: Job, step: Step): Promise<Done | Stopped> {
     const tried = tryOf(job, step);
     const isSuspect = (): boolean => this.#suspects.isBarred(tried);
     if (isSuspect()) return { kind: "stopped", why: "barred", wasApart: true };
     const blame = (isCertain: boolean): void => {
       if (isCertain) this.#suspects.bar(tried);
     };
-    return await this.#apart.do(job, { isOwn: true, bornAt, blame, isSuspect });
+    return await this.#apart.do(job, { isOwn: true, submittedAt, blame, isSuspect });
   }
 
   #cleared(

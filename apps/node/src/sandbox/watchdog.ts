@@ -14,11 +14,11 @@ export interface Limits {
 }
 
 /** How often a busy process is checked. */
-const lookMs = 20;
+const checkMs = 20;
 /** The most time that one check accounts for. On a busy host checks are far apart, and one sample proves little. */
 const awakeMsMax = 100;
 /** Memory is checked periodically even if every job is short, because jobs can leak. */
-const looksPerMemory = 50;
+const checksPerMemoryCheck = 50;
 
 /** Monitors a busy machine process from the node's thread, which machine code cannot block. */
 export class Watchdog {
@@ -39,7 +39,7 @@ export class Watchdog {
     this.#child = child;
     this.#limits = limits;
     this.#exceeded = exceeded;
-    this.#timer = setInterval(() => this.#look(), lookMs).unref();
+    this.#timer = setInterval(() => this.#look(), checkMs).unref();
   }
 
   /** Resets the limits after a response. */
@@ -62,7 +62,7 @@ export class Watchdog {
     // If this process was paused, the child may have been too.
     const awakeMs = Math.min(passedMs, awakeMsMax);
     this.#silentMs += awakeMs;
-    if (this.#silentMs <= lookMs && ++this.#looks % looksPerMemory !== 0) return;
+    if (this.#silentMs <= checkMs && ++this.#looks % checksPerMemoryCheck !== 0) return;
     const usage = this.#child.usage();
     if (usage !== undefined && usage.bytes > memoryBytesMax) return this.#end("memory");
     this.#usedMs ??= usage?.cpuMs;

@@ -4,7 +4,7 @@ import type { TransportEvent } from "@quorate/transport-grpc";
 import type { Logger } from "../base/log.ts";
 
 /** How long a stream must stay up or down before that is logged, so that quick reconnects are not. */
-const newsMs = 1_000;
+const debounceMs = 1_000;
 
 /** Tracks the peer streams for the log and the metrics. */
 export class PeerWatch {
@@ -46,7 +46,7 @@ export class PeerWatch {
     else this.#up.delete(address);
     const reason = kind === "peer-down" ? event.reason : undefined;
     clearTimeout(this.#looks.get(address));
-    this.#looks.set(address, setTimeout(() => this.#tell(address, reason), newsMs).unref());
+    this.#looks.set(address, setTimeout(() => this.#logChange(address, reason), debounceMs).unref());
   }
 
   /** Whether the stream to each other member is up, by address. */
@@ -54,7 +54,7 @@ export class PeerWatch {
     return othersIn(status).map(({ address }) => [address, this.#up.has(address)]);
   }
 
-  #tell(address: string, reason: string | undefined): void {
+  #logChange(address: string, reason: string | undefined): void {
     this.#looks.delete(address);
     const member = othersIn(this.#status()).find((other) => other.address === address);
     const isLost = member !== undefined && !this.#up.has(address);

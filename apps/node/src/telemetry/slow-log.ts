@@ -56,8 +56,8 @@ export class SlowLog {
   readonly #status: () => ReplicaStatus | undefined;
   readonly #steps: RecentSteps;
   readonly #syncs: Sync[] = [];
-  readonly #operations: Minute<SlowFacts>;
-  readonly #disk: Minute<{ readonly tookMs: number }>;
+  readonly #operations: MinuteSummary<SlowFacts>;
+  readonly #disk: MinuteSummary<{ readonly tookMs: number }>;
 
   constructor(options: {
     readonly slowMs: number;
@@ -77,10 +77,10 @@ export class SlowLog {
       onStep: (step) => this.#steps.add(step),
     };
     const more = (count: number): string => `${count} more took over ${slowMs} ms in the last minute; the slowest:`;
-    this.#operations = new Minute((facts, count) => {
-      this.#log.warn(facts, `slow operation: ${count === 0 ? "" : `${more(count)} `}${inWords(facts)}`);
+    this.#operations = new MinuteSummary((facts, count) => {
+      this.#log.warn(facts, `slow operation: ${count === 0 ? "" : `${more(count)} `}${describeLatency(facts)}`);
     });
-    this.#disk = new Minute(({ tookMs }, count) => {
+    this.#disk = new MinuteSummary(({ tookMs }, count) => {
       const ms = Math.round(tookMs);
       this.#log.warn({ syncMs: ms }, `slow disk: ${count === 0 ? "an fsync took" : more(count)} ${ms} ms`);
     });
@@ -129,21 +129,21 @@ export function namesIn(status: ReplicaStatus | undefined, own: string = ownName
 }
 
 /** Reports the first event immediately, then the count and the slowest of the events in each following minute. */
-class Minute<Thing> {
-  readonly #tell: (thing: Thing, more: number) => void;
+class MinuteSummary<Entry> {
+  readonly #report: (entry: Entry, more: number) => void;
   #isQuiet = false;
   #count = 0;
-  #slowest: Thing | undefined;
+  #slowest: Entry | undefined;
   #slowestMs = 0;
 
-  constructor(tell: (thing: Thing, more: number) => void) {
-    this.#tell = tell;
+  constructor(report: (entry: Entry, more: number) => void) {
+    this.#report = report;
   }
 
   /** Calls `look` only for an event that may be reported, so that logging adds little load when everything is slow. */
-  add(tookMs: number, look: () => Thing): void {
+  add(tookMs: number, look: () => Entry): void {
     if (!this.#isQuiet) {
-      this.#tell(look(), 0);
+      this.#report(look(), 0);
       return this.#beQuiet();
     }
     this.#count++;
@@ -165,7 +165,7 @@ class Minute<Thing> {
     this.#slowestMs = 0;
     this.#count = 0;
     if (slowest === undefined) return;
-    this.#tell(slowest, count);
+    this.#report(slowest, count);
     this.#beQuiet();
   }
 }
@@ -180,7 +180,7 @@ const parts = [
   ["transactionMs", "blocked by a transaction"],
 ] as const satisfies readonly (readonly [keyof SlowFacts, string])[];
 
-function inWords(facts: SlowFacts): string {
+function describeLatency(facts: SlowFacts): string {
   const spent = parts
     .map(([part, words]) => ({ ms: facts[part] ?? 0, words }))
     .filter(({ ms }) => ms > 0)

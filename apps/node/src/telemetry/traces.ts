@@ -118,11 +118,11 @@ export class Traces implements Tracing {
     served.span.setAttribute("quorate.register", key);
     const cameAtMs = Date.now() - tookMs;
     const own = this.#steps.of(key).filter((step) => isPartOf(step, cameAtMs));
-    for (const step of own) this.#tell(step, served.context, nameOf);
+    for (const step of own) this.#recordStep(step, served.context, nameOf);
   }
 
   /** Peers create no spans, so their response times are recorded here. */
-  #tell(
+  #recordStep(
     { step, tookMs, endedAtMs, answers = [] }: EndedStep,
     parent: Context,
     nameOf: (store: string) => string,

@@ -4,7 +4,7 @@ import * as v from "valibot";
 export const newestFormat = 1;
 
 /** The start of every backup, which identifies the file type. */
-export const firstWords = "quorate backup ";
+export const magic = "quorate backup ";
 
 /** The identity of a backup. Times are ISO 8601 in UTC. */
 export interface Named {

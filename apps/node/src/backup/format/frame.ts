@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import { firstWords, newestFormat } from "./about.ts";
+import { magic, newestFormat } from "./about.ts";
 import { BackupError, cutShort, damaged } from "./problem.ts";
 
 /**
@@ -27,7 +27,7 @@ export interface Frame {
   readonly bytes: Buffer;
 }
 
-export const firstLine: Buffer = Buffer.from(`${firstWords}${newestFormat}\n`);
+export const firstLine: Buffer = Buffer.from(`${magic}${newestFormat}\n`);
 
 /** Encodes the frames of one backup, in order. */
 export class FrameWriter {
@@ -68,18 +68,18 @@ export async function* framesIn(chunks: AsyncIterable<Uint8Array>): AsyncGenerat
 async function firstLineIn(input: Input): Promise<Buffer> {
   const line = await input.line(lineBytesMax);
   const text = line.toString("latin1");
-  const [, format, end] = /^(\d{1,9})(\n?)$/.exec(text.slice(firstWords.length)) ?? [];
-  if (text.startsWith(firstWords) && format !== undefined && end !== "") {
+  const [, format, end] = /^(\d{1,9})(\n?)$/.exec(text.slice(magic.length)) ?? [];
+  if (text.startsWith(magic) && format !== undefined && end !== "") {
     if (Number(format) <= newestFormat) return line;
     const what = `the backup has format ${format}, but this release reads only up to format ${newestFormat}`;
     throw new BackupError("NEWER_FORMAT", what, "use the release that wrote it, or a later one");
   }
-  if (text.startsWith(firstWords) && text.endsWith("\r\n")) {
+  if (text.startsWith(magic) && text.endsWith("\r\n")) {
     throw damaged(
       "its line endings were converted, probably by a terminal (ssh -t, docker -t) or a text-mode transfer",
     );
   }
-  const isBeginning = firstWords.startsWith(text) || (text.startsWith(firstWords) && end === "");
+  const isBeginning = magic.startsWith(text) || (text.startsWith(magic) && end === "");
   if (line.length > 0 && isBeginning) throw cutShort("in the middle of its first line");
   const what = line.length === 0 ? "the file is empty" : "the file is not a quorate backup";
   throw new BackupError("NOT_A_BACKUP", what, "pass a file written by `quorate backup save` or `quorate rescue`");

@@ -10,7 +10,7 @@ export type Judgement =
   | { readonly kind: "refused"; readonly why: string };
 
 /** The certificate that a caller presented, and its verification result. */
-export interface Showing {
+export interface PresentedCertificate {
   readonly certificate: X509Certificate | undefined;
   /** Whether the certificate is signed by the trusted CA and currently valid. */
   readonly isAuthorized: boolean;
@@ -23,7 +23,7 @@ const serverAuth = "1.3.6.1.5.5.7.3.1";
 
 /** Verifies a client's certificate. */
 export function judgeClient(
-  shown: Showing,
+  shown: PresentedCertificate,
   { authorities }: Pick<Identity, "authorities">,
   mustShow: boolean,
 ): Judgement {
@@ -34,7 +34,7 @@ export function judgeClient(
 
 /** Verifies a caller that connects as a peer. */
 export function judgePeer(
-  shown: Showing,
+  shown: PresentedCertificate,
   { authorities }: Pick<Identity, "authorities">,
   allowedNames: readonly string[] | undefined,
 ): Judgement {
@@ -61,7 +61,7 @@ function whyNoServer(certificate: X509Certificate): string | undefined {
   return hostsOf(certificate).length > 0 ? undefined : "has no subject alternative names";
 }
 
-function judge({ certificate, isAuthorized, problem }: Showing, authorities: string): Judgement {
+function judge({ certificate, isAuthorized, problem }: PresentedCertificate, authorities: string): Judgement {
   return isAuthorized ? welcome : refused(refusal(problem, { certificate, authorities, now: new Date() }));
 }
 
@@ -70,7 +70,7 @@ function refused(why: string): Judgement {
 }
 
 /** The certificate of the remote end of a connection. */
-export function showingOf(socket: TLSSocket): Showing {
+export function presentedBy(socket: TLSSocket): PresentedCertificate {
   return {
     certificate: socket.getPeerX509Certificate(),
     isAuthorized: socket.authorized,

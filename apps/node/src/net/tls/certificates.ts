@@ -20,7 +20,7 @@ import { authorityEndsSoon, endsSoon } from "./expiry.ts";
 const fileFlags = { certFile: "cert-file", keyFile: "key-file", trustedCaFile: "trusted-ca-file" } as const;
 
 /** How often the files are checked for changes. */
-const lookMs = 1_000;
+const pollMs = 1_000;
 
 /** A node's current certificates, reloaded when their files change. */
 export class Certificates {
@@ -43,7 +43,7 @@ export class Certificates {
     this.#log = log;
     this.#now = this.#read();
     this.#authorities = authoritiesInUse(this.#now);
-    this.#tellTimes();
+    this.#warnOfExpiry();
   }
 
   get now(): Identities {
@@ -60,7 +60,7 @@ export class Certificates {
     let isOver = this.#files.length === 0;
     let cancel = (): void => undefined;
     const again = (): void => {
-      if (!isOver) cancel = clock.after(lookMs, () => void this.#look().then(again));
+      if (!isOver) cancel = clock.after(pollMs, () => void this.#look().then(again));
     };
     again();
     return () => {
@@ -70,7 +70,7 @@ export class Certificates {
   }
 
   async #look(): Promise<void> {
-    this.#tellTimes();
+    this.#warnOfExpiry();
     const stamps = await this.#stampsOfFiles();
     if (stamps === this.#stamps) return;
     let found: Identities;
@@ -160,7 +160,7 @@ export class Certificates {
   }
 
   /** Warns about expiry here, where the certificate can be renewed; other nodes only see failed handshakes. */
-  #tellTimes(): void {
+  #warnOfExpiry(): void {
     const now = new Date();
     for (const { certificate, origin } of [...this.#own(), ...this.#authorities]) {
       const [from, to] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];

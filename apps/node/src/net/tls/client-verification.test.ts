@@ -10,7 +10,7 @@ import { afterAll, beforeAll, beforeEach, expect, it, vi } from "vitest";
 import { systemClock } from "@quorate/transport-grpc/system";
 import { Certificates } from "./certificates.ts";
 import { encryptWith } from "./dial.ts";
-import { entryOf } from "./http2-listener.ts";
+import { terminateTls } from "./http2-listener.ts";
 import { writeCertificates } from "./issuing.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-door-"));
@@ -46,7 +46,7 @@ beforeAll(async () => {
   certificates = certificatesOf("n1");
   const log = pino({ base: null }, { write: (line: string) => void lines.push(line) });
   // Says who was let in, as an HTTP/2 server would say its first word.
-  const enter = entryOf(certificates, log, (socket: TLSSocket, isNode) => {
+  const enter = terminateTls(certificates, log, (socket: TLSSocket, isNode) => {
     socket.on("error", () => undefined);
     socket.write(isNode ? "a node" : "a client");
   });

@@ -3,12 +3,12 @@ import type { Socket } from "node:net";
 import { type SecureContextOptions, type Server, type TLSSocket, type TlsOptions, createSecureContext } from "node:tls";
 import { isolated } from "../isolate.ts";
 import type { Logger } from "../../base/log.ts";
-import { type Judgement, judgeClient, judgePeer, showingOf } from "./callers.ts";
+import { type Judgement, judgeClient, judgePeer, presentedBy } from "./callers.ts";
 import type { Certificates } from "./certificates.ts";
 import { whyFailed } from "./failures.ts";
 import { byFirstByte, refusePlain } from "./first-byte.ts";
 import { peerServerName } from "./names.ts";
-import { Refusals } from "./rejection-log.ts";
+import { RejectionLog } from "./rejection-log.ts";
 
 /** How long a handshake may take. */
 const handshakeMs = 10_000;
@@ -35,7 +35,7 @@ export function doorOf({ certificates, log, protocols, takesPeers }: DoorOptions
   const mustShow = settings.clients.certAuth;
   const { clients: first, peers: firstPeers } = certificates.now;
   const asksPeers = takesPeers && firstPeers.authorities !== undefined;
-  const refusals = new Refusals(log);
+  const rejections = new RejectionLog(log);
   /** Recorded during the handshake, because a rejected socket is closed before the error is reported. */
   const shown = new WeakMap<TLSSocket, { readonly certificate: X509Certificate | undefined; readonly from: string }>();
   const peerContext = () => createSecureContext(certificates.now.peers.server);
@@ -58,10 +58,10 @@ export function doorOf({ certificates, log, protocols, takesPeers }: DoorOptions
 
   const judge = (socket: TLSSocket): Judgement => {
     const { clients, peers: others } = certificates.now;
-    const showing = showingOf(socket);
+    const presented = presentedBy(socket);
     return isPeer(socket)
-      ? judgePeer(showing, others, settings.peers.allowedNames)
-      : judgeClient(showing, clients, mustShow);
+      ? judgePeer(presented, others, settings.peers.allowedNames)
+      : judgeClient(presented, clients, mustShow);
   };
 
   return {
@@ -69,14 +69,19 @@ export function doorOf({ certificates, log, protocols, takesPeers }: DoorOptions
     guard(server) {
       trustIntermediates(server, first.server);
       const plain = (socket: Socket): void => {
-        refusals.tell(socket.remoteAddress, "the client sent plaintext to a TLS port; use https:// instead of http://");
+        rejections.report(
+          socket.remoteAddress,
+          "the client sent plaintext to a TLS port; use https:// instead of http://",
+        );
         refusePlain(socket);
       };
-      before<Socket>(server, "connection", log, (socket, goOn) => byFirstByte(socket, log, { secure: goOn, plain }));
-      before<TLSSocket>(server, "secureConnection", log, (socket, goOn) => {
+      before<Socket>(server, "connection", log, (socket, proceed) =>
+        byFirstByte(socket, log, { secure: proceed, plain }),
+      );
+      before<TLSSocket>(server, "secureConnection", log, (socket, proceed) => {
         const judgement = judge(socket);
-        if (judgement.kind === "welcome") return goOn(socket);
-        refusals.tell(socket.remoteAddress, judgement.why);
+        if (judgement.kind === "welcome") return proceed(socket);
+        rejections.report(socket.remoteAddress, judgement.why);
         socket.destroy();
       });
       // The HTTP server's own listener would send a response before the handshake has finished.
@@ -87,7 +92,7 @@ export function doorOf({ certificates, log, protocols, takesPeers }: DoorOptions
         const failed = { code: error.code, problem: authorizationError?.toString(), certificate };
         const { clients, peers: others } = certificates.now;
         const why = whyFailed(failed, isPeer(socket) ? others : clients);
-        if (why !== undefined) refusals.tell(from ?? socket.remoteAddress, why);
+        if (why !== undefined) rejections.report(from ?? socket.remoteAddress, why);
       };
       server.on("tlsClientError", (error, socket) => isolated(log, () => report(error, socket))(socket));
       certificates.onRenewal(() => {
@@ -116,18 +121,18 @@ export function isPeer(socket: TLSSocket): boolean {
   return socket.servername === peerServerName;
 }
 
-/** Runs `look` before the server's own listeners, which receive the connection only if it calls `goOn`. */
+/** Runs `look` before the server's own listeners, which receive the connection only if it calls `proceed`. */
 function before<Each extends Socket>(
   server: Server,
   event: string,
   log: Logger,
-  look: (each: Each, goOn: (each: Each) => void) => void,
+  look: (each: Each, proceed: (each: Each) => void) => void,
 ): void {
   const listeners = server.listeners(event);
-  const goOn = (each: Each): void => listeners.forEach((listener) => listener.call(server, each));
+  const proceed = (each: Each): void => listeners.forEach((listener) => listener.call(server, each));
   server.removeAllListeners(event);
   server.on(
     event,
-    isolated(log, (each: Each) => look(each, goOn)),
+    isolated(log, (each: Each) => look(each, proceed)),
   );
 }

@@ -2,19 +2,19 @@ import type { Server } from "node:http";
 import type { Socket } from "node:net";
 import { isolated } from "../isolate.ts";
 import type { Logger } from "../../base/log.ts";
-import { Refusals } from "./rejection-log.ts";
+import { RejectionLog } from "./rejection-log.ts";
 
 /** The first byte of a TLS handshake, which no text protocol starts with. */
 const handshake = 22;
 
 /** The handlers for TLS and plaintext connections. */
-export interface Ways {
+export interface ProtocolHandlers {
   readonly secure: (socket: Socket) => void;
   readonly plain: (socket: Socket) => void;
 }
 
 /** Peeks at the first byte and passes the connection to the matching handler. */
-export function byFirstByte(socket: Socket, log: Logger, { secure, plain }: Ways): void {
+export function byFirstByte(socket: Socket, log: Logger, { secure, plain }: ProtocolHandlers): void {
   // A client that disconnects before sending anything is not an error.
   socket.on("error", () => undefined);
   // Otherwise the connection would stay half open.
@@ -33,17 +33,17 @@ const noTls = "the client used TLS on a plaintext port; use http:// instead of h
 
 /** Logs TLS connections to a plaintext HTTP server, which sends the response itself. */
 export function tellOfTls(server: Server, log: Logger): void {
-  const refusals = new Refusals(log);
+  const rejections = new RejectionLog(log);
   server.on("clientError", ({ rawPacket }: Error & { readonly rawPacket?: Buffer }, socket) => {
-    if (rawPacket?.[0] === handshake) refusals.tell((socket as Socket).remoteAddress, noTls);
+    if (rawPacket?.[0] === handshake) rejections.report((socket as Socket).remoteAddress, noTls);
   });
 }
 
 /** Passes plaintext connections on, and rejects and logs TLS connections. */
-export function plainly(log: Logger, handOn: (socket: Socket) => void): (socket: Socket) => void {
-  const refusals = new Refusals(log);
+export function plaintextOnly(log: Logger, handOn: (socket: Socket) => void): (socket: Socket) => void {
+  const rejections = new RejectionLog(log);
   const secure = (socket: Socket): void => {
-    refusals.tell(socket.remoteAddress, noTls);
+    rejections.report(socket.remoteAddress, noTls);
     // Any plaintext response tells a TLS client that the port does not use TLS.
     refusePlain(socket, "this port speaks no TLS: write http:// instead of https://\n");
   };

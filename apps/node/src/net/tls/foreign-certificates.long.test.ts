@@ -8,7 +8,7 @@ import { testNodes } from "../../embedded/cluster.test-support.ts";
 import type { OpenTls } from "../../embedded/tls.ts";
 import { tlsOf } from "../../start/settings/tls.ts";
 import { Certificates } from "./certificates.ts";
-import { entryOf } from "./http2-listener.ts";
+import { terminateTls } from "./http2-listener.ts";
 import { type TestCertificate, testPki } from "./pki.test-support.ts";
 
 function tlsWith({ certFile, keyFile }: TestCertificate, ca: TestCertificate): OpenTls {
@@ -42,7 +42,7 @@ it("closes only the connection whose handler throws", async () => {
   const log = pino({}, { write: (line: string) => void lines.push(line) });
   const certificates = new Certificates(tlsOf({ "cert-file": certFile, "key-file": keyFile }), undefined, log);
   let connections = 0;
-  const enter = entryOf(certificates, log, (socket) => {
+  const enter = terminateTls(certificates, log, (socket) => {
     if (++connections === 1) throw new TypeError("a bug in the handler");
     socket.on("error", () => undefined).end("hello");
   });

@@ -5,7 +5,7 @@ import type { Certificates } from "./certificates.ts";
 import { doorOf, isPeer } from "./client-verification.ts";
 
 /** Terminates TLS for HTTP/2, and passes verified connections on. */
-export function entryOf(
+export function terminateTls(
   certificates: Certificates,
   log: Logger,
   handOn: (socket: TLSSocket, isNode: boolean) => void,

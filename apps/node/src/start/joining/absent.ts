@@ -3,7 +3,7 @@ import type { NodeId } from "@quorate/membership";
 import type { Logger } from "../../base/log.ts";
 import { PeerRequestError, type PeerClient } from "./peer-client.ts";
 
-const lookMs = 1_000;
+const pollMs = 1_000;
 
 /** Logs the unreachable nodes of a list whenever that set changes. Runs until the signal is aborted. */
 export async function tellAbsent(
@@ -18,7 +18,7 @@ export async function tellAbsent(
     if (names !== said && names !== "")
       log.info({ because: absent.map(({ reason }) => reason) }, `waiting for ${names} to start`);
     said = names;
-    await sleep(lookMs, undefined, { signal });
+    await sleep(pollMs, undefined, { signal });
   }
 }
 

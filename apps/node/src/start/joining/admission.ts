@@ -10,7 +10,7 @@ import { type Bootstrap, selfOf } from "./context.ts";
 const retryMaxMs = 2_000;
 
 /** Reasons that no retry can fix. */
-const hopeless: ReadonlySet<string> = new Set(["INVALID_ARGUMENT", "CLUSTER_ID_MISMATCH", "NOT_GRPC"]);
+const permanentReasons: ReadonlySet<string> = new Set(["INVALID_ARGUMENT", "CLUSTER_ID_MISMATCH", "NOT_GRPC"]);
 
 /**
  * Asks the given nodes in turn to add this one, retrying until one succeeds. Rejects with a StartRefusal on a permanent
@@ -68,7 +68,7 @@ async function askOnce(peer: PeerClient, self: Self, options: StartOptions, log:
     return "admitted";
   } catch (error) {
     if (!(error instanceof PeerRequestError)) throw error;
-    if (error.reason !== undefined && hopeless.has(error.reason)) {
+    if (error.reason !== undefined && permanentReasons.has(error.reason)) {
       throw new StartRefusal(ExitCode.error, error.reason, `${self.name} cannot join the cluster: ${error.message}`);
     }
     if (error.reason !== "UNAUTHENTICATED") return error.message;

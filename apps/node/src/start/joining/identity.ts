@@ -2,7 +2,7 @@ import type { MemberListResponseReceived, MemberReceived } from "@quorate/protos
 import { ExitCode } from "../../base/exit-code.ts";
 import { formatSizeBytes, formatUrl } from "@quorate/services/values";
 import { type StartOptions, readOptions } from "../settings/options.ts";
-import { wordsOf } from "../settings/tls.ts";
+import { tlsArguments } from "../settings/tls.ts";
 import { StartRefusal } from "../../base/start-refusal.ts";
 
 /** The identity of this node in a cluster. */
@@ -71,7 +71,7 @@ function startCommandLine(self: Self, options: StartOptions): string {
   if (self.address !== formatUrl(options.listen)) words.push("--advertise-url", self.address);
   for (const file of options.machineFiles) words.push("--machines", file);
   if (options.insecure) words.push("--insecure");
-  words.push(...wordsOf(options.tls));
+  words.push(...tlsArguments(options.tls));
   if (options.allowedHosts.length > 0) words.push("--allowed-hosts", options.allowedHosts.join(","));
   if (options.corsOrigins.length > 0) words.push("--cors", options.corsOrigins.join(","));
   const usual = tuning(readOptions(new Map()));

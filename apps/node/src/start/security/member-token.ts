@@ -9,7 +9,7 @@ import { type Services, hashOf, newToken, operator, updateUsers } from "@quorate
 
 const fileName = "quorate-pass";
 /** The retry interval while there is no quorum. */
-const againMs = 1_000;
+const retryMs = 1_000;
 
 /** The member token in a data directory; undefined if authentication has never been enabled. */
 export async function passIn(directory: string): Promise<string | undefined> {
@@ -30,7 +30,8 @@ export function introduceSelf(node: Services, directory: string): void {
     isTrying = true;
     try {
       const { store, configuration, stage } = node.replica().status();
-      const pass = (await passIn(directory)) ?? (await keepPass(directory, access.pass ?? newToken(node.random)));
+      const pass =
+        (await passIn(directory)) ?? (await saveMemberToken(directory, access.pass ?? newToken(node.random)));
       access.pass = pass;
       const isKnown = users.nodes?.some((each) => each.store === store && each.hash === hashOf(pass)) === true;
       if (!isKnown && stage.kind === "member" && configuration !== undefined) {
@@ -40,11 +41,11 @@ export function introduceSelf(node: Services, directory: string): void {
       }
       isTrying = false;
       // The node may be about to become a member.
-      if (!isKnown && stage.kind !== "member") clock.after(againMs, () => void look());
+      if (!isKnown && stage.kind !== "member") clock.after(retryMs, () => void look());
     } catch (error) {
       log.debug({ err: error }, "failed to register this node's member token; retrying");
       isTrying = false;
-      clock.after(againMs, () => void look());
+      clock.after(retryMs, () => void look());
     }
   };
   access.pass ??= newToken(node.random);
@@ -52,7 +53,7 @@ export function introduceSelf(node: Services, directory: string): void {
   void look();
 }
 
-async function keepPass(directory: string, pass: string): Promise<string> {
+async function saveMemberToken(directory: string, pass: string): Promise<string> {
   await writeSmallFile(join(directory, fileName), `${pass}\n`, { mode: 0o600 });
   return pass;
 }

@@ -31,7 +31,7 @@ export interface BootstrapFlags {
 }
 
 /** The four bootstrap modes, for error messages. */
-const wordsHelp =
+const modesHelp =
   "--form (create a new cluster), --join URL (join through a running member), --standby (wait for `quorate member add`) " +
   "or --initial-cluster n1=URL,n2=URL… (create a cluster with other nodes)";
 
@@ -60,7 +60,7 @@ export function requireBootstrapMode({
 }): void {
   if (word.kind === "wrong") throw new UsageError(word.problem);
   if (word.kind === "none") {
-    throw new UsageError(`${dataDirectory} does not belong to a cluster yet; pass one of ${wordsHelp}`);
+    throw new UsageError(`${dataDirectory} does not belong to a cluster yet; pass one of ${modesHelp}`);
   }
 }
 
@@ -79,7 +79,7 @@ export function listedUrl(word: BootstrapMode, node: NodeId | string): string | 
 
 function conflictOf(words: readonly BootstrapMode[]): string | undefined {
   if (words.length < 2) return undefined;
-  return `${words.map(({ kind }) => `--${kind}`).join(" and ")} cannot be combined; pass one of ${wordsHelp}`;
+  return `${words.map(({ kind }) => `--${kind}`).join(" and ")} cannot be combined; pass one of ${modesHelp}`;
 }
 
 function restoreProblem({ restores }: BootstrapFlags, { kind }: BootstrapMode): string | undefined {

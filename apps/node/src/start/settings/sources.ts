@@ -39,15 +39,15 @@ export function gather(commandLine: CommandLine, environment: Environment): Give
     fromFlags(commandLine),
   ]) {
     // Bootstrap flags are mutually exclusive, so one overrides all of them from a source of lower precedence.
-    if (source.some(([name, { value }]) => wordFlags.has(name) && !isNo(value))) {
-      for (const name of wordFlags) given.delete(name);
+    if (source.some(([name, { value }]) => bootstrapFlags.has(name) && !isNo(value))) {
+      for (const name of bootstrapFlags) given.delete(name);
     }
     for (const [name, value] of source) given.set(name, value);
   }
   return given;
 }
 
-const wordFlags: ReadonlySet<FlagName> = new Set(["form", "join", "standby", "initial-cluster"]);
+const bootstrapFlags: ReadonlySet<FlagName> = new Set(["form", "join", "standby", "initial-cluster"]);
 
 function isNo(value: unknown): boolean {
   return value === false || value === "false" || value === "0";

@@ -39,7 +39,7 @@ export function tlsOf(read: Read): TlsSettings {
 }
 
 /** Converts settings back to equivalent command-line arguments. */
-export function wordsOf({ clients, peers, minVersion }: TlsSettings): readonly string[] {
+export function tlsArguments({ clients, peers, minVersion }: TlsSettings): readonly string[] {
   const words = [
     [clients, "--"],
     [peers, "--peer-"],
