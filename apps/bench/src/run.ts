@@ -2,13 +2,13 @@ import type { Plan } from "./plan.ts";
 import { applicationTargets } from "./report/application-targets.ts";
 import { keepCell, keptCells, writeResult } from "./report/files.ts";
 import { findTools, machineFacts } from "./report/machine-facts.ts";
-import { chartOf } from "./report/picture.ts";
+import { chartOf } from "./report/chart.ts";
 import { resultsOf } from "./report/results.ts";
 import type { CellResult } from "./samples/sample.ts";
 import { scenarioTargets } from "./report/scenario-targets.ts";
 import { judge, type Target, throughputTargets } from "./report/targets.ts";
 import { errorText, otherText, sampleLine, throughputText, verdictText } from "./report/text.ts";
-import { createTestbed } from "./workloads/arena.ts";
+import { createTestbed } from "./workloads/testbed.ts";
 import type { Cell, Context, Tools } from "./workloads/cell.ts";
 
 const targets: readonly Target[] = [...throughputTargets, ...scenarioTargets, ...applicationTargets];

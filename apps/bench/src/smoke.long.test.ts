@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { Driver } from "./generators/driver.ts";
-import { dated } from "./generators/dated.ts";
+import { dated } from "./generators/timestamps.ts";
 import { etcdDriver } from "./generators/etcd.ts";
 import { etcd3Driver } from "./generators/etcd3.ts";
 import { keyOf } from "./generators/loops.ts";
@@ -11,7 +11,7 @@ import { startWatchers } from "./generators/watchers.ts";
 import { findTools } from "./report/machine-facts.ts";
 import type { Sample } from "./samples/sample.ts";
 import { applicationCell, applications } from "./workloads/applications.ts";
-import { type Testbed, createTestbed, endpointsOf } from "./workloads/arena.ts";
+import { type Testbed, createTestbed, endpointsOf } from "./workloads/testbed.ts";
 import type { Context } from "./workloads/cell.ts";
 import { contendersFor } from "./workloads/contenders.ts";
 import { throughputCell } from "./workloads/throughput.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Phase } from "./account.ts";
+import type { Phase } from "./statistics.ts";
 import { type Check, checkAgreement, checkIncrements, checkLaunches, checkLoad, checkMembers } from "./checks.ts";
 import type { SentIncrements } from "./load.ts";
 import type { CounterState } from "./machines/counter.ts";

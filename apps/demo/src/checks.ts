@@ -1,4 +1,4 @@
-import type { Phase } from "./account.ts";
+import type { Phase } from "./statistics.ts";
 import { contains, type Intervals, size } from "./intervals.ts";
 import type { SentIncrements } from "./load.ts";
 import type { CounterState } from "./machines/counter.ts";

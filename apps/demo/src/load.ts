@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError } from "@quorate/client";
-import type { Statistics } from "./account.ts";
+import type { Statistics } from "./statistics.ts";
 import counter from "./machines/counter.ts";
 import icbm from "./machines/icbm.ts";
 

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { Phase } from "./account.ts";
+import type { Phase } from "./statistics.ts";
 import { checkLine, phaseLine, totals, writeReport } from "./report.ts";
 
 const PHASES: readonly Phase[] = [

@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
-import type { Phase } from "./account.ts";
+import type { Phase } from "./statistics.ts";
 import type { Check } from "./checks.ts";
 import type { RunResult } from "./scenario.ts";
 

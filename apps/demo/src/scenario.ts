@@ -1,7 +1,7 @@
 import { rm } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ChangeOptions, type Client, connect } from "@quorate/client";
-import { type Statistics, createStatistics, type Phase } from "./account.ts";
+import { type Statistics, createStatistics, type Phase } from "./statistics.ts";
 import {
   type Check,
   check,
@@ -13,13 +13,13 @@ import {
   checkOrders,
 } from "./checks.ts";
 import type { Cluster } from "./cluster.ts";
-import { type LoadClients, createLoadClients, type LoadResult } from "./crew.ts";
+import { type LoadClients, createLoadClients, type LoadResult } from "./load-clients.ts";
 import { within } from "./deadline.ts";
 import { readCounters, readLaunches } from "./final-state.ts";
 import { launchId } from "./load.ts";
 import icbm from "./machines/icbm.ts";
 import { type Exit, exitInWords } from "./node-process.ts";
-import { type ExitMonitor, createExitMonitor } from "./watch.ts";
+import { type ExitMonitor, createExitMonitor } from "./exit-monitor.ts";
 
 /** The statistics and check results of a run. */
 export interface RunResult {

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { freePort, within } from "@quorate/demo";
 import type { Relays } from "../relays/relays.ts";
 import { connectEtcd, etcd, type StatusResponse } from "../etcd/api.ts";
-import { endOwned, ownedFolder, removeOwned, spawnOwned } from "./belongings.ts";
+import { endOwned, ownedFolder, removeOwned, spawnOwned } from "./cleanup.ts";
 import type { StoreCluster, StoreNode } from "./cluster.ts";
 
 export interface EtcdOptions {

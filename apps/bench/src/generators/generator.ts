@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { within } from "@quorate/demo";
-import { endOwned, own } from "../clusters/belongings.ts";
+import { endOwned, own } from "../clusters/cleanup.ts";
 import { type DriverOptions, OPERATION_MS } from "./driver.ts";
 import type { Preload, Load, LoadReport, Request, Response, Watching } from "./load.ts";
 

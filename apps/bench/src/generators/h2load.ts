@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { within } from "@quorate/demo";
-import { ownedFolder, removeOwned, spawnOwned } from "../clusters/belongings.ts";
+import { ownedFolder, removeOwned, spawnOwned } from "../clusters/cleanup.ts";
 import { type H2loadReport, parseH2load, together } from "./h2load-output.ts";
 
 /** A unary gRPC request that h2load sends repeatedly. */

@@ -4,7 +4,7 @@ import { within } from "@quorate/demo";
 import { type Driver, OPERATION_MS } from "./driver.ts";
 import type { Preload, Keys, Load, LoadReport } from "./load.ts";
 import { createRecorder, type Recorder } from "./recorder.ts";
-import { dated } from "./dated.ts";
+import { dated } from "./timestamps.ts";
 import { unreachable } from "../unreachable.ts";
 
 export interface RunningLoad {

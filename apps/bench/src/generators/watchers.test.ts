@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { dated } from "./dated.ts";
+import { dated } from "./timestamps.ts";
 import type { Driver, OnChange, Watched } from "./driver.ts";
 import { latenciesOf } from "./recorder.ts";
 import { rangesOf, startWatchers } from "./watchers.ts";

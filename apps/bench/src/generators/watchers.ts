@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { within } from "@quorate/demo";
-import { dateOf } from "./dated.ts";
+import { dateOf } from "./timestamps.ts";
 import type { Driver, Listed } from "./driver.ts";
 import type { Keys, LoadReport, Watching } from "./load.ts";
 import { keyOf } from "./loops.ts";

@@ -1,7 +1,7 @@
 import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { Level } from "level";
-import { ownedFolder, removeOwned } from "../clusters/belongings.ts";
+import { ownedFolder, removeOwned } from "../clusters/cleanup.ts";
 
 /** The batch sizes to measure. */
 export const BATCHES: readonly number[] = [64, 256, 1024];

@@ -3,7 +3,7 @@ import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Client, credentials } from "@grpc/grpc-js";
 import { within } from "@quorate/demo";
-import { endOwned, own } from "../clusters/belongings.ts";
+import { endOwned, own } from "../clusters/cleanup.ts";
 import { runH2load } from "../generators/h2load.ts";
 import { echo } from "./echo.ts";
 

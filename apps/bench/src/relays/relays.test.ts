@@ -1,6 +1,6 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { inodeIn } from "./owner.ts";
+import { inodeIn } from "./socket-owner.ts";
 import { createRelays, type Relays } from "./relays.ts";
 
 const DEADLINE_MS = 5_000;

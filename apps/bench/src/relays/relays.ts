@@ -1,6 +1,6 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
-import { forwardDelayed, type Impairment } from "./late-pipe.ts";
-import { ownerOf } from "./owner.ts";
+import { forwardDelayed, type Impairment } from "./delay-pipe.ts";
+import { ownerOf } from "./socket-owner.ts";
 
 /**
  * TCP proxies at the advertised addresses of a cluster's nodes. The source node of a connection is looked up in /proc.

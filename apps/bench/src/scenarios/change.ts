@@ -8,7 +8,7 @@ import type { Load, LoadReport } from "../generators/load.ts";
 import { latenciesOf } from "../generators/recorder.ts";
 import type { Sample } from "../samples/sample.ts";
 import { errorsIn } from "../samples/statistics.ts";
-import { endpointsOf } from "../workloads/arena.ts";
+import { endpointsOf } from "../workloads/testbed.ts";
 import type { Cell } from "../workloads/cell.ts";
 
 /** The key counts to measure. */

@@ -1,7 +1,7 @@
 import { startQuorate } from "../clusters/quorate.ts";
 import { startGenerator } from "../generators/generator.ts";
 import type { Sample } from "../samples/sample.ts";
-import { endpointsOf } from "../workloads/arena.ts";
+import { endpointsOf } from "../workloads/testbed.ts";
 import type { Cell } from "../workloads/cell.ts";
 import { loadMetrics } from "../workloads/contenders.ts";
 

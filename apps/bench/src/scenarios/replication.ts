@@ -4,7 +4,7 @@ import { startQuorate } from "../clusters/quorate.ts";
 import tally from "../machines/tally.ts";
 import type { Sample } from "../samples/sample.ts";
 import { median } from "../samples/statistics.ts";
-import { endpointsOf } from "../workloads/arena.ts";
+import { endpointsOf } from "../workloads/testbed.ts";
 import type { Cell } from "../workloads/cell.ts";
 
 const LATENCIES = 300;

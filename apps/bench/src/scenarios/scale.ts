@@ -5,7 +5,7 @@ import { type Memory, memoryOf } from "../clusters/process.ts";
 import { startQuorate } from "../clusters/quorate.ts";
 import { type Generator, startGenerator } from "../generators/generator.ts";
 import type { Sample } from "../samples/sample.ts";
-import { endpointsOf } from "../workloads/arena.ts";
+import { endpointsOf } from "../workloads/testbed.ts";
 import type { Cell, Context } from "../workloads/cell.ts";
 import { loadMetrics } from "../workloads/contenders.ts";
 

@@ -1,5 +1,5 @@
 import type { Sample } from "../samples/sample.ts";
-import type { Testbed } from "./arena.ts";
+import type { Testbed } from "./testbed.ts";
 
 /** One workload with fixed parameters, measured for all of its contenders in each repetition. */
 export interface Cell {

@@ -2,7 +2,7 @@ import type { Keys } from "../generators/load.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Cell, Context } from "./cell.ts";
 import { type Contender, contendersFor, keysOf, measure, type Task } from "./contenders.ts";
-import { warmUpJit } from "./practice.ts";
+import { warmUpJit } from "./jit-warm-up.ts";
 
 export type ThroughputOperation = "put" | "get" | "modify" | "mixed" | "hot" | "list";
 

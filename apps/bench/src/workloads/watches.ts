@@ -3,7 +3,7 @@ import type { Load, LoadReport } from "../generators/load.ts";
 import { latenciesOf } from "../generators/recorder.ts";
 import type { Sample } from "../samples/sample.ts";
 import { errorsIn } from "../samples/statistics.ts";
-import { endpointsOf } from "./arena.ts";
+import { endpointsOf } from "./testbed.ts";
 import type { Cell, Context } from "./cell.ts";
 import { type Contender, contenders, keysOf, loadMetrics } from "./contenders.ts";
 

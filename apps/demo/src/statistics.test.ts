@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { createStatistics } from "./account.ts";
+import { createStatistics } from "./statistics.ts";
 
 describe("the account", () => {
   it("counts operations and failures in the phase they end in", () => {

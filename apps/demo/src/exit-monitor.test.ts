@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Exit, NodeProcess } from "./node-process.ts";
-import { createExitMonitor } from "./watch.ts";
+import { createExitMonitor } from "./exit-monitor.ts";
 
 function fakeNode(name: string): { readonly node: NodeProcess; readonly end: (exit: Exit) => void } {
   const { promise, resolve } = Promise.withResolvers<Exit>();

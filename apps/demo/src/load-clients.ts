@@ -1,5 +1,5 @@
 import { type Client, connect, type QuorateError } from "@quorate/client";
-import type { Statistics } from "./account.ts";
+import type { Statistics } from "./statistics.ts";
 import type { Cluster } from "./cluster.ts";
 import { within } from "./deadline.ts";
 import { type LoadOptions, runGeneral, runIncrements, type SentIncrements } from "./load.ts";
