@@ -7,6 +7,7 @@ const joinsMax = 32;
 
 interface Joins {
   active: number;
+  succeeded: number;
   /** Starts a delayed call; in arrival order. */
   readonly delayed: Set<() => void>;
 }
@@ -20,7 +21,7 @@ export class JoinLimiter {
 
   /**
    * Runs `join` when there is room, after `limitMs`, or when the signal is aborted. Its argument tells whether other calls are
-   * delayed. If it fails, all delayed calls start, so that an outage does not fail them one batch at a time.
+   * delayed. In an outage all delayed calls start, so that they do not fail one batch at a time.
    */
   async run<Result>(
     name: string,
@@ -28,15 +29,18 @@ export class JoinLimiter {
     signal: AbortSignal | undefined,
     join: (isBusy: boolean) => Promise<Result>,
   ): Promise<Result> {
-    const joins = this.locks.get(name) ?? { active: 0, delayed: new Set() };
+    const joins = this.locks.get(name) ?? { active: 0, succeeded: 0, delayed: new Set() };
     this.locks.set(name, joins);
     if (joins.active < joinsMax || limitMs <= 0) joins.active++;
     else await admission(joins, limitMs, signal);
+    const { succeeded } = joins;
     let room = joinsMax;
     try {
-      return await join(joins.delayed.size > 0);
+      const result = await join(joins.delayed.size > 0);
+      joins.succeeded++;
+      return result;
     } catch (error) {
-      if (isTransient(error)) room = Number.POSITIVE_INFINITY;
+      if (isTransient(error) && joins.succeeded === succeeded) room = Number.POSITIVE_INFINITY;
       throw error;
     } finally {
       joins.active--;

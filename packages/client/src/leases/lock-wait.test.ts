@@ -40,7 +40,7 @@ it("waiters make one call each and share the pings, until the node freezes", asy
   await vi.advanceTimersByTimeAsync(20_000);
   expect(state).toMatchObject({ waits: [30_000, 30_000, 30_000], pings: 20, ends: [] });
   state.isFrozen = true;
-  await vi.advanceTimersByTimeAsync(2_000);
+  await vi.advanceTimersByTimeAsync(3_000);
   expect(state).toMatchObject({ ends: ["late", "late", "late"], abandoned: 3 });
   expect(vi.getTimerCount()).toBe(0);
 });
@@ -85,5 +85,8 @@ it("calls join a queue 32 at a time and in order, unless they time out, are canc
   expect(await startedAfter(500)).toEqual([32, "try", "other", "cancelled", "timed"]);
   const facts = { reason: "UNREACHABLE", outcome: "not-applied", retryable: true, code: 14 } as const;
   started.get(1)?.reject(new QuorateError("no node", facts));
+  // Call 0 succeeded while call 1 ran, so the cluster was only slow.
+  expect(await startedAfter(0)).toHaveLength(5);
+  started.get("try")?.reject(new QuorateError("no node", facts));
   expect(await startedAfter(0)).toHaveLength(72);
 });

@@ -4,7 +4,7 @@ import type { Endpoint } from "../connection/endpoint.ts";
 import type { Answer, Method } from "../connection/method.ts";
 import type { Connection } from "../connection/transport.ts";
 import { headerOf } from "../connection/unary-call.ts";
-import { heartbeatMs } from "../limits.ts";
+import { heartbeatMs, silentBeatsMax } from "../limits.ts";
 import type { CallOptions, Runner } from "../operations/runner.ts";
 import { now } from "../wait.ts";
 
@@ -72,7 +72,7 @@ async function attempt<Request, Response>(
   return isLate && answer.kind === "stopped" ? { kind: "late" } : answer;
 }
 
-/** Is told after each heartbeat interval whether the last ping is still unanswered. */
+/** Is told after each heartbeat interval whether the node has failed to answer a ping in time. */
 type Listener = (isSilent: boolean) => void;
 
 const heartbeats = new WeakMap<Connection, { readonly listeners: Set<Listener>; readonly timer: NodeJS.Timeout }>();
@@ -92,12 +92,11 @@ function watchConnection(connection: Connection, listener: Listener): () => void
 
 function startHeartbeat(connection: Connection): { readonly listeners: Set<Listener>; readonly timer: NodeJS.Timeout } {
   const listeners = new Set<Listener>();
-  let isSilent = false;
+  let beats = 0;
   const timer = setInterval(() => {
-    for (const listener of listeners) listener(isSilent);
-    if (isSilent) return;
-    isSilent = true;
-    connection.ping(() => (isSilent = false));
+    beats++;
+    for (const listener of listeners) listener(beats >= silentBeatsMax);
+    if (beats === 1) connection.ping(() => (beats = 0));
   }, heartbeatMs);
   return { listeners, timer: timer.unref() };
 }

@@ -115,6 +115,7 @@ export function createServices(options: ServicesOptions): Services {
   const health = new HealthMonitor({ ...base, access }, (isServing) => {
     options.onHealth?.(isServing);
     watchers.reach(isServing, clock.now());
+    if (!isServing) locks.lockWaiters.failOver();
   });
   const services: Services = {
     ...base,

@@ -231,7 +231,7 @@ describe("waiting", () => {
     expect(seen).toBe(2);
   });
 
-  it("a wait that can fail over ends early on a node that cannot read the lock", async () => {
+  it("a wait that can fail over ends when the node stops serving", async () => {
     const clock = new MovedClock();
     const waiters = new LockWaiters(clock, () => true);
     const failed: boolean[] = [];
@@ -239,7 +239,8 @@ describe("waiting", () => {
       const wait = { fence: 2, until: 60_000, signal: undefined, failsOver };
       waiters.wait(register, wait, () => new Promise(() => {})).catch(() => failed.push(failsOver));
     }
-    await clock.move(2_000);
+    waiters.failOver();
+    await new Promise(setImmediate);
     expect(failed).toEqual([true]);
   });
 });

@@ -16,7 +16,7 @@ export interface Wait {
   /** The time of the node's clock at which the wait ends anyway. */
   readonly until: number;
   readonly signal: AbortSignal | undefined;
-  /** The caller can continue on another node, so the wait fails early if this node cannot read the lock. */
+  /** The caller can continue on another node, so {@link LockWaiters.failOver} ends the wait. */
   readonly failsOver?: boolean;
 }
 
@@ -69,6 +69,13 @@ export class LockWaiters {
     for (const register of this.#holders.heldBy(id)) this.#locks.get(register)?.reread();
   }
 
+  /** Must be called when this node stops serving, for example without a quorum. It would miss the next handover. */
+  failOver(): void {
+    if (this.#locks.size === 0) return;
+    const error = new ServiceError("NO_QUORUM", "this node cannot serve requests; continue waiting on another node");
+    for (const awaited of this.#locks.values()) awaited.failOver(error);
+  }
+
   /** Ends all current and future waits early. */
   stop(): void {
     this.#isStopped = true;
@@ -104,7 +111,7 @@ class AwaitedLock {
   #cancelRetry: () => void = () => {};
   #reads = 0;
   #latest: { readonly number: number; readonly lock: Lock } | undefined;
-  #readingSince: number | undefined;
+  #isReading = false;
   #mustReread = false;
   #cancelCheck: () => void;
 
@@ -140,30 +147,35 @@ class AwaitedLock {
     this.#stored = fence;
     this.#owner.onHolder(holder?.lease);
     if (!hasLease) this.reread();
-    else if (this.#readingSince === undefined && this.#concernsWaiter(fence)) this.reread();
+    else if (!this.#isReading && this.#concernsWaiter(fence)) this.reread();
   }
 
   reread(): void {
     this.#mustReread = true;
-    if (this.#readingSince === undefined) void this.#readUntilCurrent();
+    if (!this.#isReading) void this.#readUntilCurrent();
   }
 
   endAll(): void {
     for (const waiter of this.#waiters) this.#end(waiter);
   }
 
+  failOver(error: ServiceError): void {
+    this.#fail(({ failsOver }) => failsOver === true, error);
+    if (!this.#isReading) this.#closeIfIdle();
+  }
+
   #end(waiter: Waiter): void {
     if (!this.#waiters.has(waiter)) return;
     const latest = this.#latest;
     // A read in flight may be about to grant the lock, so the waiter stays for its result.
-    if (latest !== undefined && latest.number > waiter.after && this.#readingSince === undefined) {
+    if (latest !== undefined && latest.number > waiter.after && !this.#isReading) {
       this.#waiters.delete(waiter);
       waiter.resolve(latest.lock);
       this.#closeIfIdle();
       return;
     }
     waiter.isDue = true;
-    if (this.#readingSince === undefined || this.#reads === waiter.after) this.reread();
+    if (!this.#isReading || this.#reads === waiter.after) this.reread();
   }
 
   #concernsWaiter(holder: number): boolean {
@@ -174,7 +186,7 @@ class AwaitedLock {
   async #readUntilCurrent(): Promise<void> {
     while (this.#mustReread && this.#waiters.size > 0) {
       const number = ++this.#reads;
-      this.#readingSince = this.#clock.now();
+      this.#isReading = true;
       this.#mustReread = false;
       try {
         this.#answer(number, await this.#owner.read());
@@ -182,7 +194,7 @@ class AwaitedLock {
         this.#fail(({ after }) => after < number, error);
       }
     }
-    this.#readingSince = undefined;
+    this.#isReading = false;
     this.#retryIfBehind();
     this.#closeIfIdle();
   }
@@ -220,10 +232,7 @@ class AwaitedLock {
 
   #check(): void {
     this.#cancelCheck = this.#clock.after(checkMs, () => this.#check());
-    if (this.#readingSince === undefined) return this.reread();
-    if (this.#clock.now() - this.#readingSince < checkMs) return;
-    const message = `this node could not read the lock within ${checkMs} ms; continue waiting on another node`;
-    this.#fail(({ failsOver }) => failsOver === true, new ServiceError("NO_QUORUM", message));
+    if (!this.#isReading) this.reread();
   }
 
   #closeIfIdle(): void {
