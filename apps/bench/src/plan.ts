@@ -2,6 +2,7 @@ import { type Arguments, matches, type Mode, UsageError } from "./arguments.ts";
 import { limitsCell } from "./limits/cell.ts";
 import { changeCell, changedKeys } from "./scenarios/change.ts";
 import { faultsCell } from "./scenarios/faults.ts";
+import { handoverCell, reclaimCell } from "./scenarios/locks.ts";
 import { membersCell } from "./scenarios/members.ts";
 import { repairCell } from "./scenarios/repair.ts";
 import { replicationCell } from "./scenarios/replication.ts";
@@ -85,6 +86,8 @@ function cellsOf(mode: Mode): readonly Cell[] {
         replicationCell(),
         wideAreaCell(),
         membersCell(),
+        handoverCell(),
+        reclaimCell(100_000),
         ...keyCounts.map(scaleCell),
         ...changedKeys.map(changeCell),
         ...[SMALL, 4 * KIBIBYTE, 256 * KIBIBYTE].flatMap((valueBytes) => [

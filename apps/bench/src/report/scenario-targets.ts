@@ -1,5 +1,6 @@
 import { changeId } from "../scenarios/change.ts";
 import { faults, faultsId } from "../scenarios/faults.ts";
+import { handoverContender, handoverId } from "../scenarios/locks.ts";
 import { membersContender, membersId } from "../scenarios/members.ts";
 import { repairId } from "../scenarios/repair.ts";
 import { scaleContender, scaleId } from "../scenarios/scale.ts";
@@ -141,6 +142,13 @@ export const scenarioTargets: readonly Target[] = [
   ...sharedTargets,
   ...manyKeysTargets,
   ...wideAreaTargets,
+  {
+    measure: "1,000 vs 50 waiters: CPU per lock handover",
+    sense: "at most",
+    required: 2,
+    unit: "x",
+    values: multiple(handoverId, [handoverContender(1_000), "handoverCpuMs"], [handoverContender(50), "handoverCpuMs"]),
+  },
   {
     measure: "10,000,000 vs 10,000 keys: put throughput",
     sense: "at least",

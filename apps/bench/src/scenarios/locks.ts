@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Client, connect } from "@quorate/client";
+import { type Client, QuorateError, connect } from "@quorate/client";
 import type { StoreCluster } from "../clusters/cluster.ts";
 import { processorSecondsOf } from "../clusters/process.ts";
 import { startQuorate } from "../clusters/quorate.ts";
@@ -7,10 +7,10 @@ import type { Sample } from "../samples/sample.ts";
 import type { Cell } from "../workloads/cell.ts";
 
 /** The queue lengths that are compared. */
-export const waiterCounts: readonly number[] = [50, 1_000];
+const waiterCounts: readonly number[] = [50, 1_000];
 
+/** The name of the handover cell. */
 export const handoverId = "locks/handover";
-export const reclaimId = "locks/reclaim";
 
 /** The name of a queue length in the results. */
 export function handoverContender(waiters: number): string {
@@ -37,8 +37,8 @@ export function handoverCell(): Cell {
         await handovers(cluster, clients, "warm-up", 70);
         for (let repetition = 1; repetition <= repetitions; repetition++) {
           for (const waiters of waiterCounts) {
-            const metrics = await handovers(cluster, clients, `handover/${repetition}/${waiters}`, waiters);
-            const sample = { contender: handoverContender(waiters), repetition, metrics, errors: {} };
+            const measured = await handovers(cluster, clients, `handover/${repetition}/${waiters}`, waiters);
+            const sample = { contender: handoverContender(waiters), repetition, ...measured };
             note(sample);
             samples.push(sample);
           }
@@ -51,7 +51,7 @@ export function handoverCell(): Cell {
 /** Acquires and releases many distinct locks, and waits until their registers are gone from every store. */
 export function reclaimCell(names: number): Cell {
   return {
-    id: reclaimId,
+    id: "locks/reclaim",
     title: `registers left after ${names} distinct locks`,
     run: ({ note, say }) =>
       withCluster(async (cluster, clients) => {
@@ -86,34 +86,37 @@ async function handovers(
   clients: readonly Client[],
   name: string,
   waiters: number,
-): Promise<Sample["metrics"]> {
+): Promise<Pick<Sample, "metrics" | "errors">> {
   const pids = [process.pid, ...cluster.nodes.map(({ pid }) => pid)];
   const marks: { readonly seconds: number; readonly atMs: number }[] = [];
   const mark = async (): Promise<void> =>
     void marks.push({ seconds: await processorSecondsOf(pids), atMs: performance.now() });
   const stop = new AbortController();
   let count = 0;
-  const contend = async (client: Client): Promise<void> => {
-    for (;;) {
-      await using _lock = await client.lock(name, { ttlMs: TTL_MS, signal: stop.signal });
-      if (count === 0) await untilQueued(cluster, name, waiters);
-      if (count === UNMEASURED_HANDOVERS || count === UNMEASURED_HANDOVERS + HANDOVERS) await mark();
-      count++;
-      if (marks.length === 2) stop.abort();
-    }
+  const errors: Record<string, number> = {};
+  const takeTurn = async (client: Client): Promise<void> => {
+    await using _lock = await client.lock(name, { ttlMs: TTL_MS, signal: stop.signal });
+    const turn = count++;
+    if (turn === 0) await untilQueued(cluster, name, waiters);
+    if (turn === UNMEASURED_HANDOVERS || turn === UNMEASURED_HANDOVERS + HANDOVERS) await mark();
+    if (marks.length === 2) stop.abort();
   };
-  await inParallel(waiters + 1, clients, (client) =>
-    contend(client).catch((error: unknown) => {
-      if (!stop.signal.aborted) throw error;
-    }),
-  );
+  const onError = (error: unknown): void => {
+    if (stop.signal.aborted) return;
+    if (!(error instanceof QuorateError && error.retryable)) throw error;
+    errors[error.reason] = (errors[error.reason] ?? 0) + 1;
+  };
+  await inParallel(waiters + 1, clients, async (client) => {
+    while (!stop.signal.aborted) await takeTurn(client).catch(onError);
+  });
   await untilQueued(cluster, name, 0);
   const [from, to] = marks;
   if (from === undefined || to === undefined) throw new Error("the measurement ended early");
-  return {
+  const metrics = {
     perSecond: (1_000 * HANDOVERS) / (to.atMs - from.atMs),
     handoverCpuMs: (1_000 * (to.seconds - from.seconds)) / HANDOVERS,
   };
+  return { metrics, errors };
 }
 
 async function untilQueued({ nodes }: StoreCluster, name: string, waiters: number): Promise<void> {
