@@ -137,7 +137,11 @@ function isAgreed<Reply>(
   answers: readonly Answer<Reply>[],
   agrees: (reply: Reply) => boolean,
 ): boolean {
-  return tallyOf(quorum, (store) => answers.some(({ from, reply }) => from === store && agrees(reply))) === "won";
+  const opinion = (store: StoreId): boolean => {
+    for (const { from, reply } of answers) if (from === store && agrees(reply)) return true;
+    return false;
+  };
+  return tallyOf(quorum, opinion) === "won";
 }
 
 function highestConflict(answers: readonly Answer<Kinded | Conflict>[]): Ballot {

@@ -58,7 +58,15 @@ export function requireSignal(signal: unknown): AbortSignal | undefined {
  * has `timeoutMs` and `signal`; `names` are its other options.
  */
 export function requireOptions(options: unknown, ...names: readonly string[]): void {
-  requireOnly(options, [...names, "timeoutMs", "signal"]);
+  if (!isEmptyObject(options)) requireOnly(options, [...names, "timeoutMs", "signal"]);
+}
+
+/** Most calls have no options, and need no list of names. */
+function isEmptyObject(options: unknown): boolean {
+  if (typeof options !== "object" || options === null || Object.getPrototypeOf(options) !== Object.prototype)
+    return false;
+  for (const _ in options) return false;
+  return true;
 }
 
 /** Rejects an options object that has anything but `names`, for calls that take neither a timeout nor a signal. */

@@ -120,8 +120,9 @@ export async function load(store: AcceptorStore, cache: RegisterCache, entries: 
 
 /** Responds to the requests of a batch. Local entries already got their results from their transaction. */
 export function answerAll(batch: readonly Entry[], votes: readonly (Vote | void)[]): void {
-  for (const [index, entry] of batch.entries()) {
-    const result = votes[index];
+  let index = 0;
+  for (const entry of batch) {
+    const result = votes[index++];
     if (entry.kind === "local" || result === undefined) continue;
     if (typeof result === "function") result(entry.answer);
     else entry.answer(result);

@@ -121,8 +121,11 @@ export class Transaction {
 
   /** Applies the writes to the cache. Call it once the batch is durable, and before {@link Transaction.tell}. */
   settle(): void {
-    for (const [key, register] of this.#loaded) if (!this.#passing.has(key)) this.#cache.set(key, register);
-    for (const [key, register] of this.#written) if (!this.#passing.has(key)) this.#cache.set(key, register);
+    const cache = (register: Register | undefined, key: string): void => {
+      if (!this.#passing.has(key)) this.#cache.set(key, register);
+    };
+    this.#loaded.forEach(cache);
+    this.#written.forEach(cache);
   }
 
   /** Runs the callbacks registered with {@link Transaction.whenDurable}. */

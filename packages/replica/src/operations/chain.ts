@@ -31,15 +31,18 @@ export function chainOf(
   work: { readonly operations: readonly Operation[]; readonly batches: readonly Batch[] },
   bounds: { readonly lastNumber: number; readonly answersBytesMax: number },
 ): Chain {
-  const { ballot } = ground;
+  const { ballot, floor } = ground;
   const { operations } = work;
-  const own = applyChain(operations, { ...ground, origin: ballot.proposer, lastNumber: bounds.lastNumber });
+  const { lastNumber } = bounds;
+  const own = applyChain(operations, { ballot, envelope: ground.envelope, floor, origin: ballot.proposer, lastNumber });
   if (own.unready !== undefined) {
     askAhead(own.unready, following(operations, own.steps.length + 1, work.batches));
     const ready = operations.slice(0, own.steps.length);
     return { ...own, operations: ready, own, batches: [] };
   }
-  if (work.batches.length === 0) return { ...own, operations, own, batches: [] };
+  if (work.batches.length === 0) {
+    return { operations, own, batches: [], envelope: own.envelope, changed: own.changed, unready: undefined };
+  }
   const at = { envelope: own.envelope, ballot, index: operations.length, answersBytesMax: bounds.answersBytesMax };
   const { envelope, steps, unready } = applyBatches(work.batches, at);
   if (unready !== undefined) askAhead(unready.change, changesOf(unready.following));

@@ -194,5 +194,7 @@ export function answerOf<Output>(envelope: Envelope, output: Output): Applied<Ou
 
 /** Adds an attempt to the history of an operation in doubt. */
 export function carried(doubt: NonNullable<Doubt>, ballot: Ballot, answer: Applied<unknown>): NonNullable<Doubt> {
-  return { ...doubt, attempts: [...doubt.attempts, { ballot, answer }] };
+  const { number, birth, attempts, hasTravelled } = doubt;
+  const attempt = { ballot, answer };
+  return { number, birth, attempts: attempts.length === 0 ? [attempt] : [...attempts, attempt], hasTravelled };
 }

@@ -349,8 +349,9 @@ function groundOf({ ballot, value }: Pick<CachedPromise, "ballot" | "value">): G
 
 /** Returns the ballot at which another node applied a forwarded operation whose result has not arrived yet. */
 function untoldIn({ operations, own }: Chain): Ballot | undefined {
-  for (const [index, step] of own.steps.entries()) {
-    if (step.kind === "unknown" && operations[index]?.doubt?.hasTravelled === true) return step.appliedAt;
+  for (let index = 0; index < own.steps.length; index++) {
+    const step = own.steps[index];
+    if (step?.kind === "unknown" && operations[index]?.doubt?.hasTravelled === true) return step.appliedAt;
   }
   return undefined;
 }

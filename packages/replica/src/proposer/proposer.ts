@@ -228,8 +228,21 @@ export class Proposer {
     if (this.#stopped) return Promise.reject(new OperationError("NOT_READY", "not-applied", "this node has stopped"));
     return new Promise<Applied<unknown>>((resolve, reject) => {
       const startedAt = this.#options.clock.now();
-      const asked = { kind, change, intervention, travel, deadline, startedAt, isThorough };
-      this.#enqueue(key, new Submitted(asked, resolve, reject));
+      const settle: Operation["settle"] = (result) =>
+        result instanceof OperationError ? reject(result) : resolve(result);
+      this.#enqueue(key, {
+        kind,
+        change,
+        intervention,
+        travel,
+        deadline,
+        startedAt,
+        isThorough,
+        settle,
+        doubt: undefined,
+        rounds: 0,
+        settled: false,
+      });
     }) as Promise<Applied<Output | HeldBy>>;
   }
 
@@ -376,43 +389,6 @@ export class Proposer {
     const message = `cannot process the stored value of this key: ${why}`;
     for (const operation of queue.operations)
       this.#settlement.settle(operation, new OperationError("INTERNAL", outcomeOf(operation), message));
-  }
-}
-
-/** An operation submitted on this node. It settles the caller's promise. */
-class Submitted implements Operation {
-  readonly kind: Operation["kind"];
-  readonly change: Change<unknown>;
-  readonly intervention: Intervention<unknown> | undefined;
-  readonly travel: Travel | undefined;
-  readonly deadline: number;
-  readonly startedAt: number;
-  readonly isThorough: boolean;
-  doubt: Operation["doubt"] = undefined;
-  rounds = 0;
-  settled = false;
-  readonly #resolve: (applied: Applied<unknown>) => void;
-  readonly #reject: (error: OperationError) => void;
-
-  constructor(
-    asked: Pick<Operation, "kind" | "change" | "intervention" | "travel" | "deadline" | "startedAt" | "isThorough">,
-    resolve: (applied: Applied<unknown>) => void,
-    reject: (error: OperationError) => void,
-  ) {
-    this.kind = asked.kind;
-    this.change = asked.change;
-    this.intervention = asked.intervention;
-    this.travel = asked.travel;
-    this.deadline = asked.deadline;
-    this.startedAt = asked.startedAt;
-    this.isThorough = asked.isThorough;
-    this.#resolve = resolve;
-    this.#reject = reject;
-  }
-
-  settle(result: Applied<unknown> | OperationError): void {
-    if (result instanceof OperationError) this.#reject(result);
-    else this.#resolve(result);
   }
 }
 

@@ -55,6 +55,7 @@ export class Settlement {
 
   /** Removes batches from a queue, so that no later round carries them. */
   release(queue: KeyQueue, isOver: (batch: Batch) => boolean): readonly Batch[] {
+    if (queue.batches.length === 0) return queue.batches;
     const released = queue.batches.filter(isOver);
     if (released.length === 0) return released;
     queue.batches = queue.batches.filter((batch) => !isOver(batch));

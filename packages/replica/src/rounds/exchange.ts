@@ -222,7 +222,8 @@ export class Exchange {
     if (asked === undefined || place < 0) return;
     if (!asked.isOpen) {
       // Each store's reply counts once, even if it is duplicated.
-      asked.waiting.splice(place, 1);
+      asked.waiting[place] = asked.waiting[asked.waiting.length - 1] as StoreId;
+      asked.waiting.pop();
     }
     if (asked.waiting.length === 0) this.#forget(attempt);
     asked.onAnswer(from ?? (slot as StoreId), body);

@@ -177,15 +177,25 @@ export class RecordCodec {
 function ballotLength({ epoch, counter, proposer }: Ballot, withoutProposer: boolean): number {
   const numbers = varintLength(epoch) + varintLength(counter);
   if (withoutProposer) return numbers;
-  const bytes = Buffer.byteLength(proposer);
+  const bytes = bytesOfProposer(proposer).length;
   return numbers + varintLength(bytes) + bytes;
 }
 
 function writeBallot(record: Buffer, ballot: Ballot, withoutProposer: boolean, offset: number): number {
   const at = writeVarint(record, ballot.counter, writeVarint(record, ballot.epoch, offset));
   if (withoutProposer) return at;
-  const behindLength = writeVarint(record, Buffer.byteLength(ballot.proposer), at);
-  return behindLength + record.write(ballot.proposer, behindLength);
+  const proposer = bytesOfProposer(ballot.proposer);
+  const behindLength = writeVarint(record, proposer.length, at);
+  record.set(proposer, behindLength);
+  return behindLength + proposer.length;
+}
+
+/** The proposer that was encoded last. Consecutive registers nearly always have the same one. */
+let lastProposer = { text: "", bytes: Buffer.alloc(0) };
+
+function bytesOfProposer(text: string): Buffer {
+  if (text !== lastProposer.text) lastProposer = { text, bytes: Buffer.from(text) };
+  return lastProposer.bytes;
 }
 
 function readBallot(reader: ByteReader, proposerOf: Ballot | undefined): Ballot {
@@ -203,7 +213,7 @@ function allocate(contentBytes: number): Buffer {
 }
 
 function seal(key: Buffer, record: Buffer, seed: number): Buffer {
-  const content = record.subarray(0, record.length - checksumBytes);
+  const content = new Uint8Array(record.buffer, record.byteOffset, record.length - checksumBytes);
   record.writeUInt32LE(crc32(content, crc32(key, seed)), content.length);
   return record;
 }

@@ -145,7 +145,7 @@ export function readRun(field: number, reader: WireReader, processes: Processes)
     case bodyFields.confirm:
       return readConfirms(reader, processes);
     case bodyFields.confirmed:
-      return Array.from({ length: counted(reader.varint()) }, () => ({ kind: "confirmed" }) as const);
+      return repeated({ kind: "confirmed" }, reader.varint());
     default:
       return undefined;
   }
@@ -220,7 +220,7 @@ function readAccepted(reader: WireReader): readonly RunBody[] {
     else reader.skip();
   }
   reader.leave(outer);
-  return Array.from({ length: counted(count) }, (): RunBody => ({ kind: "accepted", nextPromised }));
+  return repeated({ kind: "accepted", nextPromised }, count);
 }
 
 function readObserved(reader: WireReader, processes: Processes): readonly RunBody[] {
@@ -251,8 +251,10 @@ function readObserved(reader: WireReader, processes: Processes): readonly RunBod
   return bodies;
 }
 
-function counted(count: number): number {
-  if (count <= messagesMax) return count;
+/** Bodies are immutable, so the messages of a run share one. */
+function repeated(body: RunBody, count: number): readonly RunBody[] {
+  // oxlint-disable-next-line unicorn/no-new-array -- Array.from is many times slower.
+  if (count <= messagesMax) return new Array<RunBody>(count).fill(body);
   throw new DecodeError(
     `a message batch must contain responses to at most ${messagesMax} consensus rounds, got ${count}`,
   );
