@@ -40,7 +40,7 @@ export class PeerCredentials extends ChannelCredentials {
 
   /** Always throws: peer connections do not support call credentials. */
   override compose(): ChannelCredentials {
-    throw new Error("peer connections do not support call credentials");
+    throw new Error("internal error: gRPC call credentials cannot be added to a peer connection");
   }
 
   /** Tells grpc-js whether the channel uses TLS. */
@@ -61,7 +61,8 @@ export class PeerCredentials extends ChannelCredentials {
         socket.once("close", () => this.#sockets.delete(socket));
         if (this.#isBroken) socket.destroy();
         if (!this.#place.secure) return { socket, secure: false };
-        if (this.#encrypt === undefined) throw new Error("the peer address uses https, but this node speaks no TLS");
+        if (this.#encrypt === undefined)
+          throw new Error("the peer's URL is https://, but TLS is not configured on this node");
         return { socket: await this.#encrypt(socket, this.#place), secure: true };
       },
       waitForReady: () => Promise.resolve(),

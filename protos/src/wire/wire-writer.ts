@@ -103,7 +103,8 @@ export class WireWriter {
   end(): number {
     const level = this.#depth - 1;
     const reserved = this.#reserved[level];
-    if (reserved === undefined || level < 0) throw new Error("end() was called without a matching begin()");
+    if (reserved === undefined || level < 0)
+      throw new Error("internal error: WireWriter.end() was called without a matching begin()");
     let content = this.#contents[level] ?? 0;
     const length = this.#position - content;
     const moved = varintLength(length) - reserved;
@@ -122,7 +123,8 @@ export class WireWriter {
 
   /** Returns the encoded message, which the caller then owns, and starts a new one. */
   finish(): Buffer {
-    if (this.#depth !== 0) throw new Error("finish() was called after begin() without a matching end()");
+    if (this.#depth !== 0)
+      throw new Error("internal error: WireWriter.finish() was called after begin() without a matching end()");
     const message = this.#chunk.subarray(this.#start, this.#position);
     this.#start = this.#position;
     return message;

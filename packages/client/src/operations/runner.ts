@@ -390,7 +390,7 @@ function overloaded(): QuorateError {
 /** Creates the error for a response whose kind does not match its request. */
 export function misanswered(operation: SessionOperation, kind: Kind, answer: SessionAnswer): QuorateError {
   return badResponseError(
-    `expected a ${operation.kind} response from the node, got ${answer.kind}`,
+    `internal error: expected a ${operation.kind} response from the node, got ${answer.kind}`,
     kind === "read" ? "not-applied" : "unknown",
   );
 }

@@ -55,7 +55,9 @@ export function writeColumns(
   for (const [index, key] of keys.entries()) {
     const ballot = ballots[index];
     if (ballot === undefined)
-      throw new RangeError(`expected one ballot for each of ${keys.length} copied keys, got ${ballots.length}`);
+      throw new RangeError(
+        `internal error: expected one ballot for each of ${keys.length} copied keys, got ${ballots.length}`,
+      );
     writer.text(1, key);
     writer.varint(2, ballot.epoch);
     writer.varint(3, ballot.counter);
@@ -155,6 +157,6 @@ function ballotOf(
 function checkLength(column: readonly unknown[], keys: readonly string[]): void {
   if (column.length === keys.length) return;
   throw new DecodeError(
-    `a peer sent ${keys.length} keys to copy, so each field list must have that many entries, got ${column.length}`,
+    `malformed peer message: it has ${keys.length} keys, but a per-key field has ${column.length} entries`,
   );
 }

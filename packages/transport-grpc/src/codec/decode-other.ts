@@ -107,7 +107,7 @@ function answerFrom(message: wire.PeerMessageReceived, processes: Processes): An
     case "refused":
       return refusalFrom(there(message.refused, "refused"), processes);
     default:
-      throw new Error(`the message body ${message.body} has an unexpected encoding`);
+      throw new Error(`cannot decode a peer message of type ${message.body}: unexpected encoding`);
   }
 }
 
@@ -233,7 +233,7 @@ function ballotFrom(received: wire.BallotReceived | null | undefined, processes:
   const { epoch, counter, proposer } = there(received, "ballot");
   const ballot = { epoch, counter, proposer: processAt(proposer, processes) };
   if (isBallot(ballot)) return ballot;
-  throw new Error(`the ballot with epoch ${epoch} and counter ${counter} is out of range`);
+  throw new Error(`malformed peer message: ballot ${epoch}.${counter} is out of range`);
 }
 
 /** Validates an integer that was encoded as a double. */

@@ -244,5 +244,7 @@ function ballotOf({ epoch, counter, proposer }: Ballot, processes: ProcessTable)
 
 function count(value: number): number {
   if (Number.isSafeInteger(value) && value >= 0) return value;
-  throw new Error(`a number in an outgoing peer message must be an integer from 0 to 2^53 - 1, got ${value}`);
+  throw new Error(
+    `internal error: a number in an outgoing peer message must be an integer from 0 to 2^53 - 1, got ${value}`,
+  );
 }

@@ -38,7 +38,8 @@ export function writeBallot(writer: WireWriter, field: number, ballot: Ballot, p
 }
 
 function writeBallotFields(writer: WireWriter, ballot: Ballot, processes: ProcessTable): void {
-  if (!isBallot(ballot)) throw new RangeError(`the ballot ${JSON.stringify(ballot)} is out of range`);
+  if (!isBallot(ballot))
+    throw new RangeError(`internal error: cannot encode the out-of-range ballot ${JSON.stringify(ballot)}`);
   writer.double(1, ballot.epoch);
   writer.double(2, ballot.counter);
   writer.varint(3, processes.position(ballot.proposer));
@@ -91,7 +92,7 @@ export function readBallot(reader: WireReader, processes: Processes): Ballot {
 export function checkedBallot(ballot: Ballot): Ballot {
   if (isBallot(ballot)) return ballot;
   const { epoch, counter } = ballot;
-  throw new DecodeError(`the ballot with epoch ${epoch} and counter ${counter} is out of range`);
+  throw new DecodeError(`malformed peer message: ballot ${epoch}.${counter} is out of range`);
 }
 
 /** A value must be present if and only if the accepted ballot is above zero (see `Register` in synod). */

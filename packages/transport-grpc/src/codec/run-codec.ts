@@ -117,14 +117,14 @@ export function runBytes(run: readonly Message[]): number {
 
 function travelling(ballot: Ballot): Ballot {
   if (isBallot(ballot)) return ballot;
-  throw new RangeError(`the ballot ${JSON.stringify(ballot)} is out of range`);
+  throw new RangeError(`internal error: cannot encode the out-of-range ballot ${JSON.stringify(ballot)}`);
 }
 
 /** The piggybacked ballot. The acceptor requires the same epoch and proposer, so only its counter is encoded. */
 function nextOf({ ballot }: BodyOf<"accept">, next: Ballot): Ballot {
   if (next.epoch === ballot.epoch && next.proposer === ballot.proposer) return travelling(next);
   throw new RangeError(
-    `the next ballot ${JSON.stringify(next)} must have the same epoch and proposer as ${JSON.stringify(ballot)}`,
+    `internal error: the next ballot ${JSON.stringify(next)} must have the same epoch and proposer as ${JSON.stringify(ballot)}`,
   );
 }
 
@@ -255,12 +255,12 @@ function readObserved(reader: WireReader, processes: Processes): readonly RunBod
 function repeated(body: RunBody, count: number): readonly RunBody[] {
   // oxlint-disable-next-line unicorn/no-new-array -- Array.from is many times slower.
   if (count <= messagesMax) return new Array<RunBody>(count).fill(body);
-  throw new DecodeError(
-    `a message batch must contain responses to at most ${messagesMax} consensus rounds, got ${count}`,
-  );
+  throw new DecodeError(`malformed peer message: a batch may have at most ${messagesMax} responses, got ${count}`);
 }
 
 function checkRows(rows: number, expected: number): void {
   if (rows !== expected)
-    throw new DecodeError(`every field list in a batch of peer messages must have ${expected} entries, got ${rows}`);
+    throw new DecodeError(
+      `malformed peer message: a batch has ${expected} messages, but a per-message field has ${rows} entries`,
+    );
 }
