@@ -23,12 +23,12 @@ export async function memoryOf(pid: number): Promise<Memory> {
 }
 
 /** The total CPU time of these processes since they started, in seconds. */
-export async function processorSecondsOf(pids: readonly number[]): Promise<number> {
-  const all = await Promise.all(pids.map(processorSeconds));
+export async function cpuSecondsOf(pids: readonly number[]): Promise<number> {
+  const all = await Promise.all(pids.map(cpuSeconds));
   return all.reduce((sum, one) => sum + one, 0);
 }
 
-async function processorSeconds(pid: number): Promise<number> {
+async function cpuSeconds(pid: number): Promise<number> {
   const stat = await readFile(`/proc/${pid}/stat`, "latin1");
   // The command name, in parentheses, may contain any character, so split only the fields after it.
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");

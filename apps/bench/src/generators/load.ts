@@ -91,7 +91,7 @@ export interface LoadReport {
   /** An HDR histogram of the latencies in µs, in the format of hdr-histogram-js. */
   readonly histogram: string;
   /** The CPU time of the generator. */
-  readonly processorSeconds: number;
+  readonly cpuSeconds: number;
 }
 
 /** A message from the parent to a generator process. */

@@ -18,7 +18,7 @@ export interface Recorder {
 
 interface Part {
   readonly startedAt: number;
-  readonly processorStart: NodeJS.CpuUsage;
+  readonly cpuStart: NodeJS.CpuUsage;
   readonly histogram: Histogram;
   readonly errors: Record<string, number>;
   operations: number;
@@ -27,7 +27,7 @@ interface Part {
   longestSilenceMs: number;
   /** This and the CPU time are 0 until the interval ends. */
   seconds: number;
-  processorSeconds: number;
+  cpuSeconds: number;
 }
 
 /** Creates a recorder whose first interval begins at `startedAt`. */
@@ -44,9 +44,9 @@ export function createRecorder(loops: number, startedAt: number): Recorder {
   const close = (now: number): void => {
     // Count the gap of each loop that is still waiting.
     for (const loop of lastAt.keys()) gap(loop, now);
-    const { user, system } = process.cpuUsage(part.processorStart);
+    const { user, system } = process.cpuUsage(part.cpuStart);
     part.seconds = (now - part.startedAt) / 1_000;
-    part.processorSeconds = (user + system) / 1_000_000;
+    part.cpuSeconds = (user + system) / 1_000_000;
   };
   return {
     done(loop, startedAt, now, retries) {
@@ -108,7 +108,7 @@ export function labelOf(error: unknown): string {
 function newPart(startedAt: number): Part {
   return {
     startedAt,
-    processorStart: process.cpuUsage(),
+    cpuStart: process.cpuUsage(),
     histogram: build({ bitBucketSize: 32, numberOfSignificantValueDigits: 3 }),
     errors: {},
     operations: 0,
@@ -116,12 +116,12 @@ function newPart(startedAt: number): Part {
     longestGapMs: 0,
     longestSilenceMs: 0,
     seconds: 0,
-    processorSeconds: 0,
+    cpuSeconds: 0,
   };
 }
 
 function reportOf(part: Part): LoadReport {
-  const { operations, seconds, errors, retries, longestGapMs, longestSilenceMs, processorSeconds } = part;
+  const { operations, seconds, errors, retries, longestGapMs, longestSilenceMs, cpuSeconds } = part;
   const histogram = encodeIntoCompressedBase64(part.histogram);
-  return { operations, seconds, errors, retries, longestGapMs, longestSilenceMs, processorSeconds, histogram };
+  return { operations, seconds, errors, retries, longestGapMs, longestSilenceMs, cpuSeconds, histogram };
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError, connect } from "@quorate/client";
 import type { StoreCluster } from "../clusters/cluster.ts";
-import { processorSecondsOf } from "../clusters/process.ts";
+import { cpuSecondsOf } from "../clusters/process.ts";
 import { startQuorate } from "../clusters/quorate.ts";
 import type { Sample } from "../samples/sample.ts";
 import type { Cell } from "../workloads/cell.ts";
@@ -90,7 +90,7 @@ async function handovers(
   const pids = [process.pid, ...cluster.nodes.map(({ pid }) => pid)];
   const marks: { readonly seconds: number; readonly atMs: number }[] = [];
   const mark = async (): Promise<void> =>
-    void marks.push({ seconds: await processorSecondsOf(pids), atMs: performance.now() });
+    void marks.push({ seconds: await cpuSecondsOf(pids), atMs: performance.now() });
   const stop = new AbortController();
   let count = 0;
   const errors: Record<string, number> = {};

@@ -1,6 +1,6 @@
 import type { StoreCluster } from "../clusters/cluster.ts";
 import { type Served, servedBy, type Work, workOf } from "../clusters/counters.ts";
-import { processorSecondsOf } from "../clusters/process.ts";
+import { cpuSecondsOf } from "../clusters/process.ts";
 import type { DriverKind } from "../generators/driver.ts";
 import { runH2load } from "../generators/h2load.ts";
 import type { Load, LoadReport } from "../generators/load.ts";
@@ -113,7 +113,7 @@ export function loadMetrics(report: LoadReport): Readonly<Record<string, number>
     failed,
     retries: report.retries,
     longestGapMs: report.longestGapMs,
-    generatorCores: report.processorSeconds / report.seconds,
+    generatorCores: report.cpuSeconds / report.seconds,
     ...latenciesOf(report),
   };
 }
@@ -171,10 +171,10 @@ async function watched<Result>(
 ): Promise<{ readonly result: Result; readonly usage: Usage }> {
   const pids = cluster.nodes.map(({ pid }) => pid);
   const before = await workOf(cluster);
-  const [usedBefore, startedAt] = [await processorSecondsOf(pids), performance.now()];
+  const [usedBefore, startedAt] = [await cpuSecondsOf(pids), performance.now()];
   const result = await act();
   const seconds = (performance.now() - startedAt) / 1_000;
-  const cores = ((await processorSecondsOf(pids)) - usedBefore) / seconds;
+  const cores = ((await cpuSecondsOf(pids)) - usedBefore) / seconds;
   const after = await workOf(cluster);
   const [rounds, syncs] = [(after.rounds - before.rounds) / seconds, (after.syncs - before.syncs) / seconds];
   return { result, usage: { cores, rounds, syncs } };

@@ -5,7 +5,7 @@ import { basename, join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { accessRegister, encodeUsers } from "@quorate/services/auth/content";
 import { leaveNote, notesIn, removeNotes } from "../start/security/auth-recovery-file.ts";
-import { introduceSelf } from "../start/security/member-token.ts";
+import { registerMemberToken } from "../start/security/member-token.ts";
 import { keepToken } from "../cli/token.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { writeSmallFile } from "./small-file.ts";
@@ -109,7 +109,7 @@ async function introduced(): Promise<void> {
   const payload = encodeUsers({ isEnabled: true, users: [root], roles: [] });
   await replica.write(accessRegister, payload);
   await node.access.ask(node.clock.now() + 50_000);
-  introduceSelf(node, directory);
+  registerMemberToken(node, directory);
   const known = () => Buffer.from(replica.registers.get(accessRegister)?.payload ?? []).toString();
   await expect.poll(known).toContain('"nodes":[');
   node.leaseExpiry.stop();

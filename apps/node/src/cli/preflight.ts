@@ -47,10 +47,10 @@ export async function findingsBeforeStart(options: StartOptions, timeoutMs: numb
 }
 
 /** The URLs that the node must contact: those of --join, or the other nodes of --initial-cluster. */
-export function neighboursOf({ word, name }: StartOptions): readonly string[] {
-  if (word.kind === "join") return word.urls;
-  if (word.kind !== "initial-cluster") return [];
-  return word.members.filter(({ node }) => node !== name).map(({ address }) => address);
+export function neighboursOf({ bootstrapMode, name }: StartOptions): readonly string[] {
+  if (bootstrapMode.kind === "join") return bootstrapMode.urls;
+  if (bootstrapMode.kind !== "initial-cluster") return [];
+  return bootstrapMode.members.filter(({ node }) => node !== name).map(({ address }) => address);
 }
 
 /** The TLS options with which the node would contact its peers. Undefined if it has no TLS settings. */
@@ -83,7 +83,7 @@ function bootstrapFindings(findings: Findings, options: StartOptions): void {
   try {
     requireBootstrapModeIfEmpty(options);
   } catch (error) {
-    if (options.word.kind === "none") findings.note("flags", messageOf(error));
+    if (options.bootstrapMode.kind === "none") findings.note("flags", messageOf(error));
     else findings.must("flags", messageOf(error), "fix the flags");
   }
 }

@@ -78,7 +78,7 @@ export async function start(commandLine: CommandLine, environment: Environment):
     letYoungGrow(true);
     // The web UI is available before the node has joined a cluster.
     log.info({ url: `${node.httpUrl}/ui/` }, "serving the web UI");
-    const waitsForOthers = node.options.word.kind === "standby";
+    const waitsForOthers = node.options.bootstrapMode.kind === "standby";
     if (waitsForOthers) printReady(node);
     // The listeners keep the process alive until the node stops.
     await live(node, log, () => {
@@ -102,7 +102,7 @@ export async function start(commandLine: CommandLine, environment: Environment):
 
 function mustJoin({ replica, options }: RunningNode): boolean {
   const { kind } = replica.status().stage;
-  return options.word.kind === "join" && (kind === "blank" || kind === "retired");
+  return options.bootstrapMode.kind === "join" && (kind === "blank" || kind === "retired");
 }
 
 /** Prints the one line on stdout that tells a script that the node is ready. */

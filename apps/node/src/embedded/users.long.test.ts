@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { connect } from "@quorate/client";
 import { OperationError } from "@quorate/replica";
 import { expect, it, vi } from "vitest";
-import { beginAccess } from "../start/security/start-auth.ts";
+import { startAuth } from "../start/security/start-auth.ts";
 import { newToken, storedToken } from "@quorate/services/auth/caller";
 import { operator } from "@quorate/services/auth/change";
 import { accessRegister, decodeUsers } from "@quorate/services/auth/content";
@@ -78,7 +78,7 @@ it("does what a note asks for that is left while an earlier one waits for a majo
     await leave("ada");
     replica.failure = new OperationError("NO_QUORUM", "not-applied", "nobody answers");
     const asked = replica.deadlines.length;
-    beginAccess(node, dir);
+    startAuth(node, dir);
     await vi.waitFor(() => expect(replica.deadlines.length).toBeGreaterThan(asked));
     await leave("eve");
     replica.failure = undefined;

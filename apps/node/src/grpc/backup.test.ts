@@ -4,7 +4,7 @@ import { type Cut, type CutEntry, type Kept, OperationError, foundCluster } from
 import { createMemoryDisk, createMemoryStore } from "@quorate/replica/memory";
 import { pino } from "pino";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
-import { Crowd } from "../net/connection-limiter.ts";
+import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { createGrpcServer } from "./server.ts";
 import { MemoryReplica, memoryNode, memberNamed } from "@quorate/services/testing/memory-node.test-support";
 
@@ -17,8 +17,8 @@ beforeEach(async () => {
     definition: { Exchange: exchangeMethod },
     implementation: { Exchange: (call: { end(): void }) => call.end() },
   };
-  const crowd = new Crowd({ clients: 10, spare: 2 }, pino({ level: "silent" }));
-  const server = createGrpcServer(memoryNode(replica), peer, crowd, {});
+  const limiter = new ConnectionLimiter({ clients: 10, spare: 2 }, pino({ level: "silent" }));
+  const server = createGrpcServer(memoryNode(replica), peer, limiter, {});
   const port = await server.listen({ host: "127.0.0.1", port: 0 });
   client = connect({ endpoints: [`http://127.0.0.1:${port}`], timeoutMs: 5_000 });
   onTestFinished(async () => {

@@ -2,7 +2,7 @@ import { type Client, connect } from "@quorate/client";
 import { exchangeMethod } from "@quorate/protos/contract";
 import { pino } from "pino";
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { Crowd } from "../net/connection-limiter.ts";
+import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { endLease } from "@quorate/services/leases/lease";
 import { acquireLock, holderOf } from "@quorate/services/leases/lock";
@@ -19,7 +19,12 @@ beforeEach(async () => {
     definition: { Exchange: exchangeMethod },
     implementation: { Exchange: (call: { end(): void }) => call.end() },
   };
-  const server = createGrpcServer(node, peer, new Crowd({ clients: 10, spare: 2 }, pino({ level: "silent" })), {});
+  const server = createGrpcServer(
+    node,
+    peer,
+    new ConnectionLimiter({ clients: 10, spare: 2 }, pino({ level: "silent" })),
+    {},
+  );
   const port = await server.listen({ host: "127.0.0.1", port: 0 });
   [client, other] = [0, 1].map(() => connect({ endpoints: [`http://127.0.0.1:${port}`], timeoutMs: 50_000 })) as [
     Client,

@@ -8,7 +8,7 @@ import { type Encrypt, PeerCredentials, placeOf, targetOf } from "@quorate/trans
 import { pino } from "pino";
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { edgesOf } from "../integration/interfaces.test-support.ts";
-import { Crowd } from "../net/connection-limiter.ts";
+import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { createGrpcServer } from "./server.ts";
 import { MemoryReplica, memoryNode, stubReconfigure } from "@quorate/services/testing/memory-node.test-support";
 import { Certificates } from "../net/tls/certificates.ts";
@@ -51,8 +51,8 @@ it("a client's certificate does not speak as a node, whatever its connection is 
     definition: { Exchange: exchangeMethod },
     implementation: { Exchange: (call: { end(): void }) => call.end() },
   };
-  const crowd = new Crowd({ clients: 9, spare: 2 }, log);
-  const server = createGrpcServer(memoryNode(new MemoryReplica()), peer, crowd, {}, certificatesOf("n1"));
+  const limiter = new ConnectionLimiter({ clients: 9, spare: 2 }, log);
+  const server = createGrpcServer(memoryNode(new MemoryReplica()), peer, limiter, {}, certificatesOf("n1"));
   onTestFinished(() => server.stop(100));
   const address = `https://127.0.0.1:${await server.listen({ host: "127.0.0.1", port: 0 })}`;
   const alice = readCredentials({ ca: trustedCaFile, cert: file("alice.pem"), key: file("alice.key") });

@@ -13,7 +13,7 @@ import {
 import { clients, exchangeMethod, operateMethod } from "@quorate/protos/contract";
 import { pino } from "pino";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { Crowd } from "../net/connection-limiter.ts";
+import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { Certificates } from "../net/tls/certificates.ts";
 import { writeCertificates } from "../net/tls/issuing.ts";
@@ -42,7 +42,13 @@ async function mutualTls(): Promise<readonly [Certificates, ChannelCredentials]>
 async function serve([certificates, secrets]: readonly [Certificates | undefined, ChannelCredentials]) {
   const node = memoryNode(new MemoryReplica(), { valueBytesMax: value.length });
   const peer = { definition: { Exchange: exchangeMethod }, implementation: { Exchange: () => undefined } };
-  const server = createGrpcServer(node, peer, new Crowd({ clients: 9, spare: 2 }, node.log), {}, certificates);
+  const server = createGrpcServer(
+    node,
+    peer,
+    new ConnectionLimiter({ clients: 9, spare: 2 }, node.log),
+    {},
+    certificates,
+  );
   onTestFinished(() => server.stop(100));
   const target = `127.0.0.1:${await server.listen({ host: "127.0.0.1", port: 0 })}`;
   const kv = new clients.KV(target, secrets, { "grpc.ssl_target_name_override": "localhost" });

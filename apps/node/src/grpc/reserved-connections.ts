@@ -1,12 +1,16 @@
 import { type ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
-import type { Crowd } from "../net/connection-limiter.ts";
+import type { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { ServiceError, type Services } from "@quorate/services/internal";
 import { errorResponse } from "./adapter.ts";
 
 /** Rejects all calls except those in `paths` with OVERLOADED. For the connections beyond the client limit. */
-export function rejectAllExcept(paths: readonly string[], node: Services, crowd: Crowd): ServerInterceptor {
+export function rejectAllExcept(
+  paths: readonly string[],
+  node: Services,
+  limiter: ConnectionLimiter,
+): ServerInterceptor {
   return ({ path }, call) => {
-    if (paths.includes(path)) crowd.keep(call.getPeer());
+    if (paths.includes(path)) limiter.keep(call.getPeer());
     else {
       call.start = () => {
         const error = new ServiceError(

@@ -4,7 +4,7 @@ import { Client, type ServiceError, credentials, status } from "@grpc/grpc-js";
 import { clients, exchangeMethod, services } from "@quorate/protos/contract";
 import { pino } from "pino";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { Crowd } from "../net/connection-limiter.ts";
+import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { type GrpcServer, createGrpcServer } from "./server.ts";
 import type { RequestContext } from "@quorate/services/assembly/services";
@@ -25,9 +25,9 @@ async function serve(clientsMax: number): Promise<string> {
     definition: { Exchange: exchangeMethod },
     implementation: { Exchange: (call: { end(): void }) => call.end() },
   };
-  const crowd = new Crowd({ clients: clientsMax, spare: 2 }, log);
+  const limiter = new ConnectionLimiter({ clients: clientsMax, spare: 2 }, log);
   node = memoryNode(new MemoryReplica());
-  server = createGrpcServer(node, peer, crowd, {});
+  server = createGrpcServer(node, peer, limiter, {});
   return `127.0.0.1:${await server.listen({ host: "127.0.0.1", port: 0 })}`;
 }
 

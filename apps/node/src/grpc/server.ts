@@ -4,7 +4,7 @@ import { RpcServer, type Services, anyUser } from "@quorate/services/internal";
 import type { NodeUrl } from "@quorate/services/values";
 import type { PeerService } from "@quorate/transport-grpc";
 import { addMethods, guardStream } from "./adapter.ts";
-import type { Crowd } from "../net/connection-limiter.ts";
+import type { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { isolated } from "../net/isolate.ts";
 import { Listener } from "../net/listener.ts";
 import type { Certificates } from "../net/tls/certificates.ts";
@@ -45,7 +45,7 @@ const refusedMs = 1_000;
 export function createGrpcServer(
   node: Services,
   peer: PeerService,
-  crowd: Crowd,
+  limiter: ConnectionLimiter,
   options: ServerOptions,
   certificates?: Certificates,
 ): GrpcServer {
@@ -66,7 +66,7 @@ export function createGrpcServer(
   const foreign = separate ? [rejectPeerCalls(peerPaths)] : [];
   const served = serverWith({ interceptors: [sanitizeStatus, ...foreign, admissionControl(node)] });
   const spare = serverWith({
-    interceptors: [sanitizeStatus, rejectAllExcept(separate ? [] : peerPaths, node, crowd)],
+    interceptors: [sanitizeStatus, rejectAllExcept(separate ? [] : peerPaths, node, limiter)],
     "grpc.max_connection_idle_ms": refusedMs,
   });
   const forNodes = separate
@@ -78,13 +78,13 @@ export function createGrpcServer(
     if (certificates === undefined) return plaintextOnly(node.log, (socket) => injector.injectConnection(socket));
     return terminateTls(certificates, node.log, (socket, isNode) => {
       if (!isNode || nodes === undefined) return injector.injectConnection(socket);
-      crowd.keep(`${socket.remoteAddress}:${socket.remotePort}`);
+      limiter.keep(`${socket.remoteAddress}:${socket.remotePort}`);
       nodes.injectConnection(socket);
     });
   };
   const places = { served: placeIn(served), spare: placeIn(spare) };
   const take = (socket: Socket): void => {
-    const place = crowd.admit(socket);
+    const place = limiter.admit(socket);
     if (place === "none") socket.destroy();
     else places[place](socket);
   };

@@ -7,7 +7,7 @@ import { OperationError } from "@quorate/replica";
 import { pino } from "pino";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { localNode } from "../embedded/local-node.ts";
-import { Crowd } from "../net/connection-limiter.ts";
+import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { MemoryReplica, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { createGrpcServer } from "./server.ts";
 
@@ -30,7 +30,7 @@ async function served(replica: MemoryReplica): Promise<{ readonly target: string
     definition: { Exchange: exchangeMethod },
     implementation: { Exchange: (call: { end(): void }) => call.end() },
   };
-  const server = createGrpcServer(node, peer, new Crowd({ clients: 10, spare: 2 }, log), {});
+  const server = createGrpcServer(node, peer, new ConnectionLimiter({ clients: 10, spare: 2 }, log), {});
   const target = `127.0.0.1:${await server.listen({ host: "127.0.0.1", port: 0 })}`;
   const client = connect({ endpoints: [`http://${target}`], timeoutMs: 5_000 });
   onTestFinished(async () => {

@@ -1,7 +1,7 @@
 import { type Socket, connect } from "node:net";
 import { once } from "node:events";
 import { afterEach, describe, expect, it } from "vitest";
-import { Crowd } from "../net/connection-limiter.ts";
+import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { openCertificates } from "../net/tls/open.ts";
 import { rest } from "./rest.test-support.ts";
 import { type HttpServer, createHttpServer } from "./server.ts";
@@ -16,7 +16,7 @@ afterEach(async () => {
 describe("a node with all the connections it takes", () => {
   it("refuses a request over one more, but says whether it lives", async () => {
     const { node, options } = rest();
-    server = createHttpServer(node, { ...options, crowd: new Crowd({ clients: 1, spare: 2 }, node.log) });
+    server = createHttpServer(node, { ...options, limiter: new ConnectionLimiter({ clients: 1, spare: 2 }, node.log) });
     const port = await server.listenAt({ host: "127.0.0.1", port: 0 });
     const upload = connect(port, "127.0.0.1");
     sockets.push(upload);

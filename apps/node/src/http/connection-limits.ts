@@ -1,17 +1,17 @@
 import type { Socket } from "node:net";
 import type { FastifyInstance } from "fastify";
-import type { Crowd } from "../net/connection-limiter.ts";
+import type { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { ServiceError, type Services } from "@quorate/services/internal";
 
 /** Probes and metrics are also served on the spare connections. */
 const always: ReadonlySet<string> = new Set(["/livez", "/readyz", "/healthz", "/metrics"]);
 
 /** Responds with OVERLOADED on connections beyond the client limit, and closes idle connections to free slots. */
-export function limitConnections(server: FastifyInstance, node: Services, crowd: Crowd): void {
+export function limitConnections(server: FastifyInstance, node: Services, limiter: ConnectionLimiter): void {
   // Keyed by remote address, because with TLS a request's socket is not the accepted socket.
   const spare = new Set<string>();
   server.server.prependListener("connection", (socket: Socket) => {
-    const place = crowd.admit(socket);
+    const place = limiter.admit(socket);
     if (place === "served") return;
     server.server.closeIdleConnections();
     if (place === "none") return void socket.destroy();

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { defineMachine } from "@quorate/machine";
 import type { InjectOptions } from "fastify";
 import { expect } from "vitest";
-import { Crowd } from "../net/connection-limiter.ts";
+import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { createMetrics } from "../telemetry/metrics.ts";
 import { MemoryReplica, type NodeChanges, memoryNode } from "@quorate/services/testing/memory-node.test-support";
 import { createHttpServer, createRoutes } from "./server.ts";
@@ -32,8 +32,8 @@ export function rest(
   const replica = new MemoryReplica();
   const node = memoryNode(replica, { machines: new Map([[launch.name, launch]]), ...changes });
   const metrics = createMetrics({ version: "0.0.0", status: () => replica.status(), peers: () => [] });
-  const crowd = new Crowd({ clients: 100, spare: 10 }, node.log);
-  const options = { metrics, draining: () => draining, pageFolder, crowd, ...originChecks };
+  const limiter = new ConnectionLimiter({ clients: 100, spare: 10 }, node.log);
+  const options = { metrics, draining: () => draining, pageFolder, limiter, ...originChecks };
   const server = createRoutes(node, options);
   const ask = async (
     method: InjectOptions["method"],

@@ -1,14 +1,14 @@
 import type { IncomingMessage } from "node:http";
 import type { Server } from "node:tls";
 import type { AddressInfo } from "node:net";
-import type { Crowd } from "../net/connection-limiter.ts";
+import type { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { listenEverywhere } from "../net/listen-all.ts";
 import { Listener, boundTo } from "../net/listener.ts";
 import { type Services, smallBytes } from "@quorate/services/internal";
 import type { NodeUrl } from "@quorate/services/values";
 import type { Certificates } from "../net/tls/certificates.ts";
-import { doorOf } from "../net/tls/client-verification.ts";
-import { tellOfTls } from "../net/tls/first-byte.ts";
+import { createClientVerifier } from "../net/tls/client-verification.ts";
+import { logTlsAttempts } from "../net/tls/first-byte.ts";
 import { addRoutes, sendThrown } from "./adapter.ts";
 import { readBody } from "./body.ts";
 import { answered, connectionOf } from "./connection.ts";
@@ -35,7 +35,7 @@ const requestMsMax = 60 * 60_000;
 export interface HttpOptions extends OperatorOptions, OriginOptions {
   /** The directory of the built UI. */
   readonly pageFolder: string;
-  readonly crowd: Crowd;
+  readonly limiter: ConnectionLimiter;
   /** Enables TLS. */
   readonly certificates?: Certificates | undefined;
 }
@@ -51,9 +51,9 @@ export interface HttpServer {
 /** Creates the REST server without listening. Every error response is a problem document. */
 export function createHttpServer(node: Services, options: HttpOptions): HttpServer {
   const server = createRoutes(node, options);
-  limitConnections(server, node, options.crowd);
+  limitConnections(server, node, options.limiter);
   const raw = server.server;
-  if (options.certificates === undefined) tellOfTls(raw, node.log);
+  if (options.certificates === undefined) logTlsAttempts(raw, node.log);
   const leave = drainerOf(raw);
   // A Node.js server listens on one address, so listeners on further addresses hand their connections to it.
   const further = new Listener((socket) => raw.emit("connection", socket), { allowHalfOpen: true });
@@ -68,7 +68,7 @@ export function createHttpServer(node: Services, options: HttpOptions): HttpServ
       further.close();
       leave();
       // An upload that never ends would hold its connection, and the process with it.
-      const cancel = node.clock.after(timeoutMs, () => options.crowd.cut());
+      const cancel = node.clock.after(timeoutMs, () => options.limiter.cut());
       await server.close();
       cancel();
     },
@@ -82,11 +82,12 @@ function noSchema(): never {
 /** The Fastify instance without listeners or connection limits, for `inject`. */
 export function createRoutes(node: Services, options: HttpOptions): FastifyInstance {
   const { certificates } = options;
-  const door = certificates && doorOf({ certificates, log: node.log, protocols: ["http/1.1"], takesPeers: false });
+  const verifier =
+    certificates && createClientVerifier({ certificates, log: node.log, protocols: ["http/1.1"], takesPeers: false });
   const server = fastify({
     logger: false,
     // Cast, because the option would change the type of the server although it is used in the same way.
-    ...(door === undefined ? {} : ({ https: { ...door.options, requireHostHeader: false } } as object)),
+    ...(verifier === undefined ? {} : ({ https: { ...verifier.options, requireHostHeader: false } } as object)),
     routerOptions: { maxParamLength: pathParameterMax },
     requestTimeout: requestMsMax,
     // Requests in flight are answered; idle keep-alive connections would hold up a stop.
@@ -100,7 +101,7 @@ export function createRoutes(node: Services, options: HttpOptions): FastifyInsta
     schemaController: { compilersFactory: { buildValidator: noSchema, buildSerializer: noSchema } },
     frameworkErrors: (error, _, reply: FastifyReply) => void sendThrown(node, reply, httpErrorOf(error) ?? error),
   });
-  door?.guard(server.server as unknown as Server);
+  verifier?.guard(server.server as unknown as Server);
   // `printf … | nc` half-closes after the request, and must still get the response.
   Object.assign(server.server, { httpAllowHalfOpen: true });
   const routes = allRoutes(options);

@@ -2,7 +2,7 @@ import { exchangeMethod } from "@quorate/protos/contract";
 import { pino } from "pino";
 import { onTestFinished } from "vitest";
 import { createRoutes } from "../http/server.ts";
-import { Crowd } from "../net/connection-limiter.ts";
+import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { createMetrics } from "../telemetry/metrics.ts";
 import { createGrpcServer } from "../grpc/server.ts";
 import { MemoryReplica, type NodeChanges, memoryNode } from "@quorate/services/testing/memory-node.test-support";
@@ -41,15 +41,15 @@ export async function edgesOf(
     await node.access.ask(node.clock.now() + 50_000);
   };
   const log = pino({ level: "silent" });
-  const crowd = new Crowd({ clients: 1_000, spare: 2 }, log);
+  const limiter = new ConnectionLimiter({ clients: 1_000, spare: 2 }, log);
   const peer = {
     definition: { Exchange: exchangeMethod },
     implementation: { Exchange: (call: { end(): void }) => call.end() },
   };
-  const grpc = createGrpcServer(node, peer, crowd, {}, certificates);
+  const grpc = createGrpcServer(node, peer, limiter, {}, certificates);
   const port = await grpc.listen({ host: "127.0.0.1", port: 0 });
   const metrics = createMetrics({ version: "0.0.0", status: () => replica.status(), peers: () => [] });
-  const http = createRoutes(node, { metrics, draining: () => false, pageFolder: "/there/is/no/page", crowd });
+  const http = createRoutes(node, { metrics, draining: () => false, pageFolder: "/there/is/no/page", limiter });
   onTestFinished(async () => {
     node.stop();
     await Promise.all([grpc.stop(500), http.close()]);

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, type Server, type Socket, connect, createServer } from "node:net";
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { Crowd, type Place } from "./connection-limiter.ts";
+import { ConnectionLimiter, type Place } from "./connection-limiter.ts";
 
 const dialled: Socket[] = [];
 let server: Server;
@@ -22,7 +22,10 @@ afterEach(() => {
 });
 
 /** A connection on which a word was said, or none, and its place. */
-async function come(crowd: Crowd, word = "a word"): Promise<{ readonly place: Place; readonly socket: Socket }> {
+async function come(
+  limiter: ConnectionLimiter,
+  word = "a word",
+): Promise<{ readonly place: Place; readonly socket: Socket }> {
   const client = connect((server.address() as AddressInfo).port, "127.0.0.1");
   client.on("error", () => undefined);
   dialled.push(client);
@@ -31,31 +34,31 @@ async function come(crowd: Crowd, word = "a word"): Promise<{ readonly place: Pl
     client.write(word);
     await once(socket, "data");
   }
-  return { place: crowd.admit(socket), socket };
+  return { place: limiter.admit(socket), socket };
 }
 
 it("who was refused and stays gives way to the next, but not another node", async () => {
-  const crowd = new Crowd({ clients: 1, spare: 2 }, pino({ level: "silent" }));
-  const served = await come(crowd);
-  const [node, refused] = [await come(crowd), await come(crowd)];
+  const limiter = new ConnectionLimiter({ clients: 1, spare: 2 }, pino({ level: "silent" }));
+  const served = await come(limiter);
+  const [node, refused] = [await come(limiter), await come(limiter)];
   expect([served.place, node.place, refused.place]).toEqual(["served", "spare", "spare"]);
-  crowd.keep(`${node.socket.remoteAddress}:${node.socket.remotePort}`);
-  expect((await come(crowd)).place).toBe("none");
+  limiter.keep(`${node.socket.remoteAddress}:${node.socket.remotePort}`);
+  expect((await come(limiter)).place).toBe("none");
   now += 1_000;
-  expect((await come(crowd)).place).toBe("spare");
+  expect((await come(limiter)).place).toBe("spare");
   expect([served, node, refused].map(({ socket }) => socket.destroyed)).toEqual([false, false, true]);
 });
 
 it("who stays when the time is over is cut", async () => {
-  const crowd = new Crowd({ clients: 1, spare: 2 }, pino({ level: "silent" }));
-  const { socket } = await come(crowd);
-  await crowd.gone(10);
+  const limiter = new ConnectionLimiter({ clients: 1, spare: 2 }, pino({ level: "silent" }));
+  const { socket } = await come(limiter);
+  await limiter.gone(10);
   expect(socket.destroyed).toBe(true);
 });
 
 it("nobody waits for who never said a word", async () => {
-  const crowd = new Crowd({ clients: 1, spare: 2 }, pino({ level: "silent" }));
-  const { socket } = await come(crowd, "");
-  await crowd.gone(60_000);
+  const limiter = new ConnectionLimiter({ clients: 1, spare: 2 }, pino({ level: "silent" }));
+  const { socket } = await come(limiter, "");
+  await limiter.gone(60_000);
   expect(socket.destroyed).toBe(true);
 });

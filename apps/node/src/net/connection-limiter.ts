@@ -3,7 +3,7 @@ import type { Socket } from "node:net";
 import type { Logger } from "../base/log.ts";
 
 /** The connection limits of a node. */
-export interface CrowdLimits {
+export interface ConnectionLimits {
   /** Client connections, gRPC and HTTP together. */
   readonly clients: number;
   /** Additional connections, for peers and for telling clients that the node is overloaded. */
@@ -19,8 +19,8 @@ const evictAfterMs = 1_000;
 const warnIntervalMs = 60_000;
 
 /** Limits connections, so that file descriptors remain for the store and for peers. */
-export class Crowd {
-  readonly #limits: CrowdLimits;
+export class ConnectionLimiter {
+  readonly #limits: ConnectionLimits;
   readonly #log: Logger;
   /** Open connections with their arrival times, oldest first. */
   readonly #open: Map<Socket, number> = new Map();
@@ -28,7 +28,7 @@ export class Crowd {
   readonly #refused: Map<string, Socket> = new Map();
   #warnedAt = Number.NEGATIVE_INFINITY;
 
-  constructor(limits: CrowdLimits, log: Logger) {
+  constructor(limits: ConnectionLimits, log: Logger) {
     this.#limits = limits;
     this.#log = log;
   }

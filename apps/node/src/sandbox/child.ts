@@ -59,7 +59,7 @@ guard();
 process.on("message", (request: Request) => {
   if (request.kind === "load") return void load(request);
   waiting = waiting.length === 0 ? [...request.jobs] : [...waiting, ...request.jobs];
-  if (!isWorking) goOn();
+  if (!isWorking) runQueuedJobs();
 });
 
 async function load({ files, timeoutMs, sources }: Request & { kind: "load" }): Promise<void> {
@@ -68,14 +68,14 @@ async function load({ files, timeoutMs, sources }: Request & { kind: "load" }): 
     machines = await loadMachines(files, timeoutMs, read);
     answer({ kind: "loaded", machines: [...machines.values()].map(factsOf), sources: read.texts() }, () => {
       isWorking = false;
-      goOn();
+      runQueuedJobs();
     });
   } catch (error) {
     answer({ kind: "refused", message: error instanceof Error ? error.message : String(error) });
   }
 }
 
-function goOn(): void {
+function runQueuedJobs(): void {
   if (machines === undefined || waiting.length === 0) return;
   isWorking = true;
   const pauseAt = performance.now() + answerMs;
@@ -91,7 +91,7 @@ function goOn(): void {
   later(() => {
     answer({ kind: "done", done: done.map(packed) });
     isWorking = false;
-    goOn();
+    runQueuedJobs();
   });
 }
 

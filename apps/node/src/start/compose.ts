@@ -7,14 +7,14 @@ import { type GrpcTransport, type PeerIdentity, createGrpcTransport, peerServerO
 import { pageFolder } from "@quorate/visualizer";
 import { type HttpServer, createHttpServer } from "../http/server.ts";
 import type { OriginOptions } from "../http/origin-checks.ts";
-import { beginAccess } from "./security/start-auth.ts";
+import { startAuth } from "./security/start-auth.ts";
 import { PeerSecurity } from "./security/peer-security.ts";
 import { certificateFacts } from "../diagnostics/certificates.ts";
 import { type HostDiagnostics, type Services, type ServicesOptions, createServices } from "@quorate/services/internal";
 import { parseListenUrl } from "@quorate/services/values";
 import { examineHost, onceAtATime } from "../diagnostics/host.ts";
 import { trustFacts } from "../diagnostics/security.ts";
-import { Crowd } from "../net/connection-limiter.ts";
+import { ConnectionLimiter } from "../net/connection-limiter.ts";
 import { type Metrics, createMetrics } from "../telemetry/metrics.ts";
 import { PeerWatch } from "../telemetry/peers.ts";
 import { SlowLog } from "../telemetry/slow-log.ts";
@@ -27,7 +27,7 @@ import { peerVerification } from "../net/tls/settings.ts";
 import { Exits } from "./exits.ts";
 import type { Host } from "./host.ts";
 import { damagedIn } from "./recovery/recovery.ts";
-import { budget, byteBudgets, crowdLimits, transportLimits } from "./settings/limits.ts";
+import { budget, byteBudgets, connectionLimits, transportLimits } from "./settings/limits.ts";
 import type { StartOptions } from "./settings/options.ts";
 import { systemRandom } from "@quorate/transport-grpc/system";
 
@@ -93,12 +93,12 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
     limits: transportLimits,
     onEvent: (event) => peers.observe(event),
   });
-  const crowd = new Crowd(crowdLimits(), log);
+  const limiter = new ConnectionLimiter(connectionLimits(), log);
   const [atGrpc, atHttp] = [options.listen, options.listenHttp].map((url) => url?.secure && certificates);
   const grpc: GrpcServer = createGrpcServer(
     node,
     transport.service(),
-    crowd,
+    limiter,
     peerServerOptions(transportLimits),
     atGrpc,
   );
@@ -106,16 +106,16 @@ export function compose(options: StartOptions, { host, certificates, ...given }:
     metrics,
     draining: () => node.health.stopped,
     pageFolder,
-    crowd,
+    limiter,
     certificates: atHttp,
-    ...visitorsOf(options),
+    ...originOptionsOf(options),
   });
   const peering = { close: async () => void (await Promise.all([transport.close(), peerSecurity.close()])) };
-  const exits = new Exits({ ...node, host, log, replica: () => replica, transport: peering, grpc, http, crowd });
+  const exits = new Exits({ ...node, host, log, replica: () => replica, transport: peering, grpc, http, limiter });
   const attach = (opened: Replica): void => {
     replica = opened;
     node.start(opened);
-    beginAccess(node, options.dataDirectory);
+    startAuth(node, options.dataDirectory);
     peerSecurity.refresh();
   };
   const slow = new SlowLog({ slowMs: options.slowMs, clock, log, status });
@@ -161,7 +161,7 @@ function hostDiagnostics(
 }
 
 /** All known host names of this node, and the origins that may call it. */
-function visitorsOf(options: StartOptions): Required<OriginOptions> {
+function originOptionsOf(options: StartOptions): Required<OriginOptions> {
   const { listen, listenHttp, advertiseUrl, allowedHosts, corsOrigins: origins } = options;
   const advertised = advertiseUrl === undefined ? [] : [parseListenUrl(advertiseUrl).host];
   const hosts = [hostname(), listen.host, ...(listenHttp ? [listenHttp.host] : []), ...advertised, ...allowedHosts];

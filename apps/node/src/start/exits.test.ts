@@ -38,7 +38,7 @@ function removedNode(close: () => Promise<void>): void {
     transport: { close },
     grpc: { drain: () => {}, stop: () => Promise.resolve() },
     http: { stop: () => Promise.resolve() },
-    crowd: { gone: () => Promise.resolve() },
+    limiter: { gone: () => Promise.resolve() },
     clock,
   } as unknown as ExitsOptions);
   stopOnSignals(exits, clock, log);

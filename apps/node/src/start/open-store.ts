@@ -5,8 +5,8 @@ import { systemRandom } from "@quorate/transport-grpc/system";
 import { ExitCode } from "../base/exit-code.ts";
 import { keepAgesIn } from "./lease-age-file.ts";
 import { namesIn } from "../telemetry/slow-log.ts";
-import { bothHear } from "../telemetry/tracing.ts";
-import { tell, tellRoom } from "../telemetry/event-log.ts";
+import { combinedHooks } from "../telemetry/tracing.ts";
+import { logEvent, logDiskSpace } from "../telemetry/event-log.ts";
 import { initialAddress, addressOfMember } from "./joining/address.ts";
 import { restoreIfAsked } from "./joining/restoring.ts";
 import { encryptWith } from "../net/tls/dial.ts";
@@ -19,7 +19,7 @@ import { Irreplaceable, isDamage, noteDamage, rememberMember, resumeRecovery } f
 import { refuseCopy } from "./joining/copied.ts";
 
 /** How often a node with a full disk retries. */
-const roomMs = 1_000;
+const fullDiskRetryMs = 1_000;
 
 export interface OpenStoreOptions {
   /** The options, with the ports that were actually bound. */
@@ -46,7 +46,7 @@ export async function openStore(parts: Parts, given: OpenStoreOptions): Promise<
     if (damage !== undefined) return await openReplacement(parts, given, damage);
     try {
       await restoreIfAsked({ ...given, log });
-      return { replica: await openWithRoom(parts, given), options };
+      return { replica: await openWhenSpaceIsFree(parts, given), options };
     } catch (error) {
       if (!isDamage(error)) throw error;
       log.error({ reason: reasonOf(error), err: error }, "the store is damaged");
@@ -67,17 +67,17 @@ export async function openStore(parts: Parts, given: OpenStoreOptions): Promise<
 async function openReplacement(parts: Parts, given: OpenStoreOptions, damage: Damage): Promise<OpenedStore> {
   const { lost, folder, reason } = damage;
   const { dataDirectory } = given.options;
-  const word = { kind: "replacement", lost } as const;
-  const options = { ...given.options, word, advertiseUrl: addressOfMember(given.options, lost.address) };
+  const bootstrapMode = { kind: "replacement", lost } as const;
+  const options = { ...given.options, bootstrapMode, advertiseUrl: addressOfMember(given.options, lost.address) };
   parts.node.log.warn(
     { lostStoreId: lost.stores[0], reason },
     `moved the damaged store to ${dataDirectory}/${folder}; a new store will copy the data from the other members`,
   );
-  return { replica: await openWithRoom(parts, { ...given, options }), options };
+  return { replica: await openWhenSpaceIsFree(parts, { ...given, options }), options };
 }
 
 /** Opening a store writes to it, so on a full disk the node retries until there is space. */
-async function openWithRoom(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
+async function openWhenSpaceIsFree(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
   const { exits, node } = parts;
   for (let isSaid = false; ; isSaid = true) {
     try {
@@ -87,7 +87,7 @@ async function openWithRoom(parts: Parts, given: OpenStoreOptions): Promise<Repl
       if (!isSaid)
         node.log.error(`the disk of ${given.options.dataDirectory} is full; the node will start when space is freed`);
     }
-    await sleep(roomMs);
+    await sleep(fullDiskRetryMs);
     exits.stopping.throwIfAborted();
   }
 }
@@ -106,7 +106,7 @@ async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
   const observe = (event: ReplicaEvent): void => {
     metrics.observe(event);
     if (event.kind === "batch-synced") slow.synced(event.durationMs);
-    tell(event, log);
+    logEvent(event, log);
     if (event.kind === "adopted" || event.kind === "retired") remember();
     if (event.kind === "adopted") parts.peerSecurity.refresh();
     if (event.kind === "fatal" && isFull(event.error)) {
@@ -129,7 +129,7 @@ async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
     directory: dataDirectory,
     writeBufferBytesMax: budget(options).writeBuffer,
     onFailure: (error) => observe({ kind: "fatal", error }),
-    onRoom: (room) => tellRoom(room, log),
+    onRoom: (room) => logDiskSpace(room, log),
   });
   const opening = openReplica({
     node: name,
@@ -142,7 +142,7 @@ async function openOn(parts: Parts, given: OpenStoreOptions): Promise<Replica> {
     observe,
     failpoint,
     ...node.replicaOptions,
-    delays: bothHear(
+    delays: combinedHooks(
       slow.delays,
       node.tracing?.delays((store) => namesIn(node.replica().status(), name)(store)),
     ),

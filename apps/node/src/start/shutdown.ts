@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Clock, Replica } from "@quorate/replica";
 import type { HttpServer } from "../http/server.ts";
-import type { Crowd } from "../net/connection-limiter.ts";
+import type { ConnectionLimiter } from "../net/connection-limiter.ts";
 import type { GrpcServer } from "../grpc/server.ts";
 import type { InFlight, Watchers } from "@quorate/services/internal";
 import type { Host } from "./host.ts";
@@ -25,7 +25,7 @@ export interface Stoppable {
   readonly transport: { close(): Promise<void> };
   readonly grpc: GrpcServer;
   readonly http: HttpServer;
-  readonly crowd: Pick<Crowd, "gone">;
+  readonly limiter: Pick<ConnectionLimiter, "gone">;
   readonly clock: Clock;
 }
 
@@ -43,7 +43,7 @@ export async function stopGracefully({
   transport,
   grpc,
   http,
-  crowd,
+  limiter,
   clock,
 }: Stoppable): Promise<void> {
   const drainedBy = clock.now() + drainMs;
@@ -60,7 +60,7 @@ export async function stopGracefully({
   await replica?.close();
   await Promise.all([grpc.stop(serversMs), http.stop(serversMs)]);
   // Exiting earlier would reset connections with unread input, and their last responses would be lost.
-  await crowd.gone(closingMs);
+  await limiter.gone(closingMs);
 }
 
 /**
@@ -68,12 +68,12 @@ export async function stopGracefully({
  * report.
  */
 export async function stopAtOnce(parts: Stoppable): Promise<void> {
-  const { stop, replica, transport, grpc, http, crowd } = parts;
+  const { stop, replica, transport, grpc, http, limiter } = parts;
   stop();
   // Close before any await, so that this node neither votes nor acknowledges again (R18).
   const closed = replica?.close();
   await Promise.allSettled([closed, transport.close(), grpc.stop(0), http.stop(0)]);
-  await crowd.gone(0);
+  await limiter.gone(0);
 }
 
 async function within(task: Promise<unknown>, timeoutMs: number): Promise<void> {

@@ -98,7 +98,7 @@ async function beforeStart(session: Session, given: Readonly<Record<string, unkn
     const neighbours = neighboursOf(options);
     const tls = session.tls ?? tlsOfNode(options);
     const others = neighbours.length === 0 ? [] : await examineNeighbours(session, neighbours, tls, options);
-    return [...found, ...(options.word.kind === "initial-cluster" ? others.map(allowNotStarted) : others)];
+    return [...found, ...(options.bootstrapMode.kind === "initial-cluster" ? others.map(allowNotStarted) : others)];
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     return [{ urgency: "must", about: "start", check: "flags", found: error.message, todo: "fix the flags" }];
@@ -110,14 +110,14 @@ async function examineNeighbours(
   session: Session,
   endpoints: readonly string[],
   tls: TlsOptions | undefined,
-  { name, word, dataDirectory }: StartOptions,
+  { name, bootstrapMode, dataDirectory }: StartOptions,
 ): Promise<readonly Finding[]> {
   const { shell, timeoutMs, token } = session;
   let client: Client | undefined;
   try {
     client = await shell.connect({ endpoints, timeoutMs, tls, token });
     // Only a node that has yet to join needs credentials.
-    const urgency = word.kind === "join" && isEmpty(dataDirectory) ? "must" : "note";
+    const urgency = bootstrapMode.kind === "join" && isEmpty(dataDirectory) ? "must" : "note";
     return await examineOthers({ ...session, client }, endpoints, urgency, name);
   } catch (error) {
     // Unusable TLS files have already been reported as findings.

@@ -14,13 +14,13 @@ import { RejectionLog } from "./rejection-log.ts";
 const handshakeMs = 10_000;
 
 /** The TLS options of a server, and the verification of its callers. */
-export interface Door {
+export interface ClientVerifier {
   readonly options: TlsOptions;
   /** Keeps unverified connections from the server's listeners. Call it once, before the server accepts connections. */
   guard(server: Server): void;
 }
 
-export interface DoorOptions {
+export interface ClientVerifierOptions {
   readonly certificates: Certificates;
   readonly log: Logger;
   /** The ALPN protocols, in order of preference. */
@@ -30,7 +30,12 @@ export interface DoorOptions {
 }
 
 /** Verifies the certificates of callers, and logs why a connection was rejected. */
-export function doorOf({ certificates, log, protocols, takesPeers }: DoorOptions): Door {
+export function createClientVerifier({
+  certificates,
+  log,
+  protocols,
+  takesPeers,
+}: ClientVerifierOptions): ClientVerifier {
   const { settings } = certificates;
   const mustShow = settings.clients.certAuth;
   const { clients: first, peers: firstPeers } = certificates.now;

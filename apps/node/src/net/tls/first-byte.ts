@@ -32,7 +32,7 @@ export function byFirstByte(socket: Socket, log: Logger, { secure, plain }: Prot
 const noTls = "the client used TLS on a plaintext port; use http:// instead of https://";
 
 /** Logs TLS connections to a plaintext HTTP server, which sends the response itself. */
-export function tellOfTls(server: Server, log: Logger): void {
+export function logTlsAttempts(server: Server, log: Logger): void {
   const rejections = new RejectionLog(log);
   server.on("clientError", ({ rawPacket }: Error & { readonly rawPacket?: Buffer }, socket) => {
     if (rawPacket?.[0] === handshake) rejections.report((socket as Socket).remoteAddress, noTls);

@@ -2,7 +2,7 @@ import type { Socket } from "node:net";
 import { type TLSSocket, createServer } from "node:tls";
 import type { Logger } from "../../base/log.ts";
 import type { Certificates } from "./certificates.ts";
-import { doorOf, isPeer } from "./client-verification.ts";
+import { createClientVerifier, isPeer } from "./client-verification.ts";
 
 /** Terminates TLS for HTTP/2, and passes verified connections on. */
 export function terminateTls(
@@ -10,8 +10,8 @@ export function terminateTls(
   log: Logger,
   handOn: (socket: TLSSocket, isNode: boolean) => void,
 ): (socket: Socket) => void {
-  const door = doorOf({ certificates, log, protocols: ["h2"], takesPeers: true });
-  const server = createServer(door.options, (socket) => handOn(socket, isPeer(socket)));
-  door.guard(server);
+  const verifier = createClientVerifier({ certificates, log, protocols: ["h2"], takesPeers: true });
+  const server = createServer(verifier.options, (socket) => handOn(socket, isPeer(socket)));
+  verifier.guard(server);
   return (socket) => void server.emit("connection", socket);
 }

@@ -6,7 +6,7 @@ import { PeerRequestError, type PeerClient } from "./peer-client.ts";
 const pollMs = 1_000;
 
 /** Logs the unreachable nodes of a list whenever that set changes. Runs until the signal is aborted. */
-export async function tellAbsent(
+export async function logUnreachable(
   listed: readonly (readonly [node: NodeId, peer: Pick<PeerClient, "members">])[],
   { signal, log }: { readonly signal: AbortSignal; readonly log: Logger },
 ): Promise<never> {

@@ -4,11 +4,11 @@ import { formatUrl, isWildcard } from "@quorate/services/values";
 import type { StartOptions } from "../settings/options.ts";
 import { listedUrl } from "../settings/bootstrap-mode.ts";
 
-type Reachable = Pick<StartOptions, "name" | "advertiseUrl" | "listen" | "word">;
+type Reachable = Pick<StartOptions, "name" | "advertiseUrl" | "listen" | "bootstrapMode">;
 
 /** The advertised URL of a node that is not yet a member. `--initial-cluster` can also supply it. */
-export function initialAddress({ name, advertiseUrl, listen, word }: Reachable): string {
-  return advertiseUrl ?? listedUrl(word, name) ?? formatUrl(listen);
+export function initialAddress({ name, advertiseUrl, listen, bootstrapMode }: Reachable): string {
+  return advertiseUrl ?? listedUrl(bootstrapMode, name) ?? formatUrl(listen);
 }
 
 /**
@@ -25,9 +25,9 @@ export function addressOf(
 }
 
 /** The advertised URL of a member whose address in the configuration is `known`. */
-export function addressOfMember({ name, advertiseUrl, listen, word }: Reachable, known: string): string {
+export function addressOfMember({ name, advertiseUrl, listen, bootstrapMode }: Reachable, known: string): string {
   if (advertiseUrl !== undefined) return advertiseUrl;
   // The original `--initial-cluster` keeps working while the configuration still has that address.
-  const isWhereItWas = listedUrl(word, name) === known;
+  const isWhereItWas = listedUrl(bootstrapMode, name) === known;
   return isWhereItWas || isWildcard(listen) ? known : formatUrl(listen);
 }

@@ -44,12 +44,12 @@ async function refuseItself(
   peers: readonly PeerClient[],
   urls: readonly string[],
   { name, store }: Self,
-  { word }: StartOptions,
+  { bootstrapMode }: StartOptions,
 ): Promise<void> {
   const found = await Promise.allSettled(peers.map((peer) => peer.whoIsThere()));
   if (!found.every((each) => each.status === "fulfilled" && each.value.storeId === store)) return;
   const message = [
-    `--${word.kind} ${urls.join(",")} points to ${name} itself, which is not in a cluster yet.`,
+    `--${bootstrapMode.kind} ${urls.join(",")} points to ${name} itself, which is not in a cluster yet.`,
     "Pass the --listen-url of a running member, or create a new cluster with --form.",
   ].join("\n");
   throw new StartRefusal(ExitCode.usage, "INVALID_ARGUMENT", message);

@@ -3,7 +3,7 @@ import { memberWith } from "@quorate/membership";
 import { OperationError } from "@quorate/replica";
 import { unreachable } from "@quorate/synod";
 import { ExitCode } from "../../base/exit-code.ts";
-import { tellAbsent } from "./absent.ts";
+import { logUnreachable } from "./absent.ts";
 import { seekAdmission } from "./admission.ts";
 import { foreignDirectory, standingIn, storeMismatch } from "./identity.ts";
 import { formatUrl, isWildcard } from "@quorate/services/values";
@@ -24,7 +24,7 @@ const standingMs = 1_000;
  */
 export function checkStage({ replica, options }: Pick<Bootstrap, "replica" | "options">): void {
   const { stage, store, configuration } = replica.status();
-  const { kind } = options.word;
+  const { kind } = options.bootstrapMode;
   const member = configuration === undefined ? undefined : memberWith(configuration, store);
   if (member !== undefined && member.node !== options.name) throw foreignDirectory(member.node, store, options);
   if (stage.kind === "retired" && stage.removed) {
@@ -75,11 +75,11 @@ async function untilMember({ replica, signal, log, options }: Bootstrap): Promis
 /** Carries out the bootstrap mode. Resolves when only waiting remains. */
 async function act(bootstrap: Bootstrap): Promise<void> {
   const { replica, options } = bootstrap;
-  const { word } = options;
+  const { bootstrapMode } = options;
   const { stage } = replica.status();
   // A member needs no bootstrap, and a replica that began to form a cluster resumes by itself.
   if (stage.kind === "member" || stage.kind === "forming") return;
-  switch (word.kind) {
+  switch (bootstrapMode.kind) {
     case "none":
     case "wrong":
     case "standby":
@@ -88,13 +88,13 @@ async function act(bootstrap: Bootstrap): Promise<void> {
       if (stage.kind === "blank") await replica.form();
       return;
     case "join":
-      return seekAdmission(bootstrap, word.urls);
+      return seekAdmission(bootstrap, bootstrapMode.urls);
     case "replacement":
-      return seekReplacement(bootstrap, word.lost);
+      return seekReplacement(bootstrap, bootstrapMode.lost);
     case "initial-cluster":
-      return formTogether(bootstrap, word);
+      return formTogether(bootstrap, bootstrapMode);
     default:
-      unreachable(word);
+      unreachable(bootstrapMode);
   }
 }
 
@@ -103,11 +103,11 @@ async function act(bootstrap: Bootstrap): Promise<void> {
  */
 async function formTogether(
   bootstrap: Bootstrap,
-  word: BootstrapMode & { readonly kind: "initial-cluster" },
+  bootstrapMode: BootstrapMode & { readonly kind: "initial-cluster" },
 ): Promise<void> {
   const { replica, options, signal, encrypt, log } = bootstrap;
-  const [least] = word.members.map(({ node }) => node).toSorted();
-  const others = word.members.filter(({ node }) => node !== options.name);
+  const [least] = bootstrapMode.members.map(({ node }) => node).toSorted();
+  const others = bootstrapMode.members.filter(({ node }) => node !== options.name);
   const listed = others.map(
     ({ node, address }) => [node, peerClientAt(address, signal, encrypt, options.token)] as const,
   );
@@ -115,7 +115,7 @@ async function formTogether(
   const own = peerClientAt(bootstrap.address, signal, encrypt);
   const obstacle = new LogThrottle();
   try {
-    await Promise.all([keepTrying(), tellAbsent(listed, bootstrap), tellMisplaced(own, bootstrap)]);
+    await Promise.all([keepTrying(), logUnreachable(listed, bootstrap), warnIfMisplaced(own, bootstrap)]);
   } finally {
     for (const peer of [own, ...peers]) peer.close();
   }
@@ -130,7 +130,7 @@ async function formTogether(
 
   async function form(): Promise<void> {
     try {
-      await replica.formWith({ members: word.members, token: word.token });
+      await replica.formWith({ members: bootstrapMode.members, token: bootstrapMode.token });
     } catch (error) {
       // A listed node may be reformatting its store. If it belongs to a cluster, the check of its member list detects
       // that.
@@ -144,7 +144,7 @@ async function formTogether(
 }
 
 /** Warns once if this node is not reachable at its URL in `--initial-cluster`. */
-async function tellMisplaced(own: PeerClient, { replica, options, address, log }: Bootstrap): Promise<void> {
+async function warnIfMisplaced(own: PeerClient, { replica, options, address, log }: Bootstrap): Promise<void> {
   const found = await own.whoIsThere().catch((error: unknown) => error as Error);
   if (!(found instanceof Error) && found.storeId === replica.status().store) return;
   const who = found instanceof Error ? found.message : `${address} is node ${found.member}`;

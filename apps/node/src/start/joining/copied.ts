@@ -1,6 +1,6 @@
 import type { Encrypt } from "@quorate/transport-grpc";
 import { ExitCode } from "../../base/exit-code.ts";
-import { passIn } from "../security/member-token.ts";
+import { readMemberToken } from "../security/member-token.ts";
 import { formatUrl } from "@quorate/services/values";
 import { membersAt } from "./peer-client.ts";
 import type { StartOptions } from "../settings/options.ts";
@@ -16,7 +16,7 @@ export async function refuseCopy({ dataDirectory, listen }: StartOptions, encryp
   // This process has bound that address, so no other node can be there.
   if (note === undefined || note.address === formatUrl(listen)) return;
   const { node, cluster, stores, address } = note;
-  const list = await membersAt(address, new AbortController().signal, encrypt, await passIn(dataDirectory));
+  const list = await membersAt(address, new AbortController().signal, encrypt, await readMemberToken(dataDirectory));
   // If the address reaches this node through a proxy or an alias, the request fails, because it is not ready yet.
   if (list?.header?.clusterId !== cluster || list.header.member !== node) return;
   if (!list.members.some(({ name, storeId }) => name === node && stores.includes(storeId))) return;

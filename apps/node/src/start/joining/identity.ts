@@ -93,6 +93,6 @@ function tuning(options: StartOptions): readonly (readonly [flag: string, value:
   ];
 }
 
-function quoted(word: string): string {
-  return /^[\w@%+=:,./[\]-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+function quoted(bootstrapMode: string): string {
+  return /^[\w@%+=:,./[\]-]+$/.test(bootstrapMode) ? bootstrapMode : `'${bootstrapMode.replaceAll("'", `'\\''`)}'`;
 }

@@ -1,6 +1,6 @@
 import { memberWith } from "@quorate/membership";
 import { OperationError, type Replica } from "@quorate/replica";
-import { passIn } from "../security/member-token.ts";
+import { readMemberToken } from "../security/member-token.ts";
 import { standingIn } from "./identity.ts";
 import { PeerRequestError, type PeerClient, membersAt, peerClientAt } from "./peer-client.ts";
 import type { BootstrapMode } from "../settings/bootstrap-mode.ts";
@@ -50,7 +50,7 @@ export async function followAddress(bootstrap: Bootstrap): Promise<void> {
  */
 async function leadsHere(known: string, { replica, options, signal, encrypt }: Bootstrap): Promise<boolean> {
   if (options.advertiseUrl !== undefined) return false;
-  const { header } = (await membersAt(known, signal, encrypt, await passIn(options.dataDirectory))) ?? {};
+  const { header } = (await membersAt(known, signal, encrypt, await readMemberToken(options.dataDirectory))) ?? {};
   return header?.member === options.name && header.clusterId === replica.status().cluster;
 }
 
@@ -70,9 +70,9 @@ async function askAll(bootstrap: Bootstrap, peers: Map<string, PeerClient>): Pro
   if (others.length === 0) return await moveAlone(bootstrap);
   const obstacles: string[] = [];
   // If all members have moved, only the URLs on the command line are reachable.
-  for (const url of new Set([...others.map((member) => member.address), ...urlsIn(options.word)])) {
+  for (const url of new Set([...others.map((member) => member.address), ...urlsIn(options.bootstrapMode)])) {
     if (url === address) continue;
-    const peer = peers.get(url) ?? peerClientAt(url, signal, encrypt, await passIn(options.dataDirectory));
+    const peer = peers.get(url) ?? peerClientAt(url, signal, encrypt, await readMemberToken(options.dataDirectory));
     peers.set(url, peer);
     const obstacle = await askOnce(peer, bootstrap);
     signal.throwIfAborted();
@@ -120,7 +120,7 @@ async function moveAlone({ replica, options, address }: Bootstrap): Promise<stri
   }
 }
 
-function urlsIn(word: BootstrapMode): readonly string[] {
-  if (word.kind === "join") return word.urls;
-  return word.kind === "initial-cluster" ? word.members.map((member) => member.address) : [];
+function urlsIn(bootstrapMode: BootstrapMode): readonly string[] {
+  if (bootstrapMode.kind === "join") return bootstrapMode.urls;
+  return bootstrapMode.kind === "initial-cluster" ? bootstrapMode.members.map((member) => member.address) : [];
 }

@@ -1,5 +1,5 @@
 import { ExitCode } from "../../base/exit-code.ts";
-import { passIn } from "../security/member-token.ts";
+import { readMemberToken } from "../security/member-token.ts";
 import type { Logger } from "../../base/log.ts";
 import { type Self, standingIn, storeMismatch } from "./identity.ts";
 import { PeerRequestError, type PeerClient, peerClientAt } from "./peer-client.ts";
@@ -21,7 +21,7 @@ type Answer = "replaced" | "unknown" | { readonly obstacle: string };
 export async function seekReplacement(bootstrap: Bootstrap, lost: Membership): Promise<void> {
   const { options, signal, encrypt, log } = bootstrap;
   // A member that was down when authentication was enabled has no token of its own.
-  const pass = (await passIn(options.dataDirectory)) ?? options.token;
+  const pass = (await readMemberToken(options.dataDirectory)) ?? options.token;
   const peers = lost.others.map((address) => peerClientAt(address, signal, encrypt, pass));
   const pause = backoff(retryMaxMs, signal);
   let said: string | undefined;

@@ -32,8 +32,8 @@ export interface Restoring {
  * StartRefusal} if the backup is invalid or the disk is full.
  */
 export async function restoreIfAsked({ options, failpoint, log }: Restoring): Promise<void> {
-  const { restore, word, dataDirectory } = options;
-  if (restore === undefined || word.kind !== "form") return;
+  const { restore, bootstrapMode, dataDirectory } = options;
+  if (restore === undefined || bootstrapMode.kind !== "form") return;
   const ignore = (): void => log.warn(`ignoring --restore, because ${dataDirectory} already belongs to a cluster`);
   if ((await memberNote.read(dataDirectory)) !== undefined) return ignore();
   const before = await namesIn(dataDirectory);
@@ -84,7 +84,7 @@ async function found(
     const { about, entries } = await openTogether(restore);
     const facts = { clusterId: about.cluster, takenAt: about.takenAt, epoch: about.epoch };
     log.info(facts, "restoring a backup; the node serves requests once the restore completes");
-    yield* told(restoredPages(entries, log), log);
+    yield* withProgressLog(restoredPages(entries, log), log);
   };
   return await foundCluster(
     {
@@ -116,7 +116,10 @@ async function* restoredPages(
 }
 
 /** Logs progress periodically. */
-async function* told(pages: AsyncIterable<readonly Kept[]>, log: Logger): AsyncGenerator<readonly Kept[], void, void> {
+async function* withProgressLog(
+  pages: AsyncIterable<readonly Kept[]>,
+  log: Logger,
+): AsyncGenerator<readonly Kept[], void, void> {
   let [registers, saidAt] = [0, performance.now()];
   for await (const page of pages) {
     yield page;

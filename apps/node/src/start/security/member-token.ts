@@ -12,7 +12,7 @@ const fileName = "quorate-pass";
 const retryMs = 1_000;
 
 /** The member token in a data directory; undefined if authentication has never been enabled. */
-export async function passIn(directory: string): Promise<string | undefined> {
+export async function readMemberToken(directory: string): Promise<string | undefined> {
   try {
     return (await readFile(join(directory, fileName), "utf8")).trim() || undefined;
   } catch {
@@ -21,7 +21,7 @@ export async function passIn(directory: string): Promise<string | undefined> {
 }
 
 /** Registers this node's token once authentication is enabled, and again whenever it is missing. */
-export function introduceSelf(node: Services, directory: string): void {
+export function registerMemberToken(node: Services, directory: string): void {
   const { access, clock, requestTimeoutMs, leaseExpiry, log } = node;
   let isTrying = false;
   const look = async (): Promise<void> => {
@@ -31,7 +31,7 @@ export function introduceSelf(node: Services, directory: string): void {
     try {
       const { store, configuration, stage } = node.replica().status();
       const pass =
-        (await passIn(directory)) ?? (await saveMemberToken(directory, access.pass ?? newToken(node.random)));
+        (await readMemberToken(directory)) ?? (await saveMemberToken(directory, access.pass ?? newToken(node.random)));
       access.pass = pass;
       const isKnown = users.nodes?.some((each) => each.store === store && each.hash === hashOf(pass)) === true;
       if (!isKnown && stage.kind === "member" && configuration !== undefined) {

@@ -1,18 +1,18 @@
 import { ServiceError, type Services, type UsersChange, operator, updateUsers } from "@quorate/services/internal";
 import { notesIn, removeNotes } from "./auth-recovery-file.ts";
-import { introduceSelf } from "./member-token.ts";
+import { registerMemberToken } from "./member-token.ts";
 
 /** The retry interval while there is no quorum. */
-const againMs = 1_000;
+const retryMs = 1_000;
 
 /** Registers the member token and applies queued recovery changes. */
-export function beginAccess(node: Services, directory: string): void {
-  introduceSelf(node, directory);
-  void obeyNotes(node, directory);
+export function startAuth(node: Services, directory: string): void {
+  registerMemberToken(node, directory);
+  void applyQueuedChanges(node, directory);
 }
 
 /** Applies the changes that an operator queued in the data directory, once there is a quorum. */
-async function obeyNotes(node: Services, directory: string): Promise<void> {
+async function applyQueuedChanges(node: Services, directory: string): Promise<void> {
   const { clock, leaseExpiry, log } = node;
   try {
     const { changes, tooOld } = await notesIn(directory);
@@ -23,9 +23,9 @@ async function obeyNotes(node: Services, directory: string): Promise<void> {
     // Sequentially, in the order of the file.
     for (const change of changes) {
       if (leaseExpiry.isStopped) return;
-      if (await obey(node, directory, change)) continue;
+      if (await applyChange(node, directory, change)) continue;
       // Read the file again: it may have grown, and the changes are idempotent.
-      clock.after(againMs, () => void obeyNotes(node, directory));
+      clock.after(retryMs, () => void applyQueuedChanges(node, directory));
       return;
     }
     if (changes.length + tooOld > 0) await removeNotes(directory);
@@ -35,7 +35,7 @@ async function obeyNotes(node: Services, directory: string): Promise<void> {
 }
 
 /** Resolves with false if the change must be retried. */
-async function obey(node: Services, directory: string, change: UsersChange): Promise<boolean> {
+async function applyChange(node: Services, directory: string, change: UsersChange): Promise<boolean> {
   const { access, clock, log, requestTimeoutMs } = node;
   const on = "user" in change ? change.user : undefined;
   try {

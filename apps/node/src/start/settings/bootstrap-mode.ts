@@ -44,37 +44,42 @@ export function bootstrapModeOf(flags: BootstrapFlags): BootstrapMode {
   if (flags.initialCluster !== undefined) {
     words.push({ kind: "initial-cluster", members: flags.initialCluster, token: flags.token });
   }
-  const [word = { kind: "none" }] = words;
+  const [bootstrapMode = { kind: "none" }] = words;
   const problem =
-    conflictOf(words) ?? restoreProblem(flags, word) ?? clusterProblem(flags) ?? addressProblem(flags, word);
-  return problem === undefined ? word : { kind: "wrong", problem };
+    conflictOf(words) ??
+    restoreProblem(flags, bootstrapMode) ??
+    clusterProblem(flags) ??
+    addressProblem(flags, bootstrapMode);
+  return problem === undefined ? bootstrapMode : { kind: "wrong", problem };
 }
 
 /** Throws a {@link UsageError} unless there is a valid bootstrap mode. */
 export function requireBootstrapMode({
-  word,
+  bootstrapMode,
   dataDirectory,
 }: {
-  readonly word: BootstrapMode;
+  readonly bootstrapMode: BootstrapMode;
   readonly dataDirectory: string;
 }): void {
-  if (word.kind === "wrong") throw new UsageError(word.problem);
-  if (word.kind === "none") {
+  if (bootstrapMode.kind === "wrong") throw new UsageError(bootstrapMode.problem);
+  if (bootstrapMode.kind === "none") {
     throw new UsageError(`${dataDirectory} does not belong to a cluster yet; pass one of ${modesHelp}`);
   }
 }
 
 /** Makes the same check before anything is opened, if the directory is empty or missing. */
 export function requireBootstrapModeIfEmpty(options: {
-  readonly word: BootstrapMode;
+  readonly bootstrapMode: BootstrapMode;
   readonly dataDirectory: string;
 }): void {
   if (isEmpty(options.dataDirectory)) requireBootstrapMode(options);
 }
 
 /** The URL of a node in `--initial-cluster`. */
-export function listedUrl(word: BootstrapMode, node: NodeId | string): string | undefined {
-  return word.kind === "initial-cluster" ? word.members.find((member) => member.node === node)?.address : undefined;
+export function listedUrl(bootstrapMode: BootstrapMode, node: NodeId | string): string | undefined {
+  return bootstrapMode.kind === "initial-cluster"
+    ? bootstrapMode.members.find((member) => member.node === node)?.address
+    : undefined;
 }
 
 function conflictOf(words: readonly BootstrapMode[]): string | undefined {
@@ -102,8 +107,11 @@ function clusterProblem({ initialCluster, node }: BootstrapFlags): string | unde
   return `--initial-cluster must include this node, ${node}, got ${names}; set --name to one of them`;
 }
 
-function addressProblem({ advertiseUrl, listen, node }: BootstrapFlags, word: BootstrapMode): string | undefined {
-  const listed = listedUrl(word, node);
+function addressProblem(
+  { advertiseUrl, listen, node }: BootstrapFlags,
+  bootstrapMode: BootstrapMode,
+): string | undefined {
+  const listed = listedUrl(bootstrapMode, node);
   if (advertiseUrl !== undefined && listed !== undefined && advertiseUrl !== listed) {
     return `--advertise-url must match the URL of ${node} in --initial-cluster, ${listed}, got ${advertiseUrl}`;
   }

@@ -1,6 +1,6 @@
 import { type ReplicaLimits, defaultReplicaLimits } from "@quorate/replica";
 import { type TransportLimits, defaultTransportLimits } from "@quorate/transport-grpc";
-import type { CrowdLimits } from "../../net/connection-limiter.ts";
+import type { ConnectionLimits } from "../../net/connection-limiter.ts";
 import { descriptorsMax } from "../../net/descriptors.ts";
 import { type Budget, budgetOf } from "../../base/memory-budget.ts";
 import { memoryBytes } from "../../base/memory-limit.ts";
@@ -47,7 +47,7 @@ const reservedDescriptors = 64;
 const connectionBytes = mebibyte / 4;
 
 /** Derives the connection limits from the open file limit and the available memory. */
-export function crowdLimits(): CrowdLimits {
+export function connectionLimits(): ConnectionLimits {
   const spare = 16;
   const descriptors = descriptorsMax() - reservedDescriptors - spare;
   return { clients: Math.max(spare, Math.min(descriptors, Math.floor(memoryBytes() / connectionBytes))), spare };

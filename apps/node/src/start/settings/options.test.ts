@@ -28,7 +28,7 @@ describe("the flags of a node", () => {
       listen: { host: "127.0.0.1", port: 4270 },
       listenHttp: { host: "127.0.0.1", port: 4280 },
       advertiseUrl: undefined,
-      word: { kind: "none" },
+      bootstrapMode: { kind: "none" },
       machineFiles: [],
       requestTimeoutMs: 5_000,
       reconfigTimeoutMs: 10_000,
@@ -57,9 +57,9 @@ describe("the flags of a node", () => {
     [{ "data-dir": "/d" }, { dataDirectory: "/d" }],
     [{ "listen-url": "http://localhost:0" }, { listen: { host: "localhost", port: 0 } }],
     [{ "advertise-url": "http://N1:1" }, { advertiseUrl: "http://n1:1" }],
-    [{ form: true }, { word: { kind: "form" } }],
-    [{ standby: true }, { word: { kind: "standby" } }],
-    [{ join: "http://a:1, http://b:2" }, { word: { kind: "join", urls: ["http://a:1", "http://b:2"] } }],
+    [{ form: true }, { bootstrapMode: { kind: "form" } }],
+    [{ standby: true }, { bootstrapMode: { kind: "standby" } }],
+    [{ join: "http://a:1, http://b:2" }, { bootstrapMode: { kind: "join", urls: ["http://a:1", "http://b:2"] } }],
     [{ machines: ["/a.ts", "/b.js"] }, { machineFiles: ["/a.ts", "/b.js"] }],
     [{ "request-timeout": "250ms" }, { requestTimeoutMs: 250 }],
     [{ "reconfig-timeout": "1m" }, { reconfigTimeoutMs: 60_000 }],
@@ -85,7 +85,7 @@ describe("the flags of a node", () => {
       "initial-cluster": "n1=http://a:1,n2=http://b:2",
       "initial-cluster-token": "t",
     });
-    expect(options.word).toEqual({
+    expect(options.bootstrapMode).toEqual({
       kind: "initial-cluster",
       members: [
         { node: "n1", address: "http://a:1" },
@@ -138,13 +138,17 @@ describe("where a flag may be given", () => {
   it("the environment may name the file, and an empty variable counts as none", () => {
     const file = configFile({ name: "n7", standby: true, machines: ["/a.ts"] });
     const options = read({}, { QUORATE_CONFIG_FILE: file, QUORATE_NAME: "", QUORATE_JOIN: "" });
-    expect(options).toMatchObject({ name: "n7", word: { kind: "standby" }, machineFiles: ["/a.ts"] });
+    expect(options).toMatchObject({ name: "n7", bootstrapMode: { kind: "standby" }, machineFiles: ["/a.ts"] });
   });
 
   it("the lines of Windows are no part of a variable", () => {
     const file = configFile({ "log-level": "warn" });
     const variables = { QUORATE_DATA_DIR: "/d\r", QUORATE_FORM: "true\r", QUORATE_CONFIG_FILE: `${file}\r` };
-    expect(read({}, variables)).toMatchObject({ dataDirectory: "/d", word: { kind: "form" }, logLevel: "warn" });
+    expect(read({}, variables)).toMatchObject({
+      dataDirectory: "/d",
+      bootstrapMode: { kind: "form" },
+      logLevel: "warn",
+    });
   });
 
   it.each([
@@ -154,7 +158,7 @@ describe("where a flag may be given", () => {
     ["0", "none"],
     ["false", "none"],
   ])("QUORATE_FORM=%s means %s", (text, kind) => {
-    expect(read({}, { QUORATE_FORM: text }).word.kind).toBe(kind);
+    expect(read({}, { QUORATE_FORM: text }).bootstrapMode.kind).toBe(kind);
   });
 
   it("a problem names the variable, or the key and the file", () => {
@@ -206,7 +210,7 @@ describe("where a flag may be given", () => {
 
   it("a file may write sizes as numbers and switches as booleans", () => {
     const file = configFile({ "max-value-bytes": 65_536, standby: true, insecure: false });
-    expect(read({ "config-file": file })).toMatchObject({ valueBytesMax: 65_536, word: { kind: "standby" } });
+    expect(read({ "config-file": file })).toMatchObject({ valueBytesMax: 65_536, bootstrapMode: { kind: "standby" } });
   });
 
   it("relative paths in a file start from its folder", () => {
@@ -223,10 +227,10 @@ describe("where a flag may be given", () => {
   it("a word replaces the words of weaker sources, and a word that is off replaces only itself", () => {
     const file = configFile({ join: "http://a:1" });
     const joining = { kind: "join", urls: ["http://a:1"] };
-    expect(read({ standby: true }, { QUORATE_FORM: "1" }).word).toEqual({ kind: "standby" });
-    expect(read({ "config-file": file }, { QUORATE_FORM: "1" }).word).toEqual({ kind: "form" });
-    expect(read({ "config-file": file }, { QUORATE_FORM: "0" }).word).toEqual(joining);
-    expect(read({ form: true, standby: true }).word).toMatchObject({ kind: "wrong" });
+    expect(read({ standby: true }, { QUORATE_FORM: "1" }).bootstrapMode).toEqual({ kind: "standby" });
+    expect(read({ "config-file": file }, { QUORATE_FORM: "1" }).bootstrapMode).toEqual({ kind: "form" });
+    expect(read({ "config-file": file }, { QUORATE_FORM: "0" }).bootstrapMode).toEqual(joining);
+    expect(read({ form: true, standby: true }).bootstrapMode).toMatchObject({ kind: "wrong" });
   });
 
   it("a file that is not there is refused by name", () => {

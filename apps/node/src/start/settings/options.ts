@@ -31,7 +31,7 @@ export interface StartOptions {
   readonly advertiseUrl: string | undefined;
   /** Authenticates the join request if the cluster has authentication enabled. */
   readonly token?: string | undefined;
-  readonly word: BootstrapMode;
+  readonly bootstrapMode: BootstrapMode;
   /** The backup to restore into a newly formed cluster. */
   readonly restore: BackupFiles | undefined;
   /** Absolute paths. */
@@ -69,7 +69,7 @@ const yes = v.union(
   [
     v.boolean(),
     v.pipe(
-      word(["true", "1", "false", "0"]),
+      oneOfValues(["true", "1", "false", "0"]),
       v.transform((text) => text === "true" || text === "1"),
     ),
   ],
@@ -166,7 +166,7 @@ export function readOptions(given: GivenFlags, host: string = hostname()): Start
     );
   }
   const node = read.name ?? sanitised(host);
-  const word = bootstrapModeOf({
+  const bootstrapMode = bootstrapModeOf({
     form: read.form ?? false,
     restores: read.restore !== undefined,
     join: read.join,
@@ -183,7 +183,7 @@ export function readOptions(given: GivenFlags, host: string = hostname()): Start
     listen,
     listenHttp,
     advertiseUrl: read["advertise-url"],
-    word,
+    bootstrapMode,
     restore: read.restore && backupFiles(read.restore, read["passphrase-file"]),
     machineFiles: (read.machines ?? []).map((file) => resolve(file)),
     requestTimeoutMs: read["request-timeout"] ?? 5_000,
@@ -259,11 +259,11 @@ function listOf<Value>(item: v.GenericSchema<unknown, Value>): v.GenericSchema<u
 }
 
 function oneOf<const Values extends readonly string[]>(values: Values): v.GenericSchema<unknown, Values[number]> {
-  return word(values, ({ input }) => `must be one of ${values.join(", ")}, got "${String(input)}"`);
+  return oneOfValues(values, ({ input }) => `must be one of ${values.join(", ")}, got "${String(input)}"`);
 }
 
 /** One of the given values, ignoring case. */
-function word<const Values extends readonly string[]>(
+function oneOfValues<const Values extends readonly string[]>(
   values: Values,
   message?: (issue: { readonly input: unknown }) => string,
 ): v.GenericSchema<unknown, Values[number]> {
