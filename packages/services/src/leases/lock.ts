@@ -195,7 +195,7 @@ async function awaitTurn(
   if (!isLive(granted, await readLease(node, lease, stepDeadline(node)))) throw noSuchLease(lease);
   throw new ServiceError(
     "LOCKED",
-    "the lock was not acquired: another request with the same lease released it or stopped waiting for it",
+    "the lock was not acquired: this request was removed from the wait queue by a release or cancellation that used the same lease",
   );
 }
 
