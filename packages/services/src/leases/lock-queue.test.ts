@@ -257,13 +257,15 @@ describe("R24: a free lock", () => {
   });
 
   it("gives no old token to a request that read the floor before the deletion", async () => {
-    const { join, release, keys, maintain, delayChange } = await setUp();
+    const { replica, join, release, keys, maintain, delayChange } = await setUp();
     const second = delayChange(1);
     const slow = join("slow");
     await second.reached;
     await join("fast");
     await release("fast");
     await maintain(() => expect(keys(lockPrefix)).toEqual([]));
+    // A third request has created the lock again, and has not read the floor yet.
+    await replica.write(register, encoded({ fence: 0, places: [], creation: "later" }));
     second.resume();
     expect(await slow).toEqual({ fence: 2, ahead: 0 });
   });
