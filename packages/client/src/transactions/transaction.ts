@@ -54,7 +54,8 @@ export async function transaction<Result>(
     const { succeeded, results } = await commit(run, ask);
     if (succeeded) return ended;
     known = run.knownBy(results);
-    return { kind: "changed", isRefreshed: known.size > 0 };
+    // Commits of one key are not routed to one node, so only a backoff keeps the nodes from preempting each other.
+    return { kind: "changed", isRefreshed: known.size > 1 };
   });
 }
 

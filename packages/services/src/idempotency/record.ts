@@ -1,4 +1,4 @@
-import { hash } from "node:crypto";
+import { createHash } from "node:crypto";
 import { txnAnswerOf } from "@quorate/protos/calls";
 import { services, txnResponseOf } from "@quorate/protos/codecs";
 import type { Contents, Current, Resolution, Transform } from "@quorate/replica";
@@ -147,5 +147,5 @@ function serialized(answer: Answer): string {
 }
 
 function digestOf(text: string | Uint8Array): string {
-  return hash("sha256", text, "base64url").slice(0, 32);
+  return createHash("sha256").update(text).digest("base64url").slice(0, 32);
 }

@@ -108,7 +108,7 @@ export async function virtualCluster({
   );
   await clock.run(clock.sleep(1_500));
   const sorted = nodes.toSorted((a, b) => (a.replica().status().store < b.replica().status().store ? -1 : 1));
-  return Object.assign(routing, { clock, nodes: sorted as unknown as VirtualCluster["nodes"] });
+  return Object.assign(routing, { clock, nodes: [sorted.at(0)!, sorted.at(1)!, sorted.at(2)!] as const });
 }
 
 function intercepted(transport: Transport, route: VirtualCluster["route"]): Transport {

@@ -59,6 +59,17 @@ describe("a reservation", () => {
     },
   );
 
+  it("lets younger transactions queue behind an attempt with fresh values, but not behind the one after it", async () => {
+    const { clock, attempt } = setUp();
+    const lags: number[] = [];
+    for (let attempts = 0; attempts < 3; attempts++) {
+      const old = attempt("old", { ageMs: 90, reserveMs: 50 }, { conflicts: true });
+      const [oldAtMs, newAtMs] = await clock.run(Promise.all([old, attempt("new", undefined, { timeoutMs: 40 })]));
+      lags.push(newAtMs - oldAtMs);
+    }
+    expect(lags).toEqual([10, 0, 10]);
+  });
+
   it("is released when its attempt fails", async () => {
     const { reservations } = setUp();
     const fail = () => Promise.reject(new Error("no quorum"));

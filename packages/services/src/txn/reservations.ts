@@ -15,6 +15,10 @@ interface Reservation {
   /** When the first attempt began. */
   readonly beganAtMs: number;
   registers: readonly string[];
+  /** Whether the last attempt read its values while younger writers waited, so that the next should succeed. */
+  isFresh: boolean;
+  /** Whether such an attempt is running. Younger transactions may then queue behind it, and share its group. */
+  isPassable: boolean;
   /** Stops the expiry timer, which runs only between attempts. */
   cancelExpiry: () => void;
   readonly waiters: Set<() => void>;
@@ -62,7 +66,12 @@ export class Reservations {
         const older = this.#lastBefore(own?.beganAtMs ?? nowMs, written);
         if (older === undefined || !(await this.#isReleased(older, untilMs))) break;
       }
-      const result = await attempt();
+      const running = attempt();
+      if (own?.isFresh === true) {
+        own.isPassable = true;
+        wakeAll(own);
+      }
+      const result = await running;
       if (retry !== undefined && hasConflicted(result)) keepMs = Math.min(waitMsMax, retry.reserveMs);
       return result;
     } finally {
@@ -78,7 +87,7 @@ export class Reservations {
   #reserve({ id, ageMs }: Retry, registers: readonly string[], nowMs: number): Reservation | undefined {
     const known = this.#byId.get(id);
     if (known === undefined && this.#byId.size >= reservationsMax) return undefined;
-    const own = known ?? { id, beganAtMs: nowMs - ageMs, registers: [], cancelExpiry: () => {}, waiters: new Set() };
+    const own = known ?? { id, beganAtMs: nowMs - ageMs, registers: [], isFresh: false, isPassable: false, cancelExpiry: () => {}, waiters: new Set() };
     own.cancelExpiry();
     this.#byId.set(id, own);
     this.#index(own, [...new Set(registers)]);
@@ -103,7 +112,7 @@ export class Reservations {
   #lastBefore(beganAtMs: number, registers: readonly string[]): Reservation | undefined {
     let last: Reservation | undefined;
     for (const register of registers) {
-      const older = this.#byRegister.get(register)?.findLast((other) => other.beganAtMs < beganAtMs);
+      const older = this.#byRegister.get(register)?.findLast((other) => other.beganAtMs < beganAtMs && !other.isPassable);
       if (older !== undefined && (last === undefined || older.beganAtMs > last.beganAtMs)) last = older;
     }
     return last;
@@ -127,6 +136,9 @@ export class Reservations {
     // A concurrent attempt with the same id may have released it.
     if (this.#byId.get(reservation.id) !== reservation) return;
     if (forMs === 0) return this.#release(reservation);
+    // A transaction that queued behind a failed attempt may have overwritten the values that it returned.
+    reservation.isFresh = !reservation.isPassable;
+    reservation.isPassable = false;
     reservation.cancelExpiry();
     reservation.cancelExpiry = this.#clock.after(forMs, () => this.#release(reservation));
   }
@@ -135,6 +147,11 @@ export class Reservations {
     reservation.cancelExpiry();
     this.#byId.delete(reservation.id);
     this.#index(reservation, []);
-    for (const wake of reservation.waiters) wake();
+    wakeAll(reservation);
   }
+}
+
+function wakeAll({ waiters }: Reservation): void {
+  for (const wake of waiters) wake();
+  waiters.clear();
 }

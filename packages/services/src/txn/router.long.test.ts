@@ -59,7 +59,7 @@ async function load(
   cluster: VirtualCluster,
   nodes: readonly RequestContext[],
   forMs: number,
-  act = (node: RequestContext, _: number): Promise<unknown> => send(node),
+  act: (node: RequestContext, count: number) => Promise<unknown> = (node) => send(node),
 ) {
   const counts = { done: 0, relayed: 0 };
   cluster.route = (frame, deliver) => {

@@ -135,7 +135,7 @@ function floorOf({ pending, next }: OpenSession): number {
 /** Throws the error of a transaction that was rejected. */
 function answerIn(bytes: Uint8Array): Answer {
   const result = decodeResult(bytes);
-  if (result?.kind === "txn") return result as Answer;
+  if (result?.kind === "txn") return result;
   if (result?.kind !== "error") throw outcomeUnknown();
   throw new ServiceError(result.reason as ErrorReason, result.message, result.metadata);
 }
