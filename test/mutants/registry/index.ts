@@ -18,6 +18,7 @@ import { locks } from "./locks.ts";
 import { machines } from "./machines.ts";
 import { newcomers } from "./newcomers.ts";
 import { outcomes } from "./outcomes.ts";
+import { relay } from "./relay.ts";
 import { repair } from "./repair.ts";
 import { rounds } from "./rounds.ts";
 import { time } from "./time.ts";
@@ -46,6 +47,7 @@ export const mutants: readonly Mutant[] = [
   ...learning,
   ...machines,
   ...transactions,
+  ...relay,
   ...time,
   ...locks,
   ...ttl,

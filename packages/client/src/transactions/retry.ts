@@ -38,7 +38,9 @@ export async function repeat<Result>(
   runOnce: (attempt: Attempt) => Promise<Ended<Result>>,
 ): Promise<Result> {
   if ((options as OnceOptions | null)?.idempotencyKey !== undefined) {
-    throw invalid(`${name} cannot take an idempotencyKey, because a function's result cannot be replayed; use txn`);
+    throw invalid(
+      `${name}() does not support idempotencyKey, because its callback runs in the client; use txn() instead`,
+    );
   }
   requireOptions(options);
   const outer = around.getStore();

@@ -288,5 +288,8 @@ function changed(): QuorateError {
 }
 
 function misanswered(): QuorateError {
-  return badResponseError("the node's response does not match the transaction's request", "not-applied");
+  return badResponseError(
+    "internal error: the node's response does not match the operations of the transaction",
+    "not-applied",
+  );
 }

@@ -61,24 +61,24 @@ const latencyMs = 0.5;
 
 /** Starts a cluster. It needs no cleanup, because nothing runs unless its clock is advanced. */
 export async function virtualCluster({
-  machinesOf = () => [],
+  machines = [],
   firstLevel,
 }: {
-  readonly machinesOf?: (node: number) => readonly AnyMachine[];
+  readonly machines?: readonly AnyMachine[];
   readonly firstLevel?: number;
 } = {}): Promise<VirtualCluster> {
   const clock = new VirtualClock();
   const network = createMemoryNetwork({ clock });
   const routing: Pick<VirtualCluster, "route"> = { route: (_, deliver) => deliver() };
   const target = [1, 2, 3].map((number) => ({ node: `n${number}` as NodeId, address: `memory://n${number}` }));
-  const opening = target.map(async ({ node, address }, index) => {
+  const opening = target.map(async ({ node, address }) => {
     const random = streamOf(1).fork(node);
     const services = createServices({
       name: node,
       clock,
       random,
       log,
-      machines: travellingMachines(machinesOf(index)),
+      machines: travellingMachines(machines),
     });
     const replica = await openReplica({
       ...services.replicaOptions,

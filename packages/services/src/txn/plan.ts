@@ -110,7 +110,10 @@ function comparisonOf(node: TxnContext, { key, machine, id, result, target }: Tx
   }
   const register = key === "" ? registerOf(machineNamed(node, machine), id) : registerOfKey(key);
   if (result === undefined || target === undefined) {
-    throw invalid("compare", "a comparison must have a target and a result that this node supports");
+    throw invalid(
+      "compare",
+      "a comparison must set what to compare (such as the value or version) and an operator (`result`); one is missing or unknown to this release",
+    );
   }
   const { kind } = target;
   if (kind === "revision" || kind === "absent") {
@@ -226,7 +229,10 @@ function textOf({ now, seed }: Moment): string {
 function momentIn(text: string): Moment {
   const [, now, seed] = /^(\d{1,15})\.(\d{1,10})$/.exec(text) ?? [];
   if (now === undefined)
-    throw invalid("moment", "`moment` must be the value returned by an earlier preview of this transaction");
+    throw invalid(
+      "moment",
+      "`moment` (the transition's timestamp and random seed) must be copied unchanged from the response to a preview (dry run)",
+    );
   return { now: Number(now), seed: Number(seed) };
 }
 

@@ -87,7 +87,15 @@ export class Reservations {
   #reserve({ id, ageMs }: Retry, registers: readonly string[], nowMs: number): Reservation | undefined {
     const known = this.#byId.get(id);
     if (known === undefined && this.#byId.size >= reservationsMax) return undefined;
-    const own = known ?? { id, beganAtMs: nowMs - ageMs, registers: [], isFresh: false, isPassable: false, cancelExpiry: () => {}, waiters: new Set() };
+    const own = known ?? {
+      id,
+      beganAtMs: nowMs - ageMs,
+      registers: [],
+      isFresh: false,
+      isPassable: false,
+      cancelExpiry: () => {},
+      waiters: new Set(),
+    };
     own.cancelExpiry();
     this.#byId.set(id, own);
     this.#index(own, [...new Set(registers)]);
@@ -112,7 +120,9 @@ export class Reservations {
   #lastBefore(beganAtMs: number, registers: readonly string[]): Reservation | undefined {
     let last: Reservation | undefined;
     for (const register of registers) {
-      const older = this.#byRegister.get(register)?.findLast((other) => other.beganAtMs < beganAtMs && !other.isPassable);
+      const older = this.#byRegister
+        .get(register)
+        ?.findLast((other) => other.beganAtMs < beganAtMs && !other.isPassable);
       if (older !== undefined && (last === undefined || older.beganAtMs > last.beganAtMs)) last = older;
     }
     return last;

@@ -1,0 +1,87 @@
+import { defineMachine } from "@quorate/machine";
+import type { TxnStep } from "@quorate/protos/codecs";
+import { expect, it, vi } from "vitest";
+import type { RequestContext } from "../assembly/services.ts";
+import { noCredentials, storedToken } from "../auth/caller.ts";
+import { type UsersChange, operator } from "../auth/change.ts";
+import { updateUsers } from "../auth/update-users.ts";
+import { pendingAlarms } from "../machines/execute.ts";
+import { virtualCluster } from "../testing/virtual-cluster.test-support.ts";
+import { txn } from "./operations/kv.ts";
+import { Pipeline } from "./pipeline.ts";
+
+const timer = defineMachine({
+  name: "timer",
+  initial: 0,
+  transitions: {
+    start: {
+      apply: (count: number) => ({ state: count + 1, alarms: { ring: { at: 1_800_000_000_000, transition: "stop" } } }),
+    },
+    stop: { apply: () => ({ state: 0 }) },
+  },
+});
+
+const put: TxnStep = { kind: "put", key: "a", value: Buffer.from("v") };
+const start: TxnStep = { kind: "execute", machine: "timer", id: "t", transition: "start", inputJson: "" };
+
+/** A cluster with authentication, whose second node relays every transaction. Ann and Bob may write, and Eve may not. */
+async function setUp(hasOtherCode = false) {
+  const { clock, nodes } = await virtualCluster({ machines: [timer] });
+  const [coordinator, sender, other] = nodes;
+  if (hasOtherCode) {
+    vi.spyOn(coordinator.machines, "get").mockReturnValue({ ...sender.machines.get("timer")!, fingerprint: "other" });
+  }
+  const changes: readonly UsersChange[] = [
+    ...["ann", "bob", "eve"].flatMap((user): UsersChange[] => [
+      { kind: "addUser", user, id: `id of ${user}` },
+      { kind: "addToken", user, token: storedToken(user, 0) },
+    ]),
+    { kind: "giveRole", user: "ann", role: "admin" },
+    { kind: "giveRole", user: "bob", role: "admin" },
+    { kind: "enable" },
+  ];
+  for (const change of changes) await clock.run(updateUsers(sender, change, operator, clock.now() + 5_000));
+  await clock.run(clock.sleep(1_500));
+  vi.spyOn(sender.router, "coordinatorFor").mockReturnValue(coordinator.replica().status().store);
+  const send = (node: RequestContext, user: string, success: readonly TxnStep[], idempotencyKey?: string) => {
+    const pipeline = new Pipeline(node);
+    const context = pipeline.contextFor(txn, {
+      credentials: () => ({ ...noCredentials, authorization: `Bearer ${user}` }),
+    });
+    const call = { name: "Txn", deadline: clock.now() + 5_000, idempotencyKey, isClosed: () => false };
+    return clock.run(pipeline.invoke(context, txn, { compare: [], success, failure: [], preview: false }, call));
+  };
+  return { clock, sender, other, send, ranThere: vi.spyOn(coordinator.replica(), "transact") };
+}
+
+it("relays only what the caller may do", async () => {
+  const { sender, send, ranThere } = await setUp();
+  await expect(send(sender, "eve", [put], "key")).rejects.toMatchObject({ reason: "PERMISSION_DENIED" });
+  await expect(send(sender, "nobody", [put], "key")).rejects.toMatchObject({ reason: "UNAUTHENTICATED" });
+  expect(ranThere).not.toHaveBeenCalled();
+});
+
+it("scopes the idempotency key of a relayed write to its user", async () => {
+  const { sender, other, send, ranThere } = await setUp();
+  const versionOf = async (node: RequestContext, user: string) => (await send(node, user, [put], "key")).results[0];
+  expect(await versionOf(sender, "ann")).toMatchObject({ version: 1 });
+  expect(await versionOf(sender, "bob")).toMatchObject({ version: 2 });
+  expect(ranThere).toHaveBeenCalledTimes(2);
+  expect(await versionOf(other, "ann")).toMatchObject({ version: 1 });
+  expect(await versionOf(other, "bob")).toMatchObject({ version: 2 });
+});
+
+it("records the user in an alarm that a relayed transition sets", async () => {
+  const { clock, sender, send, ranThere } = await setUp();
+  await send(sender, "bob", [put, start]);
+  expect(ranThere).toHaveBeenCalledOnce();
+  expect(JSON.stringify(await clock.run(pendingAlarms(sender, "timer", "t", clock.now() + 5_000)))).toContain(
+    "id of bob",
+  );
+});
+
+it("runs a transition locally if the coordinator has other code for it", async () => {
+  const { sender, send, ranThere } = await setUp(true);
+  expect(await send(sender, "bob", [put, start])).toMatchObject({ succeeded: true });
+  expect(ranThere).not.toHaveBeenCalled();
+});

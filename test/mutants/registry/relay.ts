@@ -1,0 +1,94 @@
+import { type Mutant, scripted } from "../mutant.ts";
+
+const services = "packages/services/src";
+const session = `${services}/txn/relay-session.ts`;
+const routerTest = `${services}/txn/router.long.test.ts`;
+const authTest = `${services}/api/relayed-auth.test.ts`;
+
+/** Transactions that a node sends to the coordinator, and retries that reserve their keys. */
+export const relay: readonly Mutant[] = [
+  {
+    name: "relayed-result-not-stored",
+    rule: "R17",
+    breaks: "the coordinator does not store a result in the session, so the sender applies the transaction again",
+    rewrites: [
+      { file: session, from: "if (result === undefined) return resolution;", to: "if (true) return resolution;" },
+    ],
+    killer: scripted(routerTest, "returns its result if the response is lost"),
+  },
+  {
+    name: "relay-slot-left-open",
+    rule: "R17",
+    breaks: "a sender takes over without closing the slot, so a delayed request is applied too",
+    rewrites: [
+      { file: session, from: 'kind: "write", payload: filled(session, slot, null), tag,', to: 'kind: "keep",' },
+    ],
+    killer: scripted(routerTest, "is not applied again when its request arrives after the takeover"),
+  },
+  {
+    name: "relay-floor-ignored",
+    rule: "R17",
+    breaks: "a slot that was dropped from the session counts as open",
+    rewrites: [{ file: session, from: "slot.number >= session[0] && ", to: "" }],
+    killer: scripted(routerTest, "is not applied again after its slot was dropped from the session"),
+  },
+  {
+    name: "expired-session-accepts",
+    rule: "R17",
+    breaks: "a session that has expired counts as empty",
+    rewrites: [
+      {
+        file: session,
+        from: "sessionIn(contents.get(slot.register));",
+        to: "sessionIn(contents.get(slot.register)) ?? [0];",
+      },
+    ],
+    killer: scripted(routerTest, "is not applied again after its session has expired"),
+  },
+  {
+    name: "relayed-duplicate-served",
+    rule: "R16",
+    breaks: "a duplicated frame runs a transaction again after its comparison failed",
+    rewrites: [
+      {
+        file: "packages/replica/src/forwarding/relay-receiver.ts",
+        from: " && body.sequence > (this.#highest.get(from.process) ?? 0)",
+        to: "",
+      },
+    ],
+    killer: scripted(routerTest, "does not succeed through a duplicate frame"),
+  },
+  {
+    name: "failed-takeover-called-not-applied",
+    rule: "R16",
+    breaks: "a sender that cannot close the slot runs the transaction itself, and reports that run's outcome",
+    rewrites: [
+      {
+        file: `${services}/txn/router.ts`,
+        from: '.catch(() => "unknown" as const)',
+        to: '.catch(() => "not-applied" as const)',
+      },
+    ],
+    killer: scripted(routerTest, "has an unknown outcome if its sender is cut off"),
+  },
+  {
+    name: "relayed-without-user",
+    rule: "R27",
+    breaks: "a relayed transition schedules its alarms for no user",
+    rewrites: [{ file: `${services}/txn/txn.ts`, from: "actor: node.caller.actor, ", to: "" }],
+    killer: scripted(authTest, "records the user in an alarm"),
+  },
+  {
+    name: "retry-never-reserves",
+    rule: "R23",
+    breaks: "a transaction function that keeps conflicting reserves nothing, and starves",
+    rewrites: [
+      {
+        file: "packages/client/src/transactions/transaction.ts",
+        from: "const optimisticRuns = 3;",
+        to: "const optimisticRuns = -1;",
+      },
+    ],
+    killer: scripted("test/simulation/contention.long.test.ts", "commits a slow transaction on all keys"),
+  },
+];

@@ -1,0 +1,74 @@
+import type { Client } from "@quorate/client";
+import { Simulation, type Stream } from "@quorate/simulator/services";
+import { expect, it } from "vitest";
+import { ClientProcess } from "./context.ts";
+import { VirtualGlobals, drainMicrotasks } from "./globals.ts";
+import { ClientNetwork } from "./network.ts";
+import { Nodes, urlOf } from "./nodes.ts";
+import { planOf } from "./plan.ts";
+
+/** One call of a caller. */
+type Work = (client: Client, stream: Stream, sleep: (ms: number) => Promise<void>) => Promise<unknown>;
+
+const noFaults = { loss: 0, duplicate: 0, thrifty: 0, writeDeath: 0, broadcastDeath: 0, eio: 0, fullDisk: 0 };
+
+/** Runs each caller in a loop on one of three healthy nodes. Returns the sorted latencies of each caller. */
+async function latenciesOf(callers: readonly Work[], forMs: number): Promise<readonly (readonly number[])[]> {
+  const plan = { ...planOf(5), delayMs: 1, sandboxMs: 0, requestTimeoutMs: 5_000 };
+  const simulation: Simulation = new Simulation(5, {
+    plan: { ...plan.cluster, changes: 0, forwarding: true, faults: noFaults },
+    guestOf: (name, clock) => nodes.start(name, clock),
+    addressOf: urlOf,
+    settle: drainMicrotasks,
+  });
+  const { time, stream, cluster } = simulation;
+  const nodes = new Nodes(simulation, plan, () => {});
+  const network = new ClientNetwork(simulation, plan, (url) => nodes.serverAt(url));
+  const latencies = callers.map((): number[] => []);
+  await new Promise(setImmediate);
+  const globals = new VirtualGlobals(time, stream.fork("globals"));
+  try {
+    await simulation.bootstrap();
+    await simulation.run("workload", 60_000, async () => {
+      await time.sleep(2_000);
+      const processes = cluster.nodes.map(({ name }) => new ClientProcess(`at ${name}`, network, [urlOf(name)]));
+      const untilMs = time.nowMs + forMs;
+      const loop = async (work: Work, index: number, { client }: ClientProcess): Promise<void> => {
+        for (let beganAtMs = time.nowMs; beganAtMs < untilMs; beganAtMs = time.nowMs) {
+          await work(client, stream, (ms) => time.sleep(ms));
+          latencies[index]?.push(time.nowMs - beganAtMs);
+        }
+      };
+      await Promise.all(
+        callers.map((work, index) => {
+          const process = processes.at(index % processes.length)!;
+          return process.spawn(() => loop(work, index, process));
+        }),
+      );
+    });
+  } finally {
+    globals.restore();
+  }
+  expect(simulation.watch.violation).toBeUndefined();
+  return latencies.map((each) => each.toSorted((a, b) => a - b));
+}
+
+const keysOf = (count: number): readonly string[] => Array.from({ length: count }, (_, index) => `k${index}`);
+
+/** A transaction function that rewrites `size` of `count` keys, and computes for `thinkMs`. */
+function rewrite(size: number, count: number, thinkMs = 0): Work {
+  return (client, stream, sleep) => {
+    const keys = stream.shuffled(keysOf(count)).slice(0, size);
+    return client.transaction(async (transaction) => {
+      await Promise.all(keys.map((key) => transaction.get(key)));
+      if (thinkMs > 0) await sleep(thinkMs);
+      await Promise.all(keys.map((key) => transaction.put(key, "v")));
+    });
+  };
+}
+
+it("commits a slow transaction on all keys while fast ones keep writing them", async () => {
+  const [slow = []] = await latenciesOf([rewrite(4, 4, 40), ...Array<Work>(6).fill(rewrite(2, 4))], 2_000);
+  expect(slow.length).toBeGreaterThan(1);
+  expect(slow.at(-1)).toBeLessThan(1_000);
+});
