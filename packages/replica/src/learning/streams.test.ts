@@ -1,7 +1,7 @@
 import type { Member, NodeId } from "@quorate/membership";
 import { type StoreId, quorumOf } from "@quorate/synod";
 import { describe, expect, it } from "vitest";
-import type { FencedBody, ForwardBody } from "../api/frame.ts";
+import type { QuestionBody } from "../api/frame.ts";
 import type { OnAnswer } from "../rounds/exchange.ts";
 import { createManualClock } from "../test-support/manual-clock.test-support.ts";
 import { Streams } from "./streams.ts";
@@ -14,7 +14,7 @@ const all = { from: "", end: undefined };
 function streamsOf(silent: Set<StoreId>) {
   const clock = createManualClock();
   const context = { cluster: "c", epoch: 1, configuration: "1" };
-  const asked: (FencedBody | ForwardBody)[] = [];
+  const asked: QuestionBody[] = [];
   const streams = new Streams({
     exchange: {
       open: ({ store }: Member, _: unknown, answer: OnAnswer) => ({

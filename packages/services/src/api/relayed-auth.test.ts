@@ -6,7 +6,7 @@ import { noCredentials, storedToken } from "../auth/caller.ts";
 import { type UsersChange, operator } from "../auth/change.ts";
 import { updateUsers } from "../auth/update-users.ts";
 import { pendingAlarms } from "../machines/execute.ts";
-import { virtualCluster } from "../testing/virtual-cluster.test-support.ts";
+import { routedCluster } from "../testing/routed-cluster.test-support.ts";
 import { txn } from "./operations/kv.ts";
 import { Pipeline } from "./pipeline.ts";
 
@@ -26,7 +26,7 @@ const start: TxnStep = { kind: "execute", machine: "timer", id: "t", transition:
 
 /** A cluster with authentication, whose second node relays every transaction. Ann and Bob may write, and Eve may not. */
 async function setUp(hasOtherCode = false) {
-  const { clock, nodes } = await virtualCluster({ machines: [timer] });
+  const { clock, nodes } = await routedCluster({ machines: [timer] });
   const [coordinator, sender, other] = nodes;
   if (hasOtherCode) {
     vi.spyOn(coordinator.machines, "get").mockReturnValue({ ...sender.machines.get("timer")!, fingerprint: "other" });

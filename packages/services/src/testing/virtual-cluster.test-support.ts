@@ -1,96 +1,115 @@
-import type { AnyMachine } from "@quorate/machine";
+import { setImmediate } from "node:timers/promises";
 import {
   type Clock,
-  type Frame,
+  type Kept,
   type NodeId,
-  type Transport,
+  type ReconfigureRequest,
+  type Room,
   defaultReplicaLimits,
+  foundCluster,
   openReplica,
 } from "@quorate/replica";
-import { createMemoryDisk, createMemoryNetwork, createMemoryStore } from "@quorate/replica/memory";
-import { streamOf } from "@quorate/simulator/services";
+import {
+  type MemoryDisk,
+  type MemoryNetwork,
+  createMemoryDisk,
+  createMemoryNetwork,
+  createMemoryStore,
+} from "@quorate/replica/memory";
+import { type Stream, streamOf } from "@quorate/simulator/services";
+import { onTestFinished } from "vitest";
 import { type RequestContext, createServices } from "../assembly/services.ts";
 import { withCaller } from "../auth/context.ts";
-import { travellingMachines } from "../transitions/inline.test-support.ts";
+import { MovedClock } from "../base/manual-clock.test-support.ts";
 import { silentLog as log } from "./platform.test-support.ts";
 
-/** A clock that jumps to the next timer whenever nothing else can run. */
-export class VirtualClock implements Clock {
-  #nowMs = 0;
-  readonly #timers: { readonly atMs: number; task: () => void }[] = [];
+/** The virtual time that passes in one turn of the event loop. */
+const stepMs = 10;
 
-  readonly now = (): number => this.#nowMs;
-  readonly wall = (): number => 1_700_000_000_000 + this.#nowMs;
-  readonly defer = (task: () => void): void => void this.after(0, task);
+/** What a node keeps across restarts. */
+export interface Host {
+  readonly disk: MemoryDisk;
+  ageLog: string;
+  room: Room;
+  wallErrorMs: number;
+}
 
-  readonly after = (ms: number, task: () => void): (() => void) => {
-    const timer = { atMs: this.#nowMs + Math.max(0, ms), task };
-    this.#timers.splice(this.#timers.findLastIndex(({ atMs }) => atMs <= timer.atMs) + 1, 0, timer);
-    return () => void (timer.task = () => {});
-  };
+export interface VirtualClusterOptions {
+  /** The initial format level. Default: the newest. */
+  readonly level?: number;
+  /** The registers of a backup to restore. */
+  readonly restore?: readonly Kept[];
+}
+
+/** The services on real replicas in virtual time, which passes while the test waits. It is closed with the test. */
+export class VirtualCluster {
+  readonly #clock = new MovedClock();
+  readonly network: MemoryNetwork = createMemoryNetwork({ clock: this.#clock });
+  readonly #random: Stream = streamOf(1);
+  readonly #hosts = new Map<string, Host>();
+  readonly #nodes = new Map<string, RequestContext>();
+  #isClosed = false;
+
+  /** Starts the members with these names. The address of a node is its name. */
+  static async of(names: readonly [string, ...string[]], options: VirtualClusterOptions = {}): Promise<VirtualCluster> {
+    const cluster = new VirtualCluster();
+    const running = cluster.#run();
+    onTestFinished(async () => {
+      await Promise.all([...cluster.#nodes.keys()].map((name) => cluster.stop(name)));
+      cluster.#isClosed = true;
+      await running;
+    });
+    const [first] = names;
+    const pages = async function* (): AsyncGenerator<readonly Kept[]> {
+      yield options.restore ?? [];
+    };
+    const store = createMemoryStore(cluster.host(first).disk);
+    const level = options.level === undefined ? {} : { firstLevel: options.level };
+    await foundCluster({ node: first as NodeId, address: first, store, random: cluster.#random, ...level }, pages());
+    for (const name of names) await cluster.start(name);
+    if (names.length > 1) await cluster.reconfigure(first, names);
+    return cluster;
+  }
+
+  now(): number {
+    return this.#clock.now();
+  }
 
   sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => void this.after(ms, resolve));
+    return new Promise((resolve) => void this.#clock.after(ms, resolve));
   }
 
-  /** Advances the time until the promise settles. */
-  async run<Result>(promise: Promise<Result>): Promise<Result> {
-    const state = { isSettled: false };
-    void Promise.allSettled([promise]).then(() => (state.isSettled = true));
-    for (const untilMs = this.#nowMs + 600_000; ; ) {
-      await new Promise(setImmediate);
-      if (state.isSettled) return await promise;
-      const timer = this.#timers.shift();
-      if (timer === undefined || timer.atMs > untilMs) throw new Error("the promise did not settle in virtual time");
-      this.#nowMs = timer.atMs;
-      timer.task();
-    }
+  node(name: string): RequestContext {
+    const node = this.#nodes.get(name);
+    if (node === undefined) throw new Error(`${name} is not running`);
+    return node;
   }
-}
 
-/** Three nodes with real replicas, in virtual time. */
-export interface VirtualCluster {
-  readonly clock: VirtualClock;
-  /** In the order of their store ids, so the first is the transaction coordinator. */
-  readonly nodes: readonly [RequestContext, RequestContext, RequestContext];
-  /** Decides the fate of each frame. `deliver` may be called any number of times, at any time. */
-  route: (frame: Frame, deliver: () => void) => void;
-}
+  host(name: string): Host {
+    const host = this.#hosts.get(name) ?? { disk: createMemoryDisk(), ageLog: "", room: "ample", wallErrorMs: 0 };
+    this.#hosts.set(name, host);
+    return host;
+  }
 
-const latencyMs = 0.5;
-
-/** Starts a cluster. It needs no cleanup, because nothing runs unless its clock is advanced. */
-export async function virtualCluster({
-  machines = [],
-  firstLevel,
-}: {
-  readonly machines?: readonly AnyMachine[];
-  readonly firstLevel?: number;
-} = {}): Promise<VirtualCluster> {
-  const clock = new VirtualClock();
-  const network = createMemoryNetwork({ clock });
-  const routing: Pick<VirtualCluster, "route"> = { route: (_, deliver) => deliver() };
-  const target = [1, 2, 3].map((number) => ({ node: `n${number}` as NodeId, address: `memory://n${number}` }));
-  const opening = target.map(async ({ node, address }) => {
-    const random = streamOf(1).fork(node);
-    const services = createServices({
-      name: node,
-      clock,
-      random,
-      log,
-      machines: travellingMachines(machines),
+  /** Starts a process of a node. Its monotonic clock begins at 0. */
+  async start(name: string): Promise<void> {
+    const [host, startedAt, random] = [this.host(name), this.now(), this.#random];
+    const { after, defer } = this.#clock;
+    const wall = (): number => 1_700_000_000_000 + this.now() + host.wallErrorMs;
+    const clock: Clock = { now: () => this.now() - startedAt, after, defer, wall };
+    const services = createServices({ name, clock, random, log });
+    services.leaseExpiry.ages.resume(host.ageLog, {
+      append: async (lines) => void (host.ageLog += [...lines].join("")),
+      replace: async (lines) => void (host.ageLog = [...lines].join("")),
     });
     const replica = await openReplica({
       ...services.replicaOptions,
-      ...(firstLevel !== undefined && { firstLevel }),
-      node,
-      address,
+      node: name as NodeId,
+      address: name,
       clock,
       random,
-      store: createMemoryStore(createMemoryDisk()),
-      transport: intercepted(network.transport(address), (frame, deliver) => {
-        clock.after(latencyMs, () => routing.route(frame, deliver));
-      }),
+      store: Object.assign(createMemoryStore(host.disk), { room: () => host.room }),
+      transport: this.network.transport(name),
       limits: defaultReplicaLimits,
       observe: (event) => {
         if (event.kind === "fatal") throw event.error;
@@ -98,21 +117,37 @@ export async function virtualCluster({
       failpoint: async () => {},
     });
     services.start(replica);
-    return withCaller(services, services.access.anonymous);
-  });
-  const nodes = await clock.run(Promise.all(opening));
-  const first = nodes.at(0)!.replica();
-  await clock.run(first.form());
-  await clock.run(
-    first.reconfigure({ target, replace: [], expectedEpoch: undefined, dryRun: false }, () => {}, 60_000),
-  );
-  await clock.run(clock.sleep(1_500));
-  const sorted = nodes.toSorted((a, b) => (a.replica().status().store < b.replica().status().store ? -1 : 1));
-  return Object.assign(routing, { clock, nodes: [sorted.at(0)!, sorted.at(1)!, sorted.at(2)!] as const });
-}
+    this.#nodes.set(name, withCaller(services, services.access.anonymous));
+  }
 
-function intercepted(transport: Transport, route: VirtualCluster["route"]): Transport {
-  const listen = transport.listen.bind(transport);
-  transport.listen = (receive) => listen((frame, link) => route(frame, () => receive(frame, link)));
-  return transport;
+  async stop(name: string): Promise<void> {
+    const node = this.node(name);
+    this.#nodes.delete(name);
+    node.stop();
+    await node.replica().close();
+  }
+
+  /** Makes these running nodes the members. */
+  async reconfigure(via: string, names: readonly string[], changes: Partial<ReconfigureRequest> = {}): Promise<void> {
+    const target = names.map((name) => ({ node: name as NodeId, address: name }));
+    const request = { target, replace: [], expectedEpoch: undefined, dryRun: false, ...changes };
+    const { replica, clock } = this.node(via);
+    const { epoch } = (await replica().reconfigure(request, () => {}, clock.now() + 60_000)).configuration;
+    await this.until(() => names.every((name) => this.node(name).replica().status().configuration?.epoch === epoch));
+  }
+
+  /** Resolves with the time at which the condition first held. Rejects after a virtual minute. */
+  async until(condition: () => boolean | Promise<boolean>): Promise<number> {
+    for (const endMs = this.now() + 60_000; this.now() < endMs; await this.sleep(50)) {
+      if (await condition()) return this.now();
+    }
+    throw new Error(`the condition did not hold within a virtual minute: ${String(condition)}`);
+  }
+
+  async #run(): Promise<void> {
+    while (!this.#isClosed) {
+      await setImmediate();
+      await this.#clock.move(stepMs);
+    }
+  }
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { VirtualClock } from "../testing/virtual-cluster.test-support.ts";
+import { VirtualClock } from "../testing/routed-cluster.test-support.ts";
 import { Reservations, type Retry } from "./reservations.ts";
 
 function setUp() {

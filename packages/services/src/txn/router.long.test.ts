@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
 import { getKey } from "../kv/kv.ts";
 import { grantLease } from "../leases/lease.ts";
-import { type VirtualCluster, virtualCluster } from "../testing/virtual-cluster.test-support.ts";
+import { type RoutedCluster, routedCluster } from "../testing/routed-cluster.test-support.ts";
 import { put, runTxn } from "../writes/write.ts";
 import { sessionTtlMs } from "./relay-session.ts";
 
@@ -26,14 +26,14 @@ const send = (node: RequestContext, txn = txnOf(putBoth), idempotencyKey?: strin
   runTxn(node, { txn, idempotencyKey }, deadlineOf(node));
 
 /** The number of times that each of the two keys was written. */
-async function writesOf({ clock }: VirtualCluster, node: RequestContext): Promise<readonly number[]> {
+async function writesOf({ clock }: RoutedCluster, node: RequestContext): Promise<readonly number[]> {
   const found = await clock.run(Promise.all(["a", "b"].map((key) => getKey(node, key, deadlineOf(node)))));
   return found.map((current) => current?.version ?? 0);
 }
 
 /** A cluster whose second node relays every transaction. */
-async function relaying(options?: Parameters<typeof virtualCluster>[0]) {
-  const cluster = await virtualCluster(options);
+async function relaying(options?: Parameters<typeof routedCluster>[0]) {
+  const cluster = await routedCluster(options);
   const [coordinator, sender, other] = cluster.nodes;
   vi.spyOn(sender.router, "coordinatorFor").mockImplementation(() => sender.replica().relay?.coordinator());
   const ranLocally = vi.spyOn(sender.replica(), "transact");
@@ -41,7 +41,7 @@ async function relaying(options?: Parameters<typeof virtualCluster>[0]) {
 }
 
 /** Withholds the frames with this kind of message. Returns a function that delivers them, and waits for the effects. */
-function withhold(cluster: VirtualCluster, kind: Kind, isCopy = false): () => Promise<void> {
+function withhold(cluster: RoutedCluster, kind: Kind, isCopy = false): () => Promise<void> {
   const held: (() => void)[] = [];
   cluster.route = (frame, deliver) => {
     if (has(frame, kind)) held.push(deliver);
@@ -56,7 +56,7 @@ function withhold(cluster: VirtualCluster, kind: Kind, isCopy = false): () => Pr
 
 /** Runs callers on the nodes for a time, and returns the numbers of transactions and of relayed requests. */
 async function load(
-  cluster: VirtualCluster,
+  cluster: RoutedCluster,
   nodes: readonly RequestContext[],
   forMs: number,
   act: (node: RequestContext, count: number) => Promise<unknown> = (node) => send(node),
@@ -77,7 +77,7 @@ async function load(
 
 describe("routing", () => {
   it("sends contended transactions to one node, and stops when the contention ends", async () => {
-    const cluster = await virtualCluster();
+    const cluster = await routedCluster();
     const { nodes, clock } = cluster;
     const first = await load(cluster, [...nodes, ...nodes], 300);
     const second = await load(cluster, [...nodes, ...nodes], 100);
@@ -89,14 +89,14 @@ describe("routing", () => {
   });
 
   it("keeps transactions on different keys local", async () => {
-    const cluster = await virtualCluster();
+    const cluster = await routedCluster();
     const apart = (node: RequestContext) =>
       send(node, txnOf(["a", "b"].map((key) => ({ kind: "put", key: node.name + key, value }))));
     expect((await load(cluster, cluster.nodes, 100, apart)).relayed).toBe(0);
   });
 
   it("relays idempotent writes to one key, and applies each key once", async () => {
-    const cluster = await virtualCluster();
+    const cluster = await routedCluster();
     const write = (node: RequestContext, count: number) =>
       put(node, { key: "a", value, idempotencyKey: `key ${Math.floor(count / 2)}` }, deadlineOf(node));
     const { done, relayed } = await load(cluster, [...cluster.nodes, ...cluster.nodes], 400, write);
@@ -105,7 +105,7 @@ describe("routing", () => {
   });
 
   it("relays nothing below format level 4", async () => {
-    const cluster = await virtualCluster({ firstLevel: 3 });
+    const cluster = await routedCluster({ firstLevel: 3 });
     expect((await load(cluster, [...cluster.nodes, ...cluster.nodes], 300)).relayed).toBe(0);
   });
 
