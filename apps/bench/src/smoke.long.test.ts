@@ -64,7 +64,9 @@ it.each(applications)(
       note: () => undefined,
       say: () => undefined,
     });
-    expect(samples).toHaveLength(tools.etcd === undefined ? 1 : 2);
+    const measured = samples.map(({ contender }) => contender);
+    expect(measured).toContain("quorate clients");
+    expect(measured.includes("etcd3 clients")).toBe(tools.etcd !== undefined);
     for (const { contender, metrics, errors } of samples) {
       expect(errors, contender).toEqual({});
       for (const name of ["perSecond", "rounds", "syncs"])

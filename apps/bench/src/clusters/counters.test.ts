@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { plainErrors } from "../workloads/contenders.ts";
-import { servedIn } from "./counters.ts";
+import { servedIn, workIn } from "./counters.ts";
 
 it("reads what quorate served by outcome", () => {
   const page = `# HELP quorate_proposer_requests_total Operations by outcome
@@ -19,6 +19,17 @@ grpc_server_handled_total{grpc_code="Unknown",grpc_method="Put",grpc_service="et
 grpc_server_handled_total{grpc_code="OK",grpc_method="Status",grpc_service="etcdserverpb.Maintenance",grpc_type="unary"} 9
 `;
   expect(servedIn(page, "etcd")).toEqual({ succeeded: 69_723, failed: 22 });
+});
+
+it("sums the rounds and syncs of several nodes", () => {
+  const ours = "quorate_disk_batch_operations_sum 30\nquorate_disk_batch_operations_count 4\n";
+  expect(workIn(ours + ours, "quorate")).toEqual({ rounds: 60, syncs: 8 });
+  const theirs = `etcd_server_proposals_committed_total 1.5e+03
+etcd_disk_wal_fsync_duration_seconds_count 7
+etcd_disk_wal_fsync_duration_seconds_sum 0.5
+etcd_disk_backend_commit_duration_seconds_count 2
+`;
+  expect(workIn(theirs, "etcd")).toEqual({ rounds: 1_500, syncs: 9 });
 });
 
 it("finds failures that h2load took for successes", () => {

@@ -49,6 +49,8 @@ export type DriverKind =
   | "etcd"
   /** `@quorate/client`, one per node. Each loop keeps to one client, as a process of an application does. */
   | "clients"
+  /** The same with `directWrites`. */
+  | "direct"
   /** The `etcd3` npm client, connected in the same way. */
   | "etcd3";
 

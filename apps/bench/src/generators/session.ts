@@ -3,8 +3,8 @@ import { type Driver, type Listed, OPERATION_MS, TTL_SECONDS } from "./driver.ts
 import { transferred } from "./transfer.ts";
 
 /** quorate through `@quorate/client`. */
-export function sessionDriver(endpoints: readonly string[]): Driver {
-  const client = connect({ endpoints, timeoutMs: OPERATION_MS });
+export function sessionDriver(endpoints: readonly string[], directWrites = false): Driver {
+  const client = connect({ endpoints, timeoutMs: OPERATION_MS, directWrites });
   return {
     async put(key, value) {
       await client.put(key, value);

@@ -77,6 +77,8 @@ function driverOf({ kind, endpoints }: DriverOptions): Driver {
     case "session":
     case "clients":
       return sessionDriver(endpoints);
+    case "direct":
+      return sessionDriver(endpoints, true);
     case "sessions":
       return sessionsDriver(endpoints);
     case "unary":

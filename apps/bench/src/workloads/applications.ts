@@ -61,7 +61,8 @@ const STARVATION_MS = 60_000;
 
 /** Measures one application workload. */
 export function applicationCell({ id, title, keys, ...task }: Omit<Application, "required">): Cell {
-  const { quorateClients, etcd3Clients } = contenders;
+  const { quorateClients, quorateDirect, etcd3Clients } = contenders;
+  const ours = task.operation === "put" ? [quorateClients, quorateDirect] : [quorateClients];
   return {
     id,
     title: `${title}, ${task.inFlight} in flight`,
@@ -69,8 +70,11 @@ export function applicationCell({ id, title, keys, ...task }: Omit<Application, 
       takeTurns(
         context,
         { ...task, valueBytes: VALUE_BYTES },
-        (contender) => context.testbed.named({ prefix: id, count: keys }, VALUE_BYTES, keysOf[contender]),
-        context.tools.etcd === undefined ? [quorateClients] : [quorateClients, etcd3Clients],
+        (contender) => {
+          const user = keysOf[contender];
+          return context.testbed.named({ prefix: `${user}/${id}`, count: keys }, VALUE_BYTES, user);
+        },
+        context.tools.etcd === undefined ? ours : [...ours, etcd3Clients],
       ),
   };
 }

@@ -22,6 +22,7 @@ export const contenders = {
   etcdUnary: "etcd grpc-js",
   /** Each system's TypeScript client, one per node. */
   quorateClients: "quorate clients",
+  quorateDirect: "quorate direct",
   etcd3Clients: "etcd3 clients",
 } as const;
 
@@ -34,6 +35,7 @@ export const keysOf: Readonly<Record<Contender, DriverKind>> = {
   [contenders.quorateUnary]: "unary",
   [contenders.quorateH2load]: "unary",
   [contenders.quorateClients]: "clients",
+  [contenders.quorateDirect]: "direct",
   [contenders.etcd3Clients]: "etcd3",
   [contenders.etcdUnary]: "etcd",
   [contenders.etcdH2load]: "etcd",
@@ -82,6 +84,8 @@ export async function measure(context: Context, contender: Contender, task: Task
       return await measureDriver(context, "sessions", await context.testbed.quorate(), task);
     case "quorate clients":
       return await measureDriver(context, "clients", await context.testbed.quorate(), task);
+    case "quorate direct":
+      return await measureDriver(context, "direct", await context.testbed.quorate(), task);
     case "etcd3 clients":
       return await measureDriver(context, "etcd3", await context.testbed.etcd(), task);
     case "etcd grpc-js":

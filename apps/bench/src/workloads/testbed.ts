@@ -49,7 +49,7 @@ export function createTestbed(keysMax: number, say: (line: string) => void): Tes
     if (known?.goal === goal) return known.generator;
     // etcd's leader has changed.
     await (await known?.generator)?.close();
-    const isPerNode = kind === "clients" || kind === "etcd3";
+    const isPerNode = kind === "clients" || kind === "direct" || kind === "etcd3";
     const started = startGenerator(
       isPerNode ? endpoints.map((endpoint) => ({ kind, endpoints: [endpoint] })) : [{ kind, endpoints }],
     );
