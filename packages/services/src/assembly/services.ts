@@ -133,7 +133,7 @@ export function createServices(options: ServicesOptions): Services {
     ttlBytesMax: options.ttlBytesMax ?? 1024 ** 3,
     failureLog: options.failureLog ?? new FailureLog(clock, log),
     inFlight: new InFlight(),
-    router: new Router(base),
+    router: new Router(),
     reservations: new Reservations(clock),
     arriving: new ByteBudget(clock, budgets?.arriving ?? defaultBudget),
     answering: new ByteBudget(clock, budgets?.answering ?? defaultBudget),

@@ -43,46 +43,42 @@ export class Router {
   /** Used while this node is the coordinator. */
   readonly users: RegisterUsers = new RegisterUsers();
   readonly busy: BusyRegisters = new BusyRegisters();
-  readonly #node: BaseContext;
   readonly #hot = new HotRegisters();
   /** One per coordinator, so that coordinators do not compete for a session. */
   readonly #sessions = new Map<StoreId, OpenSession>();
 
-  constructor(node: BaseContext) {
-    this.#node = node;
-  }
-
   /** The member that should run a transaction on these registers; undefined for this node. */
-  coordinatorFor(registers: readonly string[]): StoreId | undefined {
-    const { relay } = this.#node.replica();
-    const nowMs = this.#node.clock.now();
+  coordinatorFor(node: BaseContext, registers: readonly string[]): StoreId | undefined {
+    const { relay } = node.replica();
+    const nowMs = node.clock.now();
     this.users.local(registers, nowMs);
     const isHot = relay !== undefined && this.#hot.hasAny(registers, relay, nowMs);
     return isHot ? relay.coordinator() : undefined;
   }
 
   /** Runs a transaction on the coordinator. Resolves with undefined if it was not applied there, and never will be. */
-  async send(coordinator: StoreId, relayed: Relayed, deadline: number): Promise<Answer | undefined> {
-    if (!relayed.mayWrite) return await this.#ask(coordinator, relayed, undefined, deadline);
-    const session = this.#sessionWith(coordinator);
+  async send(node: BaseContext, coordinator: StoreId, relayed: Relayed, deadline: number): Promise<Answer | undefined> {
+    if (!relayed.mayWrite) return await this.#ask(node, coordinator, relayed, undefined, deadline);
+    const session = this.#sessionWith(node, coordinator);
     const { register, pending, opened } = session;
     const number = session.next++;
     pending.add(number);
     try {
-      if (!session.isOpen && !(await this.#node.deadlines.within(deadline, opened, noQuorum))) return undefined;
-      return await this.#ask(coordinator, relayed, { register, number, floor: floorOf(session) }, deadline);
+      if (!session.isOpen && !(await node.deadlines.within(deadline, opened, noQuorum))) return undefined;
+      return await this.#ask(node, coordinator, relayed, { register, number, floor: floorOf(session) }, deadline);
     } finally {
       pending.delete(number);
     }
   }
 
   async #ask(
+    node: BaseContext,
     coordinator: StoreId,
     { txn, header, registers }: Relayed,
     slot: Slot | undefined,
     deadline: number,
   ): Promise<Answer | undefined> {
-    const relay = this.#node.replica().relay as Relay;
+    const relay = node.replica().relay as Relay;
     const request = encodeRequest({ ...header, slot }, txn);
     if (request.length > requestBytesMax) return undefined;
     const response = await relay.send(coordinator, request, deadline);
@@ -90,23 +86,23 @@ export class Router {
     if (status === relayStatus.unavailable) relay.avoid(coordinator);
     if (status === relayStatus.unavailable || status === relayStatus.declined) return undefined;
     if (response === undefined || (status !== relayStatus.done && status !== relayStatus.doneShared)) {
-      return slot && (await this.#takeOver(slot, deadline));
+      return slot && (await this.#takeOver(node, slot, deadline));
     }
-    if (status === relayStatus.doneShared) this.#hot.renew(registers, this.#node.clock.now());
+    if (status === relayStatus.doneShared) this.#hot.renew(registers, node.clock.now());
     return answerIn(response.subarray(1));
   }
 
   /** Resolves with the result if the coordinator applied the transaction. Otherwise ensures that it never will. */
-  async #takeOver(slot: Slot, deadline: number): Promise<Answer | undefined> {
-    const closing = this.#node.replica().change(slot.register, closeSlot(slot), deadline);
+  async #takeOver(node: BaseContext, slot: Slot, deadline: number): Promise<Answer | undefined> {
+    const closing = node.replica().change(slot.register, closeSlot(slot), deadline);
     // If the slot cannot be closed, the coordinator may have applied the transaction, or may still do so.
     const fate = await closing.then(({ output }) => output).catch(() => "unknown" as const);
     if (fate === "unknown") throw outcomeUnknown();
     return fate === "not-applied" ? undefined : answerIn(fate);
   }
 
-  #sessionWith(coordinator: StoreId): OpenSession {
-    const { clock, random, replica, requestTimeoutMs } = this.#node;
+  #sessionWith(node: BaseContext, coordinator: StoreId): OpenSession {
+    const { clock, random, replica, requestTimeoutMs } = node;
     const nowMs = clock.now();
     const known = this.#sessions.get(coordinator);
     if (known !== undefined && nowMs < known.usableUntilMs && known.next - floorOf(known) < windowMax) return known;

@@ -46,11 +46,11 @@ export async function runPlan(
   const mayWrite = !isReadOnly(plan, recorder);
   // A write of one register is an ordinary change, which takes no locks.
   const isPlain = mayWrite && recorder === undefined && registers.length < 2;
-  const coordinator = txn === undefined || isPlain ? undefined : node.router.coordinatorFor(registers);
+  const coordinator = txn === undefined || isPlain ? undefined : node.router.coordinatorFor(node, registers);
   // Attaching a key to a lease needs the caller's permissions, which do not travel.
   if (txn !== undefined && coordinator !== undefined && !operationsOf(plan).some(({ lease }) => lease !== undefined)) {
     const header = { actor: node.caller.actor, record: recorder?.record, machines: machinesOf(node, txn) };
-    const answer = await node.router.send(coordinator, { txn, header, registers, mayWrite }, deadline);
+    const answer = await node.router.send(node, coordinator, { txn, header, registers, mayWrite }, deadline);
     if (answer !== undefined) return answer;
   }
   return await runLocally(node, plan, recorder, deadline);
