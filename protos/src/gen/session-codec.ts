@@ -709,7 +709,7 @@ export interface TxnRequest {
   readonly failure: readonly TxnOperation[];
   /** Dry run: returns the results without changing anything. */
   readonly preview: boolean;
-  /** Set when a read-modify-write is retried after conflicts, so that it does not starve. It affects only the order in which transactions run. Releases before 0.3.0 ignore it. */
+  /** Set when a read-modify-write is retried after conflicts, to give it priority on its node. It affects only the order in which transactions run. Releases before 0.3.0 ignore it. */
   readonly retry?: TxnRetry | undefined;
 }
 

@@ -12,7 +12,7 @@ import { kindOf } from "./txn.ts";
 type Ask = (txn: Partial<Txn<TxnStep>>) => Promise<AnswerTo<Txn<TxnStep>>>;
 
 /**
- * After this many conflicts, a transaction asks the node to reserve its keys. A reservation stops starvation, but also
+ * After this many conflicts, a transaction asks the node to reserve its keys. A reservation gives it priority, but also
  * delays transactions that might have committed together with this one.
  */
 const optimisticRuns = 3;

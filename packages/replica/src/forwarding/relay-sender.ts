@@ -8,7 +8,7 @@ import type { Peers } from "../rounds/peers.ts";
 
 export interface RelaySenderOptions {
   readonly self: StoreId;
-  readonly exchange: Pick<Exchange, "forward" | "lastAttempt">;
+  readonly exchange: Pick<Exchange, "forward" | "tell" | "lastAttempt">;
   readonly inForce: Pick<ConfigurationInForce, "configuration" | "context">;
   readonly peers: Peers;
   readonly clock: Clock;
@@ -134,14 +134,20 @@ export class RelaySender implements Relay {
   }
 
   #expire(nowMs: number): void {
-    const { peers, exchange } = this.#options;
-    const silent = new Set<StoreId>();
+    const { peers, exchange, inForce } = this.#options;
+    const [quiet, silent] = [new Set<StoreId>(), new Set<StoreId>()];
     // The oldest request comes first, so a silent coordinator loses all its requests at once.
     for (const { store, sentAtMs, untilMs, end } of this.#waiting) {
       const silentSinceMs = Math.max(sentAtMs, peers.heardAtMs(store) ?? sentAtMs);
       if (nowMs - silentSinceMs >= silentMs + 4 * (peers.distanceOf(store) ?? 0)) silent.add(store);
+      else if (nowMs - silentSinceMs >= checkMs) quiet.add(store);
       if (silent.has(store) || nowMs >= untilMs) end(undefined);
     }
     for (const store of silent) peers.gone(store, exchange.lastAttempt);
+    // A healthy coordinator sends nothing while a request waits there, so ask it for a sign of life.
+    for (const store of quiet) {
+      const member = inForce.configuration && memberWith(inForce.configuration, store);
+      if (member !== undefined) exchange.tell(member, inForce.context(), { kind: "probe" });
+    }
   }
 }

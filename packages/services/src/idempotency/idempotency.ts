@@ -104,6 +104,7 @@ function recorderFor(node: TxnContext, idempotencyKey: string, content: Uint8Arr
 
 /** Without a `modifier` these are the bytes whose digest release 0.2.0 records. */
 function contentOf(txn: Txn<TxnStep>, modifier?: string): Buffer {
-  const bytes = services.KV.Txn.requestSerialize(txnRequestOf(txn));
+  // `retry` differs between the attempts of one request.
+  const bytes = services.KV.Txn.requestSerialize(txnRequestOf({ ...txn, retry: undefined }));
   return modifier === undefined ? bytes : Buffer.concat([Buffer.from(JSON.stringify(modifier)), bytes]);
 }

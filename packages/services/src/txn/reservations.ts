@@ -31,8 +31,9 @@ const waitMsMax = 1_000;
 const reservationsMax = 4_096;
 
 /**
- * Keeps a retried read-modify-write from starving. Its compared registers are reserved until an attempt succeeds, and
- * younger transactions that write them wait. A transaction waits only for older ones, so waits form no cycle.
+ * Gives a retried read-modify-write priority over the transactions that run on this node. Its compared registers are
+ * reserved until an attempt succeeds, and younger transactions that write them wait.
+ * A transaction waits only for older ones, so waits form no cycle.
  * Reservations are local and advisory: they change the order of transactions, never their results.
  */
 export class Reservations {

@@ -117,6 +117,33 @@ describe("routing", () => {
   });
 });
 
+describe("a retry", () => {
+  const retry = { id: "r", ageMs: 100, reserveMs: 600 };
+  const exists = { key: "a", machine: "", id: "", result: "NOT_EQUAL", target: { kind: "absent" } } as const;
+
+  it("keeps a relayed rival waiting at the coordinator for longer than the silence timeout", async () => {
+    const { clock, coordinator, sender, ranLocally } = await relaying();
+    await clock.run(send(coordinator, { ...txnOf(putBoth, [exists]), retry }));
+    const startedAt = clock.now();
+    await clock.run(send(sender));
+    expect(clock.now() - startedAt).toBeGreaterThan(500);
+    expect(ranLocally).not.toHaveBeenCalled();
+  });
+
+  it("reserves nothing if it cannot write", async () => {
+    const { clock, coordinator } = await relaying();
+    expect(await clock.run(send(coordinator, { ...txnOf([], [exists]), retry }))).toMatchObject({ succeeded: false });
+    expect(coordinator.reservations.size).toBe(0);
+  });
+
+  it("is the same request for an idempotency key, whatever its age", async () => {
+    const { cluster, clock, coordinator } = await relaying();
+    await clock.run(send(coordinator, txnOf(putBoth), "key"));
+    expect(await clock.run(send(coordinator, { ...txnOf(putBoth), retry }, "key"))).toMatchObject({ succeeded: true });
+    expect(await writesOf(cluster, coordinator)).toEqual([1, 1]);
+  });
+});
+
 describe("a relayed transaction", () => {
   it.each([undefined, "key"])("returns its result if the response is lost (idempotency key: %s)", async (key) => {
     const { cluster, clock, sender, ranLocally } = await relaying();

@@ -70,7 +70,9 @@ export async function runLocally(
   const compared = plan.compare.map(({ register }) => register);
   const changed = isReading ? [] : operationsOf(plan).filter(({ mayChange }) => mayChange);
   const footprint = { compared, written: changed.map(({ register }) => register) };
-  const hasConflicted = (outcome: Answer | Refusal) => typeof outcome !== "function" && !outcome.succeeded;
+  // A request that cannot write keeps no reservation, so that read permission is not enough to delay writers.
+  const hasConflicted = (outcome: Answer | Refusal) =>
+    changed.length > 0 && typeof outcome !== "function" && !outcome.succeeded;
   return answerOf(await node.reservations.run(footprint, retry, deadline, start, hasConflicted));
 }
 
