@@ -7,6 +7,7 @@ import { absent } from "./model.ts";
 import { ClientNetwork } from "./network.ts";
 import { Nodes, urlOf } from "./nodes.ts";
 import { type Plan, planOf } from "./plan.ts";
+import { FollowedBankWorkload } from "./workloads/followed-bank.ts";
 import { LockQueueWorkload } from "./workloads/lock-queue.ts";
 import { LockWorkload } from "./workloads/locks.ts";
 import { LogWorkload } from "./workloads/log.ts";
@@ -127,21 +128,25 @@ class Run {
     const [store, locks, log] = [new StoreWorkload(context), new LockWorkload(context), new LogWorkload(context)];
     const queue = new LockQueueWorkload(context);
     const watcher = new WatchWorkload(context);
+    const bank = new FollowedBankWorkload(context);
     const faults = new ClientFaults(context, this.#network, processes);
 
     simulation.startFaults();
     faults.resetDeadConnections();
     const watching = spawn(plan.watchers, stream.below(plan.clients), (process) => watcher.work(process));
+    watching.push(...spawn(Math.min(1, bank.tellers), 1, (process) => bank.follow(process)));
     const storing = Promise.all(spawn(plan.clients * plan.workers, 0, (process) => store.work(process)));
     const others = Promise.all([
       ...spawn(plan.lockers, 0, (process) => locks.work(process)),
       ...spawn(queue.waiters, 0, (process) => queue.work(process)),
       ...spawn(plan.producers, 1, (process) => log.produce(process)),
       ...spawn(Math.min(1, plan.producers), 0, (process) => log.consume(process)),
+      ...spawn(bank.tellers, 0, (process) => bank.work(process)),
+      ...spawn(Math.min(1, bank.tellers), 0, (process) => bank.audit(process)),
       simulation.changeMembers(),
       faults.inject(),
     ]);
-    const minimum = time.sleep(plan.lockers + plan.producers > 0 ? workloadMsMin : 0);
+    const minimum = time.sleep(plan.lockers + plan.producers + bank.tellers > 0 ? workloadMsMin : 0);
     await Promise.race([Promise.all([storing, minimum]), time.sleep(workloadMsMax)]);
     this.#isOver = true;
     simulation.stopFaults();
@@ -162,6 +167,7 @@ class Run {
       if (plan.lockers > 0) await locks.checkFree(auditor);
       if (queue.waiters > 0) await this.#checkReclaimed(() => queue.checkReclaimed(auditor));
       await this.#eventually("every key with a TTL or lease expires", () => store.unexpired(auditor));
+      if (bank.tellers > 0) await this.#eventually("follow shows the last state", () => bank.difference(auditor));
       if (plan.watchers === 0) return;
       await this.#eventually("a watch delivers the last value of every key", async () => {
         const values = await store.readAll(auditor);
@@ -170,6 +176,7 @@ class Run {
       });
     });
     watcher.stop();
+    bank.stop();
     await Promise.all(watching);
     await this.#checkResources([...processes, auditor], globals);
   }

@@ -24,7 +24,7 @@ export type {
 } from "./machines.ts";
 export type { CollectionStatus, MemberStanding, NodeStatus } from "./nodes.ts";
 export type { CallOptions } from "./operations/runner.ts";
-export type { KeyEvent, StateEvent } from "./watching/events.ts";
+export type { Grouped, KeyEvent, StateEvent } from "./watching/events.ts";
 export type { Follow, Followed, FollowedState } from "./watching/followed.ts";
 export type { Watching } from "./watching/watcher.ts";
 export type { Watch } from "./watching/watches.ts";

@@ -38,6 +38,7 @@ import { Proposer } from "./proposer/proposer.ts";
 import { Learner } from "./learning/learner.ts";
 import { AcceptPublisher } from "./learning/accept-publisher.ts";
 import { Lister } from "./listing/lister.ts";
+import { lockedReader } from "./listing/locked-reader.ts";
 import { Snapshots } from "./listing/snapshots.ts";
 import { beginningOfLast as lastPartOf } from "./ranges/last-part.ts";
 import type { KeyRange } from "./api/listing.ts";
@@ -211,6 +212,7 @@ function createVoting(
       transactions.written(key, register);
       publisher.written(key, register);
     },
+    onProposed: (key, ballot, value) => driving().learner.proposed(key, ballot, value),
     onFollow: (body, from, answer) => publisher.follow(body, from, answer),
     standing: () => driving().repair.standing,
     mayBegin: () => inForce.gate?.isOpen ?? true,
@@ -381,13 +383,14 @@ function createServing(options: ReplicaOptions, voting: VotingParts): ServingPar
     lastPartOf(options.store, range, { entriesMax, bytesMax: limits.pageBytesMax });
   const lister = new Lister({ self, exchange, inForce, reader, clock, roundMs: limits.roundMs, beginningOfLast });
   const { deletions } = host;
-  const snapshots = new Snapshots({ lister, deletions, inForce, process: ballots.proposer, clock });
+  const readLocked = lockedReader({ transactions, reader });
+  const snapshots = new Snapshots({ lister, deletions, inForce, readLocked, process: ballots.proposer, clock });
   const asking = { exchange, peers, inForce, rounds, ballots, host, clock };
   const mayServe = () => checkServing({ host, inForce });
   const learner = new Learner({
     ...asking,
     process: ballots.proposer,
-    reader,
+    released,
     proposer,
     lister,
     checkServing: mayServe,

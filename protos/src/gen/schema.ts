@@ -1695,7 +1695,8 @@ export const schema: Namespace = {
                 "value": { "type": "bytes", "id": 3 },
                 "revision": { "type": "string", "id": 4 },
                 "version": { "type": "uint64", "id": 5 },
-                "position": { "type": "string", "id": 6 }
+                "position": { "type": "string", "id": 6 },
+                "more": { "type": "bool", "id": 7 }
               },
               "nested": {
                 "Kind": {

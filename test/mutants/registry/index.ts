@@ -26,6 +26,7 @@ import { tls } from "./tls.ts";
 import { transactions } from "./transactions.ts";
 import { truncation } from "./truncation.ts";
 import { ttl } from "./ttl.ts";
+import { wholeTransactions } from "./whole-transactions.ts";
 
 /** Every mutant, in the order of the table. */
 export const mutants: readonly Mutant[] = [
@@ -45,6 +46,7 @@ export const mutants: readonly Mutant[] = [
   ...repair,
   ...listing,
   ...learning,
+  ...wholeTransactions,
   ...machines,
   ...transactions,
   ...relay,

@@ -89,7 +89,7 @@ export const learning: readonly Mutant[] = [
     name: "progress-without-an-echo",
     rule: "R22",
     breaks: "a watcher is reported as up to date before the members were asked",
-    rewrites: [{ file, from: "marks.size === 0 || (await this.#echo())", to: "true" }],
+    rewrites: [{ file, from: "? await this.#echo() :", to: "? true :" }],
     killer: scripted(`${room}/follower.test.ts`, "once its members have answered"),
   },
   {
@@ -123,8 +123,14 @@ export const learning: readonly Mutant[] = [
   {
     name: "hold-shown-to-watchers",
     rule: "R22, R23",
-    breaks: "watchers receive a key locked by a transaction as if the transaction could not have changed it",
-    rewrites: [{ file: finder, from: "    if (isHeld(content)) return;\n", to: "" }],
-    killer: scripted(`${room}/finder.test.ts`, "is not shown while a transaction holds it"),
+    breaks: "a locked key counts as up to date, although its transaction may have committed",
+    rewrites: [
+      {
+        file: finder,
+        from: "if (holder === undefined) this.#close(key, open);",
+        to: "if (true) this.#close(key, open);",
+      },
+    ],
+    killer: scripted(`${room}/finder.test.ts`, "is not settled while a transaction has locked it"),
   },
 ];

@@ -118,8 +118,8 @@ export const transactions: readonly Mutant[] = [
     rewrites: [
       {
         file: "packages/replica/src/content/envelope.ts",
-        from: "if (reader.number() !== formatVersion) return false;",
-        to: "if (reader.number() > markedVersion) return false;",
+        from: "if (format !== formatVersion && format !== formatVersion + stampedFlag) return false;",
+        to: "if (hasFlag(format, taggedFlag)) return false;",
       },
     ],
     killer: simulated(2_000),

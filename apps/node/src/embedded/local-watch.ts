@@ -37,8 +37,9 @@ function wanted(target: Target): { machine: string | undefined; name: string | u
 
 function localEventOf(event: WatchNotification): LocalEvent {
   const { kind, position } = event;
-  if (event.kind === "delete") return { ...nothing, kind: "DELETE", key: event.name, position };
-  if (event.kind !== "put") return { ...nothing, kind: kinds[kind], position };
+  if (event.kind !== "put" && event.kind !== "delete") return { ...nothing, kind: kinds[kind], position };
+  const more = event.more && { more: true };
+  if (event.kind === "delete") return { ...nothing, kind: "DELETE", key: event.name, position, ...more };
   const { name: key, value = nothing.value, revision, version } = event;
-  return { kind: "PUT", key, value, revision, version, position };
+  return { kind: "PUT", key, value, revision, version, position, ...more };
 }

@@ -20,12 +20,36 @@ export class Memory {
   /** The changes received after a failover, held back until SYNCED. */
   private differing: Map<string, News> | undefined;
   private isSynced = false;
+  /**
+   * The last change of an incomplete group (R32). The event that ends the group may turn out to be a duplicate, and this
+   * change must then be delivered without `more`.
+   */
+  private withheld: News | undefined;
 
   /** Records events from a node and returns those to deliver. */
   take(told: readonly Told[]): readonly News[] {
-    const news = told.flatMap((one) => this.newsIn(one));
+    const news: News[] = [];
+    for (const one of told) {
+      const isEnd = one.kind === "SYNCED" || (one.kind !== "PROGRESS" && one.more !== true && !this.isRelisting(one));
+      for (const each of this.newsIn(one)) {
+        this.release(news, each.kind !== "SYNCED");
+        this.withheld = each;
+      }
+      if (isEnd) this.release(news, false);
+    }
     this.position = told.at(-1)?.position ?? this.position;
     return news;
+  }
+
+  /** Whether the event belongs to the current values after a reset, which form one group with the earlier changes. */
+  private isRelisting({ kind }: Told): boolean {
+    return this.isSynced && (kind === "RESET" || this.differing !== undefined);
+  }
+
+  private release(news: News[], more: boolean): void {
+    const { withheld } = this;
+    this.withheld = undefined;
+    if (withheld !== undefined) news.push((withheld.more ?? false) === more ? withheld : { ...withheld, more });
   }
 
   private newsIn(told: Told): readonly News[] {

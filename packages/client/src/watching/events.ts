@@ -3,10 +3,20 @@ import { decodeJson } from "../input/json.ts";
 import type { ListedEntry, ListedState } from "../lists.ts";
 import type { News } from "./deduplication.ts";
 
+/** The part of a `put` or `delete` event that marks the boundaries of transactions. */
+export interface Grouped {
+  /**
+   * Set if this change must be applied together with the events after it, up to and including the first one without
+   * `more`, or up to `synced`. The state at that point has all or none of each transaction's writes to the watched keys. A group may contain
+   * several transactions and other writes. Requires format level 4.
+   */
+  readonly more?: true;
+}
+
 /** An event of a key watch. `synced` is delivered once, after all initial values. */
 export type KeyEvent =
-  | ({ readonly type: "put" } & ListedEntry)
-  | { readonly type: "delete"; readonly key: string }
+  | ({ readonly type: "put" } & ListedEntry & Grouped)
+  | ({ readonly type: "delete"; readonly key: string } & Grouped)
   | { readonly type: "synced" };
 
 /**
@@ -14,18 +24,20 @@ export type KeyEvent =
  * delivered once, after all initial states.
  */
 export type StateEvent<State> =
-  | ({ readonly type: "put" } & ListedState<State>)
-  | { readonly type: "delete"; readonly id: string }
+  | ({ readonly type: "put" } & ListedState<State> & Grouped)
+  | ({ readonly type: "delete"; readonly id: string } & Grouped)
   | { readonly type: "synced" };
 
-export function keyEventOf({ kind, key, value, revision, version }: News): KeyEvent {
+export function keyEventOf({ kind, key, value, revision, version, more }: News): KeyEvent {
   if (kind === "SYNCED") return { type: "synced" };
-  return kind === "DELETE" ? { type: "delete", key } : { type: "put", key, value, revision, version };
+  const event: KeyEvent = kind === "DELETE" ? { type: "delete", key } : { type: "put", key, value, revision, version };
+  return more === true ? { ...event, more } : event;
 }
 
-export function stateEventOf({ kind, key: id, value, revision, version }: News): StateEvent<Json> {
+export function stateEventOf({ kind, key: id, value, revision, version, more }: News): StateEvent<Json> {
   if (kind === "SYNCED") return { type: "synced" };
-  if (kind === "DELETE") return { type: "delete", id };
+  const grouped: Grouped = more === true ? { more } : {};
+  if (kind === "DELETE") return { type: "delete", id, ...grouped };
   const state = decodeJson(new TextDecoder().decode(value), "not-applied") as Json;
-  return { type: "put", id, state, revision, version };
+  return { type: "put", id, state, revision, version, ...grouped };
 }

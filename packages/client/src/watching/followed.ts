@@ -8,7 +8,10 @@ import { Watcher, type Watching } from "./watcher.ts";
 import type { Watch } from "./watches.ts";
 import type { WatchOptions, Watchable, WatchedKeys, WatchedMachines } from "./target.ts";
 
-/** A read-only map, by key or instance ID, that a watch keeps up to date. */
+/**
+ * A read-only map, by key or instance ID, that a watch keeps up to date. It is empty until it is ready. From format
+ * level 4, it has all or none of each transaction's writes to its keys.
+ */
 export interface Followed<Held, Event> extends ReadonlyMap<string, Held> {
   /** Resolves when the initial contents are loaded. Rejects if the watch fails or is closed before that. */
   readonly ready: Promise<void>;
@@ -22,7 +25,10 @@ export interface Followed<Held, Event> extends ReadonlyMap<string, Held> {
    * Advances about once a second and stands still during an outage. Undefined until the map is ready.
    */
   readonly currentAt: Date | undefined;
-  /** Calls the listener after each change of the map. Returns a function that removes the listener. */
+  /**
+   * Calls the listener after each change of the map. Changes that are applied together are reported after all of them,
+   * with `more` on all but the last. Returns a function that removes the listener.
+   */
   on(name: "change", listener: (change: Event) => void): () => void;
   /** Stops updating the map. Its contents remain readable. */
   close(): void;
@@ -99,20 +105,37 @@ class Following extends Map<string, Entry | FollowedState<Json>> {
   }
 
   private async follow(synced: () => void): Promise<void> {
+    /** The last change of each key in the current group. The initial contents are one group. */
+    const group = new Map<string, Change>();
     for await (const event of this.watching) {
-      if (event.type === "synced") {
-        this.isReady = true;
-        synced();
-      } else this.change(event);
+      if (event.type !== "synced") group.set(nameOf(event), event);
+      if (event.type !== "synced" && (event.more === true || !this.isReady)) continue;
+      this.apply([...group.values()]);
+      group.clear();
+      if (event.type !== "synced") continue;
+      this.isReady = true;
+      synced();
     }
   }
 
-  private change(change: Change): void {
-    const name = "id" in change ? change.id : change.key;
-    if (change.type === "delete") this.delete(name);
-    else this.set(name, heldBy(change));
-    for (const listener of this.listeners) report(listener, change);
+  /** Updates the map synchronously, so that no caller sees part of a group (R32). */
+  private apply(group: readonly Change[]): void {
+    const changes = group.filter((change) => change.type === "put" || this.delete(nameOf(change)));
+    for (const change of changes) if (change.type === "put") this.set(nameOf(change), heldBy(change));
+    for (const [index, change] of changes.entries()) {
+      for (const listener of this.listeners) report(listener, withMore(change, index < changes.length - 1));
+    }
   }
+}
+
+function nameOf(change: Change): string {
+  return "id" in change ? change.id : change.key;
+}
+
+function withMore(change: Change, hasMore: boolean): Change {
+  if ((change.more ?? false) === hasMore) return change;
+  const { more: _, ...bare } = change;
+  return hasMore ? { ...bare, more: true } : bare;
 }
 
 function heldBy(change: Change & { readonly type: "put" }): Entry | FollowedState<Json> {

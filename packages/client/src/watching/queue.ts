@@ -11,6 +11,8 @@ export class Queue {
   private news: News[] = [];
   /** The index of the first unread event. */
   private first = 0;
+  /** Whether the last event that was read had `more`. */
+  private isInGroup = false;
   private compactAt = queuedEvents;
 
   get length(): number {
@@ -27,6 +29,7 @@ export class Queue {
     const one = this.news[this.first];
     if (one === undefined) return undefined;
     this.first++;
+    this.isInGroup = one.more === true;
     this.bytes -= sizeOf(one);
     // Drop read events in batches, to amortize the copy without retaining them for long.
     if (this.first >= queuedEvents || this.first === this.news.length) this.keep(this.news.slice(this.first));
@@ -40,7 +43,8 @@ export class Queue {
 
   private compact(): void {
     const parts = [new Map<string, News>()];
-    for (const one of this.news.slice(this.first)) {
+    const unread = this.news.slice(this.first);
+    for (const one of unread) {
       const last = parts.at(-1);
       // Delete the key first, so that it moves to the position of its last event.
       last?.delete(one.key);
@@ -48,7 +52,9 @@ export class Queue {
       // Every initial value must be delivered before SYNCED, even if it has changed since.
       if (one.kind === "SYNCED") parts.push(new Map());
     }
-    this.keep(parts.flatMap((part) => [...part.values()]));
+    // Compaction drops and reorders the events of transactions, so the remaining ones form one group (R32).
+    const hasGroups = this.isInGroup || unread.some(({ more }) => more);
+    this.keep(parts.flatMap((part) => (hasGroups ? grouped([...part.values()]) : [...part.values()])));
     this.bytes = this.news.reduce((sum, one) => sum + sizeOf(one), 0);
     this.compactAt = Math.max(queuedEvents, 2 * this.length);
   }
@@ -57,6 +63,10 @@ export class Queue {
     this.news = news;
     this.first = 0;
   }
+}
+
+function grouped(news: readonly News[]): readonly News[] {
+  return news.map((one, index) => (index === news.length - 1 ? one : { ...one, more: true }));
 }
 
 function sizeOf({ key, value }: News): number {

@@ -16,6 +16,8 @@ export interface Told {
   readonly revision: string;
   readonly version: number;
   readonly position: string;
+  /** Whether this change must be applied together with the next event. Older nodes never set it. */
+  readonly more?: boolean | undefined;
 }
 
 /** A request for a mark. Once the mark arrives, the listener has every write that was acknowledged before `requestedAt`. */

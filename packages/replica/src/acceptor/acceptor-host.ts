@@ -43,6 +43,8 @@ export interface AcceptorHostOptions extends Pick<KeptCutsOptions, "mayBegin"> {
   readonly onAdopted: (link: Link) => void;
   /** Must stop the process: storage has failed, or safety is at risk (R18, R3). */
   readonly onFatal: (error: Error) => void;
+  /** Called for each proposed value before the vote, including those that a later one in the batch overwrites. */
+  readonly onProposed?: (key: string, ballot: Ballot, value: Uint8Array) => void;
   /** Called when a register has been durably written or removed. Not called for reserved keys. */
   readonly onWritten: (key: string, register: Register | undefined) => void;
   /** Returns this store's replication lag (R29). */
@@ -365,6 +367,7 @@ export class AcceptorHost {
       case "fill": {
         const adopted = adoptedIn(this.#state);
         assert(adopted !== undefined, "a store must adopt a configuration before it votes");
+        if (body.kind === "accept") this.#options.onProposed?.(body.key, body.ballot, body.value);
         return vote(transaction, this.#options, adopted, body);
       }
       default: {

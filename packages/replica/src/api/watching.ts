@@ -15,10 +15,20 @@ export interface WatchQuery extends KeyRange {
 /**
  * An event of a watch (R22). Events are shared between watchers, so do not modify them. `position` is an opaque,
  * printable token for resuming.
+ *
+ * `more` is set on a change that must be applied together with the changes after it, up to and including the first one
+ * without `more`, or up to `synced`. The state at that point has all or none of each transaction's writes in the range
+ * (R32).
  */
 export type WatchEvent =
-  | { readonly kind: "put"; readonly key: string; readonly current: Current; readonly position: string }
-  | { readonly kind: "delete"; readonly key: string; readonly position: string }
+  | {
+      readonly kind: "put";
+      readonly key: string;
+      readonly current: Current;
+      readonly position: string;
+      readonly more?: true;
+    }
+  | { readonly kind: "delete"; readonly key: string; readonly position: string; readonly more?: true }
   /** Discard all earlier state. The events up to `synced` are the full contents of the range. */
   | { readonly kind: "reset"; readonly position: string }
   /** The initial contents are complete. Subsequent events are changes. */

@@ -132,7 +132,7 @@ describe("the envelope's record", () => {
     const live: Envelope = { ...withEntry(5, 12), index: 3 };
     const { entries: _, forgotten: __, ...content } = live;
     expect(decodeContent(encodeEnvelope(live))).toEqual(content);
-    expect(() => decodeContent(Uint8Array.of(1, 0, 0))).toThrow("value envelope format must be between 2 and 5, got 1");
+    expect(() => decodeContent(Uint8Array.of(1, 0, 0))).toThrow("value envelope format must be between 2 and 9, got 1");
   });
 
   it("is known for a tombstone's by its first bytes", () => {

@@ -22,6 +22,14 @@ export interface Entry {
   readonly ballot: Ballot;
 }
 
+/** Identifies the last transaction that wrote a register, so that watches can deliver its writes together (R32). */
+export interface Stamp {
+  /** The transaction's id. */
+  readonly transaction: string;
+  /** The revision that the transaction's write replaced. Its ballot is zero if the register had none. */
+  readonly previous: Pick<Content, "ballot" | "index">;
+}
+
 /** The visible content of a register: a payload with its revision and version, or a tombstone. */
 export interface Content {
   /** The ballot of the round that last changed the payload. With `index`, it forms the revision. */
@@ -34,6 +42,8 @@ export interface Content {
   readonly payload: Uint8Array | undefined;
   /** The metadata stored with the payload, if any. The next write replaces it. */
   readonly tag?: string | undefined;
+  /** The last transaction that wrote the register. Later single-key writes and deletes keep it. */
+  readonly stamp?: Stamp;
   /** The transaction lock and commit record, if any (R23). */
   readonly marks?: Marks;
 }
@@ -73,11 +83,13 @@ export const originsMax = 16;
 export const formatVersion = 2;
 
 /**
- * The version of an envelope with marks or a tag. It requires the transactions format level; release 0.1.0 rejects it.
+ * The flags that an envelope adds to {@link formatVersion} for its optional parts. Marks and tags require the
+ * transactions format level, and stamps require level 4.
  */
-const markedVersion = 3;
-const taggedVersion = 4;
-const markedAndTaggedVersion = 5;
+const markedFlag = 1;
+const taggedFlag = 2;
+const stampedFlag = 4;
+const formatMax = formatVersion + markedFlag + taggedFlag + stampedFlag;
 
 /** The envelope of a register that has never been written or garbage-collected. */
 export const emptyEnvelope: Envelope = {
@@ -170,13 +182,14 @@ const writer = new ByteWriter();
 
 /** Encodes an envelope as the value of a register. */
 export function encodeEnvelope(envelope: Envelope): Uint8Array {
-  const { payload, tag, entries, forgotten, marks } = envelope;
+  const { payload, tag, stamp, entries, forgotten, marks } = envelope;
   // The reset also drops what is left of an envelope whose encoding threw.
   writer.reset();
   writer.number(formatOf(envelope)).ballot(envelope.ballot).number(envelope.index);
   writer.number(envelope.version).number(payload === undefined ? 0 : 1);
   if (payload !== undefined) writer.bytes(payload);
   if (tag !== undefined) writer.text(tag);
+  if (stamp !== undefined) writer.text(stamp.transaction).ballot(stamp.previous.ballot).number(stamp.previous.index);
   writer.number(entries.length);
   for (const { origin, number, ballot } of entries) writer.id(origin).number(number).ballot(ballot);
   writer.ballot(forgotten);
@@ -184,19 +197,29 @@ export function encodeEnvelope(envelope: Envelope): Uint8Array {
   return writer.finish();
 }
 
-function formatOf({ marks, tag }: Envelope): number {
-  if (tag === undefined) return marks === undefined ? formatVersion : markedVersion;
-  return marks === undefined ? taggedVersion : markedAndTaggedVersion;
+function formatOf({ marks, tag, stamp }: Envelope): number {
+  const flags = (marks === undefined ? 0 : markedFlag) + (tag === undefined ? 0 : taggedFlag);
+  return formatVersion + flags + (stamp === undefined ? 0 : stampedFlag);
+}
+
+function hasFlag(format: number | undefined, flag: number): boolean {
+  if (format === undefined || format <= formatVersion || format > formatMax) return false;
+  return ((format - formatVersion) & flag) !== 0;
+}
+
+/** Returns whether an encoded envelope has a {@link Stamp}. */
+export function hasStamp(bytes: Uint8Array): boolean {
+  return hasFlag(bytes[0], stampedFlag);
 }
 
 /** Returns whether an encoded envelope has a transaction lock or a commit record. */
 export function hasMarks(bytes: Uint8Array): boolean {
-  return bytes[0] === markedVersion || bytes[0] === markedAndTaggedVersion;
+  return hasFlag(bytes[0], markedFlag);
 }
 
 /** Whether a tag is with the payload of the register with these bytes. */
 export function hasTag(bytes: Uint8Array): boolean {
-  return bytes[0] === taggedVersion || bytes[0] === markedAndTaggedVersion;
+  return hasFlag(bytes[0], taggedFlag);
 }
 
 /**
@@ -206,7 +229,8 @@ export function hasTag(bytes: Uint8Array): boolean {
 export function isTombstone(bytes: Uint8Array): boolean {
   try {
     const reader = new ByteReader(bytes);
-    if (reader.number() !== formatVersion) return false;
+    const format = reader.number();
+    if (format !== formatVersion && format !== formatVersion + stampedFlag) return false;
     // Reads no further than needed: stores ask this about every value written.
     reader.skipFirstBallot();
     reader.number(); // the index
@@ -242,15 +266,17 @@ export function decodeContent(bytes: Uint8Array): Content {
 
 function readContent(reader: ByteReader): Content {
   const format = reader.number();
-  const isKnown = format >= formatVersion && format <= markedAndTaggedVersion;
-  assert(
-    isKnown,
-    `value envelope format must be between ${formatVersion} and ${markedAndTaggedVersion}, got ${format}`,
-  );
+  const isKnown = format >= formatVersion && format <= formatMax;
+  assert(isKnown, `value envelope format must be between ${formatVersion} and ${formatMax}, got ${format}`);
   const [ballot, index, version] = [reader.ballot(), reader.number(), reader.number()];
   const payload = reader.number() === 1 ? reader.bytes() : undefined;
   assert(!isZeroBallot(ballot) || payload === undefined, "a stored payload must have a revision");
-  if (format < taggedVersion) return { ballot, index, version, payload };
-  assert(payload !== undefined, "a tagged value must have a payload");
-  return { ballot, index, version, payload, tag: reader.text() };
+  let content: Content = { ballot, index, version, payload };
+  if (hasFlag(format, taggedFlag)) {
+    assert(payload !== undefined, "a tagged value must have a payload");
+    content = { ballot, index, version, payload, tag: reader.text() };
+  }
+  if (!hasFlag(format, stampedFlag)) return content;
+  const stamp = { transaction: reader.text(), previous: { ballot: reader.ballot(), index: reader.number() } };
+  return { ...content, stamp };
 }

@@ -1,5 +1,4 @@
-import { type Ballot, isZeroBallot } from "@quorate/synod";
-import type { Current } from "../api/change.ts";
+import { isZeroBallot } from "@quorate/synod";
 import { type Content, decodeContent } from "../content/envelope.ts";
 
 /**
@@ -8,22 +7,23 @@ import { type Content, decodeContent } from "../content/envelope.ts";
  */
 export function contentOf(value: Uint8Array): Content | undefined {
   try {
-    const content = decodeContent(value);
-    return isZeroBallot(content.ballot) && !isHeld(content) ? undefined : content;
+    return unlessBlank(decodeContent(value));
   } catch {
     return undefined;
   }
 }
 
-/** Whether a transaction may have changed it already (R23): then a read has to find out. */
-export function isHeld(content: Content | undefined): boolean {
-  return content?.marks?.hold !== undefined;
+/** Returns undefined for a content that has neither a revision nor a lock. */
+export function unlessBlank(content: Content): Content | undefined {
+  return isZeroBallot(content.ballot) && !isHeld(content) ? undefined : content;
 }
 
-/** Like {@link contentOf}, but from the state that a client sees. */
-export function contentShownBy({ payload, revision, version, tag }: Current): Content {
-  const parts = revision.split(".");
-  const [epoch, counter, index] = [Number(parts[0]), Number(parts[1]), Number(parts.at(-1))];
-  const proposer = parts.slice(2, -1).join(".") as Ballot["proposer"];
-  return { ballot: { epoch, counter, proposer }, index, version, payload, tag };
+/** Whether a transaction has locked the register. It may have committed a write that `content` lacks (R23). */
+export function isHeld(content: Content | undefined): boolean {
+  return holderOf(content) !== undefined;
+}
+
+/** Returns the id of the transaction that has locked the register. */
+export function holderOf(content: Content | undefined): string | undefined {
+  return content?.marks?.hold?.transaction;
 }

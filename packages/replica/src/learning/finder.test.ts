@@ -20,9 +20,11 @@ interface Stores {
   readonly shown: () => number;
   /** What holds the key, until a read has ended it. */
   readonly transaction?: string;
+  /** The transaction that locks the key next, in the round that releases it. */
+  readonly successor?: string;
 }
 
-function finderWith({ held, heldEpoch = 1, shown, transaction }: Stores) {
+function finderWith({ held, heldEpoch = 1, shown, transaction, successor }: Stores) {
   let holder = transaction;
   const clock = createManualClock();
   const learned: number[] = [];
@@ -46,14 +48,13 @@ function finderWith({ held, heldEpoch = 1, shown, transaction }: Stores) {
       },
     },
     ballots: { meet: () => true },
-    reader: {
-      read: () => {
-        asked.push("end");
-        holder = undefined;
-        return Promise.resolve(undefined);
-      },
+    released: () => {
+      asked.push("end");
+      holder = successor;
+      return Promise.resolve();
     },
     proposer: {
+      intervene: () => Promise.reject(new Error("the members never disagree in these tests")),
       read: () => {
         asked.push("round");
         return Promise.resolve(undefined);
@@ -135,11 +136,19 @@ describe("what members tell of a key", () => {
     expect([learned, finder.size]).toEqual([[], 0]);
   });
 
-  it("is not shown while a transaction holds it, which may have changed it already", async () => {
-    const { finder, clock, learned, asked } = finderWith({ held: 5, shown: () => 5, transaction: "t" });
+  it("is not settled while a transaction has locked it, because that may have committed", async () => {
+    const { finder, clock, asked } = finderWith({ held: 5, shown: () => 5, transaction: "t" });
     for (const store of [a, b, c]) finder.told(store, "k", at(5));
-    expect(learned).toEqual([]);
+    void finder.settled(() => true).then(() => asked.push("settled"));
     await clock.advance(200);
-    expect([asked, learned]).toEqual([["read", "end", "read"], [5]]);
+    expect([asked, finder.size]).toEqual([["read", "end", "read", "settled"], 0]);
+  });
+
+  it("is settled when the next transaction takes over the lock, and stays open for later callers", async () => {
+    const { finder, clock, asked } = finderWith({ held: 5, shown: () => 5, transaction: "t", successor: "u" });
+    for (const store of [a, b, c]) finder.told(store, "k", at(5));
+    void finder.settled(() => true).then(() => asked.push("settled"));
+    await clock.advance(150);
+    expect([asked, finder.size]).toEqual([["read", "end", "read", "settled"], 1]);
   });
 });

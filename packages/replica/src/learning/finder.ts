@@ -1,11 +1,12 @@
 import { type Ballot, type StoreId, compareBallots, isQuorum, sameBallot, zeroBallot } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Ballots } from "../acceptor/ballots.ts";
-import type { Current } from "../api/change.ts";
 import type { Clock } from "../api/ports.ts";
+import type { Hold } from "../content/marks.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import type { Rounds } from "../rounds/rounds.ts";
-import { contentOf, contentShownBy, isHeld } from "./contents.ts";
+import type { Proposer } from "../proposer/proposer.ts";
+import { contentOf, holderOf, isHeld, unlessBlank } from "./contents.ts";
 import type { Chosen } from "./view.ts";
 
 export interface FinderOptions {
@@ -13,10 +14,10 @@ export interface FinderOptions {
   readonly inForce: Pick<ConfigurationInForce, "dataElectorate">;
   readonly rounds: Pick<Rounds, "read">;
   readonly ballots: Pick<Ballots, "meet">;
-  /** Linearizable reads, which fall back to a round if a quorum read is inconclusive. */
-  readonly reader: { read(key: string, deadline: number): Promise<Current | undefined> };
+  /** Resolves when a lock may have been released, and resolves its transaction if that takes too long (R23). */
+  readonly released: (key: string, hold: Hold, deadline: number) => Promise<void>;
   /** Always runs a round, after which no lower ballot can be chosen. */
-  readonly proposer: { read(key: string, deadline: number): Promise<unknown> };
+  readonly proposer: { read(key: string, deadline: number): Promise<unknown> } & Pick<Proposer, "intervene">;
   readonly clock: Clock;
   /** Whether any watcher of the key has not seen this ballot yet. */
   readonly isNews: (key: string, ballot: Ballot) => boolean;
@@ -35,7 +36,16 @@ interface Open {
   isReading: boolean;
   /** Whether a read failed to show the reported ballot, which may still be chosen later. */
   isInDoubt: boolean;
-  waiting: (() => void)[];
+  /** The transaction that had locked the key in the last state learned from reports. */
+  holder: string | undefined;
+  waiting: Waiter[];
+}
+
+/** A caller of {@link Finder.settled}, waiting for one key. */
+interface Waiter {
+  readonly resolve: () => void;
+  /** The first lock seen during the wait. Its transaction may have committed before the wait began. */
+  holder: string | undefined;
 }
 
 /** A key is read if no quorum has reported its ballot within this time. */
@@ -91,7 +101,7 @@ export class Finder {
       open.isInDoubt = false;
     }
     if (!open.stores.includes(store)) open.stores.push(store);
-    if (!open.isReading) this.#conclude(key, open);
+    this.#conclude(key, open);
   }
 
   /** Schedules a read of a key regardless of reports. `ballot` is the highest one seen on any store. */
@@ -108,14 +118,15 @@ export class Finder {
 
   /**
    * Resolves when all chosen values reported so far for the selected keys have been learned: each key has been
-   * resolved, or read after this call.
+   * resolved, or read after this call. For a locked key, it waits for that lock to be released, but not for later ones.
    */
   async settled(isAskedFor: (key: string) => boolean): Promise<void> {
     const awaited: Promise<void>[] = [];
     for (const [key, open] of this.#open) {
       if (!isAskedFor(key)) continue;
-      awaited.push(new Promise((resolve) => open.waiting.push(resolve)));
+      awaited.push(new Promise((resolve) => open.waiting.push({ resolve, holder: undefined })));
       if (open.isInDoubt) this.#due.add(key);
+      else if (open.holder !== undefined) this.#conclude(key, open);
     }
     this.#readDue();
     await Promise.all(awaited);
@@ -123,7 +134,7 @@ export class Finder {
 
   /** Drops all keys, once no watchers remain. */
   clear(): void {
-    for (const { waiting } of this.#open.values()) for (const resolve of waiting) resolve();
+    for (const { waiting } of this.#open.values()) for (const { resolve } of waiting) resolve();
     this.#open.clear();
     this.#due.clear();
     this.#cancelLook?.();
@@ -138,7 +149,15 @@ export class Finder {
   #opened(key: string, dueMs: number): Open {
     const known = this.#open.get(key);
     if (known !== undefined) return known;
-    const open: Open = { ballot: zeroBallot, stores: [], dueMs, isReading: false, isInDoubt: false, waiting: [] };
+    const open: Open = {
+      ballot: zeroBallot,
+      stores: [],
+      dueMs,
+      isReading: false,
+      isInDoubt: false,
+      holder: undefined,
+      waiting: [],
+    };
     this.#open.set(key, open);
     this.#cancelLook ??= this.#options.clock.after(lookMs, () => this.#look());
     return open;
@@ -163,15 +182,27 @@ export class Finder {
     // The value may be about to arrive. Otherwise the key is read later.
     if (held?.value === undefined || !sameBallot(held.accepted, open.ballot)) return;
     const content = contentOf(held.value);
-    // The locking transaction is usually about to end, which is reported too.
-    if (isHeld(content)) return;
-    if (learn(key, { accepted: held.accepted, content }, position())) this.#close(key, open);
+    if (!learn(key, { accepted: held.accepted, content }, position())) return;
+    const holder = holderOf(content);
+    if (holder === undefined) this.#close(key, open);
+    else this.#stayLocked(open, holder);
+  }
+
+  /** Keeps a locked key open. Its transaction is usually about to end, which is reported too. */
+  #stayLocked(open: Open, holder: string): void {
+    if (holder !== open.holder) open.dueMs = this.#options.clock.now() + timeoutMs;
+    open.holder = holder;
+    open.waiting = open.waiting.filter((waiter) => {
+      waiter.holder ??= holder;
+      if (waiter.holder !== holder) waiter.resolve();
+      return waiter.holder === holder;
+    });
   }
 
   #close(key: string, open: Open): void {
     this.#open.delete(key);
     this.#due.delete(key);
-    for (const resolve of open.waiting) resolve();
+    for (const { resolve } of open.waiting) resolve();
   }
 
   #readDue(): void {
@@ -187,44 +218,70 @@ export class Finder {
 
   async #read(key: string, open: Open): Promise<void> {
     const { clock, learn, position } = this.#options;
-    const [{ ballot, isInDoubt, waiting }, askedAt] = [{ ...open }, position()];
-    open.waiting = [];
+    const [{ ballot, isInDoubt }, askedAt] = [open, position()];
+    const earlier = new Set(open.waiting);
     open.isReading = true;
     this.#reading++;
     const chosen = await this.#find(key, isInDoubt).catch(() => undefined);
     this.#reading--;
     open.isReading = false;
     const isLearned = chosen !== undefined && learn(key, chosen, askedAt);
-    if (isLearned || this.#open.get(key) !== open) for (const resolve of waiting) resolve();
-    else open.waiting.push(...waiting);
+    // Reports of an earlier ballot must not close a key that is locked at this one.
+    if (isLearned && isHeld(chosen.content) && compareBallots(chosen.accepted, open.ballot) > 0) {
+      open.ballot = chosen.accepted;
+      open.stores = [];
+    }
+    if (isLearned) {
+      for (const { resolve } of earlier) resolve();
+      open.waiting = open.waiting.filter((waiter) => !earlier.has(waiter));
+    }
     if (this.#open.get(key) === open && !this.#due.has(key)) {
       const isSame = sameBallot(ballot, open.ballot);
       const isShown = isLearned && (compareBallots(chosen.accepted, open.ballot) >= 0 || (isInDoubt && isSame));
-      if (isShown) this.#close(key, open);
+      if (isShown && !isHeld(chosen.content)) this.#close(key, open);
       else {
-        open.isInDoubt = isLearned && isSame;
-        open.dueMs = clock.now() + (isLearned ? (isSame ? doubtMs : timeoutMs) : pauseMs);
+        open.isInDoubt = isLearned && isSame && !isHeld(chosen.content);
+        open.dueMs = clock.now() + (isLearned ? (open.isInDoubt ? doubtMs : timeoutMs) : pauseMs);
         this.#conclude(key, open);
       }
     }
     this.#readDue();
   }
 
-  /** Reads a key's currently chosen value. */
-  async #find(key: string, isInDoubt: boolean): Promise<Chosen> {
-    const { host, inForce, rounds, reader, proposer, clock } = this.#options;
+  /**
+   * Reads a chosen state of a key that includes every transaction committed before the call. The state may be locked by
+   * a later transaction, because a busy key may never be unlocked. Resolves with undefined on a timeout.
+   */
+  async #find(key: string, isInDoubt: boolean): Promise<Chosen | undefined> {
+    const { proposer, released, clock } = this.#options;
     const deadline = clock.now() + readMs;
     if (isInDoubt) await proposer.read(key, deadline);
-    for (let looks = 1; ; looks++) {
-      const verdict = await rounds.read(inForce.dataElectorate(), key, { deadline, held: host.heldOf(key) });
-      const content = verdict.kind === "value" ? contentOf(verdict.value) : undefined;
-      if (verdict.kind === "value" && !isHeld(content)) return { accepted: verdict.accepted, content };
-      if (verdict.kind === "absent") return { accepted: zeroBallot, content: undefined };
-      const current = await reader.read(key, deadline);
-      if (looks < looksMax) continue;
-      const shown = current && contentShownBy(current);
-      // Chosen at the ballot of the revision, or at a later one.
-      return { accepted: shown?.ballot ?? zeroBallot, content: shown };
+    let first: string | undefined;
+    for (let misses = 0; ; ) {
+      const chosen = await (misses < looksMax ? this.#readFromQuorum(key, deadline) : this.#readInRound(key, deadline));
+      const hold = chosen?.content?.marks?.hold;
+      first ??= hold?.transaction;
+      if (chosen !== undefined && (hold === undefined || hold.transaction !== first)) return chosen;
+      if (clock.now() >= deadline || this.#isStopped) return undefined;
+      if (hold !== undefined) await released(key, hold, deadline);
+      // A single disagreement usually means that a write is in progress.
+      else if (++misses > 1) await proposer.read(key, deadline);
     }
+  }
+
+  /** Resolves with undefined if the members disagree. */
+  async #readFromQuorum(key: string, deadline: number): Promise<Chosen | undefined> {
+    const { host, inForce, rounds } = this.#options;
+    const verdict = await rounds.read(inForce.dataElectorate(), key, { deadline, held: host.heldOf(key) });
+    if (verdict.kind === "value") return { accepted: verdict.accepted, content: contentOf(verdict.value) };
+    return verdict.kind === "absent" ? { accepted: zeroBallot, content: undefined } : undefined;
+  }
+
+  /** Runs the round on this node, because the result of a forwarded read has no stamp. */
+  async #readInRound(key: string, deadline: number): Promise<Chosen> {
+    const { proposer } = this.#options;
+    const { output } = await proposer.intervene(key, (found) => ({ kind: "keep", output: found }), deadline);
+    // Chosen at the ballot of the revision, or at a later one.
+    return { accepted: output.ballot, content: unlessBlank(output) };
   }
 }

@@ -41,6 +41,7 @@ function followerWith(runs: Map<StoreId, number>) {
       },
     },
     payloads: new Payloads(1_000),
+    proposals: { get: () => undefined },
     passes: new Gate(1),
     clock,
     nextPosition: () => 1,
@@ -84,6 +85,7 @@ describe("a range that is followed", () => {
   it("has a mark once its members have answered, and what they told is settled", async () => {
     const { follower, clock, settled, answer } = followerWith(new Map([a, b].map((store) => [store, 1])));
     await clock.settle();
+    settled.length = 0;
     let isGranted = false;
     follower.mark(
       () => (isGranted = true),

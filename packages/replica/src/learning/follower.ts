@@ -11,6 +11,8 @@ import type { Gate } from "./gate.ts";
 import type { Payloads } from "./payloads.ts";
 import type { Finder } from "./finder.ts";
 import { isSingle } from "./range-index.ts";
+import type { Proposals } from "./proposals.ts";
+import { Staging } from "./staging.ts";
 import type { Streams } from "./streams.ts";
 import { type Chosen, View } from "./view.ts";
 
@@ -22,6 +24,7 @@ export interface FollowerOptions {
   readonly finder: Pick<Finder, "read" | "settled" | "size">;
   readonly lister: Pick<Lister, "pass">;
   readonly payloads: Pick<Payloads, "keep">;
+  readonly proposals: Pick<Proposals, "get">;
   readonly passes: Gate;
   readonly clock: Clock;
   readonly nextPosition: () => number;
@@ -53,23 +56,34 @@ const timeoutMs = 300;
 const pauseMs = 50;
 const pollMs = 1_000;
 
+/** Progress requests: each callback, with a check of whether it is still wanted. */
+type Marks = Map<() => void, () => boolean>;
+
 /** Learns the chosen values in one range, for all its watchers (R22). */
 export class Follower {
   readonly range: KeyRange;
   readonly view: View;
+  readonly staging: Staging;
   readonly #options: FollowerOptions;
   readonly #wakeup: Wakeup;
   /** The stores whose pages the view was built from, each with its gap-free run of notifications. */
   #cover: ReadonlyMap<StoreId, number> | undefined;
-  /** The pending progress requests: each callback, with a check of whether it is still wanted. */
-  #marks = new Map<() => void, () => boolean>();
+  /** The progress requests that wait for the next barrier. */
+  #marks: Marks = new Map();
+  /** The progress requests whose barrier has ended, and that wait for the states staged up to that barrier. */
+  #held: { readonly barrier: number; readonly marks: Marks }[] = [];
   #isOver = false;
 
   constructor(options: FollowerOptions) {
     this.#options = options;
     this.range = options.range;
     this.view = new View(options.nextPosition);
+    this.staging = new Staging({ ...options, view: this.view, isBypassed: isSingle(options.range) });
     this.#wakeup = new Wakeup(options.clock);
+  }
+
+  get isStopped(): boolean {
+    return this.#isOver;
   }
 
   /** Follows the range until `stop` is called. */
@@ -79,6 +93,7 @@ export class Follower {
 
   stop(): void {
     this.#isOver = true;
+    this.staging.stop();
     this.#wakeup.wake();
   }
 
@@ -93,27 +108,29 @@ export class Follower {
     this.#wakeup.wake();
   }
 
-  /** See {@link View.learn}. */
+  /** See {@link Staging.learn}. */
   learn(key: string, chosen: Chosen, askedAt: number): boolean {
     const { last } = this.view;
-    const before = this.view.get(key)?.content;
-    const isLearned = this.view.learn(key, chosen, askedAt);
-    const known = this.view.get(key);
-    if (known !== undefined && known.content !== before) this.#options.payloads.keep(known);
+    const isLearned = this.staging.learn(key, chosen, askedAt);
+    if (!this.staging.isEmpty) this.#wakeup.wake();
     if (this.view.last !== last) this.#options.onChange();
     return isLearned;
   }
 
+  /**
+   * Each iteration is a barrier: when it ends, every write committed before it began has been learned or overwritten.
+   */
   async #run(): Promise<void> {
     const { clock, finder } = this.#options;
     while (!this.#isOver) {
       const startedAtMs = clock.now();
       const marks = this.#marks;
       this.#marks = new Map();
-      const isDone = this.#isCovered ? marks.size === 0 || (await this.#echo()) : await this.#pass();
-      if (isDone && marks.size > 0) {
+      const barrier = this.staging.begin();
+      const isDone = this.#isCovered ? await this.#echo() : await this.#pass();
+      if (isDone) {
         await finder.settled((key) => isInRange(key, this.range));
-        for (const grant of marks.keys()) grant();
+        this.#publish(barrier, marks);
       } else {
         // Drop abandoned requests, which would otherwise accumulate while there is no quorum.
         for (const [grant, isWanted] of marks) if (isWanted()) this.#marks.set(grant, isWanted);
@@ -122,17 +139,36 @@ export class Follower {
     }
   }
 
+  /** Ends a barrier: publishes the complete transactions, and grants the progress requests that waited for them. */
+  #publish(barrier: number, marks: Marks): void {
+    const { last } = this.view;
+    const oldest = this.staging.end(barrier);
+    if (this.view.last !== last) this.#options.onChange();
+    this.#held = [...this.#held, { barrier, marks }].filter((held) => {
+      for (const [grant, isWanted] of held.marks) {
+        if (held.barrier < oldest) grant();
+        else if (!isWanted()) held.marks.delete(grant);
+      }
+      return held.barrier >= oldest && held.marks.size > 0;
+    });
+  }
+
+  /** Whether a watcher or a staged transaction needs a barrier. */
+  get #isAwaited(): boolean {
+    return this.#marks.size > 0 || !this.staging.isEmpty;
+  }
+
   /** Waits until there is work. The pause between two scans is about as long as the last scan. */
   async #rest(tookMs: number): Promise<void> {
     const { clock } = this.#options;
     const [endedAtMs, leastMs] = [clock.now(), Math.min(pollMs, Math.max(pauseMs, tookMs))];
     while (!this.#isOver) {
-      if (this.#isCovered && this.#marks.size === 0) {
+      if (this.#isCovered && !this.#isAwaited) {
         await this.#wakeup.wait();
         continue;
       }
       if (this.#isCovered) return;
-      const isAwaited = this.#marks.size > 0 || this.#options.streams.isPossible;
+      const isAwaited = this.#isAwaited || this.#options.streams.isPossible;
       const restMs = endedAtMs + (isAwaited ? leastMs : pollMs) - clock.now();
       if (restMs <= 0) return;
       await this.#wakeup.wait(restMs);
@@ -182,7 +218,7 @@ export class Follower {
     // Scan only subscribed stores, so that accepts after a page are not missed.
     const among = runs && ((store: StoreId) => runs.has(store));
     const stores = new Set<StoreId>();
-    const present = this.view.present().toSorted(compareKeys);
+    const present = this.staging.keys().toSorted(compareKeys);
     let [after, seen] = [textBefore(this.range.from), 0];
     const first = isSingle(this.range) ? singleEntries : firstEntries;
     for (let entriesMax = first; !this.#isOver; entriesMax = laterEntries) {
@@ -216,7 +252,7 @@ export class Follower {
     const keys = new Set<string>();
     for (const { key, ballot, value } of found) {
       keys.add(key);
-      const known = this.view.get(key);
+      const known = this.staging.latest(key);
       // The key has not been written since the known value was chosen, in whichever epoch, even if some stores lack it.
       if (known !== undefined && compareBallots(known.accepted, ballot) >= 0) continue;
       const content = value && contentOf(value);

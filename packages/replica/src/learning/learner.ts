@@ -5,18 +5,20 @@ import { OperationError } from "../api/error.ts";
 import type { KeyRange } from "../api/listing.ts";
 import type { Watch, WatchQuery } from "../api/watching.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
+import { hasMarks, hasStamp } from "../content/envelope.ts";
 import { contentOf } from "./contents.ts";
 import { Follower, type FollowerOptions } from "./follower.ts";
 import { Gate } from "./gate.ts";
 import { Payloads } from "./payloads.ts";
-import { RangeIndex, hullOf } from "./range-index.ts";
+import { Proposals } from "./proposals.ts";
+import { RangeIndex, hullOf, isSingle } from "./range-index.ts";
 import { Finder, type FinderOptions } from "./finder.ts";
 import { Streams, type StreamsOptions } from "./streams.ts";
 import { type Chosen, type Known, isSameContent } from "./view.ts";
 import { Watcher } from "./watcher.ts";
 
 export interface LearnerOptions
-  extends Pick<FinderOptions, "rounds" | "ballots" | "reader" | "proposer" | "clock">,
+  extends Pick<FinderOptions, "rounds" | "ballots" | "released" | "proposer" | "clock">,
     Pick<StreamsOptions, "exchange" | "peers">,
     Pick<FollowerOptions, "lister"> {
   readonly process: ProposerId;
@@ -47,6 +49,9 @@ const passesMax = 32;
 /** The memory limit for payloads that watchers have not read yet, or may read again. */
 const payloadBytesMax = 64 * 1024 * 1024;
 
+/** The memory limit for recently proposed values. */
+const proposalBytesMax = 16 * 1024 * 1024;
+
 /**
  * Delivers chosen values to watchers (R22). Each distinct range has one follower, and all share one subscription per
  * member.
@@ -56,6 +61,7 @@ export class Learner {
   readonly #streams: Streams;
   readonly #finder: Finder;
   readonly #payloads = new Payloads(payloadBytesMax);
+  readonly #proposals = new Proposals(proposalBytesMax);
   readonly #passes = new Gate(passesMax);
   readonly #followed = new Map<string, Followed>();
   readonly #index = new RangeIndex<Follower>();
@@ -106,12 +112,23 @@ export class Learner {
       keysOnly,
       after: after === undefined ? 0 : positionIn(after, print, this.#position),
       print,
-      payloadOf: (known) => this.#payloadOf(known),
+      payloadOf: (known) => this.#payloadOf(followed.follower, known),
       onClose: (closed) => this.#left(followed, closed),
     });
     followed.watchers.add(watcher);
     this.#cancelReminder ??= this.#options.clock.after(remindMs, () => this.#remind());
     return watcher;
+  }
+
+  /** Called for each value that the local store is asked to accept. */
+  proposed(key: string, ballot: Ballot, value: Uint8Array): void {
+    if (this.#hull === undefined || !(hasStamp(value) || hasMarks(value))) return;
+    const followers = this.#index.of(key).filter(({ range }) => !isSingle(range));
+    const content = followers.length === 0 ? undefined : contentOf(value);
+    if (content === undefined) return;
+    // A transaction can only replace a content that it has locked.
+    if (content.marks?.hold !== undefined) this.#proposals.add(key, content);
+    for (const { staging } of followers) staging.proposed(key, ballot, content);
   }
 
   /** Fails all watches, so that their clients resume on another node. */
@@ -152,6 +169,7 @@ export class Learner {
       streams: this.#streams,
       finder: this.#finder,
       payloads: this.#payloads,
+      proposals: this.#proposals,
       passes: this.#passes,
       position: () => this.#position,
       nextPosition: () => ++this.#position,
@@ -190,6 +208,7 @@ export class Learner {
       this.#hull = undefined;
       this.#streams.narrow(undefined);
       this.#finder.clear();
+      this.#proposals.clear();
       this.#cancelReminder?.();
       this.#cancelReminder = undefined;
     }
@@ -226,8 +245,8 @@ export class Learner {
   }
 
   #isNews(key: string, ballot: Ballot): boolean {
-    return this.#index.of(key).some(({ view }) => {
-      const known = view.get(key);
+    return this.#index.of(key).some(({ staging }) => {
+      const known = staging.latest(key);
       return known === undefined || compareBallots(known.accepted, ballot) < 0;
     });
   }
@@ -240,13 +259,15 @@ export class Learner {
   }
 
   /** Loads a payload from the local store if it has the same revision, and otherwise with a quorum read. */
-  async #payloadOf(known: Known): Promise<Uint8Array | undefined> {
+  async #payloadOf(follower: Follower, known: Known): Promise<Uint8Array | undefined> {
     const { key, at } = known;
-    for (let isAsked = false; known.at === at && !this.#isStopped; isAsked = true) {
+    for (let isAsked = false; known.at === at && !follower.isStopped; isAsked = true) {
       if (known.content.payload !== undefined) return known.content.payload;
       if (isAsked) {
         this.#finder.read(key);
         await this.#finder.settled((each) => each === key);
+        // The payload has been overwritten by a transaction that is not published yet.
+        await follower.staging.published(key);
         continue;
       }
       const register = await this.#options.host.registerOf(key);

@@ -1,7 +1,10 @@
 import type { Known } from "./view.ts";
 
+/** A published or staged state whose payload may be evicted. */
+type Evictable = Pick<Known, "content" | "put">;
+
 interface Kept {
-  readonly known: Known;
+  readonly known: Evictable;
   readonly content: Known["content"];
 }
 
@@ -18,7 +21,7 @@ export class Payloads {
   }
 
   /** Lets go of the oldest for this one. */
-  keep(known: Known): void {
+  keep(known: Evictable): void {
     const { content } = known;
     if (content.payload === undefined) return;
     this.#kept.push({ known, content });

@@ -9,6 +9,8 @@ export interface Chosen {
   readonly accepted: Ballot;
   /** Undefined if no store holds anything. */
   readonly content: Content | undefined;
+  /** Set if the key exists, but the payload of `content` has been evicted. */
+  readonly isEvicted?: boolean;
 }
 
 /** The state of one key as reported to watchers. */
@@ -20,10 +22,12 @@ export interface Known {
   isPresent: boolean;
   /** The position of its last change; 0 if it was never there. */
   at: number;
+  /** The position of its last change that included a transaction's write, or 0. */
+  transactionAt: number;
   /** The most recent positions at which the key was alternately created and deleted. */
   turns: readonly number[];
   /** The cached event for the content, built for the first watcher and evicted with the payload. */
-  put: WatchEvent | undefined;
+  put: Extract<WatchEvent, { readonly kind: "put" }> | undefined;
 }
 
 /** The limit on `turns` for a key that is repeatedly created and deleted. Must be even. */
@@ -64,6 +68,7 @@ export class View {
   #log: Place[] = [];
   #last = 0;
   #forgotten = 0;
+  #hasTransactions = false;
 
   constructor(nextPosition: () => number) {
     this.#nextPosition = nextPosition;
@@ -79,6 +84,11 @@ export class View {
     return this.#forgotten;
   }
 
+  /** Whether any change has included a transaction's write. */
+  get hasTransactions(): boolean {
+    return this.#hasTransactions;
+  }
+
   get(key: string): Known | undefined {
     return this.#known.get(key);
   }
@@ -92,11 +102,13 @@ export class View {
    * Records the state of a key from requests sent at position `askedAt`. Returns false if its order relative to the
    * known state is unclear, in which case the key must be read again.
    */
-  learn(key: string, { accepted, content }: Chosen, askedAt: number): boolean {
+  learn(key: string, { accepted, content, isEvicted = false }: Chosen, askedAt: number): boolean {
     const known = this.#known.get(key);
+    const isPresent = isEvicted || content?.payload !== undefined;
     if (known === undefined) {
       // Also remember that a key is known never to have existed.
-      if (content !== undefined || !isZeroBallot(accepted)) this.#add(key, accepted, content ?? emptyEnvelope);
+      if (content !== undefined || !isZeroBallot(accepted))
+        this.#add(key, accepted, content ?? emptyEnvelope, isPresent);
       return true;
     }
     // Nothing has no revision by which it could be compared.
@@ -104,14 +116,21 @@ export class View {
       if (!isZeroBallot(accepted) && compareBallots(accepted, known.accepted) < 0) return true;
       if (known.isPresent && known.at > askedAt) return false;
       known.accepted = maxBallot(known.accepted, accepted);
-      if (known.isPresent) this.#change(known, { ...known.content, payload: undefined });
+      if (known.isPresent) this.#change(known, { ...known.content, payload: undefined }, false);
       return true;
     }
     known.accepted = maxBallot(known.accepted, accepted);
     const order = compareContents(content, known.content);
-    if (order > 0) this.#change(known, content);
+    if (order > 0) this.#change(known, content, isPresent);
     else if (order === 0 && known.isPresent && known.content.payload === undefined) known.content = content;
     return true;
+  }
+
+  /** Records that the last change of a key included a transaction's write (R32). */
+  markTransactional(key: string): void {
+    const known = this.#known.get(key);
+    if (known !== undefined) known.transactionAt = known.at;
+    this.#hasTransactions = true;
   }
 
   /** The places in the log after a position, of each key the last one; at most so many, and how far that reaches. */
@@ -126,15 +145,23 @@ export class View {
     return { places, upTo: this.#last };
   }
 
-  #add(key: string, accepted: Ballot, content: Content): void {
-    const known: Known = { key, accepted, content, isPresent: false, at: 0, turns: [], put: undefined };
+  #add(key: string, accepted: Ballot, content: Content, isPresent: boolean): void {
+    const known: Known = {
+      key,
+      accepted,
+      content,
+      isPresent: false,
+      at: 0,
+      transactionAt: 0,
+      turns: [],
+      put: undefined,
+    };
     this.#known.set(key, known);
-    if (content.payload === undefined) this.#bury(known);
-    else this.#change(known, content);
+    if (isPresent) this.#change(known, content, true);
+    else this.#bury(known);
   }
 
-  #change(known: Known, content: Content): void {
-    const isPresent = content.payload !== undefined;
+  #change(known: Known, content: Content, isPresent: boolean): void {
     const wasPresent = known.isPresent;
     known.content = content;
     known.put = undefined;
@@ -169,10 +196,13 @@ export class View {
   }
 }
 
-export function isSameContent(a: Content, b: Content): boolean {
+/** The fields of a content that form its revision. */
+export type Revision = Pick<Content, "ballot" | "index">;
+
+export function isSameContent(a: Revision, b: Revision): boolean {
   return compareContents(a, b) === 0;
 }
 
-function compareContents(a: Content, b: Content): number {
+export function compareContents(a: Revision, b: Revision): number {
   return compareBallots(a.ballot, b.ballot) || a.index - b.index;
 }

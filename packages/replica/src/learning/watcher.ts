@@ -25,6 +25,8 @@ const togetherMax = 32;
 
 const nothing = new Uint8Array(0);
 
+type Change = Extract<WatchEvent, { readonly kind: "put" | "delete" }>;
+
 /**
  * A cursor into the change order of a range (R22). That is a watcher's only state, so a slow watcher gets the latest
  * state of each key and costs no more than a fast one.
@@ -33,6 +35,12 @@ export class Watcher implements Watch {
   readonly #options: WatcherOptions;
   #at: number;
   #isReset: boolean;
+  /** The last position at which the watcher had caught up with the view, which never has part of a transaction (R32). */
+  #caughtUpAt = 0;
+  /** Whether it has passed a transaction's write since then. */
+  #isPartial: boolean;
+  /** The last change while `#isPartial`. It is held back until it is known whether another one follows. */
+  #withheld: Change | undefined;
   /** Pending markers, delivered after all events that precede them. */
   #isSynced = false;
   #isProgress = false;
@@ -53,6 +61,8 @@ export class Watcher implements Watch {
     this.#options = options;
     this.#at = options.after ?? 0;
     this.#isReset = options.after === undefined;
+    // The earlier watch may have ended in the middle of a transaction.
+    this.#isPartial = this.#at > 0 && options.follower.view.hasTransactions;
     options.follower.mark(this.#grantSynced, this.#isWatching);
   }
 
@@ -178,6 +188,10 @@ export class Watcher implements Watch {
     if (places.length > 0 && this.#at < (places.at(-1) as Place).at) return events;
     this.#at = upTo;
     if (upTo < view.last) return events;
+    if (this.#withheld !== undefined) events.push(this.#withheld);
+    this.#withheld = undefined;
+    this.#isPartial = false;
+    this.#caughtUpAt = upTo;
     if (!this.#isSynced && !this.#isProgress) return events;
     const position = this.#options.print(upTo);
     if (this.#isSynced) events.push({ kind: "synced", position });
@@ -192,6 +206,8 @@ export class Watcher implements Watch {
   /** Resets the watch, because it may have missed deletions that are no longer remembered. */
   #beginAnew(): void {
     this.#at = 0;
+    this.#caughtUpAt = 0;
+    this.#withheld = undefined;
     this.#isReset = true;
     this.#isOpen = false;
     this.#options.follower.mark(this.#grantSynced, this.#isWatching);
@@ -222,13 +238,14 @@ export class Watcher implements Watch {
     const { at, known } = place;
     if (!isLast(place)) return 0;
     const { key, isPresent, content } = known;
+    if (known.transactionAt > this.#caughtUpAt) this.#isPartial = true;
     if (!isPresent) {
-      if (wasPresentAt(known, before)) events.push({ kind: "delete", key, position: print(at) });
+      if (wasPresentAt(known, before)) this.#push(events, { kind: "delete", key, position: print(at) });
       return 0;
     }
     if (keysOnly) {
       const current = { payload: nothing, revision: revisionOf(content), version: content.version, tag: content.tag };
-      events.push({ kind: "put", key, current, position: print(at) });
+      this.#push(events, { kind: "put", key, current, position: print(at) });
       return 0;
     }
     if (payload === undefined) return 0;
@@ -245,7 +262,13 @@ export class Watcher implements Watch {
     };
     // All watchers of the range share the event, unless the payload was evicted.
     if (content.payload !== undefined) known.put = put;
-    events.push(put);
+    this.#push(events, put);
     return payload.length;
+  }
+
+  #push(events: WatchEvent[], change: Change): void {
+    if (!this.#isPartial) return void events.push(change);
+    if (this.#withheld !== undefined) events.push({ ...this.#withheld, more: true });
+    this.#withheld = change;
   }
 }

@@ -27,7 +27,7 @@ export function markOf(text: string): Mark {
     throw new OperationError(
       "INVALID_ARGUMENT",
       "not-applied",
-      "invalid snapshot mark: pass the `mark` returned with the previous page of the snapshot",
+      "`mark` is not a valid snapshot token; pass the `mark` field of the previous page unchanged",
     );
   }
   return { process, epoch, deletions, sent, seen: numbers[3] === "" ? undefined : seen };

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { ListQuery, Listing } from "../api/listing.ts";
+import type { KeyRange, ListQuery, Listing } from "../api/listing.ts";
 import { type Content, emptyEnvelope } from "../content/envelope.ts";
+import { isInRange } from "../content/ranges.ts";
 import type { Held } from "./page.ts";
 import { Snapshots, type SnapshotsOptions } from "./snapshots.ts";
 
@@ -11,8 +12,8 @@ interface Row {
   readonly isDeleted?: boolean;
 }
 
-/** A replica in which each list shows the next state, and then the last one for ever. */
-function replicaOf(states: readonly (readonly Row[])[]) {
+/** A replica in which each list shows the next state, and then the last one for ever. A transaction reads `locked`. */
+function replicaOf(states: readonly (readonly Row[])[], locked?: readonly Row[]) {
   const times = { deletions: 0, epoch: 1 };
   const between: (() => void)[] = [];
   const queries: ListQuery[] = [];
@@ -32,19 +33,26 @@ function replicaOf(states: readonly (readonly Row[])[]) {
     const entries = some.flatMap(({ key, current }) => (current === undefined ? [] : [{ key, current }]));
     return { entries, next: rows.length > some.length ? some.at(-1)?.key : undefined };
   };
+  const locks: (readonly string[])[] = [];
+  const readLocked = async (keys: readonly string[]) => {
+    if (locked === undefined) return undefined;
+    locks.push(keys);
+    return new Map(locked.filter(({ key }) => keys.includes(key)).map((row) => [row.key, heldIn(row).current]));
+  };
   const options = {
     lister: { list },
     deletions: {
       get count() {
         return times.deletions;
       },
-      isAnyIn: () => times.deletions > 0,
+      isAnyIn: (range: KeyRange, since: number) => times.deletions > since && isInRange("m", range),
     },
     inForce: { dataElectorate: () => ({ context: { epoch: times.epoch } }) },
+    readLocked,
     process: "p1",
     clock: { now: () => 0, after: () => () => undefined, defer: () => undefined },
   } as unknown as SnapshotsOptions;
-  return { snapshots: new Snapshots(options), queries, between, times };
+  return { snapshots: new Snapshots(options), queries, between, times, locks };
 }
 
 const query = { from: "a", end: "z", entriesMax: 10, bytesMax: 1e6, before: undefined };
@@ -72,7 +80,8 @@ describe("a snapshot (R21)", () => {
     const deleted = (revision?: number) => [...ab, { key: "c", isDeleted: true, ...(revision && { revision }) }];
     const { snapshots, queries } = replicaOf([deleted(3), deleted(5), deleted(), deleted(), deleted(5), deleted(5)]);
     await snapshots.list(query, 9);
-    expect(queries).toHaveLength(6);
+    // Three attempts, and the first scan for a transaction that this replica does not support.
+    expect(queries).toHaveLength(7);
   });
 
   it("is not trusted where the own store accepted a tombstone meanwhile: a key may have come, gone and been collected", async () => {
@@ -123,5 +132,62 @@ describe("a snapshot (R21)", () => {
     for (const mark of ["", "p1", "p1 1 0 x ", "p1 1 0 9999999999999999 ", "p1 1 0 1 2 3"]) {
       await expect(goneOn(mark)).rejects.toMatchObject({ reason: "INVALID_ARGUMENT" });
     }
+  });
+});
+
+describe("a snapshot of busy keys (R21)", () => {
+  /** Key "a" changes between any two scans. `others` returns the other keys of a scan. */
+  const busy = (others: (scan: number) => readonly Row[]) =>
+    Array.from({ length: 80 }, (_, scan) => [{ key: "a", revision: scan }, ...others(scan)]);
+  const shown = (entries: Listing["entries"]) => entries.map(({ key, current }) => `${key} ${current.revision}`);
+  const a = { key: "a", revision: 100 };
+  const m = { key: "m", revision: 7 };
+
+  it("reads given keys in a transaction, in the order requested", async () => {
+    const { snapshots, locks } = replicaOf(
+      busy(() => []),
+      [a, m],
+    );
+    expect(shown(await snapshots.keys(["m", "x", "a"], 1e6, 9))).toEqual(["m r7", "a r100"]);
+    expect(locks).toEqual([["a", "m", "x"]]);
+    await expect(snapshots.keys(["m", "a"], 1, 9)).rejects.toMatchObject({ reason: "VALUE_TOO_LARGE" });
+  });
+
+  it("also locks a key that was created during the transaction", async () => {
+    const { snapshots, locks } = replicaOf(
+      busy((scan) => (scan < 5 ? [] : [m])),
+      [a, m],
+    );
+    expect(shown((await snapshots.list({ ...query, reverse: true }, 9)).entries)).toEqual(["m r7", "a r100"]);
+    expect(locks).toEqual([["a"], ["a", "m"]]);
+  });
+
+  it("repeats the transaction if an unlocked key may have been created and garbage-collected", async () => {
+    const { snapshots, locks, between, times } = replicaOf(
+      busy(() => []),
+      [a],
+    );
+    between.push(...Array.from({ length: 4 }, () => () => {}), () => void (times.deletions = 1));
+    await snapshots.list(query, 9);
+    // The deletion happens during a scan, and so invalidates the transactions before and after that scan.
+    expect(locks).toEqual([["a"], ["a"], ["a"]]);
+  });
+
+  it("locks only the keys that change in a large range", async () => {
+    const idle = Array.from({ length: 200 }, (_, index) => ({ key: `i${1000 + index}`, revision: 1 }));
+    const { snapshots, locks } = replicaOf(
+      busy(() => idle),
+      [a],
+    );
+    const { entries } = await snapshots.list({ ...query, entriesMax: 1_000 }, 9);
+    expect([entries.length, shown(entries)[0], locks.at(-1)]).toEqual([201, "a r100", ["a"]]);
+  });
+
+  it("fails with RANGE_CHANGED if keys keep being created", async () => {
+    const { snapshots } = replicaOf(
+      busy((scan) => [{ key: `n${scan}`, revision: 1 }]),
+      [a],
+    );
+    await expect(snapshots.list(query, 9)).rejects.toMatchObject({ reason: "RANGE_CHANGED" });
   });
 });

@@ -1,25 +1,43 @@
 import { OperationError } from "../api/error.ts";
-import type { KeyRange, ListedEntry, SnapshotPart, SnapshotQuery } from "../api/listing.ts";
+import type { KeyRange, ListQuery, ListedEntry, SnapshotPart, SnapshotQuery } from "../api/listing.ts";
 import type { Clock } from "../api/ports.ts";
+import type { Contents } from "../api/transaction.ts";
 import { revisionOf } from "../content/envelope.ts";
+import { compareKeys } from "../content/keys.ts";
 import { keyAfter } from "../content/ranges.ts";
 import { added, emptySum, hashOfRevision } from "../content/sum.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import type { Deletions } from "../ranges/deletions.ts";
 import type { Lister } from "./lister.ts";
 import { type Mark, markOf, textOfMark } from "./mark.ts";
-import type { Held } from "./page.ts";
+import { FillingPage, type Held } from "./page.ts";
 
 export interface SnapshotsOptions {
   readonly lister: Pick<Lister, "list">;
   readonly deletions: Pick<Deletions, "count" | "isAnyIn">;
   readonly inForce: Pick<ConfigurationInForce, "dataElectorate">;
+  /** Reads sorted keys in a read-only transaction. Resolves with undefined if the format level has no transactions. */
+  readonly readLocked: (keys: readonly string[], deadline: number) => Promise<Contents | undefined>;
   readonly process: string;
   readonly clock: Clock;
 }
 
 /** The maximum number of attempts at a snapshot whose keys keep changing. */
 const triesMax = 10;
+
+/** The number of attempts without locks, which delay no writer, before a read-only transaction is used. */
+const unlockedTries = 2;
+
+/** The maximum number of keys that a snapshot of a range locks. */
+const lockedMax = 128;
+
+/** A scan of a range that fits one page. */
+interface Scan {
+  readonly begun: Mark;
+  readonly entries: readonly ListedEntry[];
+  /** A hash of each key's revision, including tombstones. */
+  readonly hashes: ReadonlyMap<string, number>;
+}
 
 /** The page size of the second pass, which does not keep values. */
 const comparedMax = 1_000;
@@ -33,6 +51,8 @@ const keysAtOnce = 16;
  *
  * A key that is created, deleted and garbage-collected between the passes appears in neither. That is detected
  * separately, because the local store must accept a tombstone before it is collected.
+ *
+ * If the keys keep changing, a read-only transaction reads them instead.
  */
 export class Snapshots {
   readonly #options: SnapshotsOptions;
@@ -71,7 +91,11 @@ export class Snapshots {
       if (second.sum === sent && this.#isUntouched(begun, [range]))
         return { entries, next: undefined, mark: undefined };
       // Parts that have already been returned cannot be retracted, so the caller must restart.
-      if (before !== undefined || tries === triesMax || clock.now() > restAtMs) throw changed();
+      if (before !== undefined) throw changed();
+      const isLate = clock.now() > restAtMs;
+      const locked = tries === unlockedTries || isLate ? await this.#listLocked(query, deadline) : undefined;
+      if (locked !== undefined) return { entries: locked, next: undefined, mark: undefined };
+      if (tries === triesMax || clock.now() > restAtMs) throw changed();
     }
   }
 
@@ -84,8 +108,45 @@ export class Snapshots {
       const first = await this.#each(ranges, { bytesMax, keysOnly: false }, deadline);
       const second = await this.#each(ranges, { bytesMax, keysOnly: true }, deadline);
       if (first.sum === second.sum && this.#isUntouched(begun, ranges)) return first.entries;
-      if (tries === triesMax || this.#options.clock.now() > restAtMs) throw changed();
+      const isLate = this.#options.clock.now() > restAtMs;
+      const isLocking = tries >= unlockedTries || isLate;
+      const contents = isLocking ? await this.#options.readLocked(keys.toSorted(compareKeys), deadline) : undefined;
+      if (contents !== undefined) return withinLimit(entriesOf(keys, contents), bytesMax);
+      if (tries === triesMax || isLate) throw changed();
     }
+  }
+
+  /**
+   * Reads the busy keys of a range in a read-only transaction. The transaction cannot lock keys that do not exist yet, so
+   * a scan before it and a scan after it must agree on all other keys. Resolves with undefined if they never do, or if
+   * the range needs more than one page.
+   */
+  async #listLocked(query: ListQuery, deadline: number): Promise<readonly ListedEntry[] | undefined> {
+    const { readLocked, clock } = this.#options;
+    const restAtMs = (clock.now() + deadline) / 2;
+    let before = await this.#scan(query, deadline);
+    const busy = new Set(before !== undefined && before.hashes.size <= lockedMax ? before.hashes.keys() : []);
+    for (let tries = 1; before !== undefined && busy.size <= lockedMax; tries++) {
+      const locked = [...busy].toSorted(compareKeys);
+      const contents = await readLocked(locked, deadline);
+      const after = contents && (await this.#scan(query, deadline));
+      if (contents === undefined || after === undefined) return undefined;
+      const unlocked = before.entries.filter(({ key }) => !busy.has(key));
+      for (const key of differing(before, after)) busy.add(key);
+      const isValid = busy.size === locked.length && this.#isUntouched(before.begun, without(query, locked));
+      if (isValid) return onePage(query, [...unlocked, ...entriesOf(locked, contents)]);
+      if (tries === triesMax || clock.now() > restAtMs) return undefined;
+      before = after;
+    }
+    return undefined;
+  }
+
+  async #scan(query: ListQuery, deadline: number): Promise<Scan | undefined> {
+    const begun = this.#begin();
+    const hashes = new Map<string, number>();
+    const onHeld = (held: Held): void => void hashes.set(held.key, this.#hashOf(held));
+    const { entries, next } = await this.#options.lister.list(query, deadline, onHeld);
+    return next === undefined ? { begun, entries, hashes } : undefined;
   }
 
   #begin(): Mark {
@@ -161,6 +222,36 @@ export class Snapshots {
     // attempt.
     return hashOfRevision(key, revision ?? `unsure ${++this.#unsure}`);
   }
+}
+
+function differing(before: Scan, after: Scan): readonly string[] {
+  const keys = [...before.hashes.keys(), ...after.hashes.keys()];
+  return keys.filter((key) => before.hashes.get(key) !== after.hashes.get(key));
+}
+
+/** Returns the parts of a range between some of its keys, which must be sorted. */
+function without({ from, end }: KeyRange, keys: readonly string[]): readonly KeyRange[] {
+  return [from, ...keys.map(keyAfter)].map((start, index) => ({ from: start, end: keys[index] ?? end }));
+}
+
+function entriesOf(keys: readonly string[], contents: Contents): readonly ListedEntry[] {
+  return keys.flatMap((key) => {
+    const current = contents.get(key);
+    return current === undefined ? [] : [{ key, current }];
+  });
+}
+
+/** Sorts the entries into a page. Returns undefined if they do not fit. */
+function onePage(query: ListQuery, entries: readonly ListedEntry[]): readonly ListedEntry[] | undefined {
+  const page = new FillingPage({ ...query, keysOnly: query.keysOnly ?? false });
+  const sorted = entries.toSorted((a, b) => (query.reverse === true ? -1 : 1) * compareKeys(a.key, b.key));
+  return sorted.every((entry) => page.add({ ...entry, tombstone: undefined })) ? page.entries : undefined;
+}
+
+function withinLimit(entries: readonly ListedEntry[], bytesMax: number): readonly ListedEntry[] {
+  const bytes = entries.reduce((total, { current }) => total + current.payload.length, 0);
+  if (bytes > bytesMax && entries.length > 1) throw tooLarge(bytesMax);
+  return entries;
 }
 
 /** Returns the bounds of the rest of a range after a cursor, in either direction. */

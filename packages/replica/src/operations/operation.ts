@@ -173,7 +173,17 @@ function decide(
 function marked(envelope: Envelope, { marks, write }: Marking<unknown>, ballot: Ballot, index: number): Envelope {
   const { marks: _, ...bare } =
     write === undefined ? envelope : { ...changedBy(envelope, write, ballot, index), ...write.assigned };
-  return marks === undefined ? bare : { ...bare, marks };
+  const stamped = { ...bare, ...stampOf(envelope, write) };
+  return marks === undefined ? stamped : { ...stamped, marks };
+}
+
+/**
+ * Returns the stamp for the write of the transaction that has locked a register (R32). Only assigned writes get one: a
+ * coordinator assigns all of its writes or none, and only at a format level that supports stamps.
+ */
+function stampOf({ marks, ballot, index }: Envelope, write: Write | undefined): Pick<Envelope, "stamp"> {
+  if (write?.assigned === undefined || marks?.hold === undefined) return {};
+  return { stamp: { transaction: marks.hold.transaction, previous: { ballot, index } } };
 }
 
 /** Applies one write, or a delete if there is no payload. */

@@ -123,7 +123,7 @@ function checkPart({ prefix, after, limit, snapshot, mark }: PageQuery): void {
   if (snapshot && (mark === "") !== (after === "")) {
     throw invalid(
       "after",
-      "the first page of a snapshot must have neither `after` nor `mark`, and later pages must have both",
+      "to continue a snapshot list, pass both `after` and `mark` from the previous page; to start one, pass neither",
     );
   }
   if (mark !== "" && !after.startsWith(prefix))

@@ -9,6 +9,8 @@ import { type Caller, hashOf, system } from "../auth/caller.ts";
 import { keyPermission, machinePermission, rangePermission } from "../auth/required-permissions.ts";
 import { type RequiredPermission, allRights } from "../auth/rights.ts";
 
+type Change = Extract<WatchNotification, { readonly kind: "put" | "delete" }>;
+
 /** A position that no node recognizes. A watch that resumes from it gets a reset, followed by the current contents. */
 const resetPosition = "reset";
 
@@ -34,6 +36,8 @@ class BoundWatch implements Subscription {
    */
   #mark = "";
   #after: string;
+  /** The last readable change of an incomplete group. If no other follows, it must be sent without `more`. */
+  #withheld: Change | undefined;
   #isAsked = false;
   #isClosed = false;
 
@@ -65,7 +69,7 @@ class BoundWatch implements Subscription {
       // The events were selected under permissions that have since changed.
       if (inner !== this.#inner) continue;
       if (events === undefined) return undefined;
-      const seen = events.filter((event) => this.#mayReport(event));
+      const seen = this.#readableOf(events);
       const mark = this.#mark;
       if (seen.length > 0)
         return mark === "" ? seen : seen.map((each) => ({ ...each, position: each.position + mark }));
@@ -92,6 +96,7 @@ class BoundWatch implements Subscription {
     const after = position === "" || mark === this.#mark ? position : resetPosition;
     const inner = beginWatch(this.#node, { ...this.#request, after });
     this.#inner = inner;
+    this.#withheld = undefined;
     if (this.#isAsked) inner.progress();
     return inner;
   }
@@ -124,10 +129,28 @@ class BoundWatch implements Subscription {
     return machine === undefined ? keyPermission("read", name) : machinePermission("read", machine, name);
   }
 
-  #mayReport(event: WatchNotification): boolean {
-    if (event.kind !== "put" && event.kind !== "delete") return true;
+  /** Drops the changes that the caller may not read, and ends each group at its last readable change (R32). */
+  #readableOf(events: readonly WatchNotification[]): readonly WatchNotification[] {
+    const readable: WatchNotification[] = [];
+    for (const event of events) {
+      const isChange = event.kind === "put" || event.kind === "delete";
+      const isHidden = isChange && !this.#mayReport(event);
+      if (isHidden && event.more) continue;
+      const withheld = this.#withheld;
+      if (withheld !== undefined) readable.push(isHidden ? withoutMore(withheld) : withheld);
+      this.#withheld = isChange && event.more ? event : undefined;
+      if (!isHidden && this.#withheld === undefined) readable.push(event);
+    }
+    return readable;
+  }
+
+  #mayReport(event: Change): boolean {
     return this.#caller.rights?.allows("read", this.#room + event.name) === true;
   }
+}
+
+function withoutMore({ more: _, ...change }: Change): Change {
+  return change;
 }
 
 /** The readable range of a caller that may read the whole prefix. */

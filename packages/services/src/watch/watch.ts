@@ -25,7 +25,7 @@ export interface WatchRequest {
   readonly after: string;
 }
 
-/** A watch event. `name` is the key or the instance id. */
+/** A watch event. `name` is the key or the instance id. See `WatchEvent` of the replica for `more`. */
 export type WatchNotification =
   | {
       readonly kind: "put";
@@ -35,8 +35,9 @@ export type WatchNotification =
       readonly revision: string;
       readonly version: number;
       readonly position: string;
+      readonly more?: true;
     }
-  | { readonly kind: "delete"; readonly name: string; readonly position: string }
+  | { readonly kind: "delete"; readonly name: string; readonly position: string; readonly more?: true }
   | { readonly kind: "reset" | "synced" | "progress"; readonly position: string };
 
 /** An open watch, as every interface uses it (R22). */
@@ -116,11 +117,14 @@ function notificationOf(event: WatchEvent, room: string, keysOnly: boolean, watc
       const { key, current, position } = event;
       const { payload, revision, version } = current;
       const value = keysOnly ? undefined : payload;
-      return { kind: "put", name: key.slice(room.length), value, revision, version, position };
+      const put = { kind: "put", name: key.slice(room.length), value, revision, version, position } as const;
+      return event.more ? { ...put, more: true } : put;
     }
-    case "delete":
+    case "delete": {
       watchers.events++;
-      return { kind: "delete", name: event.key.slice(room.length), position: event.position };
+      const deletion = { kind: "delete", name: event.key.slice(room.length), position: event.position } as const;
+      return event.more ? { ...deletion, more: true } : deletion;
+    }
     case "reset":
       watchers.resyncs++;
       return event;

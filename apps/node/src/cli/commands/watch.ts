@@ -107,8 +107,8 @@ function rowOf(cells: readonly string[]): string {
 
 function inJson(event: AnyEvent): object {
   if (event.type !== "put" || "id" in event) return event;
-  const { type, key, value, revision, version } = event;
-  return { type, key, ...valueInJson(value), revision, version };
+  const { type, key, value, revision, version, more } = event;
+  return { type, key, ...valueInJson(value), revision, version, more };
 }
 
 /** The same variables as etcdctl sets, with the prefix QUORATE. The exact value is also passed on standard input. */

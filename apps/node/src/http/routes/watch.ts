@@ -143,11 +143,11 @@ function eventOf(event: WatchNotification, names: "key" | "id"): string {
 
 /** The same fields as a list entry. A browser ignores an event without data, so others get `{}`. */
 function dataOf(event: WatchNotification, names: "key" | "id"): object {
-  if (event.kind === "delete") return { [names]: event.name };
+  if (event.kind === "delete") return { [names]: event.name, more: event.more };
   if (event.kind !== "put") return {};
-  const { name, value, revision, version } = event;
+  const { name, value, revision, version, more } = event;
   const held = value === undefined ? {} : names === "key" ? valueInJson(value) : { state: stateIn(value) };
-  return { [names]: name, ...held, revision, version };
+  return { [names]: name, ...held, revision, version, more };
 }
 
 function stateIn(value: Uint8Array): unknown {

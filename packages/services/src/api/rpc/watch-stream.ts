@@ -208,8 +208,9 @@ const kinds = { reset: "RESET", synced: "SYNCED", progress: "PROGRESS" } as cons
 
 function wireEvent(event: WatchNotification): WatchEvent {
   const { position } = event;
-  if (event.kind === "delete") return { kind: "DELETE", key: event.name, position };
-  if (event.kind !== "put") return { kind: kinds[event.kind], position };
+  if (event.kind !== "put" && event.kind !== "delete") return { kind: kinds[event.kind], position };
+  const more = event.more && { more: true };
+  if (event.kind === "delete") return { kind: "DELETE", key: event.name, position, ...more };
   const { name: key, value, revision, version } = event;
-  return { kind: "PUT", key, ...(value === undefined ? {} : { value }), revision, version, position };
+  return { kind: "PUT", key, ...(value === undefined ? {} : { value }), revision, version, position, ...more };
 }

@@ -33,6 +33,7 @@ export interface WatchEvent {
   'revision'?: (string);
   'version'?: (number | string | Long);
   'position'?: (string);
+  'more'?: (boolean);
 }
 
 export interface WatchEvent__Output {
@@ -42,4 +43,5 @@ export interface WatchEvent__Output {
   'revision': (string);
   'version': (string);
   'position': (string);
+  'more': (boolean);
 }

@@ -1,0 +1,41 @@
+import { connect } from "@quorate/client";
+import type { Replica } from "@quorate/replica";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { edgesOf, tokenOf } from "./interfaces.test-support.ts";
+
+/** Writes keys in one transaction. The value of each key is its name. */
+function writeAll(replica: Pick<Replica, "transact">, deadline: number, keys: readonly string[]): Promise<void> {
+  const writes = new Map(keys.map((key) => [`kv/${key}`, Buffer.from(key)]));
+  return replica.transact([...writes.keys()], () => ({ writes, output: undefined }), deadline);
+}
+
+it("ends the group of a transaction at the last key that the user may read, over gRPC and REST", async () => {
+  const { url, http, replica, node, enable } = await edgesOf({
+    ada: [{ right: "read", on: "kv/app/", isPrefix: true }],
+  });
+  await enable();
+  const client = connect({ endpoints: [url], token: tokenOf("ada") });
+  onTestFinished(() => client.close());
+  const seen: string[] = [];
+  void (async () => {
+    for await (const event of client.watch({ prefix: "" })) {
+      seen.push(event.type === "synced" ? event.type : `${event.key} ${event.more}`);
+    }
+  })().catch(() => undefined);
+  const headers = { authorization: `Bearer ${tokenOf("ada")}` };
+  const { body } = await fetch(`${await http.listen({ host: "127.0.0.1", port: 0 })}/v1/watch?prefix=`, { headers });
+  let text = "";
+  const abort = new AbortController();
+  onTestFinished(() => abort.abort());
+  const sink = new WritableStream<Uint8Array>({ write: (chunk) => void (text += Buffer.from(chunk).toString()) });
+  void body?.pipeTo(sink, { signal: abort.signal }).catch(() => undefined);
+  const patience = { timeout: 20_000 };
+  await vi.waitFor(() => expect([seen, text]).toEqual([["synced"], expect.stringContaining("synced")]), patience);
+
+  await writeAll(replica, node.clock.now() + 20_000, ["a", "app/1", "app/2", "z"]);
+
+  const sent = () => [...text.matchAll(/^data: (\{"key.*)$/gm)].map(([, data]) => JSON.parse(data as string));
+  await vi.waitFor(() => expect([seen.length, sent().length]).toEqual([3, 2]), patience);
+  const expected = ["app/1 true", "app/2 undefined"];
+  expect([seen.slice(1), sent().map(({ key, more }) => `${key} ${more}`)]).toEqual([expected, expected]);
+});

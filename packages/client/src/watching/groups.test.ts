@@ -1,0 +1,61 @@
+import { describe, expect, it } from "vitest";
+import { queuedEvents } from "../limits.ts";
+import { Memory, type News } from "./deduplication.ts";
+import { keyEventOf } from "./events.ts";
+import { followBy } from "./followed.ts";
+import { Queue } from "./queue.ts";
+import type { Told } from "./source.ts";
+import { Watcher } from "./watcher.ts";
+import type { Watch } from "./watches.ts";
+
+/** Parses "a=1" as a put at revision 1, "-a" as a deletion, and a trailing "+" as `more`. */
+function parse(texts: string): Told[] {
+  return texts.split(" ").map((text) => {
+    const [, minus, key = "", revision = "", plus] = /^(-)?([a-z]+)=?(\d*)(\+)?$/.exec(text) ?? [];
+    const kind = key === "" ? (text as Told["kind"]) : minus === undefined ? "PUT" : "DELETE";
+    return { kind, key, revision, value: new Uint8Array(0), version: 1, position: "p", more: plus !== undefined };
+  });
+}
+
+function print(news: readonly News[]): string {
+  const name = ({ kind, key, revision }: News) =>
+    ({ PUT: `${key}=${revision}`, DELETE: `-${key}`, SYNCED: kind })[kind];
+  return news.map((one) => name(one) + (one.more === true ? "+" : "")).join(" ");
+}
+
+describe("a group of changes (R32)", () => {
+  it("ends even if its last event is a duplicate", () => {
+    const memory = new Memory();
+    memory.take(parse("a=1 b=1 SYNCED"));
+    expect(print(memory.take(parse("a=2+ b=2+")))).toBe("a=2+");
+    expect(print(memory.take(parse("-c")))).toBe("b=2");
+  });
+
+  it("continues with the differences after a failover", () => {
+    const memory = new Memory();
+    memory.take(parse("a=1 b=1 c=1 SYNCED"));
+    expect(print(memory.take(parse("a=2+ RESET a=2 b=2")))).toBe("");
+    expect(print(memory.take(parse("SYNCED")))).toBe("a=2+ -c+ b=2");
+  });
+
+  it("covers all unread events after a slow consumer's queue is compacted", () => {
+    const queue = new Queue();
+    for (const one of parse(`a=2+ b=2 c=1${" a=3".repeat(queuedEvents - 3)}`)) queue.push(one as News);
+    expect(print(Array.from({ length: queue.length }, () => queue.shift() as News))).toBe("b=2+ c=1+ a=3");
+  });
+
+  it("is applied by follow before any listener is called, and so are the initial contents", async () => {
+    const source = { add: () => {}, remove: () => {}, trackProgress: () => {} };
+    const options = { target: { prefix: "" }, timeoutMs: 60_000, signal: undefined, onEnd: () => {} };
+    const watcher = new Watcher(source, { ...options, eventOf: keyEventOf });
+    const map = followBy((() => watcher) as unknown as Watch)({ prefix: "" });
+    const seen: string[] = [];
+    map.on("change", ({ key, more }) => {
+      seen.push(`${key}${more ? "+" : ""}: ${[...map].map(([name, { revision }]) => name + revision).join(" ")}`);
+    });
+    watcher.take(parse("a=1 b=1 SYNCED -a+ b=2+ c=1 b=3 b=4+ c=2+"));
+    watcher.end(undefined);
+    await map.closed;
+    expect(seen).toEqual(["a+: a1 b1", "b: a1 b1", "a+: b2 c1", "b+: b2 c1", "c: b2 c1", "b: b3 c1"]);
+  });
+});

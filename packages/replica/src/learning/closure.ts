@@ -1,0 +1,53 @@
+/** A step from one learned state of a key to the next. Barriers are numbered in the order in which they begin. */
+export interface Step {
+  /** The transaction whose write it includes. Undefined if it consists of single-key writes. */
+  readonly transaction: string | undefined;
+  /** Whether states were missed, so that it may also include the writes of unknown transactions. */
+  readonly isGap: boolean;
+  /** Its transactions committed after this barrier began. */
+  readonly from: number;
+  /** Its transactions committed before any later barrier than this one began. */
+  readonly to: number;
+}
+
+/** A step's list, and its index there. */
+type Place = readonly [steps: readonly Step[], index: number];
+
+/**
+ * Selects the steps that can be published after barrier `ended` without exposing part of a transaction (R32). Takes the
+ * steps of each key, oldest first. Returns, for each list that must be held back, the index from which. Pure.
+ *
+ * A transaction is complete, and all its writes are among the steps, if it committed before that barrier began. A step
+ * is held back if it may include an incomplete transaction, follows a held step of its key, or may share a transaction
+ * with a held step.
+ */
+export function heldBack(lists: Iterable<readonly Step[]>, ended: number): ReadonlyMap<readonly Step[], number> {
+  const places = [...lists].flatMap((steps) => steps.map((_, index): Place => [steps, index]));
+  const exact = places.filter((place) => !stepAt(place).isGap && stepAt(place).transaction !== undefined);
+  const gaps = places.filter((place) => stepAt(place).isGap);
+  const siblings = Map.groupBy(exact, (place) => stepAt(place).transaction);
+  const due = gaps.filter((place) => stepAt(place).to >= ended);
+  for (const all of siblings.values()) if (all.every((place) => stepAt(place).to >= ended)) due.push(all[0] as Place);
+  for (const sorted of [exact, gaps]) sorted.sort((a, b) => stepAt(a).to - stepAt(b).to);
+  const holdSince = (sorted: Place[], barrier: number): void => {
+    while (sorted.length > 0 && stepAt(sorted.at(-1) as Place).to >= barrier) due.push(sorted.pop() as Place);
+  };
+  const held = new Map<readonly Step[], number>();
+  for (let place = due.pop(); place !== undefined; place = due.pop()) {
+    const [steps, index] = place;
+    const before = held.get(steps) ?? steps.length;
+    if (index >= before) continue;
+    held.set(steps, index);
+    for (const { transaction, isGap, from } of steps.slice(index, before)) {
+      if (isGap) holdSince(exact, from);
+      if (isGap || transaction !== undefined) holdSince(gaps, from);
+      for (const sibling of siblings.get(transaction) ?? []) due.push(sibling);
+      siblings.delete(transaction);
+    }
+  }
+  return held;
+}
+
+function stepAt([steps, index]: Place): Step {
+  return steps[index] as Step;
+}

@@ -1,0 +1,45 @@
+import { type Content, revisionOf } from "../content/envelope.ts";
+import { copyOf } from "../content/slab.ts";
+import type { Revision } from "./view.ts";
+
+/**
+ * A cache of the contents that transactions recently locked, as proposed to the local store. A proposal need not be
+ * chosen, but the stamp of a chosen content proves that the revision it replaced was (R32).
+ */
+export class Proposals {
+  readonly #bytesMax: number;
+  /** Two generations. The older one is dropped when the newer one has used half of the memory. */
+  #newer = new Map<string, Content>();
+  #older = new Map<string, Content>();
+  #bytes = 0;
+
+  constructor(bytesMax: number) {
+    this.#bytesMax = bytesMax;
+  }
+
+  add(key: string, { marks: _, ...content }: Content): void {
+    const { payload } = content;
+    this.#bytes += 400 + 2 * key.length + (payload?.length ?? 0);
+    // The payload is a view of a whole frame.
+    this.#newer.set(nameOf(key, content), { ...content, payload: payload && copyOf(payload) });
+    if (2 * this.#bytes < this.#bytesMax) return;
+    this.#older = this.#newer;
+    this.#newer = new Map();
+    this.#bytes = 0;
+  }
+
+  get(key: string, revision: Revision): Content | undefined {
+    const name = nameOf(key, revision);
+    return this.#newer.get(name) ?? this.#older.get(name);
+  }
+
+  clear(): void {
+    this.#newer.clear();
+    this.#older.clear();
+    this.#bytes = 0;
+  }
+}
+
+function nameOf(key: string, revision: Revision): string {
+  return `${revisionOf(revision)} ${key}`;
+}

@@ -1,0 +1,30 @@
+import type { Current } from "../api/change.ts";
+import { OperationError } from "../api/error.ts";
+import type { Contents, Transform } from "../api/transaction.ts";
+
+export interface LockedReaderOptions {
+  readonly transactions: {
+    run(keys: readonly string[], transform: Transform<Contents>, deadline: number): Promise<Contents>;
+  };
+  readonly reader: { read(key: string, deadline: number): Promise<Current | undefined> };
+}
+
+/**
+ * Returns a function that reads sorted keys atomically in a read-only transaction (R23). The function resolves with
+ * undefined if the cluster's format level has no transactions.
+ */
+export function lockedReader({
+  transactions,
+  reader,
+}: LockedReaderOptions): (keys: readonly string[], deadline: number) => Promise<Contents | undefined> {
+  return async (keys, deadline) => {
+    const [only, ...others] = keys;
+    if (only !== undefined && others.length === 0) return new Map([[only, await reader.read(only, deadline)]]);
+    try {
+      return await transactions.run(keys, (output) => ({ writes: new Map(), output }), deadline);
+    } catch (error) {
+      if (error instanceof OperationError && error.reason === "MEMBER_OUTDATED") return undefined;
+      throw error;
+    }
+  };
+}
