@@ -25,7 +25,7 @@ describe("an identity round of a catch-up", () => {
       proposer: {
         intervene: (_, intervention) => {
           rounds++;
-          const { output } = intervention(found);
+          const { output } = intervention(found, emptyEnvelope);
           return Promise.resolve({ output, revision: undefined, version: 1 });
         },
       },
