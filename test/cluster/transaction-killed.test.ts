@@ -9,9 +9,12 @@ import { rawNode } from "./support/raw.ts";
 const STEP_MS = 20_000;
 const REACHED_MS = 10_000;
 
+/** Concurrent transactions on the same keys. All that arrive before the first is evaluated share its group. */
+const members = 8;
+
 const decidedAt: readonly string[] = ["txn-decided", "txn-finished"];
 
-it("leaves its keys free and whole when the coordinator of a transaction is killed, at every step", async () => {
+it("leaves its keys free and whole when the coordinator of a group of transactions is killed, at every step", async () => {
   await withEmptyCluster({ flags: [] }, async (cluster) => {
     // The last step first: whoever finishes what an earlier one has left reaches it, too.
     const steps = transactionFailpoints.toReversed();
@@ -23,18 +26,24 @@ it("leaves its keys free and whole when the coordinator of a transaction is kill
     try {
       for (const step of steps) {
         if (step !== first) await cluster.start("n3", [], { env: killedAt(step) });
-        await client.put("a", "old");
-        await client.put("b", "old");
+        const before = await Promise.all(["a", "b"].map((key) => client.put(key, "old")));
         const coordinator = cluster.node("n3");
         const node = rawNode(coordinator.info.grpcUrl);
-        const puts = ["a", "b"].map((key) => ({ put: { key, value: Buffer.from("new") } }));
-        void node.call(services.KV.Txn, { success: puts });
+        const ownKeys = Array.from({ length: members }, (_, member) => `own/${step}/${member}`);
+        for (const own of ownKeys) {
+          const puts = ["a", "b", own].map((key) => ({ put: { key, value: Buffer.from("new") } }));
+          void node.call(services.KV.Txn, { success: puts });
+        }
         const { signal } = await within(`the coordinator to reach ${step}`, STEP_MS, coordinator.exited);
         expect(signal).toBe("SIGKILL");
         const diedAtMs = performance.now();
         const found = await Promise.all(["a", "b"].map((key) => client.get(key, { timeoutMs: REACHED_MS })));
         await client.put("b", "free", { timeoutMs: REACHED_MS });
-        console.log(`${step}: free again after ${Math.round(performance.now() - diedAtMs)} ms`);
+        const freeMs = Math.round(performance.now() - diedAtMs);
+        const own = await Promise.all(ownKeys.map((key) => client.get(key, { timeoutMs: REACHED_MS })));
+        const committed = own.filter((entry) => entry !== undefined).length;
+        console.log(`${step}: free again after ${freeMs} ms, ${committed} of ${members} transactions committed`);
+        expect(found.map((entry) => entry?.version)).toEqual(before.map(({ version }) => version + committed));
         const text = decidedAt.includes(step) ? "new" : "old";
         expect(found.map((entry) => Buffer.from(entry?.value ?? "").toString())).toEqual([text, text]);
         node.close();
