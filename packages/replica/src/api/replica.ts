@@ -309,8 +309,8 @@ export interface Replica {
    * (R23).
    *
    * `onHome` is called before the promise resolves, with the new revision and version of the primary (lowest) key, if
-   * they are known. `onKey` is called likewise for every key, usually after the promise resolves, with undefined if
-   * they are unknown. It is not called if the transaction writes nothing.
+   * they are known. `onKey` is called likewise for every key, with undefined if they are unknown. At format
+   * level 4, that usually happens before the promise resolves; below it, after.
    */
   transact<Output>(
     keys: readonly string[],

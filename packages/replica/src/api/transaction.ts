@@ -16,5 +16,8 @@ export interface Resolution<Output> {
 /**
  * Computes a transaction's writes from the contents of its keys. It may be asynchronous. A retry runs it again on newer
  * contents, and only the run that commits takes effect. If it throws, the transaction ends without changing anything.
+ *
+ * The contents may include the uncommitted writes of earlier transactions in the same group, so it must have no side
+ * effects. If it keeps other transactions waiting for more than about 40 ms, they go first and it may run again.
  */
 export type Transform<Output> = (contents: Contents) => Resolution<Output> | Promise<Resolution<Output>>;
