@@ -1,6 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "@quorate/client";
+import { quorateScript } from "@quorate/demo";
 import { expect, it, onTestFinished } from "vitest";
 import { run } from "../../tools/run.ts";
 import { eventually, withEmptyCluster } from "../cluster/support/bed.ts";
@@ -8,7 +9,14 @@ import { createProject } from "./support/release.ts";
 
 const names = ["n1", "n2", "n3"];
 
-it("keys with a TTL expire across the upgrade from release 0.2.0, whose CLI works with both stored forms", async () => {
+/** Runs a command that must succeed, and resolves with its output. */
+async function cli(script: string, ...args: readonly string[]): Promise<string> {
+  const { code, output } = await run(process.execPath, [script, ...args], { deadlineMs: 30_000 });
+  expect(code, output).toBe(0);
+  return output;
+}
+
+it("keys with a TTL expire across the upgrade from release 0.2.0, which rejects a backup of format level 4", async () => {
   const project = await createProject("0.2.0");
   onTestFinished(() => rmSync(project, { recursive: true }));
   const script = join(project, "node_modules/@quorate/node/dist/main.js");
@@ -16,12 +24,7 @@ it("keys with a TTL expire across the upgrade from release 0.2.0, whose CLI work
     await cluster.form(...names.map((name) => ({ name, script })));
     const client = connect({ endpoints: cluster.endpoints() });
     onTestFinished(() => client.close());
-    const oldCli = async (...args: readonly string[]): Promise<string> => {
-      const command = [script, ...args, "--endpoints", cluster.endpoints().join()];
-      const { code, output } = await run(process.execPath, command, { deadlineMs: 30_000 });
-      expect(code, output).toBe(0);
-      return output;
-    };
+    const endpoints = (): readonly string[] => ["--endpoints", cluster.endpoints().join()];
     const ttls = async (): Promise<Readonly<Record<string, number | undefined>>> => {
       const entries = await Array.fromAsync(client.list({ withTtl: true }));
       return Object.fromEntries(entries.map(({ key, ttlMs }) => [key, ttlMs]));
@@ -36,13 +39,15 @@ it("keys with a TTL expire across the upgrade from release 0.2.0, whose CLI work
       await cluster.node(name).stop();
       await cluster.start(name, ["--listen-url", grpcUrl]);
     }
+    const [before, after] = [join(project, "level-3.backup"), join(project, "level-4.backup")];
+    await cli(quorateScript(), "backup", "save", before, ...endpoints());
     await client.upgrade();
     await eventually("level 4 on every member", 30_000, async () => {
       const levels = await Promise.all(cluster.endpoints().map(async (url) => (await client.status(url)).level));
       return levels.every((level) => level === 4) || undefined;
     });
 
-    await oldCli("put", "new", "v", "--ttl", "10m");
+    await cli(script, "put", "new", "v", "--ttl", "10m", ...endpoints());
     await client.put("made permanent", "v");
     await client.put("shortened", "v", { ttlMs: 1_000 });
     await eventually("the expiry", 60_000, async () => Object.keys(await ttls()).length === 3 || undefined);
@@ -51,7 +56,15 @@ it("keys with a TTL expire across the upgrade from release 0.2.0, whose CLI work
       new: expect.any(Number),
       old: expect.any(Number),
     });
-    const explained = await oldCli("explain", "new");
+    const explained = await cli(script, "explain", "new", ...endpoints());
     expect(explained).toContain("it has a time to live of its own");
+
+    // Release 0.2.0 would restore the keys of level 4 without their TTLs, so it must reject that backup.
+    await cli(quorateScript(), "backup", "save", after, ...endpoints());
+    await cli(script, "backup", "inspect", before);
+    for (const file of [before, after]) await cli(quorateScript(), "backup", "inspect", file);
+    const restoring = cluster.spawn("restored", ["--form", "--restore", after], { script });
+    expect((await restoring.exited).code).not.toBe(0);
+    expect(restoring.logs().join("\n")).toContain("the backup has format 2");
   });
 });

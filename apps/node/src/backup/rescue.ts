@@ -1,6 +1,7 @@
 import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { levelOf } from "@quorate/membership";
 import { type Survey, Settling, mergedRegisters, surveyOf } from "@quorate/replica";
 import { type StoreCopy, openStoreCopy } from "@quorate/store-level";
 import { withoutPeerKeys } from "@quorate/services/internal";
@@ -71,7 +72,7 @@ async function writeFrom(survey: Survey<Left>, wanted: Rescue, target: BackupTar
     writtenBy: wanted.writtenBy,
     rescued: doubtsOf(survey),
   };
-  const writer = await BackupWriter.begin(target, about, wanted.passphrase);
+  const writer = await BackupWriter.begin(target, about, wanted.passphrase, levelOf(configuration));
   const settling = new Settling();
   for await (const page of mergedRegisters(members.map(({ store }) => store))) {
     await writer.add(page.flatMap(({ key, content }) => settling.settle(key, content) ?? []).map(withoutPeerKeys));

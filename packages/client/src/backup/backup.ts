@@ -33,6 +33,8 @@ export interface Backup {
   readonly members: readonly string[];
   /** The estimated number of registers. */
   readonly registers: number;
+  /** The format level of the entries. Absent if the node runs release 0.2.0, whose level is at most 3. */
+  readonly level?: number;
   /**
    * Batches of entries in key order, with each key once. The backup is complete if the iteration ends without an error.
    * Ending the iteration early releases the snapshot.
@@ -98,7 +100,7 @@ export async function backup(runner: Runner, options: CallOptions = {}): Promise
       if (part.begin !== null) return part.begin;
     }
   };
-  const { takenAtMs, epoch, members, registers } = await begin();
+  const { takenAtMs, epoch, members, registers, level } = await begin();
   const entries = entriesOf(stream, fail);
   const end = entries.return.bind(entries);
   // A generator that has not started, or is awaiting a part, does not run its `finally` block on return().
@@ -112,6 +114,7 @@ export async function backup(runner: Runner, options: CallOptions = {}): Promise
     epoch: integer(epoch),
     members,
     registers: integer(registers),
+    ...(level === 0 ? {} : { level }),
     entries,
   };
 }

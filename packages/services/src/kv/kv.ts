@@ -159,7 +159,7 @@ export function checkSize(what: string, bytes: number, bytesMax: number): void {
 }
 
 function written({ revision, version }: Applied<unknown>, created: boolean): Written {
-  if (revision === undefined) throw new Error("the result of a successful write has no revision");
+  if (revision === undefined) throw new Error("internal error: the result of a successful write has no revision");
   return { revision, version, created };
 }
 

@@ -1,7 +1,15 @@
 import * as v from "valibot";
 
-/** The newest format of backups, which this release writes. It reads every earlier one. */
-export const newestFormat = 1;
+/** The newest format of backups, which this release reads along with every earlier one. */
+export const newestFormat = 2;
+
+/**
+ * The format of a backup of a cluster at this format level. Format 2 has the same layout as format 1. It exists so that
+ * release 0.2.0 rejects the registers of level 4, whose TTLs and locks it would misread.
+ */
+export function formatFor(level: number): number {
+  return level >= 4 ? 2 : 1;
+}
 
 /** The start of every backup, which identifies the file type. */
 export const magic = "quorate backup ";

@@ -27,11 +27,17 @@ export interface Frame {
   readonly bytes: Buffer;
 }
 
-export const firstLine: Buffer = Buffer.from(`${magic}${newestFormat}\n`);
+export function firstLineOf(format: number): Buffer {
+  return Buffer.from(`${magic}${format}\n`);
+}
 
 /** Encodes the frames of one backup, in order. */
 export class FrameWriter {
-  #checksum = crc32(firstLine);
+  #checksum: number;
+
+  constructor(firstLine: Buffer) {
+    this.#checksum = crc32(firstLine);
+  }
 
   frame(kind: number, body: Uint8Array): Buffer {
     const frame = Buffer.allocUnsafe(headBytes + body.length + checksumBytes);
@@ -46,9 +52,13 @@ export class FrameWriter {
 }
 
 /** Yields the verified frames of a backup. Throws a {@link BackupError} for invalid input. */
-export async function* framesIn(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Frame, void, void> {
+export async function* framesIn(
+  chunks: AsyncIterable<Uint8Array>,
+  onFirstLine: (line: Buffer) => void,
+): AsyncGenerator<Frame, void, void> {
   const input = new Input(chunks);
   const line = await firstLineIn(input);
+  onFirstLine(line);
   let checksum = crc32(line);
   for (let number = 1; ; number++) {
     const head = await input.take(headBytes);

@@ -3,7 +3,7 @@ import { promisify } from "node:util";
 import { zstdDecompress } from "node:zlib";
 import { type About, type Totals, readAbout, readEnd } from "./about.ts";
 import { type Entry, decodeBlock } from "./block.ts";
-import { type Frame, firstLine, framesIn, kinds } from "./frame.ts";
+import { type Frame, framesIn, kinds } from "./frame.ts";
 import { BackupError, cutShort, damaged } from "./problem.ts";
 import { Seal } from "./seal.ts";
 
@@ -64,14 +64,17 @@ async function* entriesIn(parts: Parts): AsyncGenerator<readonly Entry[], Totals
 class Parts {
   readonly #frames: AsyncGenerator<Frame, void, void>;
   readonly #passphrase: Uint8Array | undefined;
-  readonly #hash = createHash("sha256").update(firstLine);
+  readonly #hash = createHash("sha256");
   #seal: Seal | undefined;
   #count = 0;
-  #bytes = firstLine.length;
+  #bytes = 0;
   #totals: Totals | undefined;
 
   constructor(chunks: AsyncIterable<Uint8Array>, passphrase: Uint8Array | undefined) {
-    this.#frames = framesIn(chunks);
+    this.#frames = framesIn(chunks, (line) => {
+      this.#hash.update(line);
+      this.#bytes += line.length;
+    });
     this.#passphrase = passphrase;
   }
 

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { constants, zstdCompress } from "node:zlib";
-import type { About, End, Totals } from "./about.ts";
+import { type About, type End, type Totals, formatFor } from "./about.ts";
 import { type Entry, blockBytes, encodeBlock, sizeOf } from "./block.ts";
-import { FrameWriter, firstLine, kinds } from "./frame.ts";
+import { FrameWriter, firstLineOf, kinds } from "./frame.ts";
 import { Seal } from "./seal.ts";
 import { Tally } from "./tally.ts";
 
@@ -20,7 +20,7 @@ export interface BackupSink {
 export class BackupWriter {
   readonly #sink: BackupSink;
   readonly #seal: Seal | undefined;
-  readonly #frames = new FrameWriter();
+  readonly #frames: FrameWriter;
   readonly #hash = createHash("sha256");
   readonly #tally = new Tally();
   #parts = 0;
@@ -28,14 +28,22 @@ export class BackupWriter {
   #waitingBytes = 0;
   #bytes = 0;
 
-  private constructor(sink: BackupSink, seal: Seal | undefined) {
+  private constructor(sink: BackupSink, seal: Seal | undefined, firstLine: Buffer) {
+    this.#frames = new FrameWriter(firstLine);
     this.#sink = sink;
     this.#seal = seal;
   }
 
-  static async begin(sink: BackupSink, about: About, passphrase: Uint8Array | undefined): Promise<BackupWriter> {
+  /** `level` is the format level of the cluster that the entries come from. */
+  static async begin(
+    sink: BackupSink,
+    about: About,
+    passphrase: Uint8Array | undefined,
+    level: number,
+  ): Promise<BackupWriter> {
     const seal = passphrase && (await Seal.create(passphrase));
-    const writer = new BackupWriter(sink, seal);
+    const firstLine = firstLineOf(formatFor(level));
+    const writer = new BackupWriter(sink, seal, firstLine);
     await writer.#write(firstLine);
     if (seal !== undefined) await writer.#write(writer.#frames.frame(kinds.seal, Buffer.from(seal.parameters)));
     await writer.#part(kinds.about, Buffer.from(JSON.stringify(about)));

@@ -41,7 +41,7 @@ async function started() {
       since: since === undefined ? undefined : { id: since, takenAt },
     };
     const chunks: Uint8Array[] = [];
-    const writer = await BackupWriter.begin({ write: async (bytes) => void chunks.push(bytes) }, about, undefined);
+    const writer = await BackupWriter.begin({ write: async (bytes) => void chunks.push(bytes) }, about, undefined, 4);
     await writer.add(entries);
     await writer.end();
     await writeFile(join(folder, name), Buffer.concat(chunks));

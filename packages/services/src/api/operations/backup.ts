@@ -26,8 +26,8 @@ export const backup: StreamOperation<unknown, never, BackupPart> = {
     const takenAtMs = Math.floor(clock.wall?.() ?? 0);
     const cut = await context.replica().cut(deadlineOf(clock, cutMsMax, stream.timeoutMs), () => !stream.isClosed());
     try {
-      const { epoch, members, registers } = cut;
-      await send({ begin: { takenAtMs, epoch, members: [...members], registers } });
+      const { epoch, members, registers, level } = cut;
+      await send({ begin: { takenAtMs, epoch, members: [...members], registers, level } });
       const settling = new Settling();
       const throttle = throttleOf(context);
       for await (const page of cut.pages()) {

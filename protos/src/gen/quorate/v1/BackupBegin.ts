@@ -7,6 +7,7 @@ export interface BackupBegin {
   'epoch'?: (number | string | Long);
   'members'?: (string)[];
   'registers'?: (number | string | Long);
+  'level'?: (number);
 }
 
 export interface BackupBegin__Output {
@@ -14,4 +15,5 @@ export interface BackupBegin__Output {
   'epoch': (string);
   'members': (string)[];
   'registers': (string);
+  'level': (number);
 }

@@ -75,7 +75,7 @@ async function write(
     writtenBy: packageVersion(),
     since: later?.since,
   };
-  const writer = await BackupWriter.begin(target, about, passphrase);
+  const writer = await BackupWriter.begin(target, about, passphrase, backup.level ?? 1);
   for await (const page of later?.entries ?? present) {
     await writer.add(page);
     onProgress(writer.count);
