@@ -26,8 +26,9 @@ it("keys with a TTL expire across the upgrade from release 0.2.0, which rejects 
     onTestFinished(() => client.close());
     const endpoints = (): readonly string[] => ["--endpoints", cluster.endpoints().join()];
     const ttls = async (): Promise<Readonly<Record<string, number | undefined>>> => {
-      const entries = await Array.fromAsync(client.list({ withTtl: true }));
-      return Object.fromEntries(entries.map(({ key, ttlMs }) => [key, ttlMs]));
+      const found: Record<string, number | undefined> = {};
+      for await (const { key, ttlMs } of client.list({ withTtl: true })) found[key] = ttlMs;
+      return found;
     };
 
     await client.put("old", "v", { ttlMs: 600_000 });

@@ -915,7 +915,8 @@ export const schema: Namespace = {
                 "takenAtMs": { "type": "uint64", "id": 1 },
                 "epoch": { "type": "uint64", "id": 2 },
                 "members": { "rule": "repeated", "type": "string", "id": 3 },
-                "registers": { "type": "uint64", "id": 4 }
+                "registers": { "type": "uint64", "id": 4 },
+                "level": { "type": "uint32", "id": 5 }
               }
             },
             "BackupEntry": {
