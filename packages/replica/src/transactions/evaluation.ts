@@ -74,7 +74,7 @@ export class Evaluation {
       if (run.verdict === undefined) this.#setAside(member, run, startedAtMs);
       else if (!this.#add(member, run.verdict)) {
         // The commit record is full. Smaller groups avoid locking keys for transactions that will not fit.
-        sizeMax = 2 * this.results.length;
+        sizeMax = Math.max(1, 2 * this.results.length);
         member.groupSizeMax = Math.min(member.groupSizeMax, sizeMax);
         requeue(member);
         isClosed = true;
@@ -90,7 +90,9 @@ export class Evaluation {
     const verdict = this.#checked(member, unchecked);
     const isWriting = verdict.kind === "resolved" && verdict.resolution.writes.size > 0;
     if (isWriting) {
-      if (draft.isChanged && draft.bytesWith(verdict.resolution) > writesBytesMax(this.#options)) return false;
+      // The first writer fits if it passed the size check for a commit record, or if its key is the only one.
+      const mustFit = draft.isChanged || (member.keys.length === 1 && this.#group.locked.size > 1);
+      if (mustFit && draft.bytesWith(verdict.resolution) > writesBytesMax(this.#options)) return false;
       draft.apply(verdict.resolution);
     }
     const after = member.keys.map((key) => {

@@ -209,6 +209,14 @@ describe("a group", () => {
     expect(commits()).toBe(3);
   });
 
+  it("commits a value of the maximum size to one busy key in a group of its own", async () => {
+    const { transact, texts, commits } = await start({ limits: { payloadBytesMax: 1_000 } });
+    const largest = () => ({ writes: new Map([["b", encodeText("x".repeat(1_000))]]), output: undefined });
+    await Promise.all([transact(["a", "b"], reading), transact(["b"], largest)]);
+    expect((await texts("b"))[0]).toHaveLength(1_000);
+    expect(commits()).toBe(2);
+  });
+
   it("keeps its commit record on its lowest key when a transaction with a lower key arrives", async () => {
     const { n3, hooks, append } = await start();
     const records: string[][] = [];

@@ -18,6 +18,7 @@ it("ends at its deadline though nobody answers any more what it gives up", async
     }
     const { output } = intervention(
       key === "a" ? emptyEnvelope : { ...emptyEnvelope, marks: { hold, note: undefined } },
+      emptyEnvelope,
     );
     return { output, revision: undefined, version: 0 };
   };

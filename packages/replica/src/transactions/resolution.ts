@@ -45,7 +45,8 @@ export function checked<Output>(
     if (length > payloadBytesMax) throw tooLarge("each value in a transaction", length, payloadBytesMax);
     bytes += writeBytesOf(key, payload, resolution.tags?.get(key));
   }
-  if (bytes > together) throw tooLarge("the total size of a transaction's writes", bytes, together);
+  // A single key needs no commit record entry, so only the value limit applies.
+  if (keys.length > 1 && bytes > together) throw tooLarge("the total size of a transaction's writes", bytes, together);
   const isGrowing = [...resolution.writes.values()].some((payload) => payload !== undefined);
   if (!isGrowing || bounds.hasRoom()) return resolution;
   const detail = "the members' disks are full: the cluster rejects new data but still serves reads and deletes";
