@@ -17,7 +17,8 @@ export class Proposals {
     this.#bytesMax = bytesMax;
   }
 
-  add(key: string, { marks: _, ...content }: Content): void {
+  add(key: string, locked: Content): void {
+    const { marks: _, ...content } = locked;
     const { payload } = content;
     this.#bytes += 400 + 2 * key.length + (payload?.length ?? 0);
     // The payload is a view of a whole frame.

@@ -149,8 +149,9 @@ class BoundWatch implements Subscription {
   }
 }
 
-function withoutMore({ more: _, ...change }: Change): Change {
-  return change;
+function withoutMore(change: Change): Change {
+  const { more: _, ...bare } = change;
+  return bare;
 }
 
 /** The readable range of a caller that may read the whole prefix. */
