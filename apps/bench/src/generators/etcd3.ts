@@ -21,6 +21,7 @@ export function etcd3Driver(endpoints: readonly string[]): Driver {
   const update = async (keys: readonly string[], change: (values: Buffer[]) => readonly Buffer[]): Promise<number> => {
     const deadline = performance.now() + OPERATION_MS;
     let runs = 0;
+    // oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- the enum has no value at run time
     await client.stm({ retries: Number.POSITIVE_INFINITY, isolation: SERIALIZABLE }).transact(async (tx) => {
       if (performance.now() > deadline) throw new Error("conflict retries exhausted");
       runs += 1;

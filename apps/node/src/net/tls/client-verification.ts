@@ -29,6 +29,13 @@ export interface ClientVerifierOptions {
   readonly takesPeers: boolean;
 }
 
+function judge(socket: TLSSocket, { now, settings }: ClientVerifierOptions["certificates"]): Judgement {
+  const presented = presentedBy(socket);
+  return isPeer(socket)
+    ? judgePeer(presented, now.peers, settings.peers.allowedNames)
+    : judgeClient(presented, now.clients, settings.clients.certAuth);
+}
+
 /** Verifies the certificates of callers, and logs why a connection was rejected. */
 export function createClientVerifier({
   certificates,
@@ -61,14 +68,6 @@ export function createClientVerifier({
     },
   };
 
-  const judge = (socket: TLSSocket): Judgement => {
-    const { clients, peers: others } = certificates.now;
-    const presented = presentedBy(socket);
-    return isPeer(socket)
-      ? judgePeer(presented, others, settings.peers.allowedNames)
-      : judgeClient(presented, clients, mustShow);
-  };
-
   return {
     options,
     guard(server) {
@@ -84,7 +83,7 @@ export function createClientVerifier({
         byFirstByte(socket, log, { secure: proceed, plain }),
       );
       before<TLSSocket>(server, "secureConnection", log, (socket, proceed) => {
-        const judgement = judge(socket);
+        const judgement = judge(socket, certificates);
         if (judgement.kind === "welcome") return proceed(socket);
         rejections.report(socket.remoteAddress, judgement.why);
         socket.destroy();
