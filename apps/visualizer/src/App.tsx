@@ -16,7 +16,7 @@ const loadCluster = async () => (await import("./cluster/index.tsx")).ClusterPag
 const loadTrace = async () => (await import("./cluster/index.tsx")).TracePage;
 const loadLive = async () => (await import("./live/index.tsx")).LivePage;
 
-/** The whole page: which part of it is shown is in the address. */
+/** The root component. The URL hash selects the page to show. */
 export function App(): JSX.Element {
   const [route, setRoute] = useState<Route>(() => routeOf(location.hash));
   const [isHelpOpen, setHelpOpen] = useState(false);
@@ -47,7 +47,7 @@ interface SectionProps {
 function Section({ live, page, route, sharing }: SectionProps): JSX.Element {
   switch (route.kind) {
     case "start":
-      // A node's page is for those who operate it.
+      // When a node serves the page, the visitor is probably an operator.
       if (live === "asking") return <p class="notice">{words.loading}</p>;
       return live === "there" ? <Lazy load={loadLive} props={{ base: "../" }} /> : <Opening />;
     case "code":
@@ -88,13 +88,13 @@ async function shareRoute(page: Page, route: Route, sharing: Sharing): Promise<v
   }
 }
 
-/** How long the page waits for the node that it may come from. */
+/** Timeout of the probe that detects whether a node serves this page. */
 const probeMs = 2000;
 
-/** Whether a node is behind this page. */
+/** Whether a node serves this page. */
 type Live = "asking" | "there" | "absent";
 
-/** Whether this page is served by a node under `/ui/`, whose status can be asked for. */
+/** Probes the status endpoint to detect whether a node serves this page under `/ui/`. */
 function useLive(): Live {
   const [live, setLive] = useState<Live>(() => (location.pathname.endsWith("/ui/") ? "asking" : "absent"));
   useEffect(() => {

@@ -1,4 +1,4 @@
 import { fileURLToPath } from "node:url";
 
-/** The folder with the built page: static files, of which `index.html` is the first. */
+/** The directory of the built static files, with `index.html` as the entry point. */
 export const pageFolder: string = fileURLToPath(new URL("../dist/web", import.meta.url));

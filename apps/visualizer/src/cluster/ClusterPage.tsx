@@ -21,24 +21,24 @@ import { type FrameLook, lookWords, words } from "./words.ts";
 import "./parts.css";
 import "./cluster.css";
 
-/** The state of the page in its address, and how it is told that the state changed. */
+/** The page state from the URL hash, and the callback that updates it. */
 export interface ClusterPageProps {
   /** Empty for a fresh cluster. */
   readonly hash: string;
   readonly onHash: (state: string) => void;
-  /** Where the page puts the way to a link to what it shows now, as long as it is there. */
+  /** While mounted, the page registers a function here that returns a link to its current state. */
   readonly sharing: Sharing;
 }
 
-/** Gives the state for the address of what is shown now; undefined while no page is shown. */
+/** Provides the URL state of the current view; undefined while no page is mounted. */
 export interface Sharing {
   current: (() => Promise<string>) | undefined;
 }
 
-/** How long nothing changes before the address says it. */
+/** Debounce delay for URL updates. */
 const linkAfterMs = 400;
 
-/** Cluster mode: the replica that ships, in the simulator, drawn. */
+/** Cluster mode: visualizes the production replica running in the simulator. */
 export function ClusterPage({ hash, onHash, sharing }: ClusterPageProps): JSX.Element {
   const state = useMemo(newPageState, []);
   const { controller, looks } = state;
@@ -92,7 +92,7 @@ export function ClusterPage({ hash, onHash, sharing }: ClusterPageProps): JSX.El
   );
 }
 
-/** Opens what the address says, and lets the address say what is shown, once it stays so for a moment. */
+/** Loads the run from the URL, and writes changes back to the URL after a debounce delay. */
 function useLink(controller: Controller, { hash, onHash, sharing }: ClusterPageProps): void {
   const own = useRef<string | undefined>(undefined);
   const shown = controller.shown.value;
@@ -142,7 +142,7 @@ function KeySheet({ sheet }: { readonly sheet: RefObject<HTMLDialogElement | nul
   );
 }
 
-/** Lets time run with the frames of the screen, until it is stopped. */
+/** Advances virtual time on each animation frame until playback stops. */
 function whileRunning({ controller }: PageState): (() => void) | undefined {
   if (!controller.isRunning.value) return undefined;
   let isOver = false;
@@ -169,7 +169,7 @@ const tabWords: Readonly<Record<Tab, string>> = {
   fresh: words.fresh,
 };
 
-/** Chooses the panel on narrow screens, where they do not fit beside each other. */
+/** Selects the panel on narrow screens, where the panels do not fit side by side. */
 function TabBar({ state: { looks } }: { readonly state: PageState }): JSX.Element {
   return (
     <div class="cluster-tabs" role="group" aria-label={words.title}>
@@ -198,7 +198,7 @@ function FrameLegend(): JSX.Element {
   );
 }
 
-/** Asks for a new cluster, and for the keyboard. */
+/** The controls that create a new cluster and show the keyboard shortcuts. */
 function Fresh({
   state: { controller },
   onKeys,

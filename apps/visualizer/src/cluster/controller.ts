@@ -11,18 +11,18 @@ import {
 import { type Shared, packed, unpacked } from "./link.ts";
 import { words } from "./words.ts";
 
-/** Virtual milliseconds in a second of the reader's. */
+/** Virtual milliseconds per real second. */
 export const speeds = { slow: 12, normal: 40, fast: 250 } as const;
-/** How fast time goes while it runs. */
+/** A playback speed. */
 export type Speed = keyof typeof speeds;
 
-/** The cluster that a visitor finds. */
+/** The default cluster. */
 export const firstOptions: StageOptions = { seed: 1, nodes: 3, birth: "form", mode: "flow" };
 
-/** What these bring about at once belongs to them: a frame that is sent, a batch that is written. */
+/** Commands that are shown together with their immediate effects, such as a sent frame or a written batch. */
 const bringsAbout: ReadonlySet<Command["kind"]> = new Set(["deliver", "operate", "change", "abort", "start", "resume"]);
 
-/** What is shown of the run, as it changes. */
+/** The displayed state of the run. */
 export interface Shown {
   readonly view: StageView;
   readonly run: Run;
@@ -30,28 +30,28 @@ export interface Shown {
   readonly branches: readonly Branch[];
 }
 
-/** A run on a page: what is shown of it, and everything that can be done to it. */
+/** Holds the displayed state of a run and provides the operations on it. */
 export class Controller {
   readonly shown: Signal<Shown | undefined> = signal(undefined);
   readonly isRunning: Signal<boolean> = signal(false);
   readonly speed: Signal<Speed> = signal<Speed>("normal");
-  /** What the page says about the last thing that was done; empty if all is well. */
+  /** The message about the last action; empty if it succeeded. */
   readonly message: Signal<string> = signal("");
-  /** The time that is drawn: it runs on evenly between two steps. */
+  /** The displayed time, which advances smoothly between steps. */
   readonly drawnMs: Signal<number> = signal(0);
   readonly view: ReadonlySignal<StageView | undefined> = computed(() => this.shown.value?.view);
   #playback: Playback | undefined;
-  /** Ends when nothing that was asked for is still to be shown. */
+  /** Resolves when all queued actions have been displayed. */
   #settled: Promise<unknown> = Promise.resolve();
   #wasBusy = false;
   #credit = 0;
 
-  /** The run itself, for its chronicle; undefined before it is born. */
+  /** The playback, which provides the chronicle; undefined until the cluster has been created. */
   get playback(): Playback | undefined {
     return this.#playback;
   }
 
-  /** Opens the run of a link, or a fresh one for an empty text. */
+  /** Opens the run encoded in a link, or a new run if `text` is empty. */
   open(text: string): Promise<void> {
     return this.#doing(async () => {
       let shared: Shared = { run: { options: firstOptions, commands: [] }, at: 0 };
@@ -67,20 +67,20 @@ export class Controller {
     });
   }
 
-  /** Begins anew. */
+  /** Starts a new run. */
   begin(options: StageOptions): Promise<void> {
     this.isRunning.value = false;
     return this.#doing(() => this.#take({ run: { options, commands: [] }, at: 0 }));
   }
 
-  /** The text of a link to what is shown now, once all that was asked for is shown. */
+  /** Waits for queued actions, then encodes the current view as a link. */
   async link(): Promise<string> {
     await this.#settled;
     const { shown } = this;
     return shown.value === undefined ? "" : packed({ run: shown.value.run, at: shown.value.view.step });
   }
 
-  /** Does something at the cursor, and says so if it cannot be done. True if it was done. */
+  /** Executes a command at the cursor. Shows a message and resolves with false if the command is rejected. */
   act(command: Command): Promise<boolean> {
     return this.#doing(async () => {
       const refusal = await this.#playback?.do(command);
@@ -92,7 +92,7 @@ export class Controller {
     });
   }
 
-  /** Goes on; says so where a run is as long as it may be. */
+  /** Advances the run, and shows a message if it has reached its maximum length. */
   advance(how: Advance): Promise<void> {
     return this.#doing(async () => {
       const isMoved = await this.#playback?.advance(how);
@@ -117,14 +117,14 @@ export class Controller {
     });
   }
 
-  /** Lets time run, or stops it. It stops by itself when what was under way has ended. */
+  /** Starts or stops playback. Playback stops automatically when the pending work has finished. */
   toggle(): void {
     this.isRunning.value = !this.isRunning.value;
     this.#credit = 0;
     this.#wasBusy = false;
   }
 
-  /** The reader's time went on while it runs: `elapsedMs` since the last call. */
+  /** Advances playback. `elapsedMs` is the real time since the previous call. */
   async tick(elapsedMs: number): Promise<void> {
     const view = this.view.value;
     if (!this.isRunning.value || view === undefined) return;
@@ -134,7 +134,7 @@ export class Controller {
       const before = view.nowMs;
       const isMoved = await this.#playback?.advance({ kind: "time", ms: wholeMs });
       const after = this.#playback?.view.nowMs ?? before;
-      // Time stands where nothing is due; what is left of it counts for the next event.
+      // Time does not advance while no event is due. The remainder carries over to the next event.
       if (isMoved === true) this.#credit -= Math.max(0, after - before);
       this.#credit = Math.max(0, this.#credit);
       if (isMoved === true) this.#show();

@@ -2,7 +2,7 @@ import type { Chronicle, FramePath, StageView } from "@quorate/simulator/stage";
 import type { Arrow, Diagram, Mark } from "../ui/space-time/model.ts";
 import { feedText, frameText, lookOf } from "./words.ts";
 
-/** The colours of nodes, again from the first where there are more. */
+/** Node colours, reused cyclically if there are more nodes. */
 const colours = ["--general-0", "--general-1", "--general-2", "--accent", "--warn", "--good"];
 
 /** The colour of a node, as a CSS value. */
@@ -10,7 +10,7 @@ export function colourOf(index: number): string {
   return `var(${colours[index % colours.length]})`;
 }
 
-/** Kinds of entries that are marks: the rest says the same again. */
+/** The entry kinds that are drawn as marks. The other kinds are redundant. */
 const marked = new Set([
   "durable",
   "adopted",
@@ -25,8 +25,8 @@ const marked = new Set([
 ]);
 
 /**
- * A run as a diagram, and the step of each of its rows: steps in which nothing is seen take no row. A frame that is
- * still under way at the end of the run waits; one that met a wall, or a dead process, is lost.
+ * The diagram of a run and the step of each row. Steps with no visible event have no row. A frame still in flight at
+ * the end of the run is drawn as waiting; one that hit a partition or a crashed process is drawn as lost.
  */
 export interface RunDiagram {
   readonly diagram: Diagram;
@@ -52,7 +52,7 @@ export function diagramOf({ entries, paths }: Chronicle, nodes: StageView["nodes
   return { diagram: { processes, marks, arrows: paths.map((path) => arrowOf(path, rowOf)) }, steps };
 }
 
-/** The row of a step: its own, or the last one before it. */
+/** The row of a step, or of the nearest earlier step that has one. */
 export function rowOfStep(steps: readonly number[], step: number): number {
   let low = 0;
   let high = steps.length;

@@ -1,7 +1,7 @@
 import type { FrameView, Wall } from "@quorate/simulator/stage";
 import { type Point, onCircle } from "../ui/rings.ts";
 
-/** The size of the drawing, in its own units. */
+/** The size of the drawing, in view box units. */
 export const stageSize = { width: 600, height: 500 } as const;
 /** The radius of a node. */
 export const nodeRadius = 33;
@@ -15,13 +15,13 @@ export interface Line {
   readonly to: Point;
 }
 
-/** Where each node is, on a circle, clockwise in their order. */
+/** The node positions: clockwise on a circle, in the given order. */
 export function placesOf(names: readonly string[]): ReadonlyMap<string, Point> {
   const places = onCircle(names.length, centre, names.length === 1 ? 0 : circleRadius);
   return new Map(names.map((name, index) => [name, places[index] as Point]));
 }
 
-/** A frame as it is drawn: where it is, and where it came from and goes to. */
+/** A frame with its position, source and destination in the drawing. */
 export interface PlacedFrame {
   readonly frame: FrameView;
   readonly place: Point;
@@ -30,14 +30,14 @@ export interface PlacedFrame {
   readonly line: Line;
 }
 
-/** Frames do not touch the nodes: this far from their middle they begin and end. */
+/** The distance from a node's centre at which frame paths start and end, so that frames do not overlap the node. */
 const marginOfNode = nodeRadius + 12;
-/** Both directions of a pair have a lane of their own, this far from the middle. */
+/** Each direction of a link has its own lane, at this offset from the centre line. */
 const lane = 10;
-/** Held frames of a lane queue up, the oldest ahead, so far from each other. */
+/** The spacing of held frames, which queue in their lane with the oldest in front. */
 const queueGap = 0.13;
 
-/** Places frames on their way: by how much of it is behind them, or in a queue where they are held. */
+/** Positions in-flight frames by their progress, and held frames in a queue. */
 export function placedFrames(
   frames: readonly FrameView[],
   places: ReadonlyMap<string, Point>,
@@ -62,13 +62,13 @@ export function placedFrames(
   });
 }
 
-/** How much of its way is behind a frame, from 0 to 1. */
+/** The fraction of its path that a frame has travelled, from 0 to 1. */
 function progressOf({ sentAtMs, dueAtMs }: FrameView, nowMs: number): number {
   if (dueAtMs <= sentAtMs) return 1;
   return Math.max(0, Math.min(1, (nowMs - sentAtMs) / (dueAtMs - sentAtMs)));
 }
 
-/** Which nodes a drawn line parts; undefined if all are on one side of it. */
+/** The groups of nodes that a drawn line separates; undefined if all nodes are on one side. */
 export function partedBy(
   { from, to }: Line,
   places: ReadonlyMap<string, Point>,
@@ -82,8 +82,8 @@ export function partedBy(
 }
 
 /**
- * How a wall is drawn: one line through the circle where its groups lie beside each other on it, else a short bar
- * across the way of each pair.
+ * The lines of a partition: one line through the circle if each group is contiguous on it, otherwise a short bar across
+ * each blocked link.
  */
 export function wallLines(wall: Pick<Wall, "from" | "to">, places: ReadonlyMap<string, Point>): readonly Line[] {
   const sides = [...places].flatMap(([name, place]) => {
@@ -101,12 +101,12 @@ export function wallLines(wall: Pick<Wall, "from" | "to">, places: ReadonlyMap<s
   return wall.from.flatMap((a) => wall.to.flatMap((b) => barBetween(places.get(a), places.get(b))));
 }
 
-/** The place in the drawing of a pointer over it. */
+/** Converts a pointer position to drawing coordinates. */
 export function placeOfPointer(
   pointer: { readonly clientX: number; readonly clientY: number },
   box: { readonly left: number; readonly top: number; readonly width: number; readonly height: number },
 ): Point {
-  // The drawing keeps its shape and lies in the middle of its box.
+  // The drawing keeps its aspect ratio and is centred in its box.
   const scale = Math.min(box.width / stageSize.width, box.height / stageSize.height);
   const left = box.left + (box.width - stageSize.width * scale) / 2;
   const top = box.top + (box.height - stageSize.height * scale) / 2;
@@ -128,7 +128,7 @@ function middle(a: Point, b: Point): Point {
   return { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 };
 }
 
-/** A line that goes on beyond both of its ends. */
+/** Extends a line at both ends. */
 function longer({ from, to }: Line): Line {
   const length = Math.hypot(to.x - from.x, to.y - from.y);
   const more = 45;

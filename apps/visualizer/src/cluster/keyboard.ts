@@ -1,7 +1,7 @@
 import { clusterKeyOf } from "./keys.ts";
 import type { PageState } from "./state.ts";
 
-/** Whether a key belongs to whatever has the focus: a field, a button, a list that moves. */
+/** Whether the focused element (a field, button or navigable list) handles the key itself. */
 function isTaken(target: EventTarget | null, key: string): boolean {
   if (!(target instanceof Element)) return false;
   if (target.closest("input:not([type=range]):not([type=checkbox]), textarea, select, dialog") !== null) return true;
@@ -10,7 +10,7 @@ function isTaken(target: EventTarget | null, key: string): boolean {
   return isMove && target.closest("[role=slider], input, [role=tablist]") !== null;
 }
 
-/** Does what a key means on this page; `onHelp` shows the sheet. */
+/** Handles a keyboard shortcut on this page. `onHelp` opens the help dialog. */
 export function onPageKey(event: KeyboardEvent, state: PageState, onHelp: () => void): void {
   const { controller, looks } = state;
   const view = controller.view.value;

@@ -19,11 +19,11 @@ export type ClusterKey =
   | "node"
   | "help";
 
-/** One row of the keyboard table: it drives the handling, and the sheet that shows it. */
+/** A keyboard shortcut, used by both the key handler and the help dialog. */
 export interface ClusterKeyBinding {
   readonly command: ClusterKey;
   readonly keys: readonly string[];
-  /** As people read them, and what they do. */
+  /** The key label in the help dialog. */
   readonly shown: string;
   readonly does: string;
 }
@@ -50,7 +50,7 @@ export const clusterKeys: readonly ClusterKeyBinding[] = [
   { command: "help", keys: ["?"], shown: "?", does: "Show this help" },
 ];
 
-/** What the key does; undefined for one without a meaning here, and for those of the browser. */
+/** The command bound to a key; undefined for unbound keys and browser shortcuts. */
 export function clusterKeyOf(press: {
   readonly key: string;
   readonly altKey: boolean;

@@ -1,18 +1,18 @@
 import { type Run, readRun } from "@quorate/simulator/stage";
 import { packed as packedText, unpacked as unpackedText } from "../ui/packing.ts";
 
-/** A run, and where its reader shall look. */
+/** A run and the cursor position at which to open it. */
 export interface Shared {
   readonly run: Run;
   readonly at: number;
 }
 
-/** Packs a run into letters that stand in an address as they are. */
+/** Encodes a run as a URL-safe string. */
 export function packed({ run, at }: Shared): Promise<string> {
   return packedText(JSON.stringify({ ...run, at }));
 }
 
-/** Takes a run out of a link. Rejects with an Error that says what is wrong with it. */
+/** Decodes a run from a link. Rejects with a descriptive Error if the link is invalid. */
 export async function unpacked(text: string): Promise<Shared> {
   const { at, ...rest } = objectIn(await unpackedText(text));
   const run = readRun(rest);

@@ -1,6 +1,6 @@
 import type { RegisterView, StageView } from "@quorate/simulator/stage";
 
-/** The keys that clients wrote, as far as any disk holds them, in the order of their names. */
+/** The client keys present on any disk, sorted by name. */
 export function dataKeys({ nodes }: StageView): readonly string[] {
   const keys = new Set<string>();
   for (const { registers } of nodes) {

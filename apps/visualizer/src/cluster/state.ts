@@ -6,7 +6,7 @@ export const tabs = ["node", "ask", "messages", "members", "walls", "events", "d
 /** One of them. */
 export type Tab = (typeof tabs)[number];
 
-/** What the reader looks at: no part of the run. */
+/** View state that is not part of the run. */
 export interface Looks {
   readonly node: Signal<string>;
   /** The frame that is selected; 0 for none. */
@@ -16,13 +16,13 @@ export interface Looks {
   readonly isDrawing: Signal<boolean>;
 }
 
-/** Everything that the parts of the page share. */
+/** The state shared by the page's components. */
 export interface PageState {
   readonly controller: Controller;
   readonly looks: Looks;
 }
 
-/** A page before anything is shown. */
+/** Creates the initial page state. */
 export function newPageState(): PageState {
   return {
     controller: new Controller(),

@@ -1,6 +1,6 @@
 import { type Command, Playback, type StageOptions } from "@quorate/simulator/stage";
 
-/** A run of three nodes in which these commands were done, each until nobody waited for anything. */
+/** A three-node run that has executed these commands, each until no work was pending. */
 export async function played(commands: readonly Command[], differing: Partial<StageOptions> = {}): Promise<Playback> {
   const options: StageOptions = { seed: 2, nodes: 3, birth: "form", mode: "flow", ...differing };
   const playback = await Playback.open({ options, commands: [] });

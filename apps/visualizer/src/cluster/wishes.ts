@@ -1,6 +1,6 @@
 import { type Command, type NodeView, type StageView, stageLimits } from "@quorate/simulator/stage";
 
-/** A command that somebody may wish for, or why it is of no use now. */
+/** An available command, or the reason why it is unavailable. */
 export type Wish =
   | { readonly kind: "command"; readonly command: Command }
   | { readonly kind: "refused"; readonly why: string };
@@ -10,19 +10,24 @@ export function membersOf({ chain }: StageView): readonly string[] {
   return chain.at(-1)?.members ?? [];
 }
 
-/** The node that is asked for changes: the preferred one if it can, else the first member that is up. */
+/**
+ * The node that receives membership changes: the preferred one if it is able to, otherwise the first running member.
+ */
 export function askedNode(view: StageView, preferred: string | undefined): string | undefined {
   const able = view.nodes.filter(({ stage, isPaused }) => stage === "member" && !isPaused).map(({ name }) => name);
   return able.find((name) => name === preferred) ?? able[0];
 }
 
-/** The node that a client asks: the preferred one unless it is down, else the first that is up, if any. */
+/**
+ * The node that receives client requests: the preferred one unless it is down, otherwise the first running node, if
+ * any.
+ */
 export function throughNode({ nodes }: StageView, preferred: string): string {
   const up = nodes.filter(({ stage }) => stage !== "down").map(({ name }) => name);
   return up.includes(preferred) ? preferred : (up[0] ?? preferred);
 }
 
-/** One more member: a node that is not in the cluster and up, else a new one. */
+/** The command that adds a member: a running non-member if there is one, otherwise a new node. */
 export function adding(view: StageView, by: string | undefined): Wish {
   const members = membersOf(view);
   const free = view.nodes.find((node) => isFree(node) && !members.includes(node.name))?.name ?? nextName(view);
@@ -30,7 +35,7 @@ export function adding(view: StageView, by: string | undefined): Wish {
   return change(view, by, [...members, free], []);
 }
 
-/** The cluster without a member. */
+/** The command that removes a member. */
 export function removing(view: StageView, by: string | undefined, name: string): Wish {
   const members = membersOf(view);
   if (!members.includes(name)) return refused(`${name} is not a member.`);
@@ -43,7 +48,7 @@ export function removing(view: StageView, by: string | undefined, name: string):
   );
 }
 
-/** Another node, or where the disk of a member was lost its new store, in the place of the old one. */
+/** The command that replaces a member with another node or, if the member lost its disk, with its new store. */
 export function replacing(view: StageView, by: string | undefined, name: string): Wish {
   const members = membersOf(view);
   if (!members.includes(name)) return refused(`${name} is not a member.`);
@@ -59,14 +64,14 @@ export function replacing(view: StageView, by: string | undefined, name: string)
   );
 }
 
-/** The end of a change that is under way. */
+/** The command that aborts the change in progress. */
 export function aborting(view: StageView, by: string | undefined): Wish {
   if (by === undefined) return refused("No member is up.");
   if (!isChanging(view)) return refused("No membership change is in progress.");
   return { kind: "command", command: { kind: "abort", node: by } };
 }
 
-/** Whether a change is under way, as far as anybody can see. */
+/** Whether the view shows any sign of a membership change in progress. */
 export function isChanging({ chain, progress, changes }: StageView): boolean {
   return chain.at(-1)?.kind === "joint" || progress !== undefined || changes.some(({ state }) => state === "waiting");
 }

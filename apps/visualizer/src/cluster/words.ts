@@ -8,7 +8,7 @@ import type {
   OperationView,
 } from "@quorate/simulator/stage";
 
-/** The fixed words of the cluster page. */
+/** The UI strings of the cluster page. */
 export const words = {
   title: "Cluster",
   intro:
@@ -115,14 +115,14 @@ function count(amount: number, one: string, many: string): string {
   return `${amount} ${amount === 1 ? one : many}`;
 }
 
-/** Why a text cannot be a key or a value here, in words; undefined if it can. */
+/** The validation message for a key or value; undefined if it is valid. */
 export function textProblem(field: string, text: string): string | undefined {
   const strange = /[^ -~]/u.exec(text)?.[0];
   if (strange === undefined) return undefined;
   return `${field}: only printable ASCII characters are allowed, got “${strange}”.`;
 }
 
-/** What a change is doing in a phase, for its head. */
+/** The heading for a phase of a membership change. */
 export function phaseText(phase: string): string {
   return phases[phase] ?? phase;
 }
@@ -140,7 +140,7 @@ export function ballotText({ epoch, counter, by }: BallotView): string {
   return `${epoch}.${counter}${by === "" ? "" : ` ${by}`}`;
 }
 
-/** A key as people read it. */
+/** Formats a key for display. */
 export function keyText(key: string): string {
   return key.startsWith("\u0000") ? words.configurationKey : key;
 }
@@ -151,14 +151,14 @@ export function configurationText({ epoch, kind, members, old }: ConfigurationVi
   return `epoch ${epoch}, joint: ${old.join(" ")} and ${members.join(" ")}`;
 }
 
-/** What a node is, for its label and for screen readers. */
+/** Describes a node's status, for its label and for screen readers. */
 export function nodeText({ name, stage, isPaused, isStranger, adopted }: NodeView): string {
   const state = isPaused ? "paused" : stageWords[stage];
   const epoch = adopted === undefined ? "" : `, epoch ${adopted.epoch}`;
   return `${name}: ${state}${epoch}${isStranger ? ", lost its data and must be replaced" : ""}`;
 }
 
-/** The stages of a node in words. */
+/** The display names of node stages. */
 export const stageWords: Readonly<Record<NodeView["stage"], string>> = {
   opening: "starting",
   blank: "blank",
@@ -169,7 +169,7 @@ export const stageWords: Readonly<Record<NodeView["stage"], string>> = {
   down: "down",
 };
 
-/** One message of a frame: what it asks or answers, of which key, at which ballot. */
+/** Describes one message of a frame: its request or response type, key and ballot. */
 export function messageText({ what, key, ballot, why, isAnswer }: MessageView): string {
   const parts = [why === undefined ? what : `${what} as ${why}`, key && keyText(key), ballot && ballotText(ballot)];
   return `${isAnswer ? "↩ " : ""}${parts.filter(Boolean).join(" ")}`;
@@ -204,7 +204,7 @@ export const letters: Readonly<Record<FrameLook, string>> = {
   change: "C",
 };
 
-/** What the letters stand for. */
+/** The legend of the frame letters. */
 export const lookWords: Readonly<Record<FrameLook, string>> = {
   prepare: "prepare",
   accept: "accept",
@@ -214,7 +214,7 @@ export const lookWords: Readonly<Record<FrameLook, string>> = {
   change: "membership",
 };
 
-/** What became of an operation. */
+/** Describes the outcome of an operation. */
 export function outcomeText({ state, answer }: OperationView): string {
   switch (state) {
     case "waiting":
@@ -247,7 +247,7 @@ const changeSteps: Readonly<Record<string, string>> = {
   "reconfig-adopt-abort": "reactivates the old set (R3)",
 };
 
-/** Something that happened, as a sentence. */
+/** Describes an event in one sentence. */
 export function feedText({ kind, where, detail }: FeedEntry): string {
   switch (kind) {
     case "durable":

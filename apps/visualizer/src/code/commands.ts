@@ -5,11 +5,11 @@ import type { Player } from "./player.ts";
 import type { Session } from "./session.ts";
 import { words } from "./words.ts";
 
-/** What the buttons and the keys do, in terms of the actions of a run. */
+/** Translates button and key commands into actions of a run. */
 export class Commands {
   readonly #session: Session;
   readonly #player: Player;
-  /** Hears what was pressed, in the terms of lessons. */
+  /** Reports each command as a lesson instruction. */
   readonly #onPress: (pressed: Instruction) => void;
 
   constructor(session: Session, player: Player, onPress: (pressed: Instruction) => void) {
@@ -46,7 +46,7 @@ export class Commands {
     else this.#session.actAll(actions);
   }
 
-  /** Brings the next operation of a general to its end, with all of its messages. */
+  /** Runs a general's next operation to completion, including all of its messages. */
   finishCall(general: number): void {
     this.#pressed(general, words.finishCall);
     this.#player.stop();
@@ -54,7 +54,7 @@ export class Commands {
     this.#session.actAll(toAnswer(stage.peek(), world.peek(), general));
   }
 
-  /** Lets a general run while the others stay, or stops it. */
+  /** Starts or stops running one general while the others are paused. */
   run(general: number): void {
     this.#pressed(general, words.run);
     this.#player.toggle({ kind: "general", general });
@@ -85,7 +85,7 @@ export class Commands {
     this.#do({ kind: "restart-acceptor", acceptor, disk });
   }
 
-  /** Does something to one message; the selection then stays at its place in the list. */
+  /** Delivers, drops or duplicates a message. The selection keeps its list position. */
   message(kind: "deliver" | "lose" | "duplicate", message: number): void {
     const { world, messageId } = this.#session;
     const place = world.peek().network.findIndex(({ id }) => id === message);
@@ -103,7 +103,7 @@ export class Commands {
     this.#session.actAll(network.map(({ id }): Action => ({ kind, message: id })));
   }
 
-  /** Moves a message to another place of the list, counted from 0. */
+  /** Moves a message to a zero-based list position. */
   moveTo(message: number, place: number): void {
     const { network } = this.#session.world.peek();
     const from = network.findIndex(({ id }) => id === message);
@@ -113,13 +113,13 @@ export class Commands {
     this.#do({ kind: "move", message, before: rest[place]?.id });
   }
 
-  /** Moves a message by so many places. */
+  /** Moves a message by `by` positions. */
   moveBy(message: number, by: number): void {
     const { network } = this.#session.world.peek();
     this.moveTo(message, network.findIndex(({ id }) => id === message) + by);
   }
 
-  /** Selects the message so many places further in the list. */
+  /** Moves the selection by `by` positions. */
   selectMessage(by: number): void {
     const { world, message, messageId } = this.#session;
     const { network } = world.peek();
@@ -127,7 +127,7 @@ export class Commands {
     messageId.value = network[Math.min(network.length - 1, Math.max(0, place + by))]?.id;
   }
 
-  /** Shows another moment of the branch, so many further. */
+  /** Moves the cursor by `by` moments along the branch. */
   go(by: number): void {
     this.#player.stop();
     this.#session.move(by);
@@ -139,7 +139,7 @@ export class Commands {
     this.#session.jump(id);
   }
 
-  /** Shows the moment at a place of the branch. */
+  /** Shows the moment at an index of the branch. */
   showMoment(place: number): void {
     this.jump(this.#session.branch.peek()[place] ?? 0);
   }

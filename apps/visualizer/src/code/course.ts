@@ -8,7 +8,7 @@ import type { Hunt } from "./hunt.ts";
 import type { Session } from "./session.ts";
 import { words } from "./words.ts";
 
-/** What the run of a lesson starts from. */
+/** The initial scenario of a lesson. */
 export function startOfLesson({ preset: id, generals }: Lesson): Scenario {
   const preset = presetOf(id);
   if (preset === undefined) throw new RangeError(`unknown example ${id}`);
@@ -16,15 +16,15 @@ export function startOfLesson({ preset: id, generals }: Lesson): Scenario {
   return { texts: { engine, machine }, generals: generals ?? preset.generals, acceptors };
 }
 
-/** The lesson that somebody takes, and how far they came. */
+/** The active lesson and the user's progress in it. */
 export class Course {
   readonly lesson: Signal<Lesson | undefined> = signal(undefined);
-  /** How many steps of the lesson are done: one that is done stays done, also after stepping back. */
+  /** The number of completed steps. Stepping back does not reduce it. */
   readonly done: Signal<number> = signal(0);
-  /** How many instructions of the present step were followed, one after the other. */
+  /** The number of instructions of the current step that were followed in order. */
   readonly followed: Signal<number> = signal(0);
   readonly isReached: Signal<boolean> = signal(false);
-  /** What the lesson says to press next; undefined where it says nothing more. */
+  /** The next instruction; undefined if there is none. */
   readonly hint: ReadonlySignal<Instruction | undefined> = computed(() =>
     this.isReached.value ? undefined : this.lesson.value?.steps[this.done.value]?.instructions[this.followed.value],
   );
@@ -43,7 +43,7 @@ export class Course {
       const lesson = this.lesson.value;
       if (lesson === undefined) return;
       const { run } = session.loaded.value;
-      // Lessons speak of the processes that they begin with.
+      // Instructions refer to the processes of the lesson's initial scenario.
       const { generals } = startOfLesson(lesson);
       if (run.scenario.generals !== generals) return;
       const hunting = hunt.state.value;
@@ -56,7 +56,7 @@ export class Course {
     });
   }
 
-  /** Takes up a lesson, whose run has begun. */
+  /** Starts a lesson whose run has already been loaded. */
   begin(lesson: Lesson): void {
     batch(() => {
       this.done.value = 0;
@@ -66,7 +66,7 @@ export class Course {
     });
   }
 
-  /** Hears that something was pressed: an instruction is followed if it was the next one. */
+  /** Records a command, and advances if it matches the next instruction. */
   press(pressed: Instruction): void {
     const hint = this.hint.peek();
     if (hint !== undefined && sentenceOf(hint) === sentenceOf(pressed)) this.followed.value += 1;

@@ -3,7 +3,7 @@ import { Play, stageWith } from "../world/stage.test-support.ts";
 import { ballotWords, phaseWords } from "./describe.ts";
 import { messageSentence } from "./sentences.ts";
 
-/** What the page says of the messages in flight. */
+/** The displayed descriptions of the in-flight messages. */
 function said({ world }: Play): readonly string[] {
   return world.network.map(messageSentence);
 }

@@ -20,7 +20,7 @@ export function isRefusal({ kind, body }: Pick<Message, "kind" | "body">): boole
   return kind === "answer" && typeof fieldsOf(body)["refused"] === "number";
 }
 
-/** The name of a message, unlike that of any other in flight. */
+/** A name for a message that is unique among those in flight. */
 export function messageName(message: Message, network: readonly Message[]): string {
   const title = titleOf(message);
   const copy = message.copyOf === undefined ? "" : ` (${words.copyOf(message.copyOf)})`;
@@ -30,20 +30,20 @@ export function messageName(message: Message, network: readonly Message[]): stri
   return `${title}${copy}${isTwin ? ` #${message.id}` : ""}`;
 }
 
-/** Which general's proposer a ballot belongs to: its index; undefined for one that is nobody's. */
+/** The index of the general whose proposer owns a ballot; undefined if there is none. */
 export function ownerOf(ballot: number, owners: readonly number[]): number | undefined {
   return owners[ballot % 100];
 }
 
 /**
- * The general of every proposer id that a run has used: at first they are numbered as the generals are, and each
- * restart takes the next number.
+ * Maps each proposer id of a run to its general. The initial ids follow the order of the generals, and each restart
+ * takes the next id.
  */
 export function ownersOf(generals: number, restarts: readonly number[]): readonly number[] {
   return [...Array.from({ length: generals }, (_, index) => index), ...restarts];
 }
 
-/** How many more answers a question needs if none of them is a refusal; undefined where no number is enough. */
+/** The number of further positive responses needed for a quorum; undefined if no quorum is possible. */
 function answersMissing(stage: Stage, general: General, question: Question): number | undefined {
   const agreed = question.answers.filter((answer) => !answer.isRefusal).map(({ from }) => from);
   const silent = question.asked.filter((name) => !question.answers.some(({ from }) => from === name));
@@ -92,7 +92,7 @@ function waitingFor(count: number, handler: string): string {
   return (sentences[handler as keyof typeof sentences] ?? sentences.other)(count, questionOf(handler));
 }
 
-/** What it means for a general that its question was decided. */
+/** Explains what the outcome of a request means for its general. */
 function meaningOf({ name }: General, { handler, names, as }: Happening & { readonly kind: "decided" }): string {
   const who = words.list(names);
   const { meanings } = words;
@@ -102,7 +102,7 @@ function meaningOf({ name }: General, { handler, names, as }: Happening & { read
   return handler === "accept" ? meanings.accepted(who, name) : meanings.other(who, handler);
 }
 
-/** What a ballot says of itself; `owners` are the generals of the proposers' ids. */
+/** Describes a ballot. `owners` maps proposer ids to generals. */
 export function ballotWords(ballot: number, owners: readonly number[], { generals }: World): string {
   const hasEpochs = generals.some(({ memory }) => fieldsOf(memory)["members"] !== undefined);
   const epoch = hasEpochs ? Math.floor(ballot / 10_000) : 0;
@@ -112,13 +112,13 @@ export function ballotWords(ballot: number, owners: readonly number[], { general
   return words.ballot(counter, proposer, name, epoch);
 }
 
-/** An operation as its caller sees it: who asked for what. */
+/** The title of an operation: its caller and request. */
 export function operationTitle(operation: Operation, generals: World["generals"]): string {
   const name = generals[operation.general]?.name ?? "?";
   return words.operation(name, operation.action, describeValue(operation.message), operation.key);
 }
 
-/** What happened, as a sentence; undefined for what only accompanies something else. */
+/** Describes an event in one sentence; undefined for an event that only accompanies another. */
 export function happeningWords(happening: Happening, world: World): string | undefined {
   const nameOf = (general: number) => world.generals[general]?.name ?? "?";
   const said = words.happened;

@@ -1,6 +1,6 @@
 import type { Texts } from "../world/index.ts";
 
-/** What is typed, and the texts of the run that it is typed in. */
+/** The editor contents and the source of the run that they were edited from. */
 export interface Draft {
   readonly base: Texts;
   readonly texts: Texts;
@@ -10,10 +10,10 @@ export interface Draft {
 export type DraftStore = Pick<Storage, "getItem" | "setItem" | "removeItem">;
 
 const name = "quorate-draft";
-/** A longer draft is not kept. */
+/** The maximum length of a saved draft. */
 const lettersMax = 100_000;
 
-/** Keeps a draft over a reload, in place of the one before; one that is the run's own text needs no keeping. */
+/** Saves a draft across reloads, replacing the previous one. A draft equal to the run's source is not saved. */
 export function keepDraft({ base, texts }: Draft, store: DraftStore | undefined = tabStore()): void {
   const isOwn = base.engine === texts.engine && base.machine === texts.machine;
   const written = JSON.stringify({ base, texts });
@@ -21,11 +21,11 @@ export function keepDraft({ base, texts }: Draft, store: DraftStore | undefined 
     if (isOwn || written.length > lettersMax) store?.removeItem(name);
     else store?.setItem(name, written);
   } catch {
-    // A store that is full or forbidden keeps nothing.
+    // The draft is not saved if storage is full or blocked.
   }
 }
 
-/** The draft that was kept in this tab; undefined where there is none that can be read. */
+/** The draft saved in this tab; undefined if it is missing or unreadable. */
 export function keptDraft(store: DraftStore | undefined = tabStore()): Draft | undefined {
   try {
     const kept: unknown = JSON.parse(store?.getItem(name) ?? "null");

@@ -22,7 +22,7 @@ describe("several steps at once", () => {
       if (thread !== undefined) lines.push(depthOf(thread));
       if (session.world.value.generals[0]?.phase === "waiting") break;
     }
-    // What it steps over waits for messages: there it stops.
+    // Step over stops when the call waits for messages.
     expect(session.world.value.generals[0]?.phase).toBe("waiting");
     expect(lines.at(-1)).toBe(3);
   });

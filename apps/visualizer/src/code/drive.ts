@@ -1,21 +1,21 @@
 import { depthOf } from "../language/index.ts";
 import { type Action, type Stage, type World, apply, choices } from "../world/index.ts";
 
-/** Several actions in a row are bounded by this. */
+/** The maximum length of an action sequence. */
 const actionsMax = 2000;
 
-/** The actions of a step over: until the general is no deeper than it was, or waits, or ends. */
+/** The actions of a step over: they run the general until it returns to its initial call depth, waits or ends. */
 export function stepOver(stage: Stage, world: World, general: number): readonly Action[] {
   const depth = depthIn(world, general);
   return stepsUntil(stage, world, general, (after) => depthIn(after, general) <= depth);
 }
 
-/** The actions that bring a general to where it waits for messages, or to its end. */
+/** The actions that run a general until it waits for messages or ends. */
 export function toNextMessage(stage: Stage, world: World, general: number): readonly Action[] {
   return stepsUntil(stage, world, general, () => false);
 }
 
-/** The actions that bring the next call of `execute` of a general to its end, with all of its messages. */
+/** The actions that complete a general's next `execute` call, including all of its messages. */
 export function toAnswer(stage: Stage, world: World, general: number): readonly Action[] {
   const actions: Action[] = [];
   let now = world;
@@ -32,7 +32,7 @@ export function toAnswer(stage: Stage, world: World, general: number): readonly 
   return actions;
 }
 
-/** The delivery of a message to or from a general that nobody waits for any more. */
+/** The delivery of a late message to or from a general. */
 function lateOf({ generals, network }: World, index: number): Action | undefined {
   const name = generals[index]?.name;
   const message = network.find(({ from, to }) => from === name || to === name);
@@ -59,8 +59,8 @@ function stepsUntil(stage: Stage, world: World, general: number, isDone: (world:
 }
 
 /**
- * The next action of a general that runs while the others stay: a step, or the delivery of the first message that
- * brings it on. Undefined where nothing can: it ended, or only giving up is left.
+ * The next action of a general that runs alone: a step, or the delivery of the first message that lets it progress.
+ * Undefined if the general has ended or can only give up.
  */
 export function nextOfGeneral({ generals, acceptors, network }: World, index: number): Action | undefined {
   const general = generals[index];
@@ -77,7 +77,7 @@ export function nextOfGeneral({ generals, acceptors, network }: World, index: nu
   return message && { kind: "deliver", message: message.id };
 }
 
-/** A number below 2^32 that depends on both numbers, and looks random: the same for the same two everywhere. */
+/** Deterministically hashes two numbers to a number below 2^32. */
 export function mixed(seed: number, count: number): number {
   let value = (Math.imul(seed ^ 0x9e3779b9, 0x85ebca6b) + Math.imul(count + 1, 0xc2b2ae35)) >>> 0;
   value = Math.imul(value ^ (value >>> 16), 0x7feb352d) >>> 0;
@@ -85,16 +85,16 @@ export function mixed(seed: number, count: number): number {
   return (value ^ (value >>> 16)) >>> 0;
 }
 
-/** The highest seed that can be typed. */
+/** The largest accepted seed. */
 export const seedMax = 999_999;
 
-/** The seed that a text names; undefined for what is no whole number from 0 to `seedMax`. */
+/** Parses a seed. Returns undefined unless the text is an integer from 0 to `seedMax`. */
 export function seedOf(text: string): number | undefined {
   const seed = text.trim() === "" ? Number.NaN : Number(text);
   return Number.isInteger(seed) && seed >= 0 && seed <= seedMax ? seed : undefined;
 }
 
-/** How often each kind of action is drawn; those not named never are. */
+/** The relative probability of each action kind. Unlisted kinds are never chosen. */
 const weights: Readonly<Record<string, number>> = { start: 6, step: 24, deliver: 8 };
 const faultWeights: Readonly<Record<string, number>> = {
   lose: 1,
@@ -107,8 +107,8 @@ const faultWeights: Readonly<Record<string, number>> = {
 };
 
 /**
- * The random choice of an automatic run: the same for the same seed and world. A general that ended does not start
- * again. With `hasFaults` messages get lost and doubled, and processes crash; disks are kept.
+ * Picks a random action, deterministically for a given seed and world. A general that has ended is not started again.
+ * With `hasFaults`, messages are dropped and duplicated, and processes crash without losing their disks.
  */
 export function randomChoice(world: World, seed: number, hasFaults: boolean): Action | undefined {
   const drawn = choices(world).flatMap((action) => {
@@ -126,7 +126,7 @@ export function randomChoice(world: World, seed: number, hasFaults: boolean): Ac
   return drawn.at(-1)?.action;
 }
 
-/** What would keep a run from coming to its end: a general that ended stays as it is. */
+/** Whether random runs skip an action: disk wipes, and actions that would keep the run from terminating. */
 function isPointless({ generals }: World, action: Action): boolean {
   if (action.kind === "start") return generals[action.general]?.phase !== "idle";
   if (action.kind === "restart-acceptor") return action.disk === "wiped";
@@ -135,7 +135,7 @@ function isPointless({ generals }: World, action: Action): boolean {
   return isOver && action.kind !== "deliver";
 }
 
-/** Without any message in flight a waiting general would wait for ever. */
+/** With no message in flight, a waiting general would wait forever. */
 function mustGiveUp({ network }: World, { kind }: Action): boolean {
   return kind === "give-up" && network.length === 0;
 }

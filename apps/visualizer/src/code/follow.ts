@@ -6,7 +6,7 @@ import type { Hunt } from "./hunt.ts";
 import type { Session } from "./session.ts";
 import { words } from "./words.ts";
 
-/** Whether what an instruction says to press is there: a message may be gone, an acceptor up again. */
+/** Whether an instruction's target still exists. A message may be gone, or an acceptor may have restarted. */
 export function isThere({ generals, acceptors, network }: World, instruction: Instruction): boolean {
   switch (instruction.kind) {
     case "message":
@@ -28,7 +28,7 @@ export function isThere({ generals, acceptors, network }: World, instruction: In
   }
 }
 
-/** What the buttons of the page work with. */
+/** The objects that the page's buttons act on. */
 export interface Desk {
   readonly commands: Commands;
   readonly course: Course;
@@ -36,7 +36,7 @@ export interface Desk {
   readonly session: Session;
 }
 
-/** Presses what an instruction names, as the buttons of the page do; false where it is not there. */
+/** Performs an instruction as its button would. Returns false if the target does not exist. */
 export function follow({ commands, course, hunt, session }: Desk, instruction: Instruction): boolean {
   const world = session.world.peek();
   if (!isThere(world, instruction)) return false;

@@ -4,7 +4,7 @@ import { Hunt } from "./hunt.ts";
 import { Player } from "./player.ts";
 import { Session } from "./session.ts";
 
-/** A worker that says what the test says. */
+/** A worker whose messages the test scripts. */
 class FakeWorker extends EventTarget {
   static readonly all: FakeWorker[] = [];
   isTerminated = false;
@@ -93,7 +93,7 @@ describe("the search on the page", () => {
     worker.report({ kind: "result", result: { kind: "violation", actions, words: "Lee's sign is lost.", progress } });
     await vi.waitFor(() => expect(hunt.state.value).toMatchObject({ isViolation: true }));
     expect(session.run.value.moments).toHaveLength(2);
-    // What was playing would go on in it.
+    // Otherwise the active playback would continue in the new run.
     expect(player.isPlaying.value).toBe(false);
     session.undoEdit();
     expect(session.run.value).toBe(earlier);

@@ -7,17 +7,17 @@ import type { Player } from "./player.ts";
 import type { Session } from "./session.ts";
 import { words } from "./words.ts";
 
-/** What the search for a violation does or did last. */
+/** The state of the current or most recent search for a violation. */
 export type Hunting =
   | { readonly kind: "idle" }
   | { readonly kind: "running"; readonly progress: Progress | undefined }
   | {
       readonly kind: "ended";
       readonly words: string;
-      /** What was found to contradict itself, in words. */
+      /** A description of the violation. */
       readonly detail: string | undefined;
       readonly isViolation: boolean;
-      /** The first moment of the counter-example at which a right engine would have acted differently. */
+      /** The first moment of the counter-example at which a correct engine would have acted differently. */
       readonly wrongAt?: number | undefined;
     };
 
@@ -29,7 +29,7 @@ export class Hunt {
   readonly #rightEngine: () => string;
   #cancel: (() => void) | undefined;
 
-  /** `rightEngine` is the text that a broken engine is compared with. */
+  /** `rightEngine` is the correct source that a broken engine is compared with. */
   constructor(
     session: Session,
     player: Player,
@@ -38,7 +38,7 @@ export class Hunt {
     this.#session = session;
     this.#player = player;
     this.#rightEngine = rightEngine;
-    // What is found is about the texts that were searched, and about no others.
+    // A result is valid only for the source that was searched.
     const scenario = computed(() => session.run.value.scenario);
     effect(() => {
       void scenario.value;
@@ -46,13 +46,13 @@ export class Hunt {
     });
   }
 
-  /** Begins a search, or cancels the one that is running. */
+  /** Starts a search, or cancels the running one. */
   toggle(): void {
     if (this.#cancel !== undefined) return this.cancel();
     void this.#search();
   }
 
-  /** Ends the search that is running. */
+  /** Cancels the running search. */
   cancel(): void {
     const cancel = this.#cancel;
     if (cancel === undefined) return;
@@ -61,7 +61,7 @@ export class Hunt {
     this.#end(words.cancelled, false);
   }
 
-  /** Forgets what the last search found, as for another scenario. */
+  /** Discards the last result, for example when the scenario changes. */
   forget(): void {
     if (this.#cancel !== undefined) this.cancel();
     this.state.value = { kind: "idle" };
@@ -123,7 +123,7 @@ export class Hunt {
   }
 }
 
-/** Whether something may begin to move that nobody asked for. */
+/** Whether animations may start without a user action. */
 function isMotionWelcome(): boolean {
   return "matchMedia" in globalThis && !matchMedia("(prefers-reduced-motion: reduce)").matches;
 }

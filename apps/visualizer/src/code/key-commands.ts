@@ -1,7 +1,7 @@
 import { type KeyCommand, commandOf, isTaken } from "../ui/keys.ts";
 import type { Page } from "./page.ts";
 
-/** Does what a key means on the code page, unless the focus is where keys write. */
+/** Handles a keyboard shortcut on the code page, unless a text input has the focus. */
 export function onKey(page: Page, event: KeyboardEvent): void {
   const command = commandOf(event);
   if (command === undefined || event.defaultPrevented || isTaken(event.target, event.key)) return;

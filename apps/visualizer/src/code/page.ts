@@ -19,29 +19,29 @@ import { words } from "./words.ts";
 export const tabs = ["code", "network", "state", "time"] as const;
 export type Tab = (typeof tabs)[number];
 
-/** How long a run rests before the address has it, and how long a part of an address may be that nobody asked for. */
+/** The debounce delay and the maximum hash length for automatic URL updates. */
 const rememberMs = 1000;
 const rememberedMax = 8000;
 
-/** All that the components of code mode share. */
+/** The state shared by the components of code mode. */
 export class Page {
   readonly session: Session;
   readonly player: Player;
   readonly commands: Commands;
   readonly hunt: Hunt;
   readonly tab: Signal<Tab> = signal<Tab>("code");
-  /** The verdict on what the generals were told until the cursor. */
+  /** The linearizability verdict for the history up to the cursor. */
   readonly verdict: ReadonlySignal<Verdict>;
   readonly course: Course;
-  /** What is chosen until the cursor, whether anybody knows it or not. */
+  /** The values chosen up to the cursor, whether or not any process knows it. */
   readonly chosen: ReadonlySignal<readonly Chosen[]>;
-  /** The preset whose texts these are, or come from. */
+  /** The preset that the source equals or was derived from. */
   readonly preset: ReadonlySignal<Preset>;
   readonly showHelp: () => void;
   readonly #chosen: Signal<Preset>;
-  /** The run that the page opens with: the address needs no part for it. */
+  /** The default run, which needs no URL hash. */
   readonly #first: Run;
-  /** What a lesson took the place of, if there was anything to lose. */
+  /** The run that a lesson replaced, if it was worth keeping. */
   #beforeLesson: Earlier | undefined;
   #draft: Draft | undefined = keptDraft();
 
@@ -60,7 +60,7 @@ export class Page {
     this.chosen = computed(() => chosenIn(session.stage.value, session.history.value));
     const operations = computed(() => session.world.value.operations);
     this.verdict = computed(() => {
-      // Most moments change no operation: the verdict then stays.
+      // Most moments change no operation, so the verdict can be reused.
       const judged = operations.value;
       return verdictOf(session.stage.peek(), { operations: judged, generals: session.world.peek().generals });
     });
@@ -72,7 +72,7 @@ export class Page {
     });
   }
 
-  /** Begins a new run; what the search found before is forgotten. */
+  /** Starts a new run and discards the previous search result. */
   begin(scenario: Scenario): void {
     this.player.stop();
     this.hunt.forget();
@@ -80,7 +80,7 @@ export class Page {
     if (problems.length > 0) this.session.problems.value = problems;
   }
 
-  /** Begins a new run with the texts of a preset. */
+  /** Starts a new run from a preset. */
   beginPreset(id: string): void {
     const preset = presetOf(id);
     if (preset === undefined) return;
@@ -89,14 +89,14 @@ export class Page {
     announce(preset.words);
   }
 
-  /** Brings back the run before the present one. */
+  /** Restores the previous run. */
   undo(): void {
     this.player.stop();
     this.hunt.forget();
     this.session.undoEdit();
   }
 
-  /** Takes up a lesson from its beginning; the address names it. */
+  /** Starts a lesson from the beginning and updates the URL. */
   beginLesson(id: string): void {
     const lesson = lessonOf(id);
     if (lesson === undefined) return tell(words.noLesson(id));
@@ -136,7 +136,7 @@ export class Page {
     else if (!isDone) tell(words.stepLeft);
   }
 
-  /** Ends a lesson, if one is taken, and brings back the run that it took the place of. */
+  /** Ends the active lesson, if any, and restores the run that it replaced. */
   leaveLesson(): void {
     if (this.course.lesson.peek() === undefined) return;
     this.player.stop();
@@ -152,7 +152,7 @@ export class Page {
     return isUntouched ? undefined : present;
   }
 
-  /** Goes to another part of the page, as a link does. */
+  /** Navigates to a route. */
   go(route: Route): void {
     location.hash = hashOf(route);
   }
@@ -164,7 +164,7 @@ export class Page {
       const run = await decodeRun(text);
       this.leaveLesson();
       this.hunt.forget();
-      // What is shown already, as after the browser's Back, stays with all that belongs to it.
+      // If the run is already shown, as after the browser's Back button, keep its state.
       if (text === (await encodeRun(this.session.run.peek()))) return;
       const problems = this.session.replace(run);
       if (problems.length > 0) tell(words.brokenLink(problems[0]?.message ?? ""));
@@ -175,12 +175,12 @@ export class Page {
     }
   }
 
-  /** Keeps what is typed over a reload while the run goes on with other texts. */
+  /** Saves the editor contents across reloads while they differ from the running source. */
   keepDraft(): void {
     keepDraft({ base: this.session.run.value.scenario.texts, texts: this.session.drafts.value });
   }
 
-  /** Puts what was typed before a reload back into the editors, if the run has the texts that it was typed in. */
+  /** Restores the saved draft to the editors if it was based on the run's source. */
   takeUpDraft(): void {
     const draft = this.#draft;
     this.#draft = undefined;
@@ -190,8 +190,8 @@ export class Page {
   }
 
   /**
-   * Writes the run into the address once it rests, so that a reload shows it again; not while a lesson is taken.
-   * Returns what calls that off.
+   * Writes the run to the URL after a debounce delay, so that a reload restores it. Does nothing during a lesson.
+   * Returns a function that cancels the write.
    */
   rememberSoon(run: Run): () => void {
     if (run === this.#first) return () => {};
@@ -202,11 +202,11 @@ export class Page {
   async #remember(run: Run): Promise<void> {
     const text = await encodeRun(run);
     if (run !== this.session.run.peek() || this.course.lesson.peek() !== undefined) return;
-    // An address with an older run would show that one after a reload.
+    // A stale URL would restore an older run after a reload.
     showHash(hashOf(text.length <= rememberedMax ? { kind: "run", text } : { kind: "code" }));
   }
 
-  /** The address of this page with the whole run in it; what was typed just now is taken over before. */
+  /** Applies pending edits, then returns a link that encodes the whole run. */
   async link(): Promise<string> {
     this.session.takeDrafts();
     return hashOf({ kind: "run", text: await encodeRun(this.session.run.peek()) });
@@ -222,12 +222,12 @@ function isCalled(wanted: string): (general: { readonly name: string }) => boole
   return ({ name }) => name === wanted;
 }
 
-/** What a preset's run starts from. */
+/** The initial scenario of a preset. */
 export function scenarioOf({ engine, machine, generals, acceptors }: Preset): Scenario {
   return { texts: { engine, machine }, generals, acceptors };
 }
 
-/** The preset that has exactly these texts. */
+/** The preset with exactly this source. */
 export function presetOfTexts({ engine, machine }: Texts): Preset | undefined {
   return presets.find((preset) => preset.engine === engine && preset.machine === machine);
 }

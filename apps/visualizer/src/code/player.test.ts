@@ -13,7 +13,7 @@ beforeEach(() => {
   nowMs = 0;
   vi.stubGlobal("requestAnimationFrame", (frame: (nowMs: number) => void) => frames.push(frame));
   vi.stubGlobal("cancelAnimationFrame", () => (frames.length = 0));
-  // Each look at the clock costs 10 ms: a slice is a few moments.
+  // Each clock read advances time by 10 ms, so a slice lasts a few moments.
   vi.stubGlobal("performance", { now: () => (nowMs += 10) });
 });
 afterEach(() => {
@@ -26,7 +26,7 @@ function sessionOf(change: (engine: string) => string = (engine) => engine): Ses
   return new Session(scenarioOf({ ...preset, engine: change(preset.engine) }));
 }
 
-/** Draws frames until nothing asks for one more; returns how many. */
+/** Runs animation frames until no more are requested, and returns their number. */
 function draw(): number {
   let count = 0;
   for (let frame = frames.pop(); frame !== undefined; frame = frames.pop()) {

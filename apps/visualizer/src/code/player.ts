@@ -6,7 +6,7 @@ import { nextOfGeneral, randomChoice } from "./drive.ts";
 import type { Session } from "./session.ts";
 import { words } from "./words.ts";
 
-/** What goes on by itself: nothing, all at random, the same as fast as it can, one general alone, or the branch as it was. */
+/** The playback mode: stopped, random, random at full speed, a single general, or a replay of the branch. */
 export type Playing =
   | { readonly kind: "nothing" | "all" | "end" | "branch" }
   | { readonly kind: "general"; readonly general: number };
@@ -14,13 +14,13 @@ export type Playing =
 /** Speeds that can be chosen, in moments per second. */
 export const speeds: readonly number[] = [1, 2, 5, 10, 30, 60];
 
-/** How far "run to the end" goes at most, and how long at a time, so that the page can be used meanwhile. */
+/** The moment limit of "run to the end", and the time slice that keeps the page responsive. */
 const momentsMax = 3000;
 const sliceMs = 30;
-/** A page that was in the background does not make up for the time it missed. */
+/** Limits catch-up after the page has been in the background. */
 const catchUpMs = 250;
 
-/** Runs a session by itself, in the rhythm of the screen. */
+/** Plays a session automatically, driven by animation frames. */
 export class Player {
   readonly playing: Signal<Playing> = signal<Playing>({ kind: "nothing" });
   readonly seed: Signal<number> = signal(1);
@@ -32,14 +32,14 @@ export class Player {
   #frame: number | undefined;
   #lastMs: number | undefined;
   #owed = 0;
-  /** How many moments "run to the end" made. */
+  /** The number of moments that "run to the end" has executed. */
   #made = 0;
 
   constructor(session: Session) {
     this.#session = session;
   }
 
-  /** Begins to play, with the first moment at once, or stops what is playing if it is the same. */
+  /** Starts playback and executes the first moment immediately, or stops it if this mode is already active. */
   toggle(playing: Playing): void {
     const now = this.playing.peek();
     const isSame = JSON.stringify(now) === JSON.stringify(playing);
@@ -51,7 +51,7 @@ export class Player {
     this.#frame = requestAnimationFrame((nowMs) => this.#tick(nowMs));
   }
 
-  /** Plays nothing any more. */
+  /** Stops playback. */
   stop(): void {
     if (this.#frame !== undefined) cancelAnimationFrame(this.#frame);
     this.#frame = undefined;
@@ -59,12 +59,12 @@ export class Player {
     if (this.playing.peek().kind !== "nothing") this.playing.value = { kind: "nothing" };
   }
 
-  /** Chooses at random until nothing is left to do, a text fails, or it is stopped by calling this again. */
+  /** Takes random actions until none is left, the program fails, or a second call stops it. */
   toTheEnd(): void {
     this.toggle({ kind: "end" });
   }
 
-  /** Goes on towards the end for a short while; false where that is over. */
+  /** Runs one time slice of "run to the end". Returns false when finished. */
   #slice(): boolean {
     const untilMs = performance.now() + sliceMs;
     let isPause = false;
@@ -92,7 +92,7 @@ export class Player {
     }
     const passedMs = Math.min(catchUpMs, nowMs - (this.#lastMs ?? nowMs));
     this.#lastMs = nowMs;
-    // A frame that comes a moment early shall not skip one, so that 60 in a second are 60.
+    // Tolerate slightly early frames, so that a speed of 60 yields 60 moments per second.
     this.#owed += (passedMs * this.speed.peek()) / 1000;
     while (this.#owed >= 0.95) {
       this.#owed -= 1;

@@ -1,10 +1,10 @@
 import type { General } from "../world/index.ts";
 import { words } from "./words.ts";
 
-/** For each button of a general why it is disabled now; undefined where it is not. */
+/** The reason why each of a general's buttons is disabled; undefined if it is enabled. */
 export interface Reasons {
   readonly start: string | undefined;
-  /** Of Step, Step over and To next message. */
+  /** Applies to Step, Step over and To next message. */
   readonly step: string | undefined;
   readonly run: string | undefined;
   readonly giveUp: string | undefined;

@@ -4,8 +4,8 @@ import { isRefusal } from "./describe.ts";
 import { words } from "./words.ts";
 
 /**
- * What a message says beside its title: a sentence for those of the paper, in which the value comes early, and the
- * fields of any other one.
+ * The text beside a message's title: a sentence with the value near its start for CASPaxos messages, or the raw fields
+ * for other messages.
  */
 export function messageSentence(message: Message): string {
   const fields = fieldsOf(message.body);

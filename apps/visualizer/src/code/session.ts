@@ -17,14 +17,14 @@ import {
 import { happeningWords, ownersOf } from "./describe.ts";
 import { words } from "./words.ts";
 
-/** A run with what shows it. */
+/** A run and the objects needed to display it. */
 export interface Loaded {
   readonly run: Run;
   readonly stage: Stage;
   readonly film: Film;
 }
 
-/** A run that another one took the place of, and what was in the editors then. */
+/** A replaced run and the editor contents at that time. */
 export interface Earlier extends Loaded {
   readonly drafts: Texts;
 }
@@ -32,12 +32,12 @@ export interface Earlier extends Loaded {
 /** How many earlier runs are kept for Undo. */
 const earlierMax = 10;
 
-/** What the code page shows and changes: one run at a time, as signals. */
+/** The state of the code page, as signals. It holds one run at a time. */
 export class Session {
   readonly loaded: Signal<Loaded>;
-  /** Runs that others took the place of, the last one at the end. */
+  /** The replaced runs, oldest first. */
   readonly earlier: Signal<readonly Earlier[]> = signal([]);
-  /** What is in the editors; the run goes on with its own texts while these have problems. */
+  /** The editor contents. While they have errors, the run continues with its own source. */
   readonly drafts: Signal<Texts>;
   readonly problems: Signal<readonly Problem[]> = signal([]);
   /** The index of the general that keys and the phone's bar act on. */
@@ -50,7 +50,7 @@ export class Session {
     const { run, film } = this.loaded.value;
     return film.worldAt(run, run.cursor);
   });
-  /** The world one moment earlier, to tell what changed. */
+  /** The world one moment earlier, used to detect changes. */
   readonly before: ReadonlySignal<World> = computed(() => {
     const { run, film } = this.loaded.value;
     return film.worldAt(run, run.moments[run.cursor]?.parent ?? run.cursor);
@@ -61,7 +61,7 @@ export class Session {
   });
   /** Ids from the start to the cursor. */
   readonly path: ReadonlySignal<readonly number[]> = computed(() => pathTo(this.run.value, this.run.value.cursor));
-  /** All that happened from the start to the cursor, in its order. */
+  /** All events from the start to the cursor, in order. */
   readonly history: ReadonlySignal<readonly Happening[]> = computed(() => {
     const { run, film } = this.loaded.value;
     return this.path.value.flatMap((id) => film.happeningsAt(run, id));
@@ -82,7 +82,7 @@ export class Session {
     return network.find(({ id }) => id === this.messageId.value) ?? network[0];
   });
 
-  /** Throws a RangeError for a scenario whose texts have problems: the first one has to be right. */
+  /** Throws a RangeError if the source has errors: the initial scenario must compile. */
   constructor(scenario: Scenario) {
     const staged = stageOf(scenario);
     if (staged.kind === "problems") throw new RangeError(staged.problems.map(({ message }) => message).join("; "));
@@ -91,12 +91,12 @@ export class Session {
     this.drafts = signal(scenario.texts);
   }
 
-  /** Does something next; false, and the reason in words, where that is not possible now. */
+  /** Applies an action. If it is not currently possible, reports the reason and returns false. */
   act(action: Action): boolean {
     return this.actAll([action]);
   }
 
-  /** Does several things in a row, as far as they are possible. */
+  /** Applies actions in order until one is not possible. */
   actAll(actions: readonly Action[]): boolean {
     const { stage, film } = this.loaded.peek();
     let { run } = this.loaded.peek();
@@ -123,8 +123,8 @@ export class Session {
   }
 
   /**
-   * Does what is chosen, world after world, at most so many times; stops where nothing is. `choose` also gets what
-   * happened in the moment that led to the world.
+   * Applies the actions that `choose` returns, at most `most` times, until it returns none. `choose` also receives the
+   * events of the moment that produced the world.
    */
   actWhile(most: number, choose: (world: World, happenings: readonly Happening[]) => Action | undefined): void {
     const { stage, film } = this.loaded.peek();
@@ -154,7 +154,7 @@ export class Session {
     announce(words.momentOf(this.path.peek().length - 1, this.branch.peek().length - 1));
   }
 
-  /** Moves along the branch by so many moments; false at its end. */
+  /** Moves `by` moments along the branch. Returns false at its end. */
   move(by: number): boolean {
     const way = this.branch.peek();
     const at = this.path.peek().length - 1;
@@ -170,8 +170,8 @@ export class Session {
   }
 
   /**
-   * Shows a run that may come from a link: the part that can happen. What was typed stays where the texts that run stay.
-   * Returns what is wrong with its texts.
+   * Shows a run, which may come from a link, up to its first impossible action. Edits are kept if the running source is
+   * unchanged. Returns the errors in the source.
    */
   open(run: Run): readonly Problem[] {
     const staged = stageOf(run.scenario);
@@ -190,12 +190,12 @@ export class Session {
     return [];
   }
 
-  /** Begins a new run of a scenario in the place of the present one, as `replace` does. */
+  /** Replaces the current run with a new run of a scenario, as `replace` does. */
   begin(scenario: Scenario): readonly Problem[] {
     return this.replace(newRun(scenario));
   }
 
-  /** Opens a run, and keeps the present one for Undo if anything happened in it or was typed that is not shown now. */
+  /** Opens a run. The current one is kept for Undo if it has any actions, or edits that would be lost. */
   replace(run: Run): readonly Problem[] {
     const present = this.present();
     const problems = this.open(run);
@@ -204,7 +204,7 @@ export class Session {
     return problems;
   }
 
-  /** The run that is shown and what is in the editors, to be brought back later. */
+  /** A snapshot of the current run and the editor contents. */
   present(): Earlier {
     return { ...this.loaded.peek(), drafts: this.drafts.peek() };
   }
@@ -213,7 +213,7 @@ export class Session {
     this.earlier.value = [...this.earlier.peek(), earlier].slice(-earlierMax);
   }
 
-  /** Takes over what was typed: the run begins anew if the texts are right and differ from its own. */
+  /** Applies the edits: restarts the run if the edited source compiles and differs from the running source. */
   takeDrafts(): void {
     const present = this.loaded.peek();
     const { scenario, moments } = present.run;
@@ -224,7 +224,7 @@ export class Session {
     tell(words.restarted);
   }
 
-  /** Brings back the run before the present one, and what was in the editors then. */
+  /** Restores the previous run and its editor contents. */
   undoEdit(): void {
     const last = this.earlier.peek().at(-1);
     if (last === undefined) return;
@@ -232,7 +232,7 @@ export class Session {
     this.#show(last);
   }
 
-  /** Brings back a run that another took the place of; that one is kept for Undo if anything happened in it. */
+  /** Restores a replaced run. The current one is kept for Undo if it has any actions. */
   bringBack(earlier: Earlier): void {
     const present = this.present();
     this.earlier.value = this.earlier.peek().filter(({ run }) => run !== earlier.run);
@@ -265,7 +265,7 @@ function tryExtend(run: Run, action: Action): Run | string {
   }
 }
 
-/** The run with its cursor where it can be shown: before the first moment that cannot happen. */
+/** The run with its cursor moved before the first impossible moment, if there is one. */
 function possiblePart(run: Run, film: Film): { readonly run: Run; readonly why?: string } {
   try {
     film.worldAt(run, run.cursor);

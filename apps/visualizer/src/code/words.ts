@@ -77,7 +77,7 @@ export const words = {
     refused: "was refused",
     "gave-up": "timed out",
   },
-  /** What it means for a general that its question is decided. */
+  /** Explanations of what the outcome of a request means for its general. */
   meanings: {
     promised: (names: string, name: string): string => `${names} promised: ${name} may propose`,
     accepted: (names: string, name: string): string => `${names} accepted: ${name} considers the value chosen`,
@@ -85,10 +85,10 @@ export const words = {
     gaveUp: (name: string): string => `${name} timed out: the outcome is unknown`,
     other: (names: string, handler: string): string => `${names} answered ${handler}`,
   },
-  /** Names as a sentence has them. */
+  /** Joins names into an English list. */
   list: (names: readonly string[]): string =>
     names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`,
-  /** What a ballot is made of. */
+  /** Explains the components of a ballot. */
   ballot: (counter: number, proposer: number, name: string | undefined, epoch: number): string =>
     `${epoch === 0 ? "" : `epoch ${epoch}, `}attempt ${counter} of proposer ${proposer}` +
     `${name === undefined ? "" : ` (${name})`}; the higher ballot wins`,
@@ -98,7 +98,7 @@ export const words = {
     `Chosen for ${key}: ${value}, accepted by ${names} at ballot ${ballot}.`,
   nothingChosen: "No value is chosen yet.",
   launched: "Launched",
-  /** What the messages of the paper say. */
+  /** Descriptions of the CASPaxos messages. */
   said: {
     accept: (value: string, next: number | undefined): string =>
       `${value}${next === undefined ? "" : `, and requests a promise for ${next}`}`,

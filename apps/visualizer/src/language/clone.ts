@@ -4,8 +4,8 @@ import { isContainer } from "./values.ts";
 type Copies = Map<object, object>;
 
 /**
- * A deep copy that shares nothing changeable with the thread, and shares within itself what the thread shares.
- * Frozen values are taken as frozen to the bottom (constants are) and stay the same objects.
+ * Deep-copies a thread. The copy shares no mutable state with the original and preserves its internal aliasing. Frozen
+ * values are assumed to be deeply frozen, as constants are, and are not copied.
  */
 export function cloneThread(thread: Thread): Thread {
   const copies: Copies = new Map();
@@ -37,7 +37,9 @@ export function cloneThread(thread: Thread): Thread {
   return clone;
 }
 
-/** A changeable copy of one value, which keeps the sharing inside it; `reach` sees every object before it is copied. */
+/**
+ * A mutable copy of a value that preserves internal aliasing. `reach` is called for each object before it is copied.
+ */
 export function cloneValue(value: Value, reach: (object: object) => void): Value {
   if (!isContainer(value)) return value;
   const copies: Copies = new Map();

@@ -1,6 +1,6 @@
 import type { Value } from "./types.ts";
 
-/** A value on its way to a `catch` of the text: thrown there, or by the machine as `{ name: "Error", message }`. */
+/** A catchable exception: a value thrown by the program, or `{ name: "Error", message }` thrown by the interpreter. */
 export class Thrown extends Error {
   readonly value: Value;
 
@@ -10,10 +10,10 @@ export class Thrown extends Error {
   }
 }
 
-/** A limit that was reached; no `catch` of a text sees it. */
+/** A limit was exceeded. The program cannot catch this error. */
 export class LimitReached extends Error {}
 
-/** Throws what a text would get from `throw Error(message)`. */
+/** Throws the equivalent of `throw Error(message)` in the program. */
 export function fail(message: string): never {
   throw new Thrown({ name: "Error", message });
 }

@@ -41,7 +41,7 @@ function place(code: FunctionCode, pc: number): Position {
   return { source: code.source, line: code.lines[index] ?? 1, column: code.columns[index] ?? 1 };
 }
 
-/** The instruction in which a frame stands: the next one at a boundary, otherwise the one that it has begun. */
+/** A frame's current instruction: the next one at a statement boundary, otherwise the one in progress. */
 function current(program: Program, thread: Thread, frame: Frame): number {
   const isTop = frame === thread.frames.at(-1) && thread.state.kind === "paused";
   const atBoundary = isTop && codeOf(program, frame).instructions[frame.pc] === numberOf.statement;

@@ -6,7 +6,7 @@ import { words } from "./words.ts";
 const constants = new WeakMap<object, string>();
 let constantCount = 0;
 
-/** What belongs to constants is the same in all threads of a program, and texts can tell it from an equal copy. */
+/** Objects of constants are shared by all threads of a program, and code can distinguish them from equal copies. */
 function constantKey(object: object): string | undefined {
   if (Object.isExtensible(object)) return undefined;
   let key = constants.get(object);
@@ -18,8 +18,8 @@ function constantKey(object: object): string | undefined {
 }
 
 /**
- * Equal for threads of one program in equal states, and only for these: structure and sharing count, identity does
- * not, but for constants. Objects are numbered in the order in which they are reached, and written once.
+ * A key that is equal exactly for threads of one program in equal states. Structure and aliasing matter; identity
+ * matters only for constants. Objects are numbered in traversal order and written once.
  */
 export function keyOf(thread: Thread): string {
   const objects = new Numbering<object>();
@@ -38,7 +38,7 @@ export function keyOf(thread: Thread): string {
   for (const value of thread.stack) key += item(value);
   key += "|";
   for (const value of thread.globals) key += item(value);
-  // Writing one may reach more of both kinds.
+  // Writing an entry may discover more entries of either kind.
   for (;;) {
     const scope = scopes.next();
     const object = scope === undefined ? objects.next() : undefined;
@@ -68,7 +68,7 @@ export function valueKey(value: Value): string {
   return write(value, 0);
 }
 
-/** Whether two values look the same. Those that no `valueKey` can be made for are compared by how they hang together. */
+/** Whether two values are structurally equal. Values that have no `valueKey` are compared as object graphs. */
 export function looksSame(left: Value, right: Value): boolean {
   try {
     return valueKey(left) === valueKey(right);
@@ -78,7 +78,7 @@ export function looksSame(left: Value, right: Value): boolean {
   }
 }
 
-/** As `keyOf`, for one value: of any size, and with the variables around its functions. */
+/** Like `keyOf`, for a single value of any size, including the variables that its functions capture. */
 export function graphKey(value: Value): string {
   return keyOf({ frames: [], stack: [value], globals: [], state: { kind: "paused" }, made: 0 });
 }
@@ -119,7 +119,7 @@ function primitiveKey(value: Value): string {
   return value === true ? "t" : "f";
 }
 
-/** Numbers objects in the order in which they are first asked for, and hands them out in this order. */
+/** Numbers objects in the order of their first lookup, and yields them in that order. */
 class Numbering<T extends object> {
   readonly #numbers = new Map<object, number>();
   readonly #reached: T[] = [];

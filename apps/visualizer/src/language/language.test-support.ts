@@ -2,7 +2,7 @@ import { compile } from "./compile/compile.ts";
 import { callFunction } from "./threads.ts";
 import type { HostNames, Problem, Program, Value } from "./types.ts";
 
-/** The names that tests give to texts. */
+/** The host names available to test programs. */
 const hostNames: HostNames = { awaitable: ["ask"], globals: ["self", "peers"] };
 
 /** A program of one text; throws with its problems. */
@@ -29,7 +29,7 @@ export function outcomeOf(text: string, args: readonly Value[] = [], globals: Re
   return `failed: ${result.message} (${result.position.line}:${result.position.column})`;
 }
 
-/** What real JavaScript makes of the body of a function, or `threw` and what it threw. */
+/** Evaluates a function body as real JavaScript. Returns its result, or `threw` and the exception. */
 export function realOutcomeOf(body: string): unknown {
   try {
     // The comparison with the real language is the point of these tests; their texts are fixed or generated here.

@@ -1,4 +1,4 @@
-/** What one thread may use; beyond these a text fails with a message instead of stopping the page. */
+/** Resource limits of a thread. A program that exceeds one fails with a message instead of freezing the page. */
 export const limits = {
   /** Instructions, and elements that natives touch, between two statement boundaries. */
   instructionsPerStep: 1_000_000,
@@ -12,7 +12,7 @@ export const limits = {
   textLength: 100_000,
   /** Values that one thread keeps. */
   threadSize: 50_000,
-  /** Values made after which the size of a thread is measured again. */
+  /** Values allocated before the size of a thread is measured again. */
   madeUntilMeasured: 50_000,
   /** Nesting of a value that is copied, compared as a key or turned into text. */
   valueDepth: 200,

@@ -3,11 +3,14 @@ import { limits } from "./limits.ts";
 import type { Frame, FunctionCode, FunctionValue, Program, Scope, SourceLine, Thread, Value, Watch } from "./types.ts";
 import { words } from "./words.ts";
 
-/** A thread while it runs: what is kept beside its data between two boundaries. */
+/** The interpreter state of a running thread, kept only between two statement boundaries. */
 export interface Machine {
   readonly program: Program;
   readonly thread: Thread;
-  /** Runs until `running` is false. A field (as the next), so that natives can call back without importing the loop. */
+  /**
+   * Runs until `running` is false. Like `callNative`, it is a field so that natives can call back without importing the
+   * loop.
+   */
   readonly run: (machine: Machine) => void;
   /** Calls a built-in function value. */
   readonly callNative: (machine: Machine, callee: FunctionValue, args: readonly Value[]) => Value;
@@ -18,13 +21,13 @@ export interface Machine {
   steps: number;
   /** Instructions left for this step. */
   budget: number;
-  /** Above 0 inside calls that run in one go: boundaries do not stop, host calls fail. */
+  /** Positive inside calls that run without pausing: boundaries do not stop execution, and host calls fail. */
   nesting: number;
   /** The number of frames at which the innermost run ends. */
   floor: number;
   result: Value;
   readonly trace: SourceLine[] | undefined;
-  /** Calls of the function with this code are told. */
+  /** Calls of the function with this code are reported to the watch. */
   watched: { readonly code: number; readonly watch: Watch } | undefined;
 }
 
@@ -47,12 +50,12 @@ export function chargeText(machine: Machine, length: number): void {
   charge(machine, length >> 4);
 }
 
-/** Fails for what belongs to a constant. */
+/** Fails if the container is part of a constant. */
 export function requireChangeable(container: object): void {
   if (!Object.isExtensible(container)) fail(words.frozen);
 }
 
-/** The code of an index. Throws for an index that no program has. */
+/** The function code at an index. Throws if the index is out of range. */
 export function codeAt(program: Program, index: number): FunctionCode {
   const code = program.functions[index];
   if (code === undefined) throw new LimitReached(words.foreignFunction);
@@ -90,7 +93,7 @@ export function beginCall(machine: Machine, index: number, scope: Scope | null, 
   machine.instructions = code.instructions;
 }
 
-/** Calls a function value from a native, in one go; `caller` names the native in messages. */
+/** Calls a function value from a native, without pausing. `caller` names the native in error messages. */
 export function callBack(machine: Machine, callee: FunctionValue, args: readonly Value[], caller: string): Value {
   const { thread } = machine;
   if (callee.code < 0) return machine.callNative(machine, callee, args);

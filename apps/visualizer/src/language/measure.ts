@@ -3,7 +3,7 @@ import { limits } from "./limits.ts";
 import type { Thread } from "./types.ts";
 import { words } from "./words.ts";
 
-/** Measures a thread when it has made much since the last time. Throws LimitReached when it keeps too much. */
+/** Measures a thread if it has allocated enough since the last check. Throws LimitReached if it retains too much. */
 export function checkSize(thread: Thread): void {
   if (thread.made <= limits.madeUntilMeasured) return;
   thread.made = 0;

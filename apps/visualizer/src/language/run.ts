@@ -6,7 +6,9 @@ import { operations } from "./operations/operations.ts";
 import type { FunctionValue, Handler, Scope, Value } from "./types.ts";
 import { words } from "./words.ts";
 
-/** Executes until the machine stops. Throws Thrown for what no handler takes, and LimitReached; the frames stay. */
+/**
+ * Executes until the machine stops. Throws Thrown for an uncaught exception, or LimitReached; the frames are preserved.
+ */
 export function run(machine: Machine): void {
   while (machine.running) {
     try {
@@ -18,7 +20,7 @@ export function run(machine: Machine): void {
   }
 }
 
-/** Goes to the innermost handler for what was thrown, above the floor of the machine. Rethrows without one. */
+/** Jumps to the innermost handler above the machine's floor. Rethrows if there is none. */
 export function recover(machine: Machine, thrown: Thrown): void {
   const { frames, stack } = machine.thread;
   for (let index = frames.length - 1; index >= machine.floor; index -= 1) {

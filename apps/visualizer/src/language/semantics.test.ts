@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { outcomeOf, realOutcomeOf } from "./language.test-support.ts";
 
-/** Function bodies that have to give what real JavaScript gives. */
+/** Function bodies that must return the same result as in real JavaScript. */
 const bodies: Readonly<Record<string, readonly string[]>> = {
   "declarations and destructuring": [
     "const { a, b: { c = 5, ...inner } = {}, ...rest } = { a: 1, b: { d: 2, e: 3 }, f: 4, g: 5 }; return [a, c, inner, rest];",

@@ -27,8 +27,8 @@ const nothing = new Int32Array();
 type Globals = Readonly<Record<string, Value>>;
 
 /**
- * Begins a call of a top-level function, positioned before its first statement. Arguments and globals are not copied:
- * the thread changes the objects it was given. Throws where the texts have no such function.
+ * Starts a call of a top-level function, paused before its first statement. Arguments and globals are not copied, so
+ * the thread mutates them. Throws if the program has no such function.
  */
 export function start(program: Program, functionName: string, args: readonly Value[], globals: Globals): Thread {
   const callee = functionValue(program, functionName);
@@ -39,12 +39,12 @@ export function start(program: Program, functionName: string, args: readonly Val
   return thread;
 }
 
-/** Runs to the next statement boundary, host call or end. A thread that waits or is over does not change. */
+/** Runs to the next statement boundary, host call or end. Does nothing if the thread is waiting or finished. */
 export function step(program: Program, thread: Thread, watch?: Watch): StepResult {
   return advance(program, thread, 1, watch);
 }
 
-/** Runs until the thread waits or is over, at most `steps` statements; `paused` when the steps are used up. */
+/** Runs at most `steps` statements, until the thread waits or finishes. Returns `paused` if the steps run out. */
 export function advance(program: Program, thread: Thread, steps: number, watch?: Watch): StepResult {
   if (thread.state.kind !== "paused") return thread.state;
   const machine = newMachine(program, thread, steps, undefined);
@@ -78,8 +78,8 @@ export function reject(program: Program, thread: Thread, message: string, watch?
 }
 
 /**
- * Calls a function of the texts in one go; `lines` lists the lines it ran. Arguments are not copied, and a host call in
- * it fails.
+ * Calls a program function without pausing. `lines` lists the executed lines. Arguments are not copied, and host calls
+ * fail.
  */
 export function callFunction(
   program: Program,
@@ -140,7 +140,7 @@ function begin(machine: Machine, callee: FunctionValue, args: readonly Value[]):
   });
 }
 
-/** Does some work of the thread, and puts its outcome into the state: nothing escapes as an exception. */
+/** Runs `work` and records its outcome in the thread state. No exception escapes. */
 function guarded(machine: Machine, work: () => void): StepResult {
   const { thread, program } = machine;
   try {

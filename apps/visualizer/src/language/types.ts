@@ -10,8 +10,8 @@ export type Value =
   | FunctionValue;
 
 /**
- * A function of a text as plain data: which code it runs, and the variables around it if it uses any. Texts cannot name
- * a field `prototype`, so that no object of theirs is ever taken for one.
+ * A function as plain data: its code and any captured variables. Programs cannot use the field name `prototype`, so
+ * their objects are never mistaken for functions.
  */
 export interface FunctionValue {
   readonly prototype: "function";
@@ -21,10 +21,10 @@ export interface FunctionValue {
   readonly scope: Scope | null;
 }
 
-/** The variables of a running function, or of one round of a loop in it whose functions may outlive the round. */
+/** The variables of a running function, or of a loop iteration whose closures may outlive it. */
 export interface Scope {
   readonly up: Scope | null;
-  /** 0 for a function's own scope, counted up for the rounds of loops inside it. */
+  /** 0 for a function's own scope, plus 1 for each nested loop iteration scope. */
   readonly level: number;
   readonly slots: Value[];
 }
@@ -44,7 +44,7 @@ export interface Position {
   readonly column: number;
 }
 
-/** Something that keeps a text from running, or that ended a run. */
+/** A compile or runtime error. */
 export interface Problem {
   readonly position: Position;
   readonly message: string;
@@ -65,15 +65,15 @@ export interface HostNames {
   readonly globals: readonly string[];
 }
 
-/** Whoever wants to know of every call of one top-level function, from a step of a thread. */
+/** An observer of all calls of one top-level function while a thread is stepped. */
 export interface Watch {
   readonly functionName: string;
   readonly onCall: (args: readonly Value[]) => void;
-  /** The call returned a value, or ended by an error: undefined then. */
+  /** Called when the call ends, with its return value, or with undefined if it threw. */
   readonly onEnd: (returned: { readonly value: Value } | undefined) => void;
 }
 
-/** What a thread did last: `paused` before a statement, `waiting` for the host's answer, or over. */
+/** The state of a thread after a step: `paused` before a statement, `waiting` for the host, or finished. */
 export type StepResult =
   | { readonly kind: "paused" }
   | { readonly kind: "waiting"; readonly host: string; readonly args: readonly Value[] }
@@ -89,7 +89,7 @@ export interface Thread {
   stack: Value[];
   globals: Value[];
   state: StepResult;
-  /** Elements made since the size was last measured. */
+  /** Elements allocated since the size was last measured. */
   made: number;
 }
 
@@ -102,7 +102,7 @@ export interface VariableRange {
   readonly to: number;
 }
 
-/** Where to go on when an instruction in `[from, to)` throws; the first that covers it counts. */
+/** The jump target when an instruction in `[from, to)` throws. The first matching handler applies. */
 export interface Handler {
   readonly from: number;
   readonly to: number;
@@ -127,7 +127,7 @@ export interface FunctionCode {
   readonly variables: readonly VariableRange[];
 }
 
-/** Texts ready to run. It never changes after `compile`, and its constants are frozen. */
+/** A compiled program. It is immutable, and its constants are frozen. */
 export interface Program {
   readonly functions: readonly FunctionCode[];
   readonly literals: readonly Value[];
@@ -139,7 +139,7 @@ export interface Program {
   readonly functionNames: readonly string[];
 }
 
-/** The end of a call that ran in one go; `lines` has the lines it executed, in order of their first time. */
+/** The result of a call that ran without pausing. `lines` lists the executed lines in order of first execution. */
 export type CallResult =
   | { readonly kind: "returned"; readonly value: Value; readonly lines: readonly SourceLine[] }
   | {
@@ -155,14 +155,14 @@ export interface SourceLine {
   readonly line: number;
 }
 
-/** One frame for a watch list: where it stands, and its variables in the order of their declarations. */
+/** A stack frame for the watch list: its position, and its variables in declaration order. */
 export interface FrameView {
   readonly functionName: string;
   readonly position: Position;
   readonly variables: readonly (readonly [name: string, value: Value])[];
 }
 
-/** The result of `compile`: a program, or everything that keeps the texts from being one. */
+/** The result of `compile`: a program or the compile errors. */
 export type Compilation =
   | { readonly kind: "program"; readonly program: Program }
   | { readonly kind: "problems"; readonly problems: readonly Problem[] };

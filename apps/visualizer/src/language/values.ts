@@ -2,7 +2,7 @@ import { limits } from "./limits.ts";
 import type { FunctionValue, Value } from "./types.ts";
 import { words } from "./words.ts";
 
-/** A value that cannot be copied or keyed: too large, nested too deep (or in itself), or with a function in it. */
+/** A value cannot be copied or keyed because it is too large, too deeply nested, cyclic or contains a function. */
 export class ValueError extends Error {}
 
 /** An array or object of the language. Functions are objects too: ask `isFunctionValue` first where it matters. */
@@ -27,12 +27,12 @@ export function isContainer(value: Value): value is Container {
   return typeof value === "object" && value !== null;
 }
 
-/** The fields of a value that is a plain object; none of another one. */
+/** The fields of a plain object; empty for any other value. */
 export function fieldsOf(value: Value): Readonly<Record<string, Value>> {
   return isContainer(value) && !Array.isArray(value) ? value : {};
 }
 
-/** Whether two values are the same for `===`: two views of one function with the same variables are one function. */
+/** Implements `===`. Two function values with the same code and captured variables are equal. */
 export function isSame(left: Value, right: Value): boolean {
   if (left === right) return true;
   if (!isFunctionValue(left) || !isFunctionValue(right)) return false;

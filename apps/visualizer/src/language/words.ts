@@ -1,6 +1,6 @@
-/** Every sentence that a reader of the page can get from the language. */
+/** All user-visible messages of the language. */
 export const words = {
-  // Reading
+  // Compile errors
   duplicate: (name: string, where: string): string =>
     `\`${name}\` is already declared in ${where}. Rename one of the declarations.`,
   unknown: (name: string, near: string | undefined): string =>
@@ -23,7 +23,7 @@ export const words = {
   textTooLarge: "The code is too large or too deeply nested.",
   topFailed: (message: string): string => `Error in a top-level constant: ${message}`,
 
-  // Running
+  // Runtime errors
   tooLongStep: "This statement runs too long. Check it for an infinite loop.",
   tooManyFrames: (limit: number): string => `The call stack exceeds ${limit} frames. Check for infinite recursion.`,
   listTooLong: (limit: number): string => `An array must have at most ${limit} elements.`,

@@ -1,6 +1,6 @@
 import { answerTo } from "../world/index.ts";
 
-/** One thing to press, named as the page names it. */
+/** A button to press, identified by its label on the page. */
 export type Instruction =
   | { readonly kind: "general"; readonly general: string; readonly press: string }
   | { readonly kind: "message"; readonly title: string; readonly press: string }
@@ -33,7 +33,7 @@ export function press(general: string, ...buttons: readonly string[]): readonly 
   return buttons.map((button) => ({ kind: "general", general, press: button }));
 }
 
-/** Brings a request to each of some acceptors, and each answer back: `question` is like `prepare 100`. */
+/** Delivers a request to each given acceptor, and each response back. `question` has the form `prepare 100`. */
 export function exchange(question: string, general: string, ...acceptors: readonly string[]): readonly Instruction[] {
   return acceptors.flatMap((acceptor) => [
     ...deliver(`${question} · ${general} → ${acceptor}`),
@@ -41,7 +41,7 @@ export function exchange(question: string, general: string, ...acceptors: readon
   ]);
 }
 
-/** As `exchange`, where the acceptors say no. */
+/** Like `exchange`, for acceptors that reject the request. */
 export function refusals(question: string, general: string, ...acceptors: readonly string[]): readonly Instruction[] {
   return acceptors.flatMap((acceptor) => [
     ...deliver(`${question} · ${general} → ${acceptor}`),

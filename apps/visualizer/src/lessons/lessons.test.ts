@@ -4,7 +4,7 @@ import { acceptor } from "./instructions.ts";
 import { Learner } from "./perform.test-support.ts";
 
 describe("a lesson", () => {
-  // What "Find a violation" finds is shown in a real browser.
+  // The results of "Find a violation" are tested in a real browser.
   it.each(lessons.filter(({ steps }) => steps.every((step) => step.instructions.every(({ kind }) => kind !== "page"))))(
     "$id comes to its goal by its own words, one step after the other",
     (lesson) => {

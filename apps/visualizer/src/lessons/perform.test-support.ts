@@ -15,7 +15,7 @@ import { toAnswer } from "../code/drive.ts";
 import { type Instruction, sentenceOf } from "./instructions.ts";
 import type { Lesson, LessonView } from "./types.ts";
 
-/** Somebody who does exactly what a lesson says, without a page. */
+/** Follows a lesson's instructions exactly, without a UI. */
 export class Learner {
   readonly #stage: Stage;
   #world: World;

@@ -303,5 +303,5 @@ const minority: Lesson = {
     "The cluster is available while a majority is up. Without a majority, requests wait but the data stays consistent. An acceptor can safely rejoin at any time, provided that its disk is intact.",
 };
 
-/** The lessons about the protocol as it is. */
+/** The lessons about the unmodified protocol. */
 export const protocolLessons: readonly Lesson[] = [oneProposer, conflict, lostAccept, duel, oneRoundTrip, minority];

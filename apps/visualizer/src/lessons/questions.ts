@@ -1,6 +1,6 @@
 import type { Question } from "./types.ts";
 
-/** What somebody knows who took the first three lessons. */
+/** The quiz on the first three lessons. */
 export const firstQuestions: readonly Question[] = [
   {
     asked: "What is a ballot?",

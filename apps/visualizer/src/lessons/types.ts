@@ -2,10 +2,10 @@ import type { Verdict } from "../search/verdict.ts";
 import type { Happening, World } from "../world/index.ts";
 import type { Instruction } from "./instructions.ts";
 
-/** What a lesson looks at to know how far somebody came: the moment that is shown, and all that led to it. */
+/** The state from which a lesson determines progress: the current moment and its history. */
 export interface LessonView {
   readonly world: World;
-  /** Of every action on the way to this moment, in their order. */
+  /** The events of all actions up to this moment, in order. */
   readonly happenings: readonly Happening[];
   readonly verdict: Verdict;
   /** Whether "Find a violation" found one, and its counter-example is loaded. */
@@ -19,7 +19,7 @@ export interface LessonStep {
   readonly isDone: (view: LessonView) => boolean;
 }
 
-/** What the page asks at the end of a lesson, with what is to be said to each answer. */
+/** A quiz question at the end of a lesson, with feedback for each answer. */
 export interface Question {
   readonly asked: string;
   readonly answers: readonly { readonly text: string; readonly isRight: boolean; readonly why: string }[];
@@ -35,7 +35,7 @@ export interface Lesson {
   readonly generals?: number;
   readonly steps: readonly LessonStep[];
   readonly goal: { readonly words: string; readonly isReached: (view: LessonView) => boolean };
-  /** What to take home, shown once the goal is reached. */
+  /** The takeaway, shown once the goal is reached. */
   readonly moral: string;
   readonly questions?: readonly Question[];
 }

@@ -1,7 +1,7 @@
 import { type General, type Operation, slotsOf } from "../world/index.ts";
 import type { LessonView } from "./types.ts";
 
-/** The general of a name; the lessons name only those that they have. */
+/** The general with this name. Lessons refer only to generals that exist. */
 export function generalOf({ world }: LessonView, name: string): General {
   const found = world.generals.find((general) => general.name === name);
   if (found === undefined) throw new Error(`there is no general ${name}`);
@@ -21,7 +21,7 @@ export function asks(view: LessonView, name: string, handler: string, times = 1)
   return index >= 0 && questions.size >= times;
 }
 
-/** How often questions of a general ended in some way: by a quorum, by refusals, or by giving up. */
+/** The number of a general's requests that ended with the given outcome: quorum, rejection or giving up. */
 export function decided(view: LessonView, name: string, handler: string, as: "quorum" | "refused" | "gave-up"): number {
   const index = view.world.generals.indexOf(generalOf(view, name));
   return view.happenings.filter(
@@ -34,7 +34,7 @@ export function hasEnded(view: LessonView, name: string): boolean {
   return generalOf(view, name).phase === "ended";
 }
 
-/** The operations of a general that returned something else than "unknown". */
+/** A general's operations that returned a result other than "unknown". */
 export function answered(view: LessonView, name: string): readonly Operation[] {
   const index = view.world.generals.indexOf(generalOf(view, name));
   return view.world.operations.filter(

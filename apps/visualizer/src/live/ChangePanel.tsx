@@ -6,7 +6,7 @@ import type { LiveState } from "./state.ts";
 import { keysCopied, phaseRows, seenSentence } from "./views.ts";
 import { words } from "./words.ts";
 
-/** How far a change of members is, and which configurations went before it. */
+/** Shows the progress of a membership change and the preceding configurations. */
 export function ChangePanel({ state }: { readonly state: LiveState }): JSX.Element {
   const { status, membership, seen } = state;
   const { change: text } = words;

@@ -4,7 +4,7 @@ import { quantity, shortId, timeOfDay } from "./format.ts";
 import type { NodeStatus } from "./node-api.ts";
 import { words } from "./words.ts";
 
-/** What the node says of itself. */
+/** Shows the status that the node reports. */
 export function Facts({
   status,
   answeredAtMs,

@@ -15,7 +15,7 @@ import "./live.css";
 const everyMs = 1_000;
 const deadlineMs = 3_000;
 
-/** The cluster as the node behind `base` sees it; `base` is the URL prefix of its REST API. Only reads. */
+/** A read-only view of the cluster from one node. `base` is the URL prefix of the node's REST API. */
 export function LivePage({ base = "../" }: { readonly base?: string }): JSX.Element {
   const [state, tell] = useReducer(afterEvent, initialState);
   useEffect(() => {
@@ -55,7 +55,7 @@ export function LivePage({ base = "../" }: { readonly base?: string }): JSX.Elem
   );
 }
 
-/** What the reader must know before believing what is below. */
+/** Warnings that affect how far the data below can be trusted. */
 function Notices({ state }: { readonly state: LiveState }): JSX.Element {
   const { status, failure, refusal, answeredAtMs } = state;
   const isSilent = failure?.kind === "silent";

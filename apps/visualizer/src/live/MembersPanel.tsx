@@ -6,7 +6,7 @@ import type { LiveState } from "./state.ts";
 import { configurationSentence, memberRows } from "./views.ts";
 import { words } from "./words.ts";
 
-/** Who is a member, who of them this node reaches, and who decides. */
+/** Shows the members, their reachability from this node, and the quorum sets. */
 export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Element {
   const { membership } = state;
   const rows = memberRows(state);
@@ -19,7 +19,7 @@ export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Elem
         <>
           <p>{configurationSentence(membership)}</p>
           <RingsDrawing membership={membership} rows={rows} />
-          {/* Said again: as cards, on a narrow screen, it would be no table to a screen reader. */}
+          {/* The roles are explicit because screen readers would not treat the narrow-screen card layout as a table. */}
           <table role="table" class="live-table" aria-label={text.title}>
             <thead role="rowgroup">
               <tr role="row">

@@ -89,12 +89,12 @@ function optionsOf(spec: PlotSpec, width: number, onPoint: (index: number | unde
   };
 }
 
-/** A custom property of the theme, as it is now. */
+/** The current value of a CSS custom property of the theme. */
 function property(name: string): string {
   return getComputedStyle(document.documentElement).getPropertyValue(name).trim();
 }
 
-/** Runs `task` whenever the theme may have changed; the returned function ends that. */
+/** Runs `task` whenever the theme may have changed. Returns a function that unsubscribes. */
 function onTheme(task: () => void): () => void {
   const preference = matchMedia("(prefers-color-scheme: dark)");
   preference.addEventListener("change", task);

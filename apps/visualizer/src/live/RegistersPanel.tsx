@@ -10,7 +10,7 @@ const everyMs = 2_000;
 const deadlineMs = 5_000;
 const limits = [25, 50, 100, 250];
 
-/** What the node's store holds, page by page. */
+/** A paginated list of the registers in the node's store. */
 export function RegistersPanel({ base, status }: { readonly base: string; readonly status: NodeStatus }): JSX.Element {
   const [query, setQuery] = useState<RegistersQuery>({ prefix: "", after: undefined, limit: 25 });
   const [answer, setAnswer] = useState<Answer<RegisterPage>>();
@@ -21,7 +21,7 @@ export function RegistersPanel({ base, status }: { readonly base: string; readon
       deadlineMs,
       ask: (signal) => registersAt(base, query, signal),
       onAnswer: setAnswer,
-      // The page says above that the node does not answer.
+      // The notice at the top of the page already reports that the node is unreachable.
       onFailure: () => {},
     });
     return () => polling.stop();

@@ -9,10 +9,10 @@ const height = 220;
 const centre: Point = { x: width / 2, y: height / 2 };
 const radius = 72;
 const dotRadius = 15;
-/** Rings that run around the same members stay apart. */
+/** Different distances keep rings around the same members apart. */
 const distances = [24, 36];
 
-/** The members on a circle, and a ring around each set whose majority decides: two while joint. */
+/** Draws the members on a circle, with a ring around each quorum set. A joint configuration has two. */
 export function RingsDrawing({
   membership,
   rows,

@@ -1,4 +1,4 @@
-/** What answered is not what the page expects of a node. */
+/** The response does not have the format expected from a node. */
 export class StrangeAnswer extends Error {
   constructor(message: string) {
     super(message);
@@ -6,7 +6,7 @@ export class StrangeAnswer extends Error {
   }
 }
 
-/** Fields of a JSON object, each checked when it is asked for. All throw {@link StrangeAnswer}. */
+/** Accessors that validate the fields of a JSON object. All throw {@link StrangeAnswer} for an invalid field. */
 export interface Fields {
   text(name: string): string;
   textOrNull(name: string): string | null;
@@ -19,7 +19,7 @@ export interface Fields {
   list(name: string): readonly Fields[];
 }
 
-/** Looks into a value that was read from JSON. */
+/** Wraps a parsed JSON value in validating accessors. */
 export function fieldsOf(value: unknown, path = "the response"): Fields {
   if (typeof value !== "object" || value === null || Array.isArray(value))
     throw new StrangeAnswer(`${path} must be an object`);

@@ -1,12 +1,12 @@
 const whole = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
 const tenths = new Intl.NumberFormat("en", { maximumFractionDigits: 1 });
 
-/** A number of things, or of things per second: one decimal below ten. */
+/** Formats a count or rate, with one decimal place below ten. */
 export function quantity(value: number): string {
   return (Math.abs(value) < 10 ? tenths : whole).format(value);
 }
 
-/** Seconds as milliseconds, or as seconds from one on. */
+/** Formats a duration in milliseconds, or in seconds from one second upwards. */
 export function duration(seconds: number): string {
   if (seconds === 0) return "0 ms";
   if (seconds >= 1) return `${tenths.format(seconds)} s`;
@@ -33,12 +33,12 @@ export function span(ms: number): string {
   return seconds < 120 ? `${seconds} s` : `${Math.floor(seconds / 60)} min`;
 }
 
-/** The beginning of a long id. */
+/** A prefix of a long id. */
 export function shortId(id: string): string {
   return id.length <= 10 ? id : `${id.slice(0, 8)}…`;
 }
 
-/** A printed ballot for a narrow column: epoch and counter, and the beginning of the proposer's id. */
+/** Shortens a formatted ballot to its epoch, counter and a prefix of the proposer id. */
 export function shortBallot(ballot: string): string {
   const [epoch = "", counter = "", ...proposer] = ballot.split(".");
   return `${epoch}.${counter} ${proposer.join(".").slice(0, 4)}`.trim();

@@ -47,7 +47,7 @@ describe("a quantile between two states of a histogram", () => {
   const at = (...counts: readonly number[]): Buckets => ({ bounds, counts });
 
   it("is of what was observed between them only", () => {
-    // A hundred fast ones before, then four between 2 and 4.
+    // A hundred earlier fast observations, then four between 2 and 4.
     expect(quantileBetween(at(100, 100, 100, 100), at(100, 100, 104, 104), 0.5)).toBeCloseTo(3);
     expect(quantileBetween(undefined, at(100, 100, 104, 104), 0.5)).toBeCloseTo(0.52);
   });

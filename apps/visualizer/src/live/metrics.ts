@@ -4,14 +4,14 @@ export interface Sample {
   readonly value: number;
 }
 
-/** A node's own metrics by name; those of its process are left out. */
+/** A node's metrics by name, excluding process metrics. */
 export type Metrics = ReadonlyMap<string, readonly Sample[]>;
 
 const own = "quorate_";
 const line = /^([a-zA-Z_:][\w:]*)(?:\{(.*)\})? +(\S+)(?: +-?\d+)?$/;
 const label = /([a-zA-Z_]\w*)="((?:[^"\\]|\\.)*)"/g;
 
-/** Reads the text format of Prometheus. Lines that are no samples are skipped. */
+/** Parses the Prometheus text format, skipping lines that are not samples. */
 export function parseMetrics(text: string): Metrics {
   const metrics = new Map<string, Sample[]>();
   for (const each of text.split("\n")) {
@@ -30,7 +30,7 @@ export function total(metrics: Metrics, name: string, labels: Readonly<Record<st
   return samplesWith(metrics, name, labels).reduce((sum, { value }) => sum + value, 0);
 }
 
-/** How many observations a histogram had up to each of its bounds, lowest bound first. */
+/** The cumulative counts of a histogram, in ascending order of bound. */
 export interface Buckets {
   readonly bounds: readonly number[];
   readonly counts: readonly number[];
@@ -48,8 +48,8 @@ export function bucketsOf(metrics: Metrics, name: string, labels: Readonly<Recor
 }
 
 /**
- * The quantile of the observations between two states of a histogram, interpolated within its bucket. Null where there
- * were none; above the last finite bound, that bound.
+ * The quantile of the observations between two snapshots of a histogram, interpolated within its bucket. Returns null
+ * if there were none, and the last finite bound if the quantile is above it.
  */
 export function quantileBetween(before: Buckets | undefined, after: Buckets, quantile: number): number | null {
   const counts = after.counts.map((count, index) => count - (before?.counts[index] ?? 0));

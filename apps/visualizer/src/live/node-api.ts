@@ -1,6 +1,6 @@
 import { type Fields, StrangeAnswer, fieldsOf } from "./decode.ts";
 
-/** What the node of this page knows of itself (`/v1/status`). */
+/** The status of the node that serves this page (`/v1/status`). */
 export interface NodeStatus {
   readonly name: string;
   readonly version: string;
@@ -12,9 +12,9 @@ export interface NodeStatus {
   readonly registers: number;
   readonly durableSequence: number;
   readonly pendingOperations: number;
-  /** Registers that are part of a transaction that has not ended. */
+  /** Registers held by an unfinished transaction. */
   readonly held: number;
-  /** Instances that wait for an alarm. */
+  /** Instances with a pending alarm. */
   readonly alarms: number;
   readonly insecure: boolean;
   readonly machines: readonly string[];
@@ -23,21 +23,21 @@ export interface NodeStatus {
     readonly blockedBy: readonly string[];
     readonly collected: number;
   };
-  /** How far each member is behind; none while two sets decide. */
+  /** The replication lag of each member; empty in a joint configuration. */
   readonly standings: readonly Standing[];
   readonly change: ChangeProgress | null;
 }
 
-/** Whether a member holds what the others do, as far as this node knows. */
+/** Whether a member is up to date, as far as this node knows. */
 export interface Standing {
   readonly storeId: string;
-  /** whole, catching up, or unheard. */
+  /** One of `whole`, `catching up` and `unheard`. */
   readonly state: string;
   /** Registers that it is known to lack. */
   readonly missing: number;
 }
 
-/** How far a change of members is. */
+/** The progress of a membership change. */
 export interface ChangeProgress {
   readonly phase: string;
   readonly epoch: number;
@@ -46,13 +46,13 @@ export interface ChangeProgress {
   readonly target: readonly string[];
 }
 
-/** The members as the node of this page knows them (`/v1/members`). */
+/** The membership known to the node that serves this page (`/v1/members`). */
 export interface Membership {
   readonly epoch: number;
   readonly joint: boolean;
-  /** Those in force; while joint, the old set. */
+  /** The current members; in a joint configuration, the old set. */
   readonly members: readonly Member[];
-  /** While joint, the new set. */
+  /** In a joint configuration, the new set. */
   readonly joining: readonly Member[];
 }
 
@@ -86,12 +86,12 @@ export interface RegistersQuery {
   readonly limit: number;
 }
 
-/** An answer of a node: what was asked for, or why it has none at present. */
+/** A node's response: the requested value, or the reason why it is unavailable. */
 export type Answer<Value> =
   | { readonly kind: "ok"; readonly value: Value }
   | { readonly kind: "refused"; readonly reason: string; readonly detail: string };
 
-/** Everything of one look at a node. */
+/** The responses from one poll of a node. */
 export interface Look {
   readonly status: Answer<NodeStatus>;
   readonly membership: Answer<Membership>;
@@ -100,8 +100,8 @@ export interface Look {
 }
 
 /**
- * Asks the node behind `base`, the URL prefix of its REST API. Rejects with {@link StrangeAnswer} if what answers is no
- * node, and as `fetch` does if nothing answers.
+ * Polls the node whose REST API has the URL prefix `base`. Rejects with {@link StrangeAnswer} if the server is not a
+ * node, and with the `fetch` error if there is no response.
  */
 export async function lookAt(base: string, signal: AbortSignal): Promise<Look> {
   const [status, membership, metrics] = await Promise.all([
@@ -112,7 +112,7 @@ export async function lookAt(base: string, signal: AbortSignal): Promise<Look> {
   return { status, membership, metrics };
 }
 
-/** Asks for a page of the registers in the node's store. Rejects as {@link lookAt} does. */
+/** Fetches a page of the registers in the node's store. Rejects as {@link lookAt} does. */
 export function registersAt(base: string, query: RegistersQuery, signal: AbortSignal): Promise<Answer<RegisterPage>> {
   const { prefix, after = "", limit } = query;
   const parameters = new URLSearchParams({ prefix, after, limit: String(limit) });

@@ -7,7 +7,7 @@ export interface Series {
   readonly name: string;
   /** A custom property of the theme. */
   readonly colour: string;
-  /** So that lines differ without their colours too. */
+  /** Distinguishes lines without relying on colour. */
   readonly dashed: boolean;
   readonly valueOf: (moment: Moment) => number | null;
 }
@@ -16,7 +16,7 @@ export interface Series {
 export interface PlotSpec {
   readonly title: string;
   readonly series: readonly Series[];
-  /** Writes a value with its unit. */
+  /** Formats a value with its unit. */
   readonly format: (value: number) => string;
 }
 
@@ -70,12 +70,12 @@ export const plots: readonly PlotSpec[] = [
   },
 ];
 
-/** Times in seconds, then the values of each line: what the drawing takes. */
+/** The plot data as columns: times in seconds, then the values of each series. */
 export function columnsOf({ series }: PlotSpec, moments: readonly Moment[]): readonly (readonly (number | null)[])[] {
   return [moments.map(({ atMs }) => atMs / 1_000), ...series.map(({ valueOf }) => moments.map(valueOf))];
 }
 
-/** The plot in words, for those who do not see it. */
+/** A text summary of the plot for screen readers. */
 export function summaryOf({ title, series, format }: PlotSpec, moments: readonly Moment[]): string {
   const parts = series.map(({ name, valueOf }) => {
     const values = moments.map(valueOf).filter((value) => value !== null);

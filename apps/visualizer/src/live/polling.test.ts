@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { startPolling } from "./polling.ts";
 
-/** A page in virtual time, whose questions the test answers. */
+/** Starts polling in virtual time, with responses supplied by the test. */
 function start() {
   let nowMs = 0;
   let isVisible = true;
@@ -59,7 +59,7 @@ function start() {
   };
 }
 
-/** Lets promises that are settled tell so. */
+/** Lets the callbacks of settled promises run. */
 async function settle(): Promise<void> {
   for (let turn = 0; turn < 5; turn++) await Promise.resolve();
 }

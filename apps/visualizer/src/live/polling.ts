@@ -1,19 +1,19 @@
-/** What polling needs of the page it runs in. */
+/** The browser facilities that polling depends on. */
 export interface PollingHost {
   /** Milliseconds. */
   now(): number;
   /** Runs `task` once after `delayMs`; the returned function cancels it. */
   after(delayMs: number, task: () => void): () => void;
   isVisible(): boolean;
-  /** Runs `task` whenever the page becomes visible; the returned function ends that. */
+  /** Runs `task` whenever the page becomes visible. Returns a function that unsubscribes. */
   onVisible(task: () => void): () => void;
 }
 
 export interface PollingOptions<Result> {
   readonly host: PollingHost;
-  /** From the beginning of one question to the beginning of the next. */
+  /** The interval between the starts of two requests. */
   readonly everyMs: number;
-  /** A question that takes longer is given up. */
+  /** The timeout of one request. */
   readonly deadlineMs: number;
   readonly ask: (signal: AbortSignal) => Promise<Result>;
   readonly onAnswer: (result: Result, atMs: number) => void;
@@ -21,12 +21,12 @@ export interface PollingOptions<Result> {
 }
 
 export interface Polling {
-  /** Asks at once; what was asked before is given up, and its answer ignored. */
+  /** Polls immediately. Any pending request is aborted and its response ignored. */
   again(): void;
   stop(): void;
 }
 
-/** Asks again and again, one question at a time, while the page is visible. */
+/** Polls repeatedly, one request at a time, while the page is visible. */
 export function startPolling<Result>(options: PollingOptions<Result>): Polling {
   const { host, everyMs, deadlineMs, ask, onAnswer, onFailure } = options;
   let current: AbortController | undefined;
@@ -36,7 +36,7 @@ export function startPolling<Result>(options: PollingOptions<Result>): Polling {
     cancelNext?.();
     current?.abort();
     current = undefined;
-    // The next question comes when somebody looks again.
+    // Polling resumes when the page becomes visible again.
     if (!host.isVisible()) return;
     const question = new AbortController();
     current = question;
@@ -73,7 +73,7 @@ export function startPolling<Result>(options: PollingOptions<Result>): Polling {
   };
 }
 
-/** The page this runs in. */
+/** The polling host of a real browser. */
 export const browserHost: PollingHost = {
   now: () => Date.now(),
   after: (delayMs, task) => {

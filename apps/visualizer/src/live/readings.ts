@@ -1,6 +1,6 @@
 import { type Buckets, type Metrics, bucketsOf, quantileBetween, total } from "./metrics.ts";
 
-/** What is counted without an end, as a node told it at one time. */
+/** A snapshot of a node's cumulative counters. */
 export interface Reading {
   readonly atMs: number;
   readonly counters: Readonly<Record<Counter, number>>;
@@ -10,7 +10,7 @@ export interface Reading {
 type Counter = "changes" | "reads" | "refused" | "unknown" | "syncs" | "frames" | "messages" | "conflicts";
 type Duration = "change" | "read" | "sync";
 
-/** One moment of the plots: events per second, durations in seconds; null where nothing can be said. */
+/** One data point of the plots: rates per second and durations in seconds; null where there is no data. */
 export interface Moment {
   readonly atMs: number;
   readonly rates: Readonly<Record<Counter, number>> | null;
@@ -25,18 +25,18 @@ export interface Quantiles {
 /** How far back the plots reach. */
 export const historyMs: number = 10 * 60 * 1_000;
 
-/** The most moments that are kept, whatever the clock of this machine does. */
+/** The maximum number of data points kept, even if the local clock jumps. */
 const momentsMax = 700;
 
-/** Durations are those of the last so many milliseconds: of one second there may be none or one. */
+/** The window for latency quantiles. A single second may contain too few observations. */
 export const durationsMs = 10_000;
 
-/** Readings further apart than this say nothing about the time between them: the page was not looking. */
+/** Readings further apart than this leave a gap in the plots, because the page was not polling. */
 export const gapMs = 5_000;
 
-/** What has been read of a node so far; bounded. */
+/** The bounded history of a node's readings. */
 export interface Track {
-  /** The latest last; no older than needed for the durations. */
+  /** Oldest first, covering only the latency window. */
   readonly readings: readonly Reading[];
   readonly moments: readonly Moment[];
 }
@@ -52,7 +52,7 @@ export function readingOf(metrics: Metrics, atMs: number): Reading {
     atMs,
     counters: {
       changes: requests({ op: "change", outcome: "applied" }),
-      // What the node reads to see whether it is ready is nobody's call.
+      // The node's own readiness reads are not client calls.
       reads: requests({ op: "read", outcome: "applied" }) - total(metrics, "quorate_proposer_probes_total"),
       refused: requests({ outcome: "not-applied" }),
       unknown: requests({ outcome: "unknown" }),
@@ -69,7 +69,7 @@ export function readingOf(metrics: Metrics, atMs: number): Reading {
   };
 }
 
-/** The track after one more reading. A node that started anew, or a pause of the page, leaves a gap in the plots. */
+/** Adds a reading to the track. A node restart or a pause in polling leaves a gap in the plots. */
 export function followed({ readings, moments }: Track, reading: Reading): Track {
   const before = readings.at(-1);
   const kept = moments.filter(({ atMs }) => atMs > reading.atMs - historyMs).slice(1 - momentsMax);
@@ -83,7 +83,7 @@ export function followed({ readings, moments }: Track, reading: Reading): Track 
 function continues(before: Reading, { atMs, counters }: Reading): boolean {
   const passedMs = atMs - before.atMs;
   if (passedMs <= 0 || passedMs > gapMs) return false;
-  // Counters of one process never fall.
+  // Counters never decrease within one process.
   return counterNames(counters).every((name) => counters[name] >= before.counters[name]);
 }
 

@@ -3,7 +3,7 @@ import { parseMetrics } from "./metrics.ts";
 import type { Look, Member, Membership, NodeStatus } from "./node-api.ts";
 import { type Track, emptyTrack, followed, readingOf } from "./readings.ts";
 
-/** Everything the page shows of a node, as it was when the node answered last. */
+/** The displayed state of a node, as of its last response. */
 export interface LiveState {
   readonly status: NodeStatus | undefined;
   readonly membership: Membership | undefined;
@@ -13,14 +13,14 @@ export interface LiveState {
   /** The configurations this page saw, latest first; bounded. */
   readonly seen: readonly SeenConfiguration[];
   readonly answeredAtMs: number | undefined;
-  /** What the node says it cannot tell at present. */
+  /** The node's reason why some data is currently unavailable. */
   readonly refusal: string | undefined;
   readonly failure: Failure | undefined;
 }
 
-/** Why there is no answer, and since when. */
+/** The cause and start time of a polling failure. */
 export interface Failure {
-  /** Silent: nothing answers. Stranger: something answers that is no node. */
+  /** `silent`: there is no response. `stranger`: the server is not a node. */
   readonly kind: "silent" | "stranger";
   readonly sinceMs: number;
   readonly detail: string;
@@ -48,7 +48,7 @@ export const initialState: LiveState = {
   failure: undefined,
 };
 
-/** The state after an event. What a node told stays until it tells something newer. */
+/** The state after an event. Reported values are kept until the node reports newer ones. */
 export function afterEvent(state: LiveState, event: LiveEvent): LiveState {
   if (event.kind === "looked") return afterLook(state, event.look, event.atMs);
   const { error, atMs } = event;
@@ -91,7 +91,7 @@ function seenWith(
   return [{ ...membership, atMs }, ...seen].slice(0, seenMax);
 }
 
-/** Every member of either set, once: those that leave, those that stay, those that join. */
+/** The union of both sets: leaving, staying and joining members. */
 export function membersIn({ members, joining, joint }: Membership): readonly MemberInSets[] {
   if (!joint) return members.map((member) => ({ ...member, part: "member" }));
   const inOld = new Set(members.map(({ storeId }) => storeId));
@@ -103,7 +103,7 @@ export function membersIn({ members, joining, joint }: Membership): readonly Mem
   ];
 }
 
-/** A member, and what a change under way does with it; `member` while there is none. */
+/** A member and its role in the change in progress; `member` if there is no change. */
 export interface MemberInSets extends Member {
   readonly part: "member" | "leaving" | "staying" | "joining";
 }

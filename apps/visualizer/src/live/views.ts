@@ -6,7 +6,7 @@ import { words } from "./words.ts";
 /** A row of the table of members, and a dot of the drawing. */
 export interface MemberRow extends MemberInSets {
   readonly reach: "self" | "up" | "down" | "unknown";
-  /** Whether it holds what the others do. */
+  /** Whether its data is up to date. */
   readonly data: string;
 }
 
@@ -29,7 +29,7 @@ function dataSentence(standing: Standing | undefined): string {
   return standing.missing > 0 ? `${state}, ${missing(standing.missing)}` : state;
 }
 
-/** One set of members that decides by its majority. */
+/** A member set in which a majority is required. */
 export interface Ring {
   readonly label: string;
   readonly stores: ReadonlySet<string>;
@@ -46,12 +46,12 @@ export function ringsOf({ joint, members, joining }: Membership): readonly Ring[
     : [ring("", members)];
 }
 
-/** How many of so many members decide. */
+/** The majority size for `count` members. */
 function majorityOf(count: number): number {
   return Math.floor(count / 2) + 1;
 }
 
-/** For each set of members that has no majority here, a sentence; none while it is not known who is reached. */
+/** A warning for each member set whose majority is unreachable from this node; empty while reachability is unknown. */
 export function lostMajorities(state: LiveState): readonly string[] {
   const { membership } = state;
   if (membership === undefined) return [];
@@ -72,7 +72,7 @@ export function lostMajorities(state: LiveState): readonly string[] {
   });
 }
 
-/** The members that lack something, as a sentence; undefined where all hold what the others do. */
+/** A warning that names the lagging members; undefined if all are up to date. */
 export function behindSentence(state: LiveState): string | undefined {
   const names = memberRows(state)
     .filter(({ storeId }) =>
@@ -82,12 +82,12 @@ export function behindSentence(state: LiveState): string | undefined {
   return names.length === 0 ? undefined : words.behind(names.join(", "));
 }
 
-/** What the configuration is, in a sentence. */
+/** Describes the configuration in one sentence. */
 export function configurationSentence({ epoch, joint, members }: Membership): string {
   return joint ? words.members.joint(epoch) : words.members.stable(epoch, members.length, majorityOf(members.length));
 }
 
-/** The configuration that was seen, in a few words. */
+/** Briefly describes an observed configuration. */
 export function seenSentence({ joint, members, joining }: SeenConfiguration): string {
   const names = (set: Membership["members"]): string => set.map(({ name }) => name).join(", ");
   return joint ? words.change.jointOf(names(members), names(joining)) : words.change.stableOf(names(members));
@@ -100,7 +100,7 @@ export interface PhaseRow {
   readonly state: "done" | "now" | "to-come";
 }
 
-/** The phases of a change; of one whose phase this page does not know, none is marked. */
+/** The phases of a change. None is marked if the page does not recognize the current phase. */
 export function phaseRows({ phase }: ChangeProgress): readonly PhaseRow[] {
   const phases = Object.keys(words.change.phases);
   const current = phases.indexOf(phase);
@@ -111,7 +111,7 @@ export function phaseRows({ phase }: ChangeProgress): readonly PhaseRow[] {
   }));
 }
 
-/** The keys copied so far. The total is an estimate and may be passed; undefined where nothing is to be copied. */
+/** The keys copied so far; undefined if there is nothing to copy. The total is an estimate and may be exceeded. */
 export function keysCopied({ keysDone, keysTotal }: ChangeProgress): { done: number; all: number } | undefined {
   const all = Math.max(keysDone, keysTotal);
   return all === 0 ? undefined : { done: keysDone, all };
@@ -131,7 +131,7 @@ export interface RegisterRow {
 
 export interface BallotShown {
   readonly text: string;
-  /** The whole of it. */
+  /** The untruncated text. */
   readonly title: string;
 }
 

@@ -1,7 +1,7 @@
 import { span, timeOfDay } from "./format.ts";
 import type { MemberInSets } from "./state.ts";
 
-/** What the page of a live node says. */
+/** The UI strings of the live page. */
 export const words = {
   title: "Live cluster",
   titleOf: (name: string): string => `Live: ${name}`,

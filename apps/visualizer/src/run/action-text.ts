@@ -1,7 +1,7 @@
 import { unreachable } from "@quorate/synod";
 import type { Action } from "../world/index.ts";
 
-/** An action in a few characters: a letter for its kind, then numbers. Equal texts mean equal actions. */
+/** Encodes an action as a letter for its kind followed by numbers. Equal strings mean equal actions. */
 export function textOfAction(action: Action): string {
   switch (action.kind) {
     case "start":
@@ -31,7 +31,7 @@ export function textOfAction(action: Action): string {
   }
 }
 
-/** The action of a text, undefined for a text of none. Whether there is such a general or message is not looked at. */
+/** Decodes an action; undefined if the text is invalid. Does not check that the general or message exists. */
 export function actionOfText(text: string): Action | undefined {
   const moved = /^m(\d{1,9})<(\d{0,9})$/.exec(text);
   if (moved !== null) {

@@ -1,17 +1,17 @@
-/** A run that has as many moments as one may have. */
+/** The run has reached the maximum number of moments. */
 export class RunTooLongError extends Error {
   override readonly name = "RunTooLongError";
 }
 
-/** A link that is none, or not one of this version's; the message says what is wrong with it. */
+/** A link is invalid or has an unsupported version. The message describes the problem. */
 export class RunLinkError extends Error {
   override readonly name = "RunLinkError";
 }
 
-/** A moment whose action is not possible in the world before it, as in a link that was changed by hand. */
+/** A moment's action is not possible in the preceding world, for example in a manually edited link. */
 export class ImpossibleMomentError extends Error {
   override readonly name = "ImpossibleMomentError";
-  /** The first such moment on the way. */
+  /** The first impossible moment on the path. */
   readonly moment: number;
   readonly why: string;
 

@@ -22,7 +22,7 @@ beforeEach(() => {
   counter.steps = 0;
 });
 
-/** The world of a moment without any memory. */
+/** Computes the world of a moment without caching. */
 function replayed(stage: Stage, run: Run, id: number): World {
   let world = startOf(stage);
   for (const moment of pathTo(run, id).slice(1)) {
@@ -93,7 +93,7 @@ describe("a film", () => {
       for (let id = last; id >= 0; id -= 10) film.worldAt(run, id);
       for (let id = 0; id <= last; id += 10) film.worldAt(run, id);
     };
-    // Each look costs less than the distance of two worlds that are kept.
+    // Each lookup replays fewer actions than the distance between two cached worlds.
     expect(doneFor(scrub)).toBeLessThan((2 * last * 25) / 10);
     const back = (): void => {
       for (let id = 3_000; id > 2_900; id--) film.worldAt(run, id);

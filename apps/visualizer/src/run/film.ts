@@ -2,14 +2,14 @@ import { type Happening, type Stage, type World, apply, startOf } from "../world
 import { ImpossibleMomentError } from "./errors.ts";
 import type { Moment, Run } from "./types.ts";
 
-/** Every so many moments a world is kept for as long as its run is. */
+/** The interval, in moments, between worlds that are cached for the lifetime of the run. */
 const anchorEvery = 25;
-/** How many other worlds are kept: those that were looked at last, and the ones on the way there. */
+/** The number of additional cached worlds: the most recently used ones and those replayed to reach them. */
 const recentMax = 200;
 
 /**
- * Shows the worlds of a run's moments by doing its actions again from the nearest world that is still known. Worlds
- * are remembered by moment as an object: a film shows every run that grew out of the same one, and any other too.
+ * Computes the world at a moment by replaying actions from the nearest cached world. The cache is keyed by moment
+ * object, so one film serves all runs derived from the same run, as well as unrelated ones.
  */
 export class Film {
   readonly #stage: Stage;
@@ -18,7 +18,7 @@ export class Film {
   readonly #recent = new Map<Moment, World>();
   readonly #happenings = new WeakMap<Moment, readonly Happening[]>();
 
-  /** A film of the runs of one scenario, of which this is the stage. */
+  /** Creates a film for the runs of this stage's scenario. */
   constructor(stage: Stage) {
     this.#stage = stage;
     this.#start = startOf(stage);
@@ -55,7 +55,7 @@ export class Film {
     if (anchor !== undefined) return anchor;
     const recent = this.#recent.get(moment);
     if (recent === undefined) return undefined;
-    // The oldest entry of the map is the one that goes first.
+    // Evict the oldest entry first.
     this.#recent.delete(moment);
     this.#recent.set(moment, recent);
     return recent;

@@ -7,10 +7,13 @@ import { momentsOfText, textOfMoments } from "./steps-text.ts";
 import type { Moment, Run } from "./types.ts";
 import { words } from "./words.ts";
 
-/** A text of the page: the name and the sum of the preset that has it, or all of it. */
+/** A source text in a link: the name and checksum of its preset, or the full text. */
 type LinkText = string | { readonly preset: string; readonly sum: number };
 
-/** What a link says, as JSON: its version, the scenario, the steps, the cursor, and where forward is not the newest. */
+/**
+ * The JSON payload of a link: version, scenario, steps, cursor, and the forks at which "forward" is not the newest
+ * child.
+ */
 type Link = readonly [
   version: 1,
   engine: LinkText,
@@ -24,7 +27,7 @@ type Link = readonly [
 
 type Texts = Pick<Preset, "id" | "engine" | "machine">;
 
-/** A run with all its branches as characters that may stand in a link. */
+/** Encodes a run and all its branches as a URL-safe string. */
 export async function encodeRun(run: Run, presets: readonly Texts[] = allPresets): Promise<string> {
   const { texts, generals, acceptors } = run.scenario;
   const newest = headsOf(run.moments);
@@ -42,8 +45,8 @@ export async function encodeRun(run: Run, presets: readonly Texts[] = allPresets
 }
 
 /**
- * The run in a link. Throws a RunLinkError that says what is wrong with one that is none. Whether its actions are
- * possible shows when they are done again: see `Film`.
+ * Decodes a run from a link. Throws a descriptive RunLinkError if the link is invalid. Impossible actions are detected
+ * only on replay: see `Film`.
  */
 export async function decodeRun(text: string, presets: readonly Texts[] = allPresets): Promise<Run> {
   const fields = fieldsOf(await unpackedLink(text));
@@ -100,7 +103,7 @@ function textOf(presets: readonly Texts[], part: "engine" | "machine", field: un
   return preset[part];
 }
 
-/** 32 bits that tell one version of a text from another (FNV-1a). */
+/** A 32-bit checksum (FNV-1a) that distinguishes versions of a text. */
 function sumOf(text: string): number {
   let sum = 0x811c9dc5;
   for (let at = 0; at < text.length; at++) sum = Math.imul(sum ^ text.charCodeAt(at), 0x01000193);

@@ -19,7 +19,7 @@ export function stageFor(id: string, change: Partial<Scenario> = {}): Stage {
   return staged.stage;
 }
 
-/** A run that goes on with random actions, the same for the same seed; most of them make the generals get on. */
+/** A seeded random run, biased towards actions that let the generals progress. */
 export function randomRun(stage: Stage, seed: number, count: number, from: Run = newRun(stage.scenario)): { run: Run } {
   const random = randomFrom(seed);
   const film = new Film(stage);
@@ -34,7 +34,7 @@ export function randomRun(stage: Stage, seed: number, count: number, from: Run =
   return { run };
 }
 
-/** Numbers from 0 to 1, the same for the same seed. */
+/** A seeded generator of numbers from 0 to 1. */
 function randomFrom(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
@@ -45,7 +45,7 @@ function randomFrom(seed: number): () => number {
   };
 }
 
-/** Takes actions as a person would: by what messages are, not by their ids. */
+/** Applies actions as a user would, selecting messages by their content rather than by id. */
 export class Player {
   run: Run;
   readonly #film: Film;

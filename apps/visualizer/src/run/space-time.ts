@@ -11,13 +11,13 @@ export interface RunDiagram {
   readonly diagram: Diagram;
   /** The moment of each row. */
   readonly moments: readonly number[];
-  /** For each place along the branch its row, or the row above it. */
+  /** For each index of the branch, its row or the nearest row above it. */
   readonly rows: readonly number[];
   /** The first moment of the branch that cannot happen; the diagram ends before it. */
   readonly impossible: ImpossibleMomentError | undefined;
 }
 
-/** The diagram of one branch of a run: ids of moments from the start on, as `branch` gives them. */
+/** The diagram of one branch of a run. `branch` holds the moment ids from the start. */
 export function spaceTimeOf(run: Run, film: Film, branch: readonly number[]): RunDiagram {
   const moments: number[] = [0];
   const rows: number[] = [];
@@ -43,7 +43,7 @@ export function spaceTimeOf(run: Run, film: Film, branch: readonly number[]): Ru
   return { diagram: drawing.diagram(), moments, rows, impossible };
 }
 
-/** The row of a place along the branch. */
+/** The row for an index of the branch. */
 export function rowAt({ rows }: RunDiagram, place: number): number {
   return rows[Math.min(place, rows.length - 1)] ?? 0;
 }
@@ -59,7 +59,7 @@ class Drawing {
   readonly #arrows: Open[] = [];
   readonly #open = new Map<number, Open>();
 
-  /** Of the last world that is drawn: it has all operations. */
+  /** Takes the last drawn world, because it contains all operations. */
   constructor({ generals, acceptors, operations }: World) {
     this.#operations = operations;
     this.#names = generals.map(({ name }) => name);

@@ -5,8 +5,8 @@ import type { Moment } from "./types.ts";
 import { words } from "./words.ts";
 
 /**
- * All moments of a run but the start, in their order: texts of actions, each after the one before; `@id` says that what
- * comes next follows another moment instead; `*count` that an action was taken so many times in a row.
+ * Encodes all moments except the start as a sequence of actions. `@id` attaches the next action to that moment instead
+ * of the previous one, and `*count` repeats an action.
  */
 export function textOfMoments(moments: readonly Moment[]): string {
   const tokens: string[] = [];
@@ -28,7 +28,7 @@ export function textOfMoments(moments: readonly Moment[]): string {
   return tokens.join(" ");
 }
 
-/** The moments of such a text, the start included. Throws a RunLinkError for a text of none, and for too many. */
+/** Decodes moments, including the start. Throws a RunLinkError if the text is invalid or has too many. */
 export function momentsOfText(text: string): readonly Moment[] {
   const moments: Moment[] = [{ id: 0, parent: undefined, action: undefined }];
   let parent = 0;

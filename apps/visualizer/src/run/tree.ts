@@ -3,7 +3,7 @@ import { textOfAction } from "./action-text.ts";
 import { RunTooLongError } from "./errors.ts";
 import type { Branch, Moment, Run } from "./types.ts";
 
-/** The most moments of one run, on all its branches, the start included. */
+/** The maximum number of moments in a run, across all branches and including the start. */
 export const momentsMax = 20_000;
 
 /** A run in which nothing happened yet. */
@@ -12,8 +12,8 @@ export function newRun(scenario: Scenario): Run {
 }
 
 /**
- * The run after an action at the cursor, which moves on. What was done there before is kept: an equal action leads to
- * the moment that exists, another one begins a branch. Throws a RunTooLongError at the bound.
+ * Applies an action at the cursor and advances the cursor. Existing children are kept: an equal action reuses its
+ * moment, and a different one starts a branch. Throws a RunTooLongError at the limit.
  */
 export function extended(run: Run, action: Action): Run {
   const known = childWith(run, action);
@@ -27,7 +27,7 @@ export function extended(run: Run, action: Action): Run {
   return { ...run, moments: [...run.moments, { id, parent: run.cursor, action }], cursor: id, heads };
 }
 
-/** The run after several actions in a row. Throws a RunTooLongError at the bound. */
+/** Applies several actions in order. Throws a RunTooLongError at the limit. */
 export function extendedByAll(run: Run, actions: readonly Action[]): Run {
   return actions.reduce(extended, run);
 }
@@ -41,7 +41,9 @@ function childWith(run: Run, action: Action): Moment | undefined {
   );
 }
 
-/** The run with its cursor at another moment, on whose branch one is from then on. Throws a RangeError if there is none. */
+/**
+ * Moves the cursor to a moment and makes its branch the current one. Throws a RangeError if there is no such moment.
+ */
 export function moved(run: Run, id: number): Run {
   const path = pathTo(run, id);
   let heads: number[] | undefined;
@@ -66,23 +68,23 @@ export function pathTo({ moments }: Pick<Run, "moments">, id: number): readonly 
   return path.toReversed();
 }
 
-/** Ids from the start through the cursor to the end of the branch one is on. */
+/** Ids from the start through the cursor to the end of the current branch. */
 export function branch(run: Run): readonly number[] {
   const path = [...pathTo(run, run.cursor)];
   for (let next = run.heads[run.cursor] ?? -1; next >= 0; next = run.heads[next] ?? -1) path.push(next);
   return path;
 }
 
-/** Ids of the moments that follow one: more than one at a fork. */
+/** The ids of a moment's children. A fork has more than one. */
 export function branchesAt({ moments }: Pick<Run, "moments">, id: number): readonly number[] {
   return moments.filter(({ parent }) => parent === id).map((moment) => moment.id);
 }
 
-/** All branches of a run, those whose last moment is older first. */
+/** All branches of a run, ordered by their last moment, oldest first. */
 export function branches(run: Run): readonly Branch[] {
   const { moments } = run;
   const children = new Int32Array(moments.length);
-  // A parent is older than its children: each is known before it is asked for.
+  // Parents precede their children, so each entry is computed before it is needed.
   const forks = new Int32Array(moments.length);
   for (const { parent } of moments) if (parent !== undefined) children[parent] = (children[parent] as number) + 1;
   for (const { id, parent } of moments) {

@@ -1,14 +1,14 @@
 import type { Action, Scenario } from "../world/index.ts";
 
-/** One action of a run, and after which other it was taken. Moment 0 is the start: it has neither. */
+/** One action of a run and its parent moment. Moment 0 is the start and has neither. */
 export interface Moment {
-  /** Counts up from 0: the place in the run's list of moments. */
+  /** The index in the run's list of moments. */
   readonly id: number;
   readonly parent: number | undefined;
   readonly action: Action | undefined;
 }
 
-/** All that was tried from one start: a tree of moments, and where one is in it. Plain data, never changed. */
+/** A tree of the moments explored from one start, and a cursor into it. Immutable plain data. */
 export interface Run {
   readonly scenario: Scenario;
   readonly moments: readonly Moment[];
@@ -18,11 +18,11 @@ export interface Run {
   readonly heads: readonly number[];
 }
 
-/** A way through the tree that ends at a moment without children. */
+/** A path from the root of the tree to a leaf. */
 export interface Branch {
   readonly leaf: number;
-  /** The last moment on its way that has other children too; 0 if there is none. */
+  /** The last moment on the path that has other children; 0 if there is none. */
   readonly forkedAt: number;
-  /** Whether it is the one that goes on from the cursor. */
+  /** Whether this branch continues from the cursor. */
   readonly isCurrent: boolean;
 }

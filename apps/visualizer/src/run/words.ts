@@ -1,12 +1,12 @@
 import { type Value, describeValue } from "../language/index.ts";
 import { type Message, type Operation, agreed, gistOf, questionOf, slotInWords } from "../world/index.ts";
 
-/** The most characters of a value in a label. */
+/** The maximum length of a value in a label. */
 const limit = 60;
 
-/** What people read in the diagram of a run, and about links. */
+/** The UI strings for run diagrams and links. */
 export const words = {
-  /** What a message is, without who sends it to whom. */
+  /** Describes a message without its sender and recipient. */
   message: gistOf as (message: Message) => string,
   called: ({ key, action, message }: Operation): string =>
     `calls ${action}(${describeValue(message, limit)}) on ${key}`,

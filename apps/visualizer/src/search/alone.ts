@@ -3,7 +3,9 @@ import { type Program, type Value, callFunction, copyValue, isFunctionValue, val
 import { type Operation, dataOf } from "../world/index.ts";
 import { words } from "./words.ts";
 
-/** An operation by its index in the world; or the end of the history, which only looks at what came before it. */
+/**
+ * An operation, by its index in the world, or the end-of-history marker, which only observes the preceding operations.
+ */
 export type Input =
   | { readonly kind: "operation"; readonly index: number; readonly operation: Operation }
   | { readonly kind: "end" };
@@ -12,7 +14,7 @@ export interface Output {
   readonly result: Value;
 }
 
-/** Where an operation took effect: at a moment between its call and its return. */
+/** An operation's linearization point: a moment between its call and its return. */
 export interface Placement {
   readonly index: number;
   readonly at: number;
@@ -28,11 +30,11 @@ interface Path extends Placement {
   readonly before: Path | undefined;
 }
 
-/** The machine run alone, one operation after the other, as a model for the checker. */
+/** The sequential specification of the state machine, as a model for the checker. */
 export class Alone {
   readonly #program: Program;
   #last: Path | undefined;
-  /** Why an action could not be applied to a state, the first time that it was so; it has no effect then. */
+  /** The first error from applying an action to a state. A failed action has no effect. */
   problem: string | undefined;
 
   constructor(program: Program) {
@@ -48,7 +50,7 @@ export class Alone {
     };
   }
 
-  /** The order of the history that was checked last and found to have one. */
+  /** The linearization of the last history that was found to be linearizable. */
   placements(): readonly Placement[] {
     const placements: Placement[] = [];
     for (let path = this.#last; path !== undefined; path = path.before) placements.push(path);
@@ -73,7 +75,7 @@ export class Alone {
       this.problem ??= words.undecided.noFunction(action);
       return undefined;
     }
-    // Actions are pure by contract; a copy keeps one that is not from changing what others were told.
+    // Actions must be pure. Copying prevents an impure one from changing the results of other operations.
     const ended = callFunction(this.#program, actionValue, [copyValue(value), copyValue(message)]);
     const after =
       ended.kind === "returned" ? dataOf(ended.value) : { kind: "problem" as const, message: ended.message };

@@ -1,4 +1,4 @@
-/** What the search may do, and how far it goes. */
+/** The faults that the search may inject, and its limits. */
 export interface SearchOptions {
   /** How often each general starts its program. */
   readonly runs: number;
@@ -6,13 +6,13 @@ export interface SearchOptions {
   readonly giveUps: number;
   /** How many requests are served twice. */
   readonly duplicates: number;
-  /** How often the process of a general dies and starts again, all generals together. Each may start once more then. */
+  /** The total number of general restarts. Each restart allows one more run of the program. */
   readonly restarts: number;
-  /** How often an acceptor loses its disk, all acceptors together. */
+  /** The total number of acceptor disk losses. */
   readonly wipes: number;
-  /** A general does not go on where its `counter` would get higher than this. */
+  /** A general stops when its `counter` would exceed this value. */
   readonly counterMax: number;
-  /** How many random runs go further than that. */
+  /** The number of random runs that go beyond these bounds. */
   readonly walks: number;
   /** The bounds of the search itself. */
   readonly statesMax: number;

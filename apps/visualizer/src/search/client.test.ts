@@ -5,7 +5,7 @@ import type { Progress } from "./result.ts";
 import type { SearchOrder, SearchReport } from "./protocol.ts";
 import { serve } from "./serve.ts";
 
-/** A worker that does what it is told by the test. */
+/** A worker controlled by the test. */
 class FakeWorker extends EventTarget implements SearchWorker {
   readonly orders: SearchOrder[] = [];
   isTerminated = false;

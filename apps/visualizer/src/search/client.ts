@@ -8,11 +8,11 @@ import { words } from "./words.ts";
 export interface Search {
   /** Rejected with a SearchError if the search was cancelled, or ended without a result. */
   readonly result: Promise<SearchResult>;
-  /** Ends the worker. */
+  /** Terminates the worker. */
   cancel(): void;
 }
 
-/** Why a search has no result, in words. */
+/** A search ended without a result. */
 export class SearchError extends Error {
   override readonly name = "SearchError";
 }
@@ -23,7 +23,7 @@ export interface SearchWorker extends EventTarget {
   terminate(): void;
 }
 
-/** Looks for a violation in a worker of its own. */
+/** Searches for a violation in a dedicated worker. */
 export function find(
   scenario: Scenario,
   options: Partial<SearchOptions>,
@@ -35,7 +35,7 @@ export function find(
   try {
     worker = makeWorker();
   } catch (error) {
-    // A page that may start no worker.
+    // The page is not allowed to start workers.
     reject(new SearchError(words.search.died(error instanceof Error ? error.message : String(error))));
     return { result: promise, cancel: () => undefined };
   }

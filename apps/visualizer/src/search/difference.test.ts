@@ -3,7 +3,7 @@ import { stageFor } from "../run/runs.test-support.ts";
 import { type Action, type Stage, apply, startOf, titleOf } from "../world/index.ts";
 import { firstDifference } from "./difference.ts";
 
-/** Actions from words: a general's number runs it to where it waits, a title delivers the message. */
+/** Builds actions from a script: a general's index runs it until it waits, and a title delivers that message. */
 function actionsOf(stage: Stage, script: readonly (number | string)[]): readonly Action[] {
   const actions: Action[] = [];
   let world = startOf(stage);

@@ -1,13 +1,13 @@
 import { valueKey } from "../language/index.ts";
 import { type Action, type Happening, type Message, type Stage, type World, apply, startOf } from "../world/index.ts";
 
-/** More statements than any text needs from one message to the next. */
+/** More statements than any program needs between two messages. */
 const statementsMax = 500;
 
 /**
- * The place of the first action at which another engine would have acted differently: its generals send, decide or are
- * told something else, or its acceptors write something else. Statements are not compared, for the texts differ.
- * Undefined where both do the same.
+ * The index of the first action at which another engine would have behaved differently: its generals send, decide or
+ * return something else, or its acceptors write something else. Statements are not compared, because the sources
+ * differ. Undefined if the engines behave the same.
  */
 export function firstDifference(stage: Stage, other: Stage, actions: readonly Action[]): number | undefined {
   let mine = startOf(stage);
@@ -30,7 +30,7 @@ interface Done {
   readonly seen: string;
 }
 
-/** The same general of the other engine, until something of it is seen, too. */
+/** Steps the same general in the other engine until it also has an observable effect. */
 function stepped(stage: Stage, world: World, general: number, wanted: string): Done | undefined {
   if (wanted === "") return { world, seen: "" };
   let now = world;
@@ -50,7 +50,7 @@ function done(stage: Stage, world: World, action: Action, { network }: World): D
     const wanted = network.find(({ id }) => id === action.message);
     const message = wanted && world.network.find((each) => signOf(each) === signOf(wanted))?.id;
     if (message === undefined) return undefined;
-    // Where a message stands in the list makes no difference.
+    // The order of the message list is irrelevant.
     translated = action.kind === "move" ? { kind: "move", message, before: undefined } : { ...action, message };
   }
   const applied = apply(stage, world, translated);
@@ -59,7 +59,7 @@ function done(stage: Stage, world: World, action: Action, { network }: World): D
     : { world: applied.world, seen: seenIn(applied.happenings, applied.world) };
 }
 
-/** What can be seen of happenings from outside, as a text to compare. */
+/** Serializes the externally observable effects of events for comparison. */
 function seenIn(happenings: readonly Happening[], { operations }: World): string {
   return happenings
     .flatMap((each): readonly string[] => {

@@ -1,18 +1,18 @@
 import type { Choice } from "./system/choice.ts";
 import type { SearchState, StageSystem } from "./system/system.ts";
 
-/** No walk is longer than this. */
+/** The maximum length of a random walk. */
 const choicesMax = 60;
 
-/** A run that random choices led to, with what is wrong at its end. */
+/** A random run that ends in a violation or failure. */
 export interface Found {
   readonly reason: string;
   readonly choices: readonly Choice[];
 }
 
 /**
- * Walks at random from the start again and again, until something is wrong or `isOver` says so, which is asked before
- * each walk. The same walks each time: a search that goes by distance does not get where these do.
+ * Repeats random walks from the start until one finds a problem or `isOver`, checked before each walk, returns true.
+ * The walks are deterministic, and reach depths that breadth-first search cannot.
  */
 export function dive(system: StageSystem, isOver: () => boolean): Found | undefined {
   const random = randomNumbers(1);
@@ -37,7 +37,7 @@ export function dive(system: StageSystem, isOver: () => boolean): Found | undefi
   return undefined;
 }
 
-/** Whole numbers below a bound, the same for the same seed. */
+/** A seeded generator of integers below a bound. */
 function randomNumbers(seed: number): (bound: number) => number {
   let state = seed;
   return (bound) => {

@@ -57,7 +57,7 @@ describe("the search for a violation", () => {
     expect(found.progress.walks).toBeGreaterThan(0);
     expect(verdictOf(stage, replayed(stage, found.actions)).kind).toBe("violation");
     expect(countOf(found.actions, "give-up")).toBeGreaterThan(0);
-    // Without any one of its choices it would be none.
+    // Removing any one choice removes the violation.
     expect(countOf(found.actions, "deliver")).toBeLessThan(30);
   });
 

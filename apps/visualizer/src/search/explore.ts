@@ -11,15 +11,15 @@ import { words } from "./words.ts";
 
 type None = SearchResult & { readonly kind: "none" };
 
-/** Which part of the time may be over when the smallest scope has to be searched, and the random runs are made. */
+/** The fractions of the time limit by which the smallest scope and the random runs must finish. */
 const share = { smallest: 0.4, walks: 0.6 };
-/** How much higher counters get in random runs. */
+/** The extra counter range allowed in random runs. */
 const higher = 3;
 
 /**
- * Looks for a run in which the generals were told what contradicts itself: in a small scope first, then by random runs
- * that go beyond all scopes, then in larger scopes up to what the options allow. In each scope the nearest come first,
- * so that the first one found has the fewest choices. Throws a RangeError for options that make no sense.
+ * Searches for a non-linearizable run: first in a small scope, then with random runs beyond all scopes, then in larger
+ * scopes up to the limits in the options. Each scope is searched breadth-first, so the first run found has the fewest
+ * choices. Throws a RangeError for invalid options.
  */
 export function searched(stage: Stage, given: Partial<SearchOptions>, ports: SearchPorts): SearchResult {
   const options = optionsOf(given);
@@ -43,7 +43,7 @@ export function searched(stage: Stage, given: Partial<SearchOptions>, ports: Sea
   return { ...last, finished, undecided, progress: watch.progress() };
 }
 
-/** Ever larger scopes, the last of which is what the options say. */
+/** Increasing scopes, ending with the one that the options specify. */
 function scopesOf(options: SearchOptions): readonly [SearchOptions, ...SearchOptions[]] {
   const counterMax = Math.min(options.counterMax, 2);
   const smallest = { ...options, counterMax, giveUps: 0 };
@@ -73,7 +73,7 @@ function searchedIn(stage: Stage, options: SearchOptions, watch: Watch): SearchR
   }
 }
 
-/** What random runs find until the deadline, made short. */
+/** Performs random runs until the deadline, and shrinks any run that they find. */
 function walked(stage: Stage, options: SearchOptions, watch: Watch): SearchResult | undefined {
   const system = new StageSystem(stage, { ...options, counterMax: options.counterMax + higher });
   let walks = 0;

@@ -1,7 +1,7 @@
 import type { SearchOptions } from "./bounds.ts";
 import { words } from "./words.ts";
 
-/** What is searched unless something else is asked for. */
+/** The default search options. */
 const defaultOptions: SearchOptions = {
   runs: 1,
   giveUps: 1,
@@ -15,7 +15,7 @@ const defaultOptions: SearchOptions = {
   deadlineMs: 20_000,
 };
 
-/** The options, with the defaults for what is not given. Throws a RangeError that names the first that makes no sense. */
+/** Fills in the defaults. Throws a RangeError that names the first invalid option. */
 export function optionsOf(given: Partial<SearchOptions>): SearchOptions {
   const options = { ...defaultOptions, ...given };
   for (const [name, value] of Object.entries(options)) {

@@ -6,7 +6,7 @@ import { actionsOf } from "./replay.ts";
 import type { Choice } from "./system/choice.ts";
 import { StageSystem } from "./system/system.ts";
 
-/** What the generals know and were told, where each waits or came to its end. */
+/** The generals' memory and results, if all of them are waiting or have ended. */
 function shown(generals: readonly General[]): string | undefined {
   if (generals.some(({ phase }) => phase === "ready")) return undefined;
   return generals
@@ -14,7 +14,9 @@ function shown(generals: readonly General[]): string | undefined {
     .join("\n");
 }
 
-/** What is seen when choices of the search that change a general are taken in the world, with those that led there. */
+/**
+ * The observations from replaying, in the world, each search choice that changes a general and the choices before it.
+ */
 export function seenBySearch(stage: Stage, given: Partial<SearchOptions>): ReadonlySet<string> {
   const seen = new Set<string>();
   const system = new StageSystem(stage, optionsOf(given));
@@ -42,7 +44,7 @@ export function seenBySearch(stage: Stage, given: Partial<SearchOptions>): Reado
   return seen;
 }
 
-/** What can be seen by delivering any message at any time. */
+/** The observations reachable by delivering any message at any time. */
 export function plainlySeen(stage: Stage, given: Partial<SearchOptions>): ReadonlySet<string> {
   const { giveUps, counterMax } = optionsOf(given);
   const seen = new Set<string>();
@@ -59,7 +61,7 @@ export function plainlySeen(stage: Stage, given: Partial<SearchOptions>): Readon
     if (found !== undefined) seen.add(found);
     const take = (action: Action, left = patience): void => {
       const after = settled(stage, applied(stage, world, action));
-      // A general that goes on with such a counter would be cut off; one that ended is not.
+      // A running general with this counter would be pruned, but one that has ended is not.
       const isCut = after.generals.some(
         ({ memory, phase }) => phase === "waiting" && Number(Object(memory)["counter"]) > counterMax,
       );
@@ -81,7 +83,7 @@ function applied(stage: Stage, world: World, action: Action): World {
   return after.world;
 }
 
-/** The world in which nobody has anything to do but to wait. */
+/** Steps the generals until none can do anything but wait. */
 function settled(stage: Stage, world: World): World {
   const general = world.generals.findIndex(({ phase }) => phase === "ready");
   return general < 0 ? world : settled(stage, applied(stage, world, { kind: "step", general }));

@@ -6,14 +6,14 @@ import { statementsMax } from "./system/generals.ts";
 import { verdictOf } from "./verdict.ts";
 import { words } from "./words.ts";
 
-/** The actions that choices stand for, one by one as a person would take them. Throws an Error if one is not possible. */
+/** Expands choices into the individual actions that a user would take. Throws an Error if one is not possible. */
 export function actionsOf(stage: Stage, choices: readonly Choice[]): readonly Action[] {
   const actions = possibleActionsOf(stage, choices);
   if (actions === undefined) throw new Error(words.search.notReplayed);
   return actions;
 }
 
-/** The choices without those that a violation at their end does not need; all of them if there is none. */
+/** Removes the choices that the final violation does not depend on. Keeps all if there is no violation. */
 export function shortened(stage: Stage, choices: readonly Choice[]): readonly Choice[] {
   let kept = choices;
   for (let isShorter = true; isShorter; ) {
@@ -30,8 +30,8 @@ export function shortened(stage: Stage, choices: readonly Choice[]): readonly Ch
 }
 
 /**
- * The actions without the steps that are not needed for the violation at their end, and what it is. Throws an Error if
- * there is none: then the search and the world do not agree.
+ * Removes the steps that the final violation does not depend on, and describes the violation. Throws an Error if there
+ * is none, which means that the search and the world disagree.
  */
 export function trimmed(
   stage: Stage,
@@ -55,7 +55,7 @@ function possibleActionsOf(stage: Stage, choices: readonly Choice[]): readonly A
   return choices.every((choice) => script.take(choice)) ? script.actions : undefined;
 }
 
-/** The violation at the end of actions, in words; undefined if there is none, or one of them is not possible. */
+/** Describes the violation after these actions; undefined if there is none or an action is not possible. */
 function violationOf(stage: Stage, actions: readonly Action[]): string | undefined {
   let world = startOf(stage);
   for (const action of actions) {
@@ -128,7 +128,7 @@ class Script {
     });
   }
 
-  /** Steps a general until it waits or ends; before a call of an operation it stops, unless it may make one first. */
+  /** Steps a general until it waits, ends or is about to call an operation. `mayCall` allows one call first. */
   #goOn(index: number, mayCall: boolean): true {
     let isCallLeft = mayCall;
     for (let count = 0; this.#world.generals[index]?.phase === "ready" && count < statementsMax; count++) {

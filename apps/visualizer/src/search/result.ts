@@ -1,13 +1,13 @@
 import type { Action } from "../world/index.ts";
 
-/** How far a search is in its present scope. */
+/** The progress of a search in its current scope. */
 export interface Progress {
   /** Distinct states that were found. */
   readonly states: number;
   readonly transitions: number;
-  /** Choices from the start to the states that are looked at now. */
+  /** The number of choices from the start to the states being explored. */
   readonly depth: number;
-  /** How many of the states still have to be looked at. */
+  /** The number of states still to explore. */
   readonly queue: number;
   /** Random runs that went further than the present scope. */
   readonly walks: number;
@@ -15,7 +15,7 @@ export interface Progress {
   readonly elapsedMs: number;
 }
 
-/** What a search came to. Actions are those of the world, each possible after the one before, from the start. */
+/** The result of a search. Its actions can be applied to the initial world in order. */
 export type SearchResult =
   | {
       readonly kind: "violation";
@@ -31,18 +31,18 @@ export type SearchResult =
     }
   | {
       readonly kind: "none";
-      /** `fixpoint`: every state of the scope was seen; otherwise which bound was met. */
+      /** `fixpoint` if the scope was explored exhaustively, otherwise the limit that was reached. */
       readonly ended: "fixpoint" | "states" | "depth" | "time";
-      /** What was searched last, in words. */
+      /** A description of the last scope searched. */
       readonly scope: string;
-      /** The largest scope that was searched until every state of it was seen, in words. */
+      /** A description of the largest scope that was explored exhaustively. */
       readonly finished: string | undefined;
-      /** Why some of what was told could not be judged, in words; undefined if all of it was. */
+      /** Why some histories could not be checked; undefined if all were checked. */
       readonly undecided: string | undefined;
       readonly progress: Progress;
     };
 
-/** What a search needs from outside. */
+/** The external dependencies of a search. */
 export interface SearchPorts {
   readonly nowMs: () => number;
   /** Called about five times a second. */

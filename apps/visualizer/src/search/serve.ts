@@ -4,7 +4,7 @@ import type { SearchOrder, SearchReport } from "./protocol.ts";
 import type { Progress } from "./result.ts";
 import { words } from "./words.ts";
 
-/** Does what an order says and reports it; nothing is thrown. */
+/** Executes a search request and reports the outcome. Never throws. */
 export function serve(order: SearchOrder, nowMs: () => number, report: (report: SearchReport) => void): void {
   try {
     const staged = stageOf(order.scenario);

@@ -3,33 +3,36 @@ import type { General, Operation, Stage } from "../world/index.ts";
 import { Alone, type Input, type Output, type Placement } from "./alone.ts";
 import { words } from "./words.ts";
 
-/** Whether what the generals were told could have happened one operation after the other. Numbers are indexes of operations. */
+/** Whether the generals' history is linearizable. Numbers are operation indexes. */
 export type Verdict =
-  /** Nothing was returned yet that says anything. */
+  /** No operation has returned a definite result yet. */
   | { readonly kind: "too-few" }
-  /** An order that explains everything; operations whose outcome is unknown are in it where they help. */
+  /** A valid linearization. It includes operations of unknown outcome where they are needed. */
   | { readonly kind: "linearizable"; readonly order: readonly number[] }
   | {
       readonly kind: "violation";
-      /** The operation whose end no order explains, and the one told last before it: the same where there is none. */
+      /**
+       * The operation whose result no order explains, and the one that returned last before it (or itself if there is
+       * none).
+       */
       readonly pair: readonly [number, number];
-      /** All that contradicts each other. */
+      /** All operations involved in the conflict. */
       readonly part: readonly number[];
       readonly words: string;
     }
   | { readonly kind: "undecided"; readonly words: string };
 
-/** What a verdict looks at. */
+/** The input of a verdict. */
 export interface Judged {
   readonly generals: readonly Pick<General, "name">[];
   readonly operations: readonly Operation[];
 }
 
-/** How many states of the machine one check may ask for. */
+/** The maximum number of machine states that one check may compute. */
 const statesMax = 100_000;
 
 /**
- * Checks the operations of a world against the machine run alone, key by key. What never returned, or returned
+ * Checks a world's operations against the sequential machine, key by key. An operation that never returned, or returned
  * "unknown", may have taken effect at any time after its call, or never.
  */
 export function verdictOf(stage: Stage, world: Judged): Verdict {
@@ -40,13 +43,14 @@ export function verdictOf(stage: Stage, world: Judged): Verdict {
   for (const key of new Set(operations.map((operation) => operation.key))) {
     const history = historyOf(operations, key);
     const verdict = checkHistory(alone.model(), history, { statesMax });
-    // Where an action fails it has no effect; that explains a history, but contradicts none: it may fail here only.
+    // A failed action has no effect. That can explain a history but cannot prove a violation, because it may fail only
+    // here.
     if (verdict.kind === "violation" && alone.problem === undefined) return explained(world, verdict);
     if (verdict.kind === "violation") return { kind: "undecided", words: alone.problem ?? "" };
     if (verdict.kind === "undecided") return { kind: "undecided", words: words.undecided.tooMany(verdict.reason) };
     order.push(...alone.placements());
   }
-  // Each key has an order of its own; a moment in each operation's interval puts them in one.
+  // Each key has its own order. Linearization points merge them into one.
   return { kind: "linearizable", order: order.toSorted((a, b) => a.at - b.at).map(({ index }) => index) };
 }
 
@@ -54,7 +58,7 @@ function isTold({ returned, result }: Operation): boolean {
   return returned !== undefined && result !== "unknown";
 }
 
-/** The history of one key, and behind it a question that comes after all answers: where it is put, all have their place. */
+/** The history of one key, followed by an end marker that is linearized only after all returned operations. */
 function historyOf(operations: readonly Operation[], key: string): readonly Recorded<Input, Output>[] {
   const history: Recorded<Input, Output>[] = [];
   let end = 0;
@@ -77,7 +81,7 @@ function historyOf(operations: readonly Operation[], key: string): readonly Reco
 
 function explained({ generals, operations }: Judged, { part }: Violation<unknown, Input, Output>): Verdict {
   const indexes = part.flatMap(({ input }) => (input.kind === "operation" ? [input.index] : []));
-  // The part is minimal: were any of these outcomes unknown, there would be an order. The last to be told comes first.
+  // The subset is minimal: it would be linearizable if any one outcome were unknown. The last to return comes first.
   const latest = indexes.toSorted((a, b) => (operations[b]?.returned ?? 0) - (operations[a]?.returned ?? 0));
   const [missing = 0, lost] = latest;
   const told = (index: number) => {

@@ -3,13 +3,13 @@ import type { Progress, SearchPorts } from "./result.ts";
 import type { SearchState, StageSystem } from "./system/system.ts";
 
 const progressEveryMs = 200;
-/** How many states are looked at between two looks at the clock. */
+/** The number of states explored between clock checks. */
 const clockEvery = 256;
 
-/** The time of a search is over. */
+/** The search has exceeded its time limit. */
 export class DeadlineError extends Error {}
 
-/** Counts what a search does, reports it, and ends it at its deadline. */
+/** Tracks and reports the progress of a search, and ends it at its deadline. */
 export class Watch {
   readonly #ports: SearchPorts;
   readonly #startMs: number;
@@ -26,7 +26,10 @@ export class Watch {
     this.#reportMs = this.#startMs + progressEveryMs;
   }
 
-  /** The system, counted from nothing; it throws a DeadlineError once so much time has passed since the search began. */
+  /**
+   * Resets the counts and wraps the system so that it throws a DeadlineError `deadlineMs` after the start of the
+   * search.
+   */
   watched(system: StageSystem, deadlineMs: number): System<SearchState> {
     [this.#states, this.#expanded, this.#transitions, this.#depth] = [0, 0, 0, 0];
     const { initial, key } = system;
@@ -47,24 +50,24 @@ export class Watch {
     };
   }
 
-  /** Notes how many random runs were begun. */
+  /** Records the number of random runs started. */
   walk(walks: number): void {
     this.#walks = walks;
   }
 
-  /** Notes how far from the start the search is. */
+  /** Records the current search depth. */
   descend(depth: number): void {
     this.#depth = depth;
   }
 
-  /** How far the search is. */
+  /** The current progress. */
   progress(): Progress {
     const [states, transitions, depth, walks] = [this.#states, this.#transitions, this.#depth, this.#walks];
     const elapsedMs = this.#ports.nowMs() - this.#startMs;
     return { states, transitions, depth, queue: states - this.#expanded, walks, elapsedMs };
   }
 
-  /** Whether so much time has passed since the search began. Reports on the way. */
+  /** Whether `deadlineMs` has passed since the search began. Also reports progress. */
   isOver(deadlineMs: number): boolean {
     const now = this.#ports.nowMs();
     if (now >= this.#reportMs) {

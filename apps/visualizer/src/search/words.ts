@@ -4,7 +4,7 @@ import type { SearchOptions } from "./bounds.ts";
 
 const valueLength = 80;
 
-/** What people read of the verdict and of the search. */
+/** The UI strings for the verdict and the search. */
 export const words = {
   value: (value: Value): string => describeValue(value, valueLength),
   lost: (told: Told, before: Told): string =>
@@ -53,7 +53,7 @@ function times(number: number): string {
   return number === 1 ? "once" : `${number} times`;
 }
 
-/** How many of each there are. */
+/** The numbers of generals and acceptors. */
 type Cast = Pick<Scenario, "generals" | "acceptors">;
 
 interface Told {

@@ -1,7 +1,7 @@
 import type { SearchOrder } from "./protocol.ts";
 import { serve } from "./serve.ts";
 
-// The entry of the worker in which searches run, so that the page stays alive.
+// The entry point of the search worker, which keeps the page responsive during a search.
 self.addEventListener("message", ({ data }: MessageEvent<SearchOrder>) =>
   serve(
     data,

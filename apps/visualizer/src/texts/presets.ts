@@ -9,21 +9,21 @@ import orders from "./shown/orders.ts?raw";
 import plain from "./shown/plain.ts?raw";
 import swaps from "./shown/swaps.ts?raw";
 
-/** Texts to begin with, by name: right ones, and broken ones that differ from a right one in a line. */
+/** A named example: either correct source, or broken source that differs from a correct one in a single line. */
 export interface Preset {
   readonly id: string;
   readonly title: string;
-  /** What is special about it, in a sentence or two. */
+  /** A description of one or two sentences. */
   readonly words: string;
   readonly engine: string;
-  /** The engine that it is compared with: its own text where nothing is broken. */
+  /** The correct engine to compare with; the preset's own engine if it is not broken. */
   readonly rightEngine: string;
   readonly machine: string;
   readonly generals: number;
   readonly acceptors: number;
 }
 
-/** The text with one place in it replaced. Throws an Error if the place is not there exactly once. */
+/** Replaces `from` with `to`. Throws an Error unless `from` occurs exactly once. */
 export function edited(text: string, from: string, to: string): string {
   const parts = text.split(from);
   if (parts.length !== 2) throw new Error(`the text has ${parts.length - 1} places ${JSON.stringify(from)}, not one`);

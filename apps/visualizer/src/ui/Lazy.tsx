@@ -2,13 +2,13 @@ import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { words } from "./words.ts";
 
-/** A page that is loaded when it is first shown; `load` has to stay the same function. */
+/** A page that is loaded on first display. `load` must keep its identity across renders. */
 export interface LazyProps<Props> {
   readonly load: () => Promise<(props: Props) => JSX.Element | null>;
   readonly props: Props;
 }
 
-/** Shows a page once its code is here; says so where it cannot be loaded. */
+/** Renders a page once its code has loaded, or an error message if loading fails. */
 export function Lazy<Props extends object>({ load, props }: LazyProps<Props>): JSX.Element {
   const [Loaded, setLoaded] = useState<((props: Props) => JSX.Element | null) | undefined>(undefined);
   const [problem, setProblem] = useState<string | undefined>(undefined);

@@ -8,17 +8,17 @@ import { showTheme, theme, themes } from "./theme.ts";
 import { words } from "./words.ts";
 import "./shell.css";
 
-/** What the bar offers beside the sections. */
+/** The features of the top bar besides the section links. */
 export interface ShellProps {
   readonly route: Route;
-  /** Whether the page comes from a node, whose cluster can be shown. */
+  /** Whether a node serves the page, so that the live view is available. */
   readonly hasLive: boolean;
   readonly onShare: () => void;
   readonly onHelp: () => void;
   readonly children: ComponentChildren;
 }
 
-/** The bar above everything, and the live regions below it. */
+/** The page frame: the top bar and the ARIA live regions. */
 export function Shell({ route, hasLive, onShare, onHelp, children }: ShellProps): JSX.Element {
   return (
     <>
@@ -82,7 +82,7 @@ function ThemeChoice(): JSX.Element {
   );
 }
 
-/** The keyboard sheet: a dialog made from the table that drives the keys. */
+/** The keyboard help dialog, generated from the shortcut table. */
 export function HelpSheet({
   isOpen,
   onClose,

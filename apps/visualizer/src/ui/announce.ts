@@ -1,21 +1,21 @@
 import { type Signal, signal } from "@preact/signals";
 
-/** What the live region of the page says now. */
+/** The current text of the ARIA live region. */
 export const announced: Signal<string> = signal("");
 
-/** What the small message at the foot of the page says; it goes away by itself. */
+/** The text of the toast, which disappears automatically. */
 export const toast: Signal<string> = signal("");
 
 const toastMs = 3000;
 const toastMsPerLetter = 50;
 let hides: ReturnType<typeof setTimeout> | undefined;
 
-/** Says something to those who cannot see the page. */
+/** Announces a message to screen readers. */
 export function announce(text: string): void {
   announced.value = text;
 }
 
-/** Says something to everybody, for some seconds. */
+/** Shows a message to all users for a few seconds. */
 export function tell(text: string): void {
   announced.value = text;
   toast.value = text;

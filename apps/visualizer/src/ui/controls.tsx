@@ -1,9 +1,9 @@
 import type { ComponentChildren, JSX } from "preact";
 import "./controls.css";
 
-/** A button; with a `reason` it is disabled, and says why to those who ask. */
+/** A button. If `reason` is set, the button is disabled and exposes the reason. */
 export interface ButtonProps {
-  /** What is written on it. */
+  /** The visible text. */
   readonly label: string;
   /** The accessible name, where the label alone is not unique in its region; it begins with the label. */
   readonly name?: string;
@@ -11,7 +11,7 @@ export interface ButtonProps {
   readonly kind?: "plain" | "primary" | "danger" | "quiet";
   readonly isPressed?: boolean;
   readonly title?: string;
-  /** It is what a lesson says to press next. */
+  /** Whether the lesson asks the user to press this button next. */
   readonly isHinted?: boolean;
   readonly onPress: () => void;
 }

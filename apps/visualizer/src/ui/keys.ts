@@ -3,12 +3,12 @@ import type { words } from "./words.ts";
 /** What a key does on the code page. */
 export type KeyCommand = keyof typeof words.keys;
 
-/** One row of the keyboard table: it drives the handling and the sheet that `?` opens. */
+/** A keyboard shortcut, used by both the key handler and the help dialog that `?` opens. */
 export interface KeyBinding {
   readonly command: KeyCommand;
-  /** As `keyOf` writes them; several keys may do the same. */
+  /** The bound keys, in the format of `keyOf`. */
   readonly keys: readonly string[];
-  /** As people read them. */
+  /** The key label in the help dialog. */
   readonly shown: string;
 }
 
@@ -42,7 +42,7 @@ export const keyTable: readonly KeyBinding[] = [
   { command: "help", keys: ["?"], shown: "?" },
 ];
 
-/** The part of a keyboard event that tells which key it is. */
+/** The fields of a keyboard event that identify the key. */
 export interface KeyPress {
   readonly key: string;
   readonly shiftKey: boolean;
@@ -51,21 +51,21 @@ export interface KeyPress {
   readonly metaKey: boolean;
 }
 
-/** The key as the table writes it: `Shift+` only before named keys and capitals, `Alt+` always. */
+/** Formats a key for the table. `Shift+` appears only before named keys and capitals; `Alt+` before any key. */
 export function keyOf({ key, shiftKey, altKey }: KeyPress): string {
   const isCapital = key.length === 1 && key !== key.toLowerCase();
   const shift = shiftKey && (key.length > 1 || isCapital) ? "Shift+" : "";
   return `${altKey ? "Alt+" : ""}${shift}${shift === "" && key.length === 1 ? key.toLowerCase() : key}`;
 }
 
-/** What the key does; undefined for a key without a meaning here, and for those of the browser. */
+/** The command bound to a key; undefined for unbound keys and browser shortcuts. */
 export function commandOf(press: KeyPress): KeyCommand | undefined {
   if (press.ctrlKey || press.metaKey) return undefined;
   const key = keyOf(press);
   return keyTable.find(({ keys }) => keys.includes(key))?.command;
 }
 
-/** Whether the focus is where keys write text or have a meaning of their own, so that no shortcut may fire. */
+/** Whether the focused element handles the key itself, so that no shortcut may fire. */
 export function isTaken(target: EventTarget | null, key: string): boolean {
   if (!(target instanceof Element)) return false;
   if (target.closest("input:not([type=range]):not([type=checkbox]), textarea, select, [contenteditable=true], dialog"))

@@ -1,15 +1,15 @@
 import { words } from "./words.ts";
 
-/** Characters that are no packed text, or one that is too large; the message says so of the link that they stand in. */
+/** Packed text is invalid or too large. The message refers to the link that contains it. */
 export class PackingError extends Error {
   override readonly name = "PackingError";
 }
 
-/** The most characters of a packed text, and the most bytes of what it unpacks to. */
+/** The maximum packed length in characters, and the maximum unpacked size in bytes. */
 export const packedMax = 200_000;
 export const unpackedMax = 1_000_000;
 
-/** A text as characters that may stand in a link: UTF-8, deflated, base64url. */
+/** Encodes text as a URL-safe string: UTF-8, deflate, base64url. */
 export async function packed(text: string): Promise<string> {
   const stream = new Blob([text]).stream().pipeThrough(new CompressionStream("deflate-raw"));
   const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
@@ -18,7 +18,7 @@ export async function packed(text: string): Promise<string> {
   return btoa(binary).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 }
 
-/** The text that was packed. Throws a PackingError for what was not, and for what is too large. */
+/** Decodes packed text. Throws a PackingError if it is invalid or too large. */
 export async function unpacked(text: string): Promise<string> {
   if (text.length > packedMax) throw new PackingError(words.link.tooLong(text.length));
   if (!/^[\w-]+$/.test(text)) throw new PackingError(text === "" ? words.link.empty : words.link.damaged);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type Point, labelPlace, onCircle, ringPath } from "./rings.ts";
 
-/** The numbers of a path that are places: the ends of its lines and arcs. */
+/** The end points of a path's lines and arcs. */
 function placesOf(path: string): readonly Point[] {
   return [...path.matchAll(/(?:M|L|A[\d.]+ [\d.]+ 0 0 1 )(-?[\d.]+) (-?[\d.]+)/g)].map(([, x, y]) => ({
     x: Number(x),

@@ -1,10 +1,10 @@
-/** A place in a drawing; y grows downwards. */
+/** A point in a drawing; y increases downwards. */
 export interface Point {
   readonly x: number;
   readonly y: number;
 }
 
-/** `count` places spread evenly on a circle, clockwise, the first one at its top. */
+/** `count` points spaced evenly on a circle, clockwise from the top. */
 export function onCircle(count: number, centre: Point, radius: number): readonly Point[] {
   return Array.from({ length: count }, (_, index) => {
     const angle = (2 * Math.PI * index) / count - Math.PI / 2;
@@ -13,8 +13,8 @@ export function onCircle(count: number, centre: Point, radius: number): readonly
 }
 
 /**
- * The path of an SVG element that runs around all of these places at `distance`: a circle around one, a capsule
- * around two, a rounded hull around more. Empty for none. Two sets that overlap want two distances.
+ * The SVG path that encloses the points at `distance`: a circle for one, a capsule for two, a rounded hull for more,
+ * and empty for none. Overlapping sets need different distances.
  */
 export function ringPath(places: readonly Point[], distance: number): string {
   const hull = hullOf(places);
@@ -29,7 +29,7 @@ export function ringPath(places: readonly Point[], distance: number): string {
   return `${parts.join("")}Z`;
 }
 
-/** The place on a ring where its label fits best: the middle of its highest side, `distance` above the places. */
+/** The position of a ring's label: the middle of its highest side, `distance` above the points. */
 export function labelPlace(places: readonly Point[], distance: number): Point {
   const top = places.reduce((highest, place) => (place.y < highest.y ? place : highest), places[0] ?? { x: 0, y: 0 });
   return { x: top.x, y: top.y - distance };
@@ -48,7 +48,7 @@ function shifted(from: Point, to: Point, distance: number): Side {
   return { start: { x: from.x + x, y: from.y + y }, end: { x: to.x + x, y: to.y + y } };
 }
 
-/** The corners of the convex hull, clockwise on the screen; places that are the same count once. */
+/** The corners of the convex hull, clockwise on the screen. Duplicate points count once. */
 function hullOf(places: readonly Point[]): readonly Point[] {
   const sorted = places
     .toSorted((a, b) => a.x - b.x || a.y - b.y)
@@ -57,7 +57,7 @@ function hullOf(places: readonly Point[]): readonly Point[] {
   return [...chainOf(sorted), ...chainOf(sorted.toReversed())];
 }
 
-/** One half of the hull, without its last place, which begins the other half. */
+/** One half of the hull, without its last point, which starts the other half. */
 function chainOf(sorted: readonly Point[]): readonly Point[] {
   const chain: Point[] = [];
   for (const place of sorted) {

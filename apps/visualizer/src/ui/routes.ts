@@ -1,6 +1,6 @@
-/** What the part of the address after `#` asks for. */
+/** The view that the URL hash selects. */
 export type Route =
-  /** Nothing in particular: whoever comes for the first time. */
+  /** No specific view: the landing page. */
   | { readonly kind: "start" }
   | { readonly kind: "code" }
   | { readonly kind: "run"; readonly text: string }
@@ -10,7 +10,7 @@ export type Route =
   | { readonly kind: "trace" }
   | { readonly kind: "live" };
 
-/** The route of a hash with or without `#`; what is unknown leads to code mode, and nothing to the beginning. */
+/** Parses a hash, with or without `#`. An unknown hash selects code mode, and an empty one the landing page. */
 export function routeOf(hash: string): Route {
   const [name = "", rest = ""] = splitOnce(hash.replace(/^#/, ""));
   switch (name) {
@@ -51,7 +51,7 @@ export function hashOf(route: Route): string {
   }
 }
 
-/** Writes a hash into the address without leaving the page or going anywhere. */
+/** Updates the URL hash without navigating. */
 export function showHash(hash: string): void {
   history.replaceState(null, "", hash === "#" ? location.pathname + location.search : hash);
 }

@@ -1,10 +1,13 @@
 import { tell } from "./announce.ts";
 import { words } from "./words.ts";
 
-/** Many programs cut a link that is longer than this. */
+/** Many programs truncate longer links. */
 const lettersMax = 8000;
 
-/** Copies the address with this hash, and says so and what to know of it; where copying is forbidden the bar has it. */
+/**
+ * Copies the URL with this hash to the clipboard and shows a confirmation with `note`. If copying is blocked, the URL
+ * is in the address bar.
+ */
 export async function share(hash: string, note = ""): Promise<void> {
   history.replaceState(null, "", hash);
   const { href } = location;

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 
 const css = readFileSync(new URL("./theme.css", import.meta.url), "utf8");
 
-/** What stands between the braces after a selector, a declaration a line. */
+/** The declarations of a selector's rule, one per line. */
 function declarationsOf(selector: string): readonly string[] {
   const [, rest = ""] = css.split(`${selector} {`);
   const [body = ""] = rest.split("}");

@@ -11,7 +11,7 @@ const place = "quorate-theme";
 /** The theme that is shown. */
 export const theme: Signal<Theme> = signal<Theme>("system");
 
-/** Shows a theme and remembers it, where the browser lets a page remember anything. */
+/** Applies a theme, and saves it if the browser allows storage. */
 export function showTheme(next: Theme): void {
   theme.value = next;
   if (next === "system") delete document.documentElement.dataset["theme"];
@@ -19,17 +19,17 @@ export function showTheme(next: Theme): void {
   try {
     localStorage.setItem(place, next);
   } catch {
-    // A browser that forbids storage still shows the theme, for this visit.
+    // If storage is blocked, the theme still applies to this visit.
   }
 }
 
-/** Shows the theme that was remembered. */
+/** Applies the saved theme. */
 export function recallTheme(): void {
   let stored: string | null = null;
   try {
     stored = localStorage.getItem(place);
   } catch {
-    // Nothing is remembered.
+    // Storage is unavailable, so there is no saved theme.
   }
   const known = themes.find((name) => name === stored);
   if (known !== undefined) showTheme(known);

@@ -1,4 +1,4 @@
-/** The words of the shell: bar, dialogs, keyboard sheet. */
+/** The UI strings of the shell: top bar, dialogs and keyboard help. */
 export const words = {
   name: "quorate",
   tagline: "step through Paxos",

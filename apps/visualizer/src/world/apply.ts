@@ -3,7 +3,7 @@ import { crashAcceptor, deliver, duplicate, lose, move, restartAcceptor } from "
 import { giveUp } from "./questions.ts";
 import type { Action, Applied, Stage, World } from "./types.ts";
 
-/** What a world becomes by an action. The world that is given never changes. */
+/** Applies an action and returns the new world. The input world is not modified. */
 export function apply(stage: Stage, world: World, action: Action): Applied {
   switch (action.kind) {
     case "start":
@@ -31,7 +31,7 @@ export function apply(stage: Stage, world: World, action: Action): Applied {
   }
 }
 
-/** Every action that is possible now, but for the order of the list of messages. */
+/** All currently possible actions, except reordering the message list. */
 export function choices({ generals, acceptors, network }: World): readonly Action[] {
   return [
     ...generals.flatMap(({ phase }, general): Action[] => {

@@ -7,15 +7,15 @@ export interface Chosen {
   readonly key: string;
   readonly ballot: number;
   readonly value: Value;
-  /** Those that had accepted it by then. */
+  /** The acceptors that had accepted it when it was chosen. */
   readonly names: readonly string[];
 }
 
 type Sets = readonly (readonly string[])[];
 
 /**
- * What was chosen last of each key, whoever knows of it: the engine is not asked, so that a broken one that takes less
- * for enough does not count. `happenings` are those of a run from its start on.
+ * The latest chosen value of each key, whether or not any process knows it. It is computed independently of the engine,
+ * so a broken engine with too small a quorum cannot affect it. `happenings` are all events since the start of the run.
  */
 export function chosenIn(stage: Stage, happenings: Iterable<Happening>): readonly Chosen[] {
   const chosen = new Map<string, Chosen>();
@@ -37,7 +37,7 @@ export function chosenIn(stage: Stage, happenings: Iterable<Happening>): readonl
   return [...chosen.values()];
 }
 
-/** Which acceptors decide about a ballot: all of them, unless the engine changes its members. */
+/** Tracks the acceptors that vote on each ballot: all of them, unless the engine changes membership. */
 class Members {
   readonly #all: Sets;
   readonly #sets = new Map<Value, Sets>();
@@ -48,7 +48,7 @@ class Members {
     this.hear(fieldsOf(fieldsOf(startOf(stage).generals[0]?.memory)["members"]));
   }
 
-  /** What is sent tells of which epoch a ballot is, and who the members of an epoch are. */
+  /** Learns from a sent message the epoch of a ballot and the members of an epoch. */
   hear({ epoch, sets, ballot }: Readonly<Record<string, Value>>): void {
     if (epoch === undefined) return;
     if (ballot !== undefined) this.#epochs.set(ballot, epoch);

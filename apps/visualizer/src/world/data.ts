@@ -1,11 +1,11 @@
 import { type Value, ValueError, copyValue } from "../language/index.ts";
 
-/** A copy of a value without sharing; or why it cannot be stored or sent, in words: it is not data, or too much. */
+/** A deep copy of a value, or the reason why it cannot be stored or sent: it is not plain data, or it is too large. */
 export type Data =
   | { readonly kind: "data"; readonly value: Value }
   | { readonly kind: "problem"; readonly message: string };
 
-/** Copies what a text stores or sends. */
+/** Copies a value that a program stores or sends. */
 export function dataOf(value: Value): Data {
   try {
     return { kind: "data", value: copyValue(value) };

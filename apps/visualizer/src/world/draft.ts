@@ -3,7 +3,7 @@ import { dataOf } from "./data.ts";
 import { memoryOf } from "./stage.ts";
 import type { Applied, Failure, General, Happening, Stage, World } from "./types.ts";
 
-/** What a change of one general came to, before it is put into the world. */
+/** A pending change to one general, not yet applied to the world. */
 export interface Draft {
   readonly stage: Stage;
   world: World;
@@ -12,7 +12,7 @@ export interface Draft {
   readonly happenings: Happening[];
 }
 
-/** Why a general cannot do something now. */
+/** The result for an action that is not currently possible. */
 export function impossible(why: string): Applied {
   return { kind: "impossible", why };
 }
@@ -23,19 +23,19 @@ export function draftOf(stage: Stage, world: World, index: number): Draft | unde
   return general && { stage, world, general, index, happenings: [] };
 }
 
-/** The world with what became of the general. */
+/** Applies the draft to its world. */
 export function finished({ world, general, index, happenings }: Draft): Applied {
   const generals = world.generals.with(index, general);
   return { kind: "applied", world: { ...world, generals, moment: world.moment + 1 }, happenings };
 }
 
-/** Ends a general's program: a text went wrong. */
+/** Ends a general's program with a runtime error. */
 export function fail(draft: Draft, { message, position }: Failure): void {
   const { name, proposer } = draft.general;
   const memory = dataOf(draft.general.memory);
   draft.general = {
     ...draft.general,
-    // What cannot be kept is forgotten, as by a process that ends; its id is still its own.
+    // Memory that cannot be copied is discarded, as in a crash, but the proposer id is kept.
     memory: memory.kind === "data" ? memory.value : memoryOf(draft.stage.program, proposer),
     phase: "failed",
     thread: undefined,
@@ -45,12 +45,12 @@ export function fail(draft: Draft, { message, position }: Failure): void {
   draft.happenings.push({ kind: "failed", process: name, message });
 }
 
-/** What a function of the texts is called. */
+/** The name of a program function. */
 export function nameOf(program: Program, { code }: FunctionValue): string {
   return program.functions[code]?.name ?? "a built-in function";
 }
 
-/** The live values that a thread's texts call `self` and `acceptors`. */
+/** The live values of a thread's `self` and `acceptors` globals. */
 export function globalsOf({ program }: Stage, thread: Thread): Readonly<Record<string, Value>> {
   return Object.fromEntries(["self", "acceptors"].map((name) => [name, globalOf(program, thread, name)]));
 }

@@ -6,7 +6,7 @@ import { ask } from "./questions.ts";
 import { idle } from "./stage.ts";
 import type { Applied, Stage, World } from "./types.ts";
 
-/** Begins the program of a general that runs none. */
+/** Starts the program of a general that is not running one. */
 export function startGeneral(stage: Stage, world: World, index: number): Applied {
   const draft = draftOf(stage, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);
@@ -47,7 +47,7 @@ export function stepGeneral(stage: Stage, world: World, index: number): Applied 
   return finished(draft);
 }
 
-/** Ends a program that returned: what it leaves behind, for the next one, has to be data. */
+/** Ends a program that returned. The state that it leaves for the next run must be plain data. */
 function end(draft: Draft, result: Value): void {
   const { general, index } = draft;
   const memory = dataOf(general.memory);
@@ -56,7 +56,7 @@ function end(draft: Draft, result: Value): void {
   draft.happenings.push({ kind: "ended", general: index });
 }
 
-/** The process of a general dies: its program, its memory and what it waits for are gone. */
+/** Crashes a general's process, discarding its program, memory and pending request. */
 export function crashGeneral(stage: Stage, world: World, index: number): Applied {
   const draft = draftOf(stage, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);
@@ -73,7 +73,7 @@ export function restartGeneral(stage: Stage, world: World, index: number): Appli
   if (draft === undefined) return impossible(`there is no general ${index}`);
   const { name, phase, attempts } = draft.general;
   if (phase !== "crashed") return impossible(`${name} has not crashed`);
-  // Questions go on being counted, so that an answer to the process before is never taken for one to this one.
+  // The attempt counter continues, so that a response to the old process is never mistaken for one to the new process.
   draft.general = { ...idle(stage.program, name, world.nextProposer), attempts };
   draft.world = { ...world, nextProposer: world.nextProposer + 1 };
   draft.happenings.push({ kind: "restarted", process: name });

@@ -1,7 +1,7 @@
 import { graphKey, keyOf, valueKey } from "../language/index.ts";
 import type { Acceptor, General, Message, Operation, World } from "./types.ts";
 
-// Parts of a world are shared by the worlds that follow it, so that most keys are known already.
+// Successive worlds share most of their parts, so most keys are already cached.
 const generalKeys = new WeakMap<General, string>();
 const acceptorKeys = new WeakMap<Acceptor, string>();
 const messageKeys = new WeakMap<Message, string>();
@@ -12,12 +12,15 @@ function remembered<Part extends object>(keys: WeakMap<Part, string>, part: Part
   return key;
 }
 
-/** The same for worlds that can go on in the same ways and were told the same, whatever order messages are listed in. */
+/**
+ * A key that is equal for worlds with the same possible futures and history, regardless of the order of the message
+ * list.
+ */
 export function keyOfWorld(world: World): string {
   return [
     ...world.generals.map((general) => remembered(generalKeys, general, keyOfGeneral)),
     ...world.acceptors.map((acceptor) => remembered(acceptorKeys, acceptor, keyOfAcceptor)),
-    // Which of them is listed first makes no difference to what can happen.
+    // The order of the list does not affect what can happen.
     ...world.network.map((message) => remembered(messageKeys, message, keyOfMessage)).toSorted(),
     keyOfHistory(world.operations),
   ].join("\n");
@@ -36,7 +39,7 @@ function keyOfMessage({ kind, handler, from, to, body, attempt }: Message): stri
   return `${kind} ${handler} ${from} ${to} ${attempt} ${valueKey(body)}`;
 }
 
-/** What was asked and told, and which of it came first: calls and returns in their order, without their moments. */
+/** Serializes calls and returns in their relative order, without their moments. */
 export function keyOfHistory(operations: readonly Operation[]): string {
   return operations
     .flatMap(({ general, key, actionValue, message, called, returned, result }, index) => [

@@ -5,7 +5,7 @@ import { answer } from "./questions.ts";
 import { blank } from "./stage.ts";
 import type { Acceptor, Applied, Failure, Happening, Message, Stage, World } from "./types.ts";
 
-/** Brings a message in flight to the process it goes to. An acceptor serves it at once; a dead process gets nothing. */
+/** Delivers an in-flight message. An acceptor serves it immediately, and a crashed process drops it. */
 export function deliver(stage: Stage, world: World, id: number): Applied {
   const message = world.network.find((each) => each.id === id);
   if (message === undefined) return impossible(`message ${id} is not in flight`);
@@ -54,7 +54,7 @@ function serve(stage: Stage, world: World, index: number, message: Message): App
   return applied(world, index, served, [reply], happenings);
 }
 
-/** Why a handler came to nothing: it went wrong, or what it stored or answered is no data. */
+/** Why a handler failed: it threw, or it stored or returned something other than plain data. */
 function failureOf(handler: string, ended: CallResult, written: Data, body: Data): Failure {
   if (ended.kind === "failed") return { message: ended.message, position: ended.position };
   const [what, why] =
@@ -92,14 +92,14 @@ export function slotsOf(disk: Value): Readonly<Record<string, Value>> {
   return disk as Readonly<Record<string, Value>>;
 }
 
-/** Takes a message out of the network for good. */
+/** Drops a message permanently. */
 export function lose(world: World, id: number): Applied {
   const message = world.network.find((each) => each.id === id);
   if (message === undefined) return impossible(`message ${id} is not in flight`);
   return lost({ ...world, network: world.network.filter((each) => each !== message) }, message, "chosen");
 }
 
-/** Puts a second copy of a message right behind it. */
+/** Inserts a copy of a message directly after it. */
 export function duplicate(world: World, id: number): Applied {
   const index = world.network.findIndex((each) => each.id === id);
   const message = world.network[index];
@@ -124,7 +124,7 @@ export function move(world: World, id: number, before: number | undefined): Appl
   return { kind: "applied", world: { ...world, network, moment: world.moment + 1 }, happenings: [] };
 }
 
-/** An acceptor's process dies; its disk stays. */
+/** Crashes an acceptor's process. Its disk is preserved. */
 export function crashAcceptor(world: World, index: number): Applied {
   const acceptor = world.acceptors[index];
   if (acceptor === undefined) return impossible(`there is no acceptor ${index}`);
@@ -133,7 +133,7 @@ export function crashAcceptor(world: World, index: number): Applied {
   return applied(world, index, crashed, [], [{ kind: "crashed", process: acceptor.name }]);
 }
 
-/** An acceptor's process starts again, on its disk or on an empty one. */
+/** Restarts an acceptor with its existing disk or an empty one. */
 export function restartAcceptor(world: World, index: number, disk: "kept" | "wiped"): Applied {
   const acceptor = world.acceptors[index];
   if (acceptor === undefined) return impossible(`there is no acceptor ${index}`);

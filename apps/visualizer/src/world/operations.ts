@@ -2,7 +2,7 @@ import { type Value, type Watch, copyValue, describeValue, isFunctionValue } fro
 import { type Draft, nameOf } from "./draft.ts";
 import type { Operation } from "./types.ts";
 
-/** Hears of the operations of the general while its program runs. */
+/** Records the general's operations while its program runs. */
 export function watchOf(draft: Draft): Watch {
   return {
     functionName: "execute",
@@ -33,7 +33,7 @@ function called(draft: Draft, [key, action, message]: readonly Value[]): void {
   draft.happenings.push({ kind: "called", general: index, operation: world.operations.length });
 }
 
-/** Records what an operation returned; of one that ended by an error nobody was told anything. */
+/** Records an operation's result. An operation that threw has no result. */
 function returned(draft: Draft, end: { readonly value: Value } | undefined): void {
   const { world, general, index } = draft;
   const { open } = general;

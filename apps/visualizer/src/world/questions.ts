@@ -18,7 +18,7 @@ import { watchOf } from "./operations.ts";
 import { questionOf } from "./paper.ts";
 import type { Applied, General, Message, Question, Stage, World } from "./types.ts";
 
-/** Sends a question to acceptors; the general waits from here on. */
+/** Sends a request to acceptors and makes the general wait. */
 export function ask(draft: Draft, thread: Thread, args: readonly Value[]): void {
   const { world, general, stage } = draft;
   const [names, handler, request, isQuorum] = args;
@@ -54,7 +54,7 @@ export function ask(draft: Draft, thread: Thread, args: readonly Value[]): void 
   settle(draft);
 }
 
-/** Throws a message in the text, which may catch it. */
+/** Throws a catchable error in the program. */
 function refuse(draft: Draft, thread: Thread, message: string): void {
   const result = reject(draft.stage.program, thread, message, watchOf(draft));
   if (result.kind === "failed") fail(draft, result);
@@ -85,7 +85,7 @@ function askProblem({ acceptors, program }: Stage, [names, handler, , isQuorum]:
   if (new Set(names).size < names.length) return "the acceptor names passed to `ask` must be unique";
   if (!isFunctionValue(handler))
     return "the second argument of `ask` must be the function that acceptors run, such as `promise`";
-  // Acceptors have the texts, but nothing of what the general that asks has in its variables.
+  // Acceptors share the source, but cannot access the requesting general's variables.
   if (functionValue(program, nameOf(program, handler))?.code !== handler.code)
     return "the second argument of `ask` must be a top-level function, such as `promise`";
   if (!isFunctionValue(isQuorum))
@@ -93,7 +93,7 @@ function askProblem({ acceptors, program }: Stage, [names, handler, , isQuorum]:
   return undefined;
 }
 
-/** Lets a general go on if its question is decided: by a quorum, or because there can be none any more. */
+/** Resumes a general if its request has reached a quorum or can no longer reach one. */
 function settle(draft: Draft): void {
   const { general, stage } = draft;
   const { question, thread } = general;
@@ -101,7 +101,7 @@ function settle(draft: Draft): void {
   const agreed = question.answers.filter(({ isRefusal }) => !isRefusal).map(({ from }) => from);
   const refused = question.answers.filter(({ isRefusal }) => isRefusal).map(({ from }) => from);
   const hasQuorum = (names: readonly string[]): boolean | undefined => {
-    // On a copy, with its variables: whatever it changes, the world before stays as it is.
+    // Run on a copy that includes the captured variables, so that side effects cannot modify the previous world.
     const copy = cloneThread({ ...thread, stack: [...thread.stack, question.isQuorum] });
     const isQuorum = copy.stack.at(-1) as FunctionValue;
     const ended = callFunction(stage.program, isQuorum, [[...names]], globalsOf(stage, copy));
@@ -116,7 +116,7 @@ function settle(draft: Draft): void {
   if (isPossible === false) goOn(draft, refused, "refused");
 }
 
-/** Gives a waiting general what was answered until now. */
+/** Resumes a waiting general with the responses received so far. */
 function goOn(draft: Draft, names: readonly string[], as: "quorum" | "refused" | "gave-up"): void {
   const { general, index, stage } = draft;
   const { question, thread } = general as General & { readonly question: Question; readonly thread: Thread };
@@ -141,7 +141,7 @@ function goOn(draft: Draft, names: readonly string[], as: "quorum" | "refused" |
   draft.happenings.push({ kind: "decided", general: index, handler: question.handler, names, as });
 }
 
-/** The patience of a waiting general ends: it goes on with the answers it has. */
+/** Times out a waiting general, which continues with the responses that it has. */
 export function giveUp(stage: Stage, world: World, index: number): Applied {
   const draft = draftOf(stage, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);
@@ -155,7 +155,7 @@ export function giveUp(stage: Stage, world: World, index: number): Applied {
   return finished(draft);
 }
 
-/** An answer reaches a general: it counts if it belongs to what the general asks now, once for each acceptor. */
+/** Delivers a response to a general. It counts once per acceptor, and only if it belongs to the current request. */
 export function answer(stage: Stage, world: World, index: number, message: Message): Applied {
   const draft = draftOf(stage, world, index);
   if (draft === undefined) return impossible(`there is no general ${index}`);
@@ -167,7 +167,7 @@ export function answer(stage: Stage, world: World, index: number, message: Messa
   draft.happenings.push({ kind: "delivered", message, counted });
   if (counted) {
     const { from, body } = message;
-    // In the order in which they were asked: who answered first makes no difference to the texts.
+    // Keep request order, so that the program cannot observe which acceptor responded first.
     const known = [...question.answers, { from, body, isRefusal: isRefusal(body) }];
     const answers = question.asked.flatMap((name) => known.filter((each) => each.from === name));
     draft.general = { ...draft.general, question: { ...question, answers } };
@@ -176,7 +176,7 @@ export function answer(stage: Stage, world: World, index: number, message: Messa
   return finished(draft);
 }
 
-/** Whether an acceptor's answer says no: it names the ballot that stands against the request. */
+/** Whether a response is a rejection, which names the conflicting ballot. */
 export function isRefusal(body: Value): boolean {
   return typeof body === "object" && body !== null && typeof (body as { refused?: unknown }).refused === "number";
 }

@@ -11,7 +11,7 @@ import {
 import { dataOf } from "./data.ts";
 import type { Acceptor, General, Scenario, Stage, World } from "./types.ts";
 
-/** A stage for a scenario, or what has to be mended in its texts first. */
+/** A stage for a scenario, or the errors in its source. */
 export type Staged =
   | { readonly kind: "stage"; readonly stage: Stage }
   | { readonly kind: "problems"; readonly problems: readonly Problem[] };
@@ -22,7 +22,7 @@ const generalNames = ["Lee", "Ross", "Grant"];
 export const engineSource = "engine";
 export const machineSource = "machine";
 
-/** How many of each a scenario may have. */
+/** The allowed numbers of generals and acceptors. */
 export const bounds = { generals: { least: 1, most: 3 }, acceptors: { least: 3, most: 5 } } as const;
 
 const required: readonly { readonly name: string; readonly source: string; readonly use: string }[] = [
@@ -61,7 +61,7 @@ function problemAt(source: string, message: string): Problem {
 }
 
 function namesOf({ acceptors }: Scenario): readonly string[] {
-  // Constant for the texts, too: all worlds of a stage share the list.
+  // Programs cannot modify the list either, because all worlds of a stage share it.
   return Object.freeze(Array.from({ length: acceptors }, (_, index) => `A${index}`));
 }
 
@@ -78,7 +78,7 @@ export function startOf({ scenario, program, acceptors }: Stage): World {
   };
 }
 
-/** What a process that just started has in memory: what the engine puts there, and an id of its own. */
+/** The initial memory of a process: the engine's initial values and a unique proposer id. */
 export function memoryOf(program: Program, proposer: number): Value {
   const template = constant(program, "proposer");
   const fields = typeof template === "object" && template !== null && !Array.isArray(template) ? template : {};

@@ -1,6 +1,6 @@
 import type { Position, Program, SourceLine, Thread, Value } from "../language/index.ts";
 
-/** The two texts on the page: the engine of the distributed state machine, and the machine with its generals. */
+/** The two source texts on the page: the replication engine, and the state machine with the generals' program. */
 export interface Texts {
   readonly engine: string;
   readonly machine: string;
@@ -15,7 +15,7 @@ export interface Scenario {
   readonly acceptors: number;
 }
 
-/** One thing that happens next: what the person at the page, or a search, chooses. Names are those of the world. */
+/** An action chosen by the user or by a search. Names refer to the world. */
 export type Action =
   | { readonly kind: "start" | "step" | "give-up"; readonly general: number }
   | { readonly kind: "deliver" | "lose" | "duplicate"; readonly message: number }
@@ -35,40 +35,40 @@ export interface Message {
   readonly from: string;
   readonly to: string;
   readonly body: Value;
-  /** The ballot that the request names, if it names one; an answer is about the same. */
+  /** The request's ballot, if any. A response has the ballot of its request. */
   readonly ballot: number | undefined;
-  /** The request in two words, as the paper says it: `prepare 100`, `adopt epoch 2`. */
+  /** A short description of the request in the paper's terms: `prepare 100`, `adopt epoch 2`. */
   readonly about: string;
-  /** Which question of the general it belongs to; answers to an earlier one never count for a later one. */
+  /** Identifies the general's request. Responses to an earlier request never count for a later one. */
   readonly attempt: number;
-  /** The message that it is a second delivery of. */
+  /** For a duplicate, the id of the original message. */
   readonly copyOf: number | undefined;
 }
 
-/** What went wrong in a text that ran, and where. */
+/** A runtime error and its position. */
 export interface Failure {
   readonly message: string;
   readonly position: Position | undefined;
 }
 
-/** What a general waits for. */
+/** The request that a general is waiting on. */
 export interface Question {
   readonly attempt: number;
   readonly handler: string;
   readonly asked: readonly string[];
-  /** The text's own predicate over names. */
+  /** The program's quorum predicate over acceptor names. */
   readonly isQuorum: Value;
   readonly answers: readonly { readonly from: string; readonly body: Value; readonly isRefusal: boolean }[];
 }
 
-/** Where a general is: `ready` may step, `waiting` needs messages first. */
+/** A general's state: `ready` can step, and `waiting` needs messages first. */
 export type Phase = "idle" | "ready" | "waiting" | "ended" | "failed" | "crashed";
 
 /** A general and its proposer: one process. */
 export interface General {
   readonly name: string;
   readonly phase: Phase;
-  /** The id of its proposer: another one at each start of the process. */
+  /** The proposer id, which changes at each start of the process. */
   readonly proposer: number;
   /** What the engine calls `self`. */
   readonly memory: Value;
@@ -77,9 +77,9 @@ export interface General {
   /** What the last program returned, once it ended. */
   readonly result: Value;
   readonly failure: Failure | undefined;
-  /** How many questions its process asked. */
+  /** The number of requests issued. */
   readonly attempts: number;
-  /** Its operation that did not return yet, and how deep in calls of `execute` it is. */
+  /** The pending operation, and the nesting depth of `execute` calls. */
   readonly open: { readonly operation: number; readonly depth: number } | undefined;
 }
 
@@ -91,7 +91,7 @@ export interface Acceptor {
   readonly disk: Value;
   /** Lines of the texts that its last delivery ran, in their order. */
   readonly ran: readonly SourceLine[];
-  /** Why its handler ended without an answer, if the last one did. */
+  /** The error of the last handler, if it ended without a response. */
   readonly failure: Failure | undefined;
 }
 
@@ -104,12 +104,12 @@ export interface Operation {
   readonly actionValue: Value;
   readonly message: Value;
   readonly called: number;
-  /** Undefined while it runs, and for ever if its caller died. */
+  /** Undefined while the operation runs, and permanently if its caller crashed. */
   readonly returned: number | undefined;
   readonly result: Value;
 }
 
-/** The whole state of a run at one moment; plain data, never changed. */
+/** The complete state of a run at one moment. Immutable plain data. */
 export interface World {
   readonly generals: readonly General[];
   readonly acceptors: readonly Acceptor[];
@@ -133,7 +133,7 @@ export type Happening =
       readonly general: number;
       readonly handler: string;
       readonly names: readonly string[];
-      /** A quorum agreed; or none can, or the general gave up waiting. */
+      /** Whether a quorum agreed, a quorum became impossible, or the general gave up waiting. */
       readonly as: "quorum" | "refused" | "gave-up";
     }
   | { readonly kind: "wrote"; readonly process: string; readonly key: string; readonly slot: Value }
@@ -141,12 +141,12 @@ export type Happening =
   | { readonly kind: "started" | "ended"; readonly general: number }
   | { readonly kind: "failed"; readonly process: string; readonly message: string };
 
-/** The world after an action, and what happened; or why the action is not possible now, in words. */
+/** The world after an action and its events, or the reason why the action is not currently possible. */
 export type Applied =
   | { readonly kind: "applied"; readonly world: World; readonly happenings: readonly Happening[] }
   | { readonly kind: "impossible"; readonly why: string };
 
-/** What stays the same during a run. */
+/** The immutable parts of a run. */
 export interface Stage {
   readonly scenario: Scenario;
   readonly program: Program;

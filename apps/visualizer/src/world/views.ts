@@ -13,13 +13,13 @@ export function positionOfGeneral({ program }: Stage, { failure, thread }: Gener
   return failure?.position ?? (thread && positionOf(program, thread));
 }
 
-/** What a message is, without who sends it to whom: `prepare 101`, `promise 101`, `refusal of accept 101`. */
+/** Describes a message without its sender and recipient: `prepare 101`, `promise 101`, `refusal of accept 101`. */
 export function gistOf({ kind, about, body }: Pick<Message, "kind" | "about" | "body">): string {
   if (kind === "request") return about;
   return isRefusal(body) ? `refusal of ${about}` : answerTo(about);
 }
 
-/** A message in words, unlike any other in flight but for its copies: `prepare 101 · Lee → A0`. */
+/** A message title, unique among in-flight messages except for duplicates: `prepare 101 · Lee → A0`. */
 export function titleOf(message: Message): string {
   return `${gistOf(message)} · ${message.from} → ${message.to}`;
 }

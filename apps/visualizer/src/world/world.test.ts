@@ -68,7 +68,7 @@ describe("a general", () => {
     expect(play.world.generals[0]).toMatchObject({ phase: "idle", memory: { id: 2, counter: 0, ready: {} } });
     play.start(0);
     expect(play.titles).toContain("prepare 102 · Lee → A0");
-    // What was asked by the process before is not answered to this one.
+    // The new process does not receive responses to the old process's requests.
     play.deliver("accept 100 · Lee → A0", "accepted 100 · A0 → Lee");
     expect(play.happenings.at(-1)).toMatchObject({ kind: "delivered", counted: false });
   });

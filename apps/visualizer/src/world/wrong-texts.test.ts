@@ -16,7 +16,7 @@ const machineOf = (body: string): string => `${helpers}async function general(na
 const playOf = (body: string, engine?: string): Play =>
   new Play(stageWith({ machine: machineOf(body), ...(engine === undefined ? {} : { engine }) }, 1)).start(0);
 
-/** An engine of which only `execute` is to be seen. */
+/** A minimal engine with the given `execute` function. */
 const engineOf = (execute: string): string => `const proposer = { counter: 0 };\n${execute}\n`;
 
 describe("a text that goes wrong fails with words, and no action throws:", () => {
@@ -37,7 +37,7 @@ describe("a text that goes wrong fails with words, and no action throws:", () =>
     const play = playOf(body);
     expect(play.world.generals[0]).toMatchObject({ phase: "failed" });
     expect(play.world.generals[0]?.failure?.message).toContain(message);
-    // What it left in memory does not keep it from starting again.
+    // Leftover memory does not prevent it from starting again.
     expect(play.start(0).world.generals[0]?.phase).toBe("failed");
   });
 

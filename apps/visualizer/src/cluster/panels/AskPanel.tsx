@@ -6,10 +6,10 @@ import type { PageState } from "../state.ts";
 import { throughNode } from "../wishes.ts";
 import { outcomeText, textProblem, words } from "../words.ts";
 
-/** As many operations are listed, the latest first. */
+/** The maximum number of operations listed, newest first. */
 const listedMax = 30;
 
-/** A client: what it asks through which node, and what it was told. */
+/** The client panel: sends operations through a chosen node and lists their results. */
 export function AskPanel({ state: { controller, looks } }: { readonly state: PageState }): JSX.Element | null {
   const [wish, setWish] = useState({ operation: "put" as StageOperation, key: "colour", value: "blue" });
   const view = controller.view.value;

@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { type FrameLook, letters } from "../words.ts";
 
-/** The sign of a kind of frames, as it is drawn; decoration, as the words beside it say the same. */
+/** The icon of a frame kind. It is decorative, because the adjacent text has the same information. */
 export function Badge({ look }: { readonly look: FrameLook }): JSX.Element {
   return (
     <i class={`look look-${look}`} aria-hidden="true">

@@ -6,7 +6,7 @@ import { diagramOf, rowOfStep } from "../diagram.ts";
 import type { PageState } from "../state.ts";
 import { words } from "../words.ts";
 
-/** While time runs, the diagram is drawn anew every so many steps. */
+/** The number of steps between redraws during playback. */
 const stepsBetween = 40;
 
 /** The whole run as a space-time diagram; a click goes to the step. */

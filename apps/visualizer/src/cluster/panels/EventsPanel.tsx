@@ -4,7 +4,7 @@ import { rules } from "../rules.ts";
 import type { PageState } from "../state.ts";
 import { feedText, words } from "../words.ts";
 
-/** What happened last, in words, the latest first. It is read aloud while time stands. */
+/** The recent events, newest first. Screen readers announce them while playback is paused. */
 export function EventsPanel({ state: { controller } }: { readonly state: PageState }): JSX.Element | null {
   const view = controller.view.value;
   if (view === undefined) return null;

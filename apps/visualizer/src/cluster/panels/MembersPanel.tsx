@@ -5,7 +5,7 @@ import type { PageState } from "../state.ts";
 import { aborting, adding, askedNode } from "../wishes.ts";
 import { configurationText, nodeText, phaseText, words } from "../words.ts";
 
-/** Who belongs to the cluster, what is asked of it, and how far a change has come. */
+/** Shows the members, the membership controls and the progress of a change. */
 export function MembersPanel({ state: { controller, looks } }: { readonly state: PageState }): JSX.Element | null {
   const view = controller.view.value;
   if (view === undefined) return null;

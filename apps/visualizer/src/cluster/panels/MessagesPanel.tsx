@@ -5,7 +5,7 @@ import { Badge } from "./Badge.tsx";
 import type { PageState } from "../state.ts";
 import { frameText, lookOf, messageText, words } from "../words.ts";
 
-/** As many frames are listed. */
+/** The maximum number of frames listed. */
 const listedMax = 40;
 
 /** The frames in flight: deliver, lose or duplicate each of them, in any order. */

@@ -7,7 +7,7 @@ import { WishButton } from "./WishButton.tsx";
 import { askedNode, removing, replacing } from "../wishes.ts";
 import { ballotText, configurationText, keyText, nodeText, stageWords, words } from "../words.ts";
 
-/** The selected node: what it is, what may be done to it, and what its disk holds. */
+/** Shows the selected node's status, controls and disk contents. */
 export function NodePanel({ state }: { readonly state: PageState }): JSX.Element | null {
   const { controller, looks } = state;
   const view = controller.view.value;

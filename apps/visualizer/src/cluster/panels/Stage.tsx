@@ -18,12 +18,12 @@ import type { PageState } from "../state.ts";
 import { configurationText, frameText, letters, lookOf, nodeText, stageWords, words } from "../words.ts";
 import "../stage.css";
 
-/** Rings keep so far from the middle of their nodes; the new set of a joint configuration is outside. */
+/** The distance of each ring from its nodes' centres. In a joint configuration, the new set is the outer ring. */
 const ringDistance = { only: nodeRadius + 13, old: nodeRadius + 10, new: nodeRadius + 21 } as const;
-/** As many keys are shown under a node. */
+/** The maximum number of keys shown under a node. */
 const keysMax = 8;
 
-/** The drawing of the cluster: rings around who decides, nodes, walls and frames on their way. */
+/** Draws the cluster: rings around the member sets, nodes, partitions and in-flight frames. */
 export function Stage({ state }: { readonly state: PageState }): JSX.Element | null {
   const { controller, looks } = state;
   const view = controller.view.value;
@@ -32,14 +32,14 @@ export function Stage({ state }: { readonly state: PageState }): JSX.Element | n
   if (view === undefined) return null;
   const names = view.nodes.map(({ name }) => name);
   const places = placesOf(names);
-  // Who wants no motion sees which frames are on their way, each at its place in the queue.
+  // With reduced motion, in-flight frames are drawn at fixed queue positions.
   const isStill = view.mode === "held" || matchMedia("(prefers-reduced-motion: reduce)").matches;
   const frames = placedFrames(view.frames, places, { ms: controller.drawnMs.value, isHeld: isStill });
 
   const pointerPlace = (event: PointerEvent) =>
     placeOfPointer(event, (event.currentTarget as Element).getBoundingClientRect());
   const onPointerDown = (event: PointerEvent) => {
-    // A finger scrolls the page unless it was asked to draw.
+    // Touch scrolls the page unless drawing mode is on.
     if (!looks.isDrawing.value && (event.pointerType !== "mouse" || event.target !== event.currentTarget)) return;
     if (event.button !== 0) return;
     (event.currentTarget as Element).setPointerCapture(event.pointerId);

@@ -4,7 +4,7 @@ import { type Speed, speeds } from "../controller.ts";
 import type { PageState } from "../state.ts";
 import { words } from "../words.ts";
 
-/** The clock of the page: run, step, back, the timeline, and whether frames are held. */
+/** The playback controls: run, step, back, the timeline and the switch that holds frames. */
 export function TimePanel({ state }: { readonly state: PageState }): JSX.Element | null {
   const { controller } = state;
   const shown = controller.shown.value;

@@ -5,7 +5,7 @@ import { Button, Panel } from "../../ui/controls.tsx";
 import type { PageState } from "../state.ts";
 import { words } from "../words.ts";
 
-/** Walls: drawn across the drawing, or built between two groups that are chosen by name. */
+/** Creates partitions, either by drawing a line or by selecting two groups of nodes. */
 export function WallsPanel({ state: { controller, looks } }: { readonly state: PageState }): JSX.Element | null {
   const [side, setSide] = useState<readonly string[]>([]);
   const [isOneWay, setOneWay] = useState(false);

@@ -3,7 +3,7 @@ import { Button } from "../../ui/controls.tsx";
 import type { PageState } from "../state.ts";
 import type { Wish } from "../wishes.ts";
 
-/** A button for a command that may be refused, with the reason. */
+/** A command button that shows the reason when the command is unavailable. */
 export function WishButton({
   label,
   wish,

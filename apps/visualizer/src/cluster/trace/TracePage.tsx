@@ -22,7 +22,7 @@ import "./trace.css";
 
 const fileBytesMax = 400 * 2 ** 20;
 
-/** Opens a trace file of the simulator and shows it: no byte of it leaves the browser. */
+/** Opens and displays a simulator trace file. The file never leaves the browser. */
 export function TracePage(): JSX.Element {
   const [file, setFile] = useState<TraceFile | undefined>(undefined);
   const [message, setMessage] = useState("");

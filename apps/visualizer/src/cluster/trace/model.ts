@@ -7,11 +7,11 @@ export interface Passage {
   readonly sent: number;
   /** Undefined if it never arrived. */
   readonly arrived: number | undefined;
-  /** It had arrived before. */
+  /** Whether this is a duplicate delivery. */
   readonly isCopy: boolean;
 }
 
-/** What is shown of a trace: everything, or what has to do with a node, a key, or some kinds. */
+/** Restricts the displayed events by node, key or kind. */
 export interface Filter {
   /** Empty for all. */
   readonly node: string;
@@ -40,7 +40,7 @@ const groupOf: Readonly<Record<string, KindGroup>> = {
   conflict: "clients",
 };
 
-/** The kind of everything that is not said to be of another one. */
+/** The group of all event kinds not assigned to another group. */
 const otherGroup: KindGroup = "faults";
 
 /** The process that clients and administrators share. */
@@ -53,7 +53,7 @@ export function nodesOf(events: readonly TraceRecord[]): readonly string[] {
   return [...nodes];
 }
 
-/** Finds out which arrival belongs to which frame that was sent. A frame has no name: its header and attempts are one. */
+/** Matches each arrival to its send event. Frames have no id, so the header and attempts identify them. */
 export function passagesOf(events: readonly TraceRecord[]): readonly Passage[] {
   const passages: { sent: number; arrived: number | undefined; isCopy: boolean }[] = [];
   const waiting = new Map<string, { readonly queue: number[]; next: number }>();
@@ -80,7 +80,7 @@ export function passagesOf(events: readonly TraceRecord[]): readonly Passage[] {
   return passages;
 }
 
-/** The indices of the events that a filter lets through. What was violated is always among them. */
+/** The indices of the events that match a filter. Violations always match. */
 export function filtered(events: readonly TraceRecord[], { node, key, kinds }: Filter): readonly number[] {
   const kept: number[] = [];
   for (const [index, event] of events.entries()) {
@@ -118,7 +118,7 @@ export function traceDiagram(
     if (fromAt === undefined) return [];
     const { where, detail, data } = events[passage.sent] as TraceRecord;
     const toAt = passage.arrived === undefined ? undefined : rows.get(passage.arrived);
-    // An arrival that the filter hides is none of the diagram's.
+    // An arrival that the filter hides is left out of the diagram.
     if (passage.arrived !== undefined && toAt === undefined) return [];
     const to = addressee(data);
     const state = toAt === undefined ? "lost" : passage.isCopy ? "duplicate" : "delivered";
@@ -127,7 +127,7 @@ export function traceDiagram(
   return { processes, marks, arrows };
 }
 
-/** A ballot in short, of a process that only its id tells. */
+/** An abbreviated ballot, whose proposer is known only by id. */
 export interface TraceBallot {
   readonly epoch: number;
   readonly counter: number;
@@ -140,7 +140,7 @@ export interface TraceRegister {
   readonly accepted: TraceBallot | undefined;
 }
 
-/** What a trace tells of a node as of one of its events. */
+/** The state of a node at one event of a trace. */
 export interface TraceNode {
   readonly name: string;
   readonly isUp: boolean;
@@ -201,7 +201,9 @@ function registersOf(data: unknown): readonly TraceRegister[] {
   return Array.isArray(registers) ? (registers as readonly TraceRegister[]) : [];
 }
 
-/** Where an event is drawn: at its node, with the clients, or, for what broke, at the node of the event before. */
+/**
+ * The process at which an event is drawn: its node, the clients or, for a violation, the node of the previous event.
+ */
 function processOf(events: readonly TraceRecord[], index: number, nodes: ReadonlySet<string>): string {
   const { kind, where } = events[index] as TraceRecord;
   if (nodes.has(where)) return where;
@@ -231,7 +233,7 @@ interface FrameData {
 function nameOf(data: unknown): string {
   const { from, to, epoch, durable, address, seen = [], messages = [] } = (data ?? {}) as FrameData;
   const parts = messages.map(({ kind, attempt, process, body }) => {
-    // One question may have many answers of a kind, each of which goes on after another one.
+    // One request can have several responses of the same kind, each continuing from a different one.
     return `${kind} ${attempt} ${process} ${body?.kind} ${body?.number} ${body?.after}`;
   });
   const sightings = seen.map((sighting) => `${sighting.process} ${sighting.durable}`);

@@ -7,7 +7,7 @@ export interface TraceRecord {
   readonly data?: unknown;
 }
 
-/** A trace file: a run of the simulator, and what it broke. */
+/** A trace file: a simulator run and its violation. */
 export interface TraceFile {
   readonly seed: number;
   readonly hash: string;
@@ -23,7 +23,7 @@ export interface TraceViolation {
   readonly detail: string;
 }
 
-/** Takes the text of a trace file. Throws a TypeError that says what is wrong with it, and what to do. */
+/** Parses a trace file. Throws a TypeError that describes the problem and how to fix it. */
 export function readTrace(text: string): TraceFile {
   let value: unknown;
   try {
@@ -62,7 +62,7 @@ function isRecord(event: unknown): boolean {
   return kind !== "durable" || (isObject(data) && isMaybe(data["registers"], isListOf(isRegister)));
 }
 
-/** What pictures take from a frame; the rest is only shown as it stands. */
+/** Validates the frame fields that the diagrams use. Other fields are only displayed verbatim. */
 function isFrame(data: unknown): boolean {
   if (!isObject(data)) return false;
   const { address, from, seen, messages } = data;

@@ -1,6 +1,6 @@
 import type { KindGroup, TraceBallot } from "./model.ts";
 
-/** The words of the trace page. */
+/** The UI strings of the trace page. */
 export const words = {
   title: "Trace",
   intro:
@@ -41,7 +41,7 @@ export const words = {
   noRegisters: "The trace shows no registers on this node's disk.",
 } as const;
 
-/** A ballot in short; nothing for zero. */
+/** Abbreviates a ballot. The zero ballot is not shown. */
 export function ballotText(ballot: TraceBallot | undefined): string {
   if (ballot === undefined || ballot.counter === 0) return "–";
   return `${ballot.epoch}.${ballot.counter} ${ballot.proposer.slice(0, 4)}`;

@@ -4,7 +4,7 @@ import type { Question } from "../../lessons/index.ts";
 import { Button } from "../../ui/controls.tsx";
 import { words } from "../words.ts";
 
-/** Questions about what was learned, one after the other; a wrong answer is explained, and may be given up for another. */
+/** A quiz, one question at a time. A wrong answer is explained, and the user can try again. */
 export function Questions({ questions }: { readonly questions: readonly Question[] }): JSX.Element {
   const [given, setGiven] = useState<readonly (number | undefined)[]>([]);
   const open = questions.findIndex(({ answers }, index) => answers[given[index] ?? -1]?.isRight !== true);

@@ -52,7 +52,7 @@ function Card({ page, index }: { readonly page: Page; readonly index: number }):
   );
 }
 
-/** The buttons of a general; the first ones are those that are used most. */
+/** A general's buttons, the most used first. */
 function CardButtons({ page, index }: { readonly page: Page; readonly index: number }): JSX.Element {
   const { commands, player } = page;
   const general = page.session.world.value.generals[index];
@@ -123,7 +123,7 @@ function CardButtons({ page, index }: { readonly page: Page; readonly index: num
   );
 }
 
-/** What can be done next stands out. */
+/** Highlights the buttons that are enabled. */
 function kindOf(reason: string | undefined): "primary" | "plain" {
   return reason === undefined ? "primary" : "plain";
 }

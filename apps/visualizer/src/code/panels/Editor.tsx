@@ -10,20 +10,20 @@ import type { Problem } from "../../language/index.ts";
 import { colours } from "./highlight.ts";
 import { type LineMarks, lineMarks, showMarks } from "./line-marks.ts";
 
-/** One of the two texts, with its marks; `onEdit` hears of what is typed, not of texts that are given. */
+/** One source text and its marks. `onEdit` is called for user edits, not for changes of the `text` prop. */
 export interface EditorProps {
   readonly label: string;
   readonly text: string;
   readonly marks: LineMarks;
   readonly problems: readonly Problem[];
-  /** The line that shall be seen. */
+  /** The line to scroll into view. */
   readonly follow: number | undefined;
   readonly onEdit: (text: string) => void;
-  /** The text as it is now: keys may be pressed faster than `text` is drawn. */
+  /** Returns the latest text, because typing can be ahead of the rendered `text` prop. */
   readonly now: () => string;
 }
 
-/** A CodeMirror editor that shows what it is given and tells what is typed. */
+/** A controlled CodeMirror editor. */
 export function Editor({ label, text, marks, problems, follow, onEdit, now }: EditorProps): JSX.Element {
   const place = useRef<HTMLDivElement>(null);
   const view = useRef<EditorView | undefined>(undefined);
@@ -53,7 +53,7 @@ export function Editor({ label, text, marks, problems, follow, onEdit, now }: Ed
   return <div ref={place} class="editor" />;
 }
 
-/** The line after the last line break would be shown as an empty one. */
+/** Removes the trailing newline, which would be shown as an empty line. */
 function shown(text: string): string {
   return text.replace(/\n$/, "");
 }
@@ -102,7 +102,7 @@ function showProblems(view: EditorView | undefined, problems: readonly Problem[]
   view.dispatch(setDiagnostics(view.state, diagnostics));
 }
 
-/** Scrolls the column of the texts, never the page, so that the line is seen: with the whole text where it fits. */
+/** Scrolls the editor column, never the page, to reveal a line, or the whole text if it fits. */
 function showLine(view: EditorView | undefined, line: number | undefined): void {
   const column = view?.dom.closest(".code-column");
   const panel = view?.dom.closest(".panel");
@@ -118,7 +118,7 @@ function showLine(view: EditorView | undefined, line: number | undefined): void 
   scrollTo(column, top - margin, top + block.height + margin);
 }
 
-/** Scrolls no more than needed for a part, given by its place in the frame, to be seen. */
+/** Scrolls the minimum distance that reveals a vertical range of the frame. */
 function scrollTo(frame: HTMLElement, top: number, bottom: number): void {
   if (top < 0) frame.scrollTop += top;
   else if (bottom > frame.clientHeight) frame.scrollTop += bottom - frame.clientHeight;

@@ -35,8 +35,7 @@ export function SpaceTimePanel({ page }: { readonly page: Page }): JSX.Element {
 }
 
 /**
- * The diagram with marks at the returns of the two operations that contradict each other, and where a right engine would
- * have acted differently.
+ * Adds marks at the returns of the two conflicting operations, and where a correct engine would have acted differently.
  */
 function withMarks(
   { diagram, rows }: RunDiagram,
@@ -60,10 +59,10 @@ function withMarks(
   return { ...diagram, marks: [...diagram.marks, ...marks].toSorted((a, b) => a.at - b.at) };
 }
 
-/** How many sentences of what happened are listed. */
+/** The maximum number of events listed. */
 const sentencesMax = 60;
 
-/** What happened until now in sentences, the newest first. */
+/** Lists the events up to the cursor, newest first. */
 export function Feed({ page }: { readonly page: Page }): JSX.Element {
   const { session } = page;
   const { run, film } = session.loaded.value;

@@ -6,7 +6,7 @@ import { operationTitle } from "../describe.ts";
 import type { Page } from "../page.ts";
 import { words } from "../words.ts";
 
-/** Whether the generals were told the truth, and the search for a run in which they are not. */
+/** Shows the linearizability verdict and the search for a violation. */
 export function Judgement({ page }: { readonly page: Page }): JSX.Element {
   const verdict = page.verdict.value;
   const hunting = page.hunt.state.value;
@@ -84,7 +84,7 @@ function badgeOf(verdict: Verdict): string {
   }
 }
 
-/** Who asked for what, and was told what; the two that contradict each other are marked. */
+/** Lists the operations and their results, and marks the two that conflict. */
 export function Operations({ page }: { readonly page: Page }): JSX.Element {
   const { operations, generals } = page.session.world.value;
   const verdict = page.verdict.value;

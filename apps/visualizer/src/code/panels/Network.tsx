@@ -15,7 +15,7 @@ export function Network({ page }: { readonly page: Page }): JSX.Element {
   const hint = page.course.hint.value;
   const pressed = useRef<number | undefined>(undefined);
   useEffect(() => {
-    // The list stays where it is under a mouse button that is down: released elsewhere, it would press nothing.
+    // Do not scroll while a mouse button is down: the release would land on another element and lose the click.
     if (selected === undefined || selected !== pressed.current) showRow(list.current);
     pressed.current = undefined;
   }, [selected]);
@@ -43,7 +43,7 @@ export function Network({ page }: { readonly page: Page }): JSX.Element {
   );
 }
 
-/** Scrolls the list, never the page, so that the message is seen that a lesson speaks of, or else the selected one. */
+/** Scrolls the list, never the page, to the message that the lesson refers to, or else to the selected one. */
 function showRow(list: HTMLElement | null): void {
   const row = list?.querySelector(".message:has(.is-hinted)") ?? list?.querySelector("[aria-current]");
   if (list === null || !(row instanceof HTMLElement)) return;
@@ -138,7 +138,7 @@ function Row({ page, message, place, drag, onDown }: RowProps): JSX.Element {
   );
 }
 
-/** The general whose colour a message has: the owner of its ballot, or who asked. */
+/** The general that determines a message's colour: the owner of its ballot, or the requester. */
 export function ownerOfMessage(message: Message, world: World, owners: readonly number[]): number | undefined {
   const ballot = message.kind === "request" ? message.ballot : undefined;
   const owner = ballot === undefined ? undefined : ownerOf(ballot, owners);
@@ -148,7 +148,7 @@ export function ownerOfMessage(message: Message, world: World, owners: readonly 
   return index < 0 ? undefined : index;
 }
 
-/** Whether nobody waits for what it brings: it belongs to a question that is over. */
+/** Whether a message belongs to a request that has already completed. */
 export function isLate({ kind, to, from, attempt }: Message, { generals }: World): boolean {
   const asker = generals.find(({ name }) => name === (kind === "answer" ? to : from));
   return asker?.question?.attempt !== attempt;
@@ -159,7 +159,7 @@ interface Drag {
   readonly start: (message: number) => (event: PointerEvent) => void;
 }
 
-/** Dragging by a row's grip, with a mouse or a finger; the place under the pointer is where it goes. */
+/** Reorders rows by dragging their handle with a mouse or by touch. The row moves to the position under the pointer. */
 function useDrag(
   list: { readonly current: HTMLElement | null },
   onDrop: (message: number, place: number) => void,

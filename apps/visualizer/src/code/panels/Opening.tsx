@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { words } from "../words.ts";
 
-/** What somebody sees who comes for the first time: the question, and one way to its answer. */
+/** The landing view: an introductory question and a way to explore its answer. */
 export function Opening(): JSX.Element {
   const { question, words: story, begin, beginTitle, code, lessons } = words.opening;
   return (
@@ -24,7 +24,7 @@ export function Opening(): JSX.Element {
 const generals = [22, 78];
 const disks = [10, 50, 90];
 
-/** Two generals, three disks, and the ways between them. */
+/** Two generals, three disks and the links between them. */
 function OpeningDrawing(): JSX.Element {
   return (
     <svg viewBox="0 0 220 100" class="opening-drawing" aria-hidden="true">

@@ -19,14 +19,16 @@ import {
 import { acceptorViews, letterOf } from "./views.ts";
 import { words } from "../words.ts";
 
-/** How many moments back the drawing looks for the last quorum of a general. */
+/** The maximum number of moments searched backwards for a general's last quorum. */
 const recentMax = 300;
-/** Where the words beside the acceptors begin. */
+/** The x coordinate of the text beside the acceptors. */
 const slotX = 318;
 const ringGaps = [22, 25.5, 29];
 const setGaps = [33, 38];
 
-/** The picture: generals left, acceptors right, messages on their ways, rings around those that agree. */
+/**
+ * Draws generals on the left, acceptors on the right, in-flight messages, and rings around the acceptors that agree.
+ */
 export function StageView({ page }: { readonly page: Page }): JSX.Element {
   const { session } = page;
   const world = session.world.value;
@@ -133,7 +135,7 @@ function MemberRing(
   const around = placesOfNames(world, places, set);
   const gap = setGaps[index] ?? 38;
   const label = isJoint ? (words.sets[index] ?? "") : words.members;
-  // Both rings begin at the same acceptors as a rule: the label of one stands above both, of the other below.
+  // Both rings usually start at the same acceptors, so one label goes above them and the other below.
   const lowest = around.reduce((low, place) => (place.y > low.y ? place : low), around[0] ?? { x: 0, y: 0 });
   const at =
     index === 0
@@ -235,7 +237,7 @@ function SlotLine({ label, cell, page, dy }: SlotLineProps): JSX.Element {
   );
 }
 
-/** Drawn below all messages: the way that one has behind it. */
+/** The path that a message has travelled, drawn beneath all messages. */
 function MessageWay({ page, placed }: { readonly page: Page; readonly placed: PlacedMessage }): JSX.Element {
   const { message, from, at } = placed;
   return <line class={dotClass(page, message)} x1={from.x} y1={from.y} x2={at.x} y2={at.y} />;

@@ -31,7 +31,7 @@ export function Acceptors({ page }: { readonly page: Page }): JSX.Element {
   );
 }
 
-/** What the highest ballot on the disks is made of: the others are made alike. */
+/** Explains the components of the highest stored ballot, as an example for the others. */
 function BallotNote({ page }: { readonly page: Page }): JSX.Element | null {
   const { world, before, owners } = page.session;
   const ballots = acceptorViews(world.value, before.value).flatMap(({ slots }) =>
@@ -175,7 +175,7 @@ function RestartRow({ page, view, index }: AcceptorProps): JSX.Element {
   );
 }
 
-/** The memories of the proposers, which a crash takes away. */
+/** The proposers' in-memory state, which a crash erases. */
 export function Proposers({ page }: { readonly page: Page }): JSX.Element {
   const { world, before } = page.session;
   return (

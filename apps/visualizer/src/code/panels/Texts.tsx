@@ -9,10 +9,10 @@ import { type Page, presetOfTexts } from "../page.ts";
 import { differenceOf, lineMarksOf } from "./views.ts";
 import { words } from "../words.ts";
 
-/** How long after the last key the texts are compiled. */
+/** The delay between the last keystroke and compilation. */
 const settleMs = 350;
 
-/** Both texts: what is shown is what runs. */
+/** The editors for both source texts. The displayed code is the code that runs. */
 export function Texts({ page }: { readonly page: Page }): JSX.Element {
   return (
     <div class="code-column" data-tab="code">
@@ -38,7 +38,7 @@ function Text({ page, text: which }: { readonly page: Page; readonly text: keyof
   const isOwn = draft === session.run.value.scenario.texts[which];
   const marks = useMemo(
     () => ({
-      // Lines of the run's text mean nothing in a text that is being changed.
+      // Line numbers of the running source do not apply to edited source.
       ...(isOwn ? lineMarksOf(stage, world, before, source, selected) : { stands: [], ran: [] }),
       ...differing,
       problems: problems.map(({ position }) => position.line),
@@ -116,7 +116,7 @@ function Problems({ problems }: { readonly problems: readonly Problem[] }): JSX.
   );
 }
 
-/** The texts that an edited or broken one is compared with: those of the preset that it comes from. */
+/** The baseline for edited or broken source, taken from its preset. */
 function rightTexts(page: Page): BothTexts {
   const preset = page.preset.value;
   return { engine: preset.rightEngine, machine: preset.machine };
@@ -132,7 +132,7 @@ function edit(page: Page, which: keyof BothTexts, text: string): void {
   settles = setTimeout(() => session.takeDrafts(), settleMs);
 }
 
-/** What the run starts from: texts, generals, acceptors. */
+/** The scenario settings: source, generals and acceptors. */
 export function Setup({ page }: { readonly page: Page }): JSX.Element {
   const { session } = page;
   const { scenario } = session.run.value;

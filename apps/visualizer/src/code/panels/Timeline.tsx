@@ -7,7 +7,7 @@ import { seedMax, seedOf } from "../drive.ts";
 import { speeds } from "../player.ts";
 import { words } from "../words.ts";
 
-/** Moving through the run, and letting it go on by itself. */
+/** The navigation and playback controls. */
 export function Timeline({ page }: { readonly page: Page }): JSX.Element {
   return (
     <section class="timeline" aria-label={words.timeline} data-tab="time">

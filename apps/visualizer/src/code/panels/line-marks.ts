@@ -1,7 +1,7 @@
 import { type EditorState, type Extension, RangeSetBuilder, StateEffect, StateField } from "@codemirror/state";
 import { Decoration, type DecorationSet, EditorView, GutterMarker, gutter } from "@codemirror/view";
 
-/** A general that stands at a statement: where it begins. */
+/** A general and the start position of its current statement. */
 export interface Stand {
   readonly line: number;
   readonly column: number;
@@ -15,9 +15,9 @@ export interface LineMarks {
   readonly stands: readonly Stand[];
   /** Lines that an acceptor ran at the last delivery. */
   readonly ran: readonly number[];
-  /** Lines that differ from the right text. */
+  /** Lines that differ from the correct source. */
   readonly changed: readonly number[];
-  /** Lines before which some of the right text are missing. */
+  /** Lines before which lines of the correct source are missing. */
   readonly gaps: readonly number[];
   readonly problems: readonly number[];
 }
@@ -25,7 +25,7 @@ export interface LineMarks {
 /** Nothing is marked. */
 const noMarks: LineMarks = { stands: [], ran: [], changed: [], gaps: [], problems: [] };
 
-/** Shows other marks. */
+/** Replaces the marks. */
 export const showMarks = StateEffect.define<LineMarks>();
 
 const marksField = StateField.define<LineMarks>({
@@ -54,7 +54,7 @@ function decorationsOf({ doc }: EditorState, marks: LineMarks): DecorationSet {
   for (const line of [...classes.keys()].toSorted((a, b) => a - b)) {
     const { from, to } = doc.line(line);
     builder.add(from, from, Decoration.line({ class: classes.get(line)?.join(" ") ?? "" }));
-    // A line may hold several statements: what is underlined is left of it.
+    // A line can contain several statements. The underline covers the part that has not run yet.
     const stand = standShown(marks, line);
     const begins = stand === undefined ? to : from + stand.column - 1;
     if (stand !== undefined && begins < to) {
@@ -64,7 +64,7 @@ function decorationsOf({ doc }: EditorState, marks: LineMarks): DecorationSet {
   return builder.finish();
 }
 
-/** A line has one colour: that of the selected general if it stands there. */
+/** A line has only one colour, and the selected general takes precedence. */
 function standShown({ stands }: LineMarks, line: number): Stand | undefined {
   const here = stands.filter((stand) => stand.line === line);
   return here.find(({ isSelected }) => isSelected) ?? here[0];
@@ -102,7 +102,7 @@ function badge(text: string, name: string): HTMLElement {
   return element;
 }
 
-/** Lines in the colours of the generals that stand there, with their letters in a gutter of its own. */
+/** Highlights each general's current line in its colour, and shows its letter in a separate gutter. */
 export const lineMarks: Extension = [
   marksField,
   gutter({

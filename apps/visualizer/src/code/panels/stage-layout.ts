@@ -4,10 +4,10 @@ import type { Happening, Message, World } from "../../world/index.ts";
 import { isRefusal } from "../describe.ts";
 import { words } from "../words.ts";
 
-/** The width of the drawing, in its own units. */
+/** The width of the drawing, in view box units. */
 export const stageWidth = 440;
 
-/** Where the processes are, and how high the drawing is. */
+/** The process positions and the height of the drawing. */
 export interface Places {
   readonly height: number;
   readonly generals: readonly Point[];
@@ -33,17 +33,17 @@ export function placesOf(generals: number, acceptors: number, hasRings = false):
   };
 }
 
-/** A message with its place on the way. */
+/** A message and its position on its path. */
 export interface PlacedMessage {
   readonly message: Message;
   readonly from: Point;
   readonly at: Point;
-  /** What stands on it, and half of how wide that is. */
+  /** The label and half of its width. */
   readonly label: string;
   readonly half: number;
 }
 
-/** How far on the way from the general messages are drawn: as near to these places as others leave room. */
+/** The preferred positions of messages, as fractions of the path from the general. Messages shift to avoid overlaps. */
 const requestShare = 0.42;
 const answerShare = 0.7;
 const shares: readonly number[] = Array.from({ length: 29 }, (_, index) => 0.14 + 0.025 * index);
@@ -106,7 +106,7 @@ function between(from: Point, to: Point, share: number): Point {
   return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
 }
 
-/** The acceptors that agreed with a general's question: until now, or with its last one. */
+/** The acceptors that have agreed to a general's current or most recent request. */
 export interface Agreement {
   readonly general: number;
   readonly handler: string;
@@ -114,7 +114,7 @@ export interface Agreement {
   readonly isQuorum: boolean;
 }
 
-/** Who agrees with whom; `recent` are the happenings before, the newest first. */
+/** Computes which acceptors agree with each general. `recent` holds the preceding events, newest first. */
 export function agreementsOf(world: World, recent: Iterable<readonly Happening[]>): readonly Agreement[] {
   const found = new Map<number, Agreement | undefined>();
   for (const [general, { question, phase }] of world.generals.entries()) {
@@ -135,7 +135,7 @@ export function agreementsOf(world: World, recent: Iterable<readonly Happening[]
   return [...found.values()].filter((each) => each !== undefined && each.names.length > 0) as readonly Agreement[];
 }
 
-/** The sets of acceptors that a general's engine keeps as its members: one, two while they change, none if it has no such thing. */
+/** The member sets in a general's engine: normally one, two during a change, none if the engine has no membership. */
 export function memberSets(memory: Value): readonly (readonly string[])[] {
   const sets = fieldsOf(fieldsOf(memory)["members"])["sets"];
   return Array.isArray(sets) && sets.every((set) => Array.isArray(set)) ? (sets as readonly (readonly string[])[]) : [];

@@ -9,11 +9,11 @@ import {
 } from "../../world/index.ts";
 import type { LineMarks, Stand } from "./line-marks.ts";
 
-/** One cell of a table: what it says, and whether the last moment changed it. */
+/** A table cell: its text, and whether the last moment changed it. */
 export interface Cell {
   readonly text: string;
   readonly isChanged: boolean;
-  /** The ballot it is, if it is one. */
+  /** Set if the cell shows a ballot. */
   readonly ballot?: number | undefined;
 }
 
@@ -36,7 +36,7 @@ export interface AcceptorView {
   readonly slots: readonly SlotRow[];
 }
 
-/** What a cell says that holds nothing. */
+/** The placeholder for an empty cell. */
 export const noValue = "–";
 
 /** The acceptors' disks, with what the last moment changed. */
@@ -78,7 +78,7 @@ export interface ProposerView {
   readonly fields: readonly NamedCell[];
 }
 
-/** The memories of the proposers. */
+/** The in-memory state of the proposers. */
 export function proposerViews(world: World, before: World): readonly ProposerView[] {
   return world.generals.map((general, index) => ({
     name: general.name,
@@ -114,7 +114,7 @@ export function watchOf(stage: Stage, general: General, before: General | undefi
   const frames = framesOfGeneral(stage, general);
   const old = before === undefined ? [] : framesOfGeneral(stage, before);
   return frames.map(({ functionName, position, variables }, index) => {
-    // Frames are compared from the outermost one, which stays while inner ones come and go.
+    // Compare frames from the outermost one, which is stable while inner frames are pushed and popped.
     const match = old[old.length - (frames.length - index)];
     const known = match?.functionName === functionName ? Object.fromEntries(match.variables) : undefined;
     return { functionName, place: position, variables: namedCells(variables, known) };
@@ -126,7 +126,7 @@ export function letterOf(name: string): string {
   return name.slice(0, 1).toUpperCase();
 }
 
-/** The marks of one text: who stands where, and what an acceptor ran last. */
+/** The marks of one source text: each general's position and the lines that an acceptor ran last. */
 export function lineMarksOf(
   stage: Stage,
   world: World,
@@ -145,15 +145,15 @@ export function lineMarksOf(
   return { stands, ran: [...new Set(ran.map(({ line }) => line))] };
 }
 
-/** How a text differs from the right one. Lines count from 1. */
+/** The differences from the correct source. Lines count from 1. */
 export interface Difference {
-  /** Lines that the right text does not have. */
+  /** Lines that are not in the correct source. */
   readonly changed: readonly number[];
-  /** Lines before which some of the right text are missing, where nothing stands in their place. */
+  /** Lines before which lines of the correct source were deleted without replacement. */
   readonly gaps: readonly number[];
 }
 
-/** How a text differs from the right one, by the longest common sequence of lines. */
+/** Diffs a text against the correct source, using the longest common subsequence of lines. */
 export function differenceOf(text: string, right: string): Difference {
   const [a, b] = [text.split("\n"), right.split("\n")];
   const lengths = commonLengths(a, b);
@@ -171,7 +171,7 @@ export function differenceOf(text: string, right: string): Difference {
   return { changed, gaps: [...new Set(gaps)].filter((line) => !isReplaced(line)) };
 }
 
-/** For each pair of places the length of the longest common sequence of what follows. */
+/** For each pair of indices, the length of the longest common subsequence of the two suffixes. */
 function commonLengths(a: readonly string[], b: readonly string[]): readonly Uint16Array[] {
   const lengths = Array.from({ length: a.length + 1 }, () => new Uint16Array(b.length + 1));
   for (let i = a.length - 1; i >= 0; i--) {

@@ -5,7 +5,7 @@ import type { FunctionCode, Handler, HostNames, Problem, Value, VariableRange } 
 import { words } from "../words.ts";
 import { type Node, containsFunction, positionOfNode } from "./syntax.ts";
 
-/** A scope as it will exist at run time: which slots of it are taken now, and how many it needs at most. */
+/** The layout of a runtime scope: the slots currently allocated and the maximum needed. */
 export interface SlotScope {
   readonly up: SlotScope | null;
   readonly level: number;
@@ -13,18 +13,18 @@ export interface SlotScope {
   most: number;
 }
 
-/** A variable in reach: the slot it has, and whether its function may assign it. */
+/** A variable in scope: its slot, and whether its function may assign it. */
 export interface Local {
   readonly name: string;
   readonly scope: SlotScope;
   readonly slot: number;
   readonly constant: boolean;
-  /** What the variable is, where messages depend on it. */
+  /** Used to choose the wording of error messages. */
   readonly isFunction: boolean;
   readonly from: number;
 }
 
-/** The names between two braces. `later` holds those whose declaration is still to come. */
+/** The names of a block. `later` holds those that are not declared yet. */
 export interface Block {
   readonly up: Block | null;
   readonly builder: Builder;
@@ -32,12 +32,12 @@ export interface Block {
   readonly later: Set<string>;
 }
 
-/** What `break`, `continue` and `return` leave on their way: loops, switches, and `try` parts with their handlers. */
+/** A construct that `break`, `continue` or `return` can exit: a loop, a switch, or a `try` with its handlers. */
 export type Exit =
   | { readonly kind: "loop" | "switch"; readonly breaks: number[]; readonly continues: number[] }
   | { readonly kind: "guard"; readonly guard: Guard };
 
-/** The region of a `try` that a handler covers, in pieces, and its `finally` part where it has one. */
+/** The instruction ranges that a `try` handler covers, and its `finally` block, if any. */
 export interface Guard {
   readonly pieces: { from: number; to: number }[];
   openedAt: number;
@@ -59,7 +59,7 @@ export class Builder {
   block: Block;
   readonly exits: Exit[] = [];
   readonly handlers: Handler[] = [];
-  /** Whether the function uses variables of functions around it. */
+  /** Whether the function captures variables of enclosing functions. */
   usesOuter = false;
   parameterCount = 0;
   hasRest = false;
@@ -81,12 +81,12 @@ export class Builder {
     this.block = { up: parent?.block ?? null, builder: this, names: new Map(), later: new Set() };
   }
 
-  /** The place of the next instruction. */
+  /** The index of the next instruction. */
   get here(): number {
     return this.#instructions.length;
   }
 
-  /** Adds an instruction for a part of the text, and tells its place. Throws LimitReached where there are too many. */
+  /** Emits an instruction for a syntax node and returns its index. Throws LimitReached if there are too many. */
   emit(node: Node, operation: OperationName, a = 0, b = 0): number {
     const at = this.here;
     this.unit.room -= 1;
@@ -105,7 +105,7 @@ export class Builder {
     this.emit(node, "statement");
   }
 
-  /** Makes jumps go to a place, the next instruction unless told. */
+  /** Patches jumps to point to `target`, by default the next instruction. */
   land(jumps: readonly number[], target: number = this.here): void {
     for (const jump of jumps) this.#instructions[jump + 1] = target;
   }
@@ -118,7 +118,7 @@ export class Builder {
     this.unit.problem(this.source, node, message);
   }
 
-  /** Takes free slots of a scope for as long as the block lasts. */
+  /** Allocates slots in a scope until the end of the block. */
   takeSlots(count: number, scope: SlotScope = this.scope): number {
     const slot = scope.next;
     scope.next += count;
@@ -135,8 +135,8 @@ export class Builder {
   }
 
   /**
-   * Compiles what is between two braces: its names end with it, and its slots are free and clear again, except where a
-   * function in it may still use them.
+   * Compiles a block. At its end, its names go out of scope and its slots are freed and cleared, unless a closure may
+   * still use them.
    */
   inBlock(node: Node, later: readonly string[], body: () => void): void {
     const { next } = this.scope;
@@ -147,7 +147,7 @@ export class Builder {
     this.release(node, next);
   }
 
-  /** Compiles a part that gets a scope of its own at run time. The caller ends it with `popScopes`. */
+  /** Compiles code that gets its own runtime scope. The caller ends the scope with `popScopes`. */
   inScope(node: Node, body: () => void): void {
     const push = this.emit(node, "pushScope");
     this.scope = { up: this.scope, level: this.scope.level + 1, next: 0, most: 0 };
@@ -156,14 +156,14 @@ export class Builder {
     this.scope = this.scope.up as SlotScope;
   }
 
-  /** Frees the slots that a part has taken from this one on, unless a function in it may still use them. */
+  /** Frees the slots from `slot` upwards, unless a closure in `node` may still use them. */
   release(node: Node, slot: number): void {
     if (containsFunction(node)) return;
     this.clearFrom(node, slot);
     this.scope.next = slot;
   }
 
-  /** Forgets the values of all slots from this one, where any were used: equal states look equal. */
+  /** Clears the used slots from `slot` upwards, so that equivalent states compare equal. */
   clearFrom(node: Node, slot: number): void {
     if (this.scope.most > slot) this.emit(node, "clear", slot, this.scope.most);
   }
@@ -194,7 +194,7 @@ export class Builder {
   }
 }
 
-/** A name of the top level: its place among the values, and the code where it is a function declaration. */
+/** A top-level name: its index among the values and, for a function declaration, its code. */
 export interface TopName {
   readonly index: number;
   readonly source: string;
@@ -204,7 +204,7 @@ export interface TopName {
   readonly isAsync: boolean;
 }
 
-/** The parts of the compiler that call each other in circles. */
+/** The mutually recursive parts of the compiler. */
 export interface Compilers {
   readonly expression: (builder: Builder, node: Node) => void;
   /** Compiles a function and leaves its value on the stack. */
@@ -220,7 +220,7 @@ export class Unit {
   readonly literals: Value[] = [];
   readonly top = new Map<string, TopName>();
   readonly problems: Problem[] = [];
-  /** How many instructions may still be added. */
+  /** The remaining instruction budget. */
   room: number = limits.instructions;
   readonly #literalIndex = new Map<Value, number>();
 
@@ -241,9 +241,9 @@ export class Unit {
     if (!known) this.problems.push({ position, message });
   }
 
-  /** The place of a literal value; equal primitives share one. */
+  /** The index of a literal. Equal primitives share an index. */
   literal(value: Value): number {
-    // A map takes -0 for 0.
+    // A Map treats -0 as 0.
     if (Object.is(value, -0)) return this.literals.push(value) - 1;
     const known = this.#literalIndex.get(value);
     if (known !== undefined) return known;
@@ -252,7 +252,7 @@ export class Unit {
     return index;
   }
 
-  /** A place for a function that is compiled later. */
+  /** Reserves an index for a function that is compiled later. */
   reserveFunction(): number {
     return this.functions.push(undefined) - 1;
   }

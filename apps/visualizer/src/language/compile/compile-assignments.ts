@@ -9,7 +9,7 @@ type Assignment = Extract<Node, { type: "AssignmentExpression" }>;
 type Update = Extract<Node, { type: "UpdateExpression" }>;
 type Member = Extract<Node, { type: "MemberExpression" }>;
 
-/** Compiles `target = value` and its relatives; leaves the value on the stack only where it is `wanted`. */
+/** Compiles a simple or compound assignment. Leaves the value on the stack only if `wanted`. */
 export function compileAssignment(builder: Builder, node: Assignment, wanted: boolean): void {
   const target = withoutTypes(node.left);
   const { expression } = builder.unit.compilers;
@@ -35,7 +35,7 @@ export function compileAssignment(builder: Builder, node: Assignment, wanted: bo
   storeName(builder, target, target.name);
 }
 
-/** Compiles `target++` and `--target`; leaves the value on the stack only where it is `wanted`. */
+/** Compiles `target++` and `--target`. Leaves the value on the stack only if `wanted`. */
 export function compileUpdate(builder: Builder, node: Update, wanted: boolean): void {
   const target = withoutTypes(node.argument);
   const keepsOld = wanted && !node.prefix;
@@ -76,7 +76,7 @@ function assignMember(builder: Builder, node: Assignment, target: Member, wanted
   }
   builder.emit(node, "setAt");
   if (skipped !== undefined) {
-    // The field that stays as it is leaves owner and key below its value.
+    // If the field is not assigned, owner and key remain below its value.
     const end = builder.emit(node, "jump");
     builder.land([skipped]);
     for (let below = 2; below > 0; below -= 1) {

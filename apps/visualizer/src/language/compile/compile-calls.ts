@@ -23,7 +23,7 @@ export function compileMember(builder: Builder, node: Of<"MemberExpression">, en
   }
 }
 
-/** Compiles a call; `awaited` where it stands behind `await` or its end is the end of an async function. */
+/** Compiles a call. `awaited` is set if the call follows `await` or is the return value of an async function. */
 export function compileCall(builder: Builder, node: Of<"CallExpression">, ends: number[], awaited: boolean): void {
   const callee = withoutTypes(node.callee);
   if (callee.type === "Identifier" && callNamed(builder, node, callee.name, awaited)) return;
@@ -33,13 +33,13 @@ export function compileCall(builder: Builder, node: Of<"CallExpression">, ends: 
   builder.emit(node, "call", 0, compileArguments(builder, node.arguments, awaited));
 }
 
-/** Compiles `await value`: of a host call, of a function of the texts, or of a value that is there already. */
+/** Compiles `await value` for a host call, a user-defined function or a plain value. */
 export function compileAwait(builder: Builder, node: Of<"AwaitExpression">): void {
   if (!builder.isAsync) builder.problem(node, words.awaitOutside);
   compileAwaited(builder, node.argument);
 }
 
-/** Compiles an expression whose end is waited for, as in `await f()` and `return f()` of an async function. */
+/** Compiles an awaited expression, as in `await f()` or `return f()` in an async function. */
 function compileAwaited(builder: Builder, annotated: Node): void {
   const value = withoutTypes(annotated);
   const ends: number[] = [];
@@ -49,17 +49,17 @@ function compileAwaited(builder: Builder, annotated: Node): void {
   builder.land(ends);
 }
 
-/** Compiles what a function returns: an async one waits for a function of the texts, as in JavaScript. */
+/** Compiles a return value. As in JavaScript, an async function awaits a returned call of a user-defined function. */
 export function compileReturned(builder: Builder, annotated: Node): void {
   const value = withoutTypes(annotated);
   const named = value.type === "CallExpression" && value.callee.type === "Identifier" ? value.callee.name : undefined;
   const isHost = named !== undefined && meaningOf(builder, named).kind === "host";
-  // A host call shows that it takes time: it always has its `await`.
+  // A host call always requires `await`, to make visible that it takes time.
   if (builder.isAsync && !isHost) compileAwaited(builder, value);
   else builder.unit.compilers.expression(builder, value);
 }
 
-/** Compiles `new Error(message)`, the only `new` there is. */
+/** Compiles `new Error(message)`, the only supported use of `new`. */
 export function compileNew(builder: Builder, node: Of<"NewExpression">): void {
   const isError = node.callee.type === "Identifier" && node.callee.name === "Error";
   if (!isError)
@@ -67,7 +67,7 @@ export function compileNew(builder: Builder, node: Of<"NewExpression">): void {
   builder.emit(node, "callNative", nativeIndex.get("Error"), compileArguments(builder, node.arguments, false));
 }
 
-/** Compiles a call by a name that says at once what is called. False where the name is an ordinary variable. */
+/** Compiles a call whose name resolves at compile time. Returns false if the name is an ordinary variable. */
 function callNamed(builder: Builder, node: Of<"CallExpression">, name: string, awaited: boolean): boolean {
   const meaning = meaningOf(builder, name);
   switch (meaning.kind) {
@@ -118,7 +118,7 @@ function callMember(
   }
 }
 
-/** Compiles what is left of a dot or a bracket: a part of the same chain, or any expression. */
+/** Compiles the operand to the left of a dot or bracket: part of the same chain, or any other expression. */
 function compileLink(builder: Builder, annotated: Node, ends: number[]): void {
   const node = withoutTypes(annotated);
   if (node.type === "MemberExpression") compileMember(builder, node, ends);
@@ -126,7 +126,7 @@ function compileLink(builder: Builder, annotated: Node, ends: number[]): void {
   else builder.unit.compilers.expression(builder, node);
 }
 
-/** The built-in function that `Math.max` and the like mean; a problem for those that are not there. */
+/** Resolves a name such as `Math.max` to its built-in function. Reports an error if there is none. */
 function nativeOf(builder: Builder, node: Of<"MemberExpression">): number | undefined {
   const owner = withoutTypes(node.object);
   if (owner.type !== "Identifier" || node.computed || node.property.type !== "Identifier") return undefined;
@@ -138,7 +138,7 @@ function nativeOf(builder: Builder, node: Of<"MemberExpression">): number | unde
   return index ?? 0;
 }
 
-/** Compiles arguments onto the stack, as a list where some are spread, and tells the shape of the call. */
+/** Compiles arguments onto the stack, as a list if any is spread, and returns the call shape. */
 function compileArguments(builder: Builder, args: Of<"CallExpression">["arguments"], awaited: boolean): number {
   const { expression } = builder.unit.compilers;
   if (!args.some((arg) => arg.type === "SpreadElement")) {

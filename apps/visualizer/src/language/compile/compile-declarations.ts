@@ -6,7 +6,7 @@ import { words } from "../words.ts";
 
 type Of<T extends Node["type"]> = Extract<Node, { type: T }>;
 
-/** Compiles `const` and `let`, whose statement has begun. */
+/** Compiles `const` and `let`. The statement boundary has already been emitted. */
 export function compileDeclaration(builder: Builder, node: Of<"VariableDeclaration">): void {
   if (node.kind === "var") builder.problem(node, words.notPart("`var` is", "use `const` or `let`"));
   else if (node.kind !== "const" && node.kind !== "let")
@@ -24,7 +24,7 @@ export function compileDeclaration(builder: Builder, node: Of<"VariableDeclarati
   }
 }
 
-/** A function sees its own name: the variable is there before the function is made. */
+/** Declares the variable before creating the function, so that the function can refer to itself. */
 export function compileNamedFunction(
   builder: Builder,
   node: Node,

@@ -59,7 +59,7 @@ export function compileExpression(builder: Builder, annotated: Node): void {
   }
 }
 
-/** Compiles an expression of which only the effect counts. */
+/** Compiles an expression for its side effects only. */
 export function compileEffect(builder: Builder, annotated: Node): void {
   const node = withoutTypes(annotated);
   if (node.type === "AssignmentExpression") return compileAssignment(builder, node, false);

@@ -10,14 +10,14 @@ export type FunctionNode = Extract<
   { type: "ArrowFunctionExpression" | "FunctionExpression" | "FunctionDeclaration" }
 >;
 
-/** Compiles a function where it stands, and leaves its value on the stack. */
+/** Compiles a function in place and leaves its value on the stack. */
 export function compileClosure(builder: Builder, node: Node, name: string): void {
   const index = builder.unit.reserveFunction();
   const usesOuter = compileFunction(builder, node as FunctionNode, name, index);
   builder.emit(node, "closure", index, usesOuter ? 1 : 0);
 }
 
-/** Compiles a function into its reserved place; tells whether it uses variables around it. */
+/** Compiles a function into its reserved index. Returns whether it captures outer variables. */
 export function compileFunction(parent: Builder, node: FunctionNode, name: string, index: number): boolean {
   const builder = new Builder(parent.unit, parent, parent.source, name, node.async);
   if (node.generator) builder.problem(node, words.notPart("Generators are", "return an array"));
@@ -35,7 +35,7 @@ export function compileFunction(parent: Builder, node: FunctionNode, name: strin
   return builder.usesOuter;
 }
 
-/** Parameters are the first slots, where calls put the arguments; defaults and patterns are taken apart from there. */
+/** Calls put the arguments in the first slots. Defaults and destructuring patterns are applied from there. */
 function compileParameters(builder: Builder, parameters: readonly Node[]): void {
   const first = builder.takeSlots(parameters.length);
   const rest = parameters.at(-1)?.type === "RestElement";

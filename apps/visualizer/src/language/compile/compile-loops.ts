@@ -119,7 +119,7 @@ export function compileSwitch(
   endLoop(builder, exit, node);
 }
 
-/** One round of a loop: with a scope of its own where functions made in it may outlive it. */
+/** Compiles one loop iteration, in its own scope if closures created in it may outlive it. */
 function compileRound(builder: Builder, loop: Loop, part: Node, mayOutlive: boolean, body: () => void): void {
   const { level } = builder.scope;
   const round = (): void => {
@@ -139,12 +139,12 @@ function beginLoop(builder: Builder, kind: Loop["kind"]): Loop & { readonly firs
   return loop;
 }
 
-/** The place where all ways out of a loop meet: its scopes end, and its slots are free and clear again. */
+/** Compiles the common exit of a loop: ends its scopes, and frees and clears its slots. */
 function endLoop(builder: Builder, loop: Loop & { readonly first: number }, node: Node): void {
   builder.exits.pop();
   builder.land(loop.breaks);
   builder.emit(node, "popScopes", builder.scope.level);
-  // Functions made in a round keep the scope of the round; only those of a switch use slots of this one.
+  // Closures created in a loop iteration keep that iteration's scope. Only closures in a switch use this scope's slots.
   if (loop.kind === "switch") return builder.release(node, loop.first);
   builder.clearFrom(node, loop.first);
   builder.scope.next = loop.first;

@@ -10,7 +10,7 @@ import { words } from "../words.ts";
 
 type Of<T extends Node["type"]> = Extract<Node, { type: T }>;
 
-/** The names that statements declare directly, which are known before their line but not usable. */
+/** The names that statements declare directly. They are in scope, but unusable, before their declaration. */
 function declaredNames(statements: readonly Node[]): readonly string[] {
   return statements.flatMap((statement) => {
     if (statement.type === "FunctionDeclaration") return namesIn(statement.id).map(([name]) => name);

@@ -6,7 +6,7 @@ import { isMissing, containsFunction, type Node } from "./syntax.ts";
 
 type Try = Extract<Node, { type: "TryStatement" }>;
 
-/** Compiles `try`, `catch` and `finally`. Limits are not caught: they end the run. */
+/** Compiles `try`, `catch` and `finally`. Limit errors cannot be caught and end the run. */
 export function compileTry(builder: Builder, node: Try, statement: CompileStatement): void {
   const { next } = builder.scope;
   const { finalizer } = node;
@@ -54,7 +54,7 @@ function compileCaught(builder: Builder, node: Try, statement: CompileStatement)
   endGuard(builder, guard);
   const end = builder.emit(node, "jump");
   landGuard(builder, guard);
-  // What the block has left behind when it threw.
+  // Clean up the state that the block left when it threw.
   if (!containsFunction(node.block)) builder.clearFrom(handler, next);
   builder.inBlock(handler, [], () => {
     if (isMissing(handler.param)) builder.emit(handler, "pop");
@@ -76,7 +76,7 @@ function endGuard(builder: Builder, guard: Guard): void {
   guard.pieces.push({ from: guard.openedAt, to: builder.here });
 }
 
-/** Lets everything that was guarded go on here, with what was thrown on the stack. */
+/** Points the guarded ranges to this handler, which starts with the thrown value on the stack. */
 function landGuard(builder: Builder, guard: Guard): void {
   for (const piece of guard.pieces) {
     builder.handlers.push({ ...piece, target: builder.here, level: guard.scope.level });
@@ -84,8 +84,8 @@ function landGuard(builder: Builder, guard: Guard): void {
 }
 
 /**
- * Compiles the `finally` parts of the exits from `first` on, inside to outside. Each is guarded by the exits around it,
- * not by its own `try`; behind the jump or return that follows, all guard again.
+ * Compiles the `finally` blocks of the exits from `first` on, innermost first. Each is guarded by the enclosing exits,
+ * not by its own `try`. After the following jump or return, all guards apply again.
  */
 function finalizeDownTo(builder: Builder, node: Node, first: number, statement: CompileStatement): void {
   const left = builder.exits.slice(first);

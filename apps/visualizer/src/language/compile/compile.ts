@@ -13,8 +13,9 @@ import { rejected } from "./rejected.ts";
 import { type Node, type SyntaxTree, isMissing, isTypeOnly, namesIn, parse, withoutTypes } from "./syntax.ts";
 
 /**
- * Compiles texts together into one program with one top-level scope, and computes its constants. Problems are all that
- * can be told at once: of reading, or else of names and unknown parts, or else of the constants. Never throws.
+ * Compiles source texts into one program with a shared top-level scope, and evaluates its constants. Never throws: it
+ * returns all errors of the first phase that fails (parsing; name resolution and unsupported syntax; constant
+ * evaluation).
  */
 export function compile(sources: readonly SourceText[], hostNames: HostNames): Compilation {
   const problems: Problem[] = [];
@@ -36,7 +37,7 @@ export function compile(sources: readonly SourceText[], hostNames: HostNames): C
   return computeConstants(programOf(unit), starts);
 }
 
-/** Notes the names of the top level before anything is compiled: they see each other in any order. */
+/** Collects the top-level names before compilation, so that they can refer to each other in any order. */
 function collect(unit: Unit, source: string, tree: SyntaxTree): void {
   const add = (name: string, node: Node, code: number | undefined, isAsync: boolean): void => {
     const known = unit.top.get(name);
@@ -56,7 +57,7 @@ function collect(unit: Unit, source: string, tree: SyntaxTree): void {
   }
 }
 
-/** As `compileTop`; a text that is too large, or nested deeper than the compiler can follow, is a problem of it. */
+/** Like `compileTop`, but reports source that is too large or too deeply nested as a compile error. */
 function compiledTop(unit: Unit, source: string, tree: SyntaxTree): number {
   try {
     return compileTop(unit, source, tree);
@@ -67,7 +68,7 @@ function compiledTop(unit: Unit, source: string, tree: SyntaxTree): number {
   }
 }
 
-/** Compiles the functions of a text, and its constants as one function that computes them; tells where that one is. */
+/** Compiles a text's functions, and an initializer function for its constants. Returns the initializer's index. */
 function compileTop(unit: Unit, source: string, tree: SyntaxTree): number {
   const builder = new Builder(unit, null, source, "", false);
   for (const statement of topStatements(tree)) {

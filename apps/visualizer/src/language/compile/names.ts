@@ -4,7 +4,7 @@ import { words } from "../words.ts";
 import type { Block, Builder, Local, SlotScope, TopName } from "./builder.ts";
 import type { Node } from "./syntax.ts";
 
-/** What a name means at some place of a text. */
+/** What a name resolves to at a position in the source. */
 export type Meaning =
   | { readonly kind: "local"; readonly local: Local }
   | { readonly kind: "top"; readonly top: TopName }
@@ -16,7 +16,10 @@ export const namespaces: ReadonlySet<string> = new Set(
   [...nativeIndex.keys()].filter((name) => name.includes(".")).map((name) => name.slice(0, name.indexOf("."))),
 );
 
-/** Finds what a name means here: variables from inside to outside, then the top level, the host, built-in functions. */
+/**
+ * Resolves a name: variables from the innermost scope outwards, then top-level names, host names and built-in
+ * functions.
+ */
 export function meaningOf(builder: Builder, name: string): Meaning {
   for (let block: Block | null = builder.block; block !== null; block = block.up) {
     const local = block.names.get(name);
@@ -66,7 +69,7 @@ export function loadName(builder: Builder, node: Node, name: string): void {
   }
 }
 
-/** Takes the value on top of the stack into a variable that a text assigns. */
+/** Compiles an assignment of the top of the stack to a named variable. */
 export function storeName(builder: Builder, node: Node, name: string): void {
   const meaning = meaningOf(builder, name);
   if (meaning.kind === "local") {
@@ -81,14 +84,14 @@ export function storeName(builder: Builder, node: Node, name: string): void {
   builder.emit(node, "pop");
 }
 
-/** Takes the value on top of the stack into a variable. */
+/** Pops the top of the stack into a variable. */
 export function storeLocal(builder: Builder, node: Node, local: Local): void {
   const hops = hopsTo(builder, local.scope);
   if (hops === 0) builder.emit(node, "store", local.slot);
   else builder.emit(node, "storeAbove", local.slot, hops);
 }
 
-/** Reports a field name that leads out of plain data; true where the name is fine. */
+/** Reports a field name that would escape plain data. Returns true if the name is allowed. */
 export function checkFieldName(builder: Builder, node: Node, name: string): void {
   if (refusedNames.has(name)) builder.problem(node, words.refusedName(name));
 }
@@ -104,7 +107,7 @@ function reportUnusable(builder: Builder, node: Node, name: string, kind: "early
   builder.problem(node, kind === "early" ? words.usedEarly(name) : words.unknown(name, nearest(builder, name)));
 }
 
-/** The name in reach that is most like the given one, if any is close. */
+/** The most similar name in scope, if any is close. */
 function nearest(builder: Builder, name: string): string | undefined {
   const { top, hostNames } = builder.unit;
   const reachable = [...top.keys(), ...hostNames.globals, ...hostNames.awaitable, ...nativeIndex.keys(), ...namespaces];

@@ -6,7 +6,7 @@ import { words } from "../words.ts";
 /** Whether the names of a pattern are new variables, variables that exist, or names of the top level. */
 export type Binding = "const" | "let" | "assign" | "top";
 
-/** Takes the value on top of the stack apart into the names of a pattern. */
+/** Destructures the top of the stack into the names of a pattern. */
 export function bind(builder: Builder, pattern: Node, binding: Binding): void {
   const target = withoutTypes(pattern);
   switch (target.type) {

@@ -22,7 +22,7 @@ const explanations: Readonly<Record<string, readonly [what: string, instead: str
   SpreadElement: ["Spread syntax in this position is", "list the elements"],
 };
 
-/** The message for a part of a text that the language does not have. */
+/** The error message for unsupported syntax. */
 export function rejected(node: Node): string {
   if (node.type === "Literal") {
     return node.regex

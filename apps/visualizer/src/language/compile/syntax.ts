@@ -9,7 +9,7 @@ export type Node = AnyNode;
 
 const TypeScript = Parser.extend(tsPlugin());
 
-/** The syntax tree of a text, or the first place where it is none. */
+/** Parses a source text. Returns the syntax tree or the first syntax error. */
 export function parse({ name, text }: SourceText): SyntaxTree | Problem {
   try {
     return TypeScript.parse(text, { ecmaVersion: "latest", sourceType: "module", locations: true });
@@ -18,7 +18,7 @@ export function parse({ name, text }: SourceText): SyntaxTree | Problem {
   }
 }
 
-/** Whether an optional part of a node is not there. */
+/** Whether an optional child of a node is absent. */
 export function isMissing(part: unknown): part is null | undefined {
   return part === null || part === undefined;
 }
@@ -38,7 +38,7 @@ export function withoutTypes(node: Node): Node {
   return inner;
 }
 
-/** Whether there is a function in a part of a text, so that its variables may live on after the part has run. */
+/** Whether a subtree contains a function, in which case its variables may outlive its execution. */
 export function containsFunction(part: unknown): boolean {
   if (Array.isArray(part)) return part.some(containsFunction);
   if (typeof part !== "object" || part === null) return false;
@@ -65,7 +65,7 @@ export function namesIn(pattern: Node | null): readonly (readonly [name: string,
   }
 }
 
-/** Whether a statement only speaks of types, so that nothing of it runs. */
+/** Whether a statement only declares types and has no runtime effect. */
 export function isTypeOnly(node: Node): boolean {
   const { type, declare, importKind, exportKind } = node as unknown as Record<string, unknown>;
   if (type === "TSEnumDeclaration" || type === "TSModuleDeclaration") return declare === true;

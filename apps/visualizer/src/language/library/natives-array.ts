@@ -16,7 +16,7 @@ export function functionArgument(value: Value, caller: string): FunctionValue {
 
 type Visit = (element: Value, answer: Value, index: number) => boolean;
 
-/** Calls the function with each element, its index and the list, until `visit` says that it has enough. */
+/** Calls the function with each element, its index and the list, until `visit` stops the iteration. */
 function each(machine: Machine, list: readonly Value[], args: readonly Value[], caller: string, visit: Visit): void {
   const callee = functionArgument(args[0], caller);
   const { length } = list;

@@ -77,7 +77,7 @@ function sourceElements(machine: Machine, source: Value): Value[] {
   // As in `Array.from({ length: 3 })`.
   const parts: Fields = source;
   const wanted = Math.trunc(Number(primitiveOf(machine, parts["length"] ?? 0)));
-  // Charging anything but a number from 0 would end the limits.
+  // A negative or NaN charge would defeat the limits.
   const length = wanted > 0 ? wanted : 0;
   chargeList(machine, length);
   return Array.from({ length }, (_, index) => parts[index]);
@@ -95,13 +95,13 @@ function cloned(machine: Machine, value: Value): Value {
   });
 }
 
-/** `Error(message)`: an object with a name and a message, the form in which texts throw. */
+/** `Error(message)`: creates the object with a name and a message that programs throw. */
 const makeError: Native = {
   name: "Error",
   call: (machine, [message]) => ({ name: "Error", message: message === undefined ? "" : textOf(machine, message) }),
 };
 
-/** All built-in functions; the place of a native is part of compiled programs. */
+/** All built-in functions. Compiled programs refer to them by index. */
 export const natives: readonly Native[] = [
   makeError,
   { name: "Object.keys", call: (m, [value]) => listed(m, Object.keys(fieldsOf(m, value, "Object.keys"))) },
@@ -130,5 +130,5 @@ export const natives: readonly Native[] = [
   { name: "structuredClone", call: (m, [value]) => cloned(m, value) },
 ];
 
-/** The place of a built-in function, by name. */
+/** The index of each built-in function, by name. */
 export const nativeIndex: ReadonlyMap<string, number> = new Map(natives.map(({ name }, index) => [name, index]));

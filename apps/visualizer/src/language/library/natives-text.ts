@@ -46,7 +46,7 @@ function made(machine: Machine, result: string, touched: number = result.length)
 
 function found(machine: Machine, owner: string, args: readonly Value[], name: string): number {
   const wanted = text(args[0], name);
-  // A search may look at every character as often as the wanted text is long.
+  // In the worst case, a search reads each character once per character of the pattern.
   charge(machine, (owner.length >> 4) * (1 + (wanted.length >> 4)));
   return owner.indexOf(wanted, number(args[1], name, 0));
 }

@@ -7,10 +7,10 @@ import { words } from "../words.ts";
 
 const shortText = 60;
 
-/** Names that lead out of plain data; texts cannot use them. */
+/** Field names that would escape plain data. Programs cannot use them. */
 export const refusedNames: ReadonlySet<string> = new Set(["__proto__", "constructor", "prototype"]);
 
-/** The field name that a computed key means. Fails for keys that are not plain, and for refused names. */
+/** Converts a computed key to a field name. Fails for non-primitive keys and forbidden names. */
 export function keyText(key: Value): string {
   if (typeof key === "number") return String(key);
   if (!isPrimitive(key)) return fail(words.badKey(describeValue(key, shortText)));
@@ -24,7 +24,7 @@ export function getField(owner: Value, name: string): Value {
     if (Array.isArray(owner)) return arrayField(owner, name);
     if (isInternal(owner, name)) return undefined;
     const value: unknown = (owner as { readonly [name: string]: Value })[name];
-    // What the platform's prototypes offer is not part of the language.
+    // Properties inherited from JavaScript prototypes are not part of the language.
     return typeof value === "function" ? undefined : (value as Value);
   }
   if (owner === undefined || owner === null) return fail(words.readOfNothing(name, String(owner)));
@@ -56,14 +56,14 @@ export function setAt(machine: Machine, owner: Value, key: Value, value: Value):
   }
 }
 
-/** Takes a field out of an object. */
+/** Deletes a field of an object. */
 export function deleteAt(owner: Value, key: Value): void {
   const container = changeable(owner, key);
   if (Array.isArray(container)) fail(words.noDelete);
   delete container[keyText(key)];
 }
 
-/** Whether an object or array has the field itself. */
+/** Whether the field is an own property of an object or array. */
 export function hasField(owner: Value, key: Value): boolean {
   if (!isContainer(owner) || isFunctionValue(owner)) return fail(words.notInObject(describeValue(owner, shortText)));
   return Object.hasOwn(owner, keyText(key));

@@ -5,7 +5,7 @@ import type { Value } from "../types.ts";
 import { describeValue, isContainer, isFunctionValue, isPrimitive, type Primitive } from "../values.ts";
 import { words } from "../words.ts";
 
-/** What a value becomes inside a string: as in JavaScript, where functions are refused. */
+/** Converts a value to a string as JavaScript does, but rejects functions. */
 export function textOf(machine: Machine, value: Value, depth = 0): string {
   if (typeof value === "string") return value;
   if (isPrimitive(value)) return String(value);

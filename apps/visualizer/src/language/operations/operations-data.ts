@@ -9,7 +9,7 @@ import { words } from "../words.ts";
 /** One instruction of the stack machine, with its two operands. */
 export type Operation = (machine: Machine, a: number, b: number) => void;
 
-/** The value of a top-level name before its line ran; never seen outside of `compile`. */
+/** The value of a top-level name before its initializer has run. Never visible outside `compile`. */
 export const unset: Value = { kind: "unset" };
 
 function pop(machine: Machine): Value {
@@ -101,7 +101,7 @@ export const variableOperations = {
     for (let slot = 0; slot < size; slot += 1) slots.push(undefined);
     m.frame.scope = { up: m.frame.scope, level: m.frame.scope.level + 1, slots };
   },
-  /** A new scope with the same values, so that functions made in this round keep the old one. */
+  /** Copies the scope, so that closures created in this iteration keep the old one. */
   freshScope: (m) => {
     const { up, level, slots } = m.frame.scope;
     m.frame.scope = { up, level, slots: slots.slice() };
@@ -187,7 +187,7 @@ export const dataOperations = {
     for (const name of taken) delete rest[name];
     push(m, rest);
   },
-  /** Checks what a `for` loop goes through, and keeps it with an index of 0 in two slots. */
+  /** Validates the iterable of a `for` loop, and stores it and the index 0 in two slots. */
   iterate: (m, slot) => {
     const { slots } = m.frame.scope;
     slots[slot] = elements(m, pop(m));

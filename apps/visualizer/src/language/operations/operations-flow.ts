@@ -12,12 +12,12 @@ import type { FunctionValue, Value } from "../types.ts";
 import { isFunctionValue } from "../values.ts";
 import { words } from "../words.ts";
 
-/** How a call gives its arguments, as one operand: their number, or -1 for a list on the stack, and whether it waits. */
+/** Encodes a call in one operand: the argument count (-1 for a list on the stack) and whether the call is awaited. */
 export function callShape(count: number, awaited: boolean): number {
   return ((count + 1) << 1) | (awaited ? 1 : 0);
 }
 
-/** Puts the arguments of a call on the stack, where they are not there already, and tells how many. */
+/** Pushes a call's arguments unless they are already on the stack, and returns their number. */
 function argumentCount(machine: Machine, shape: number): number {
   const count = (shape >> 1) - 1;
   if (count >= 0) return count;
@@ -71,7 +71,7 @@ function callMethod(m: Machine, name: string, shape: number, count: number, extr
   }
 }
 
-/** Calls, their ends, and functions as values. */
+/** Calls, returns and function values. */
 export const callOperations = {
   callTop: (m, code, shape) => callText(m, { code, scope: null }, shape, argumentCount(m, shape), 0),
   call: (m, _, shape) => {
@@ -121,7 +121,7 @@ export const callOperations = {
     const { name } = natives[index] as (typeof natives)[number];
     m.thread.stack.push({ prototype: "function", name, code: -1 - index, scope: null });
   },
-  /** `usesOuter` is 1 for functions that use variables around them. */
+  /** `usesOuter` is 1 for functions that capture outer variables. */
   closure: (m, code, usesOuter) => {
     const { name } = codeAt(m.program, code);
     m.thread.made += 1;
@@ -149,12 +149,12 @@ export const flowOperations = {
   jumpIfFalse: (m, target) => {
     if (!m.thread.stack.pop()) m.frame.pc = target;
   },
-  /** The next three keep a value that decides and jump; otherwise they drop it. */
+  /** Short-circuit operators: if the value determines the result, keep it and jump; otherwise drop it. */
   "&&": (m, target) => decide(m, target, (value) => !value),
   "||": (m, target) => decide(m, target, Boolean),
   "??": (m, target) => decide(m, target, (value) => value !== undefined && value !== null),
   unlessUndefined: (m, target) => decide(m, target, (value) => value !== undefined),
-  /** The end of an optional chain: nothing becomes undefined. */
+  /** Short-circuits an optional chain: a nullish value becomes undefined. */
   endIfNothing: (m, target) => {
     const { stack } = m.thread;
     const value = stack[stack.length - 1];

@@ -13,10 +13,10 @@ const all = {
 /** The name of an instruction. */
 export type OperationName = keyof typeof all;
 
-/** The instructions, at the numbers that compiled code has for them. */
+/** The instructions, indexed by opcode. */
 export const operations: readonly Operation[] = Object.values(all);
 
-/** The number of every instruction in compiled code. */
+/** The opcode of each instruction. */
 export const numberOf: Readonly<Record<OperationName, number>> = Object.fromEntries(
   Object.keys(all).map((name, index) => [name, index]),
 ) as Record<OperationName, number>;

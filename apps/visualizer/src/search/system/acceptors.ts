@@ -3,7 +3,7 @@ import { type Acceptor, type Stage, type World, apply, startOf } from "../../wor
 import { Interned, Pairs } from "./intern.ts";
 import type { Requests } from "./requests.ts";
 
-/** What serving a request comes to. */
+/** The result of serving a request. */
 export interface Service {
   /** The number of the acceptor's state after it. */
   readonly acceptor: number;
@@ -17,7 +17,7 @@ interface AcceptorState {
   readonly acceptor: Acceptor;
 }
 
-/** The states of acceptors that a search met, by number. Each step is the world's own, done once and remembered. */
+/** Interns the acceptor states of a search. Each transition is computed once by the world and memoized. */
 export class Acceptors {
   readonly #stage: Stage;
   readonly #start: World;
@@ -37,7 +37,7 @@ export class Acceptors {
     return this.#numberOf(index, this.#start.acceptors[index] as Acceptor);
   }
 
-  /** The answer of a number. */
+  /** The interned response with this number. */
   answerAt(number: number): Value {
     return this.#answers.at(number);
   }

@@ -15,14 +15,14 @@ import { words } from "../words.ts";
 import { Interned, Pairs } from "./intern.ts";
 import type { Request, Requests } from "./requests.ts";
 
-/** A general by itself: a world in which nobody else does anything and no message is in flight. */
+/** A general in isolation: a world with no other activity and no messages in flight. */
 export interface GeneralState {
   readonly index: number;
   readonly world: World;
   readonly phase: General["phase"];
   readonly runs: number;
   readonly giveUps: number;
-  /** Whether its counter is higher than the search goes. */
+  /** Whether its counter exceeds the search bound. */
   readonly isCut: boolean;
 }
 
@@ -31,13 +31,13 @@ export type Event =
   | { readonly kind: "called"; readonly operation: Operation }
   | { readonly kind: "returned"; readonly result: Value };
 
-/** What a general does in one go: until it waits, ends, fails, or would call its next operation. */
+/** An atomic step of a general, which lasts until it waits, ends, fails or is about to call its next operation. */
 export interface Move {
   /** Counts up from 0. */
   readonly number: number;
   /** The number of its state afterwards. */
   readonly to: number;
-  /** Whether what it asked before does not count any more. */
+  /** Whether responses to its earlier requests are now obsolete. */
   readonly isDecided: boolean;
   /** Numbers of the requests that it sends. */
   readonly sent: readonly number[];
@@ -45,10 +45,10 @@ export interface Move {
   readonly failure: string | undefined;
 }
 
-/** More statements in a row than this are taken for an endless loop. */
+/** More consecutive statements than this are treated as an infinite loop. */
 export const statementsMax = 5_000;
 
-/** The states of generals that a search met, by number. Each step is the world's own, done once and remembered. */
+/** Interns the general states of a search. Each transition is computed once by the world and memoized. */
 export class Generals {
   readonly #stage: Stage;
   readonly #requests: Requests;
@@ -73,7 +73,7 @@ export class Generals {
     return this.#numberOf(index, startOf(this.#stage), { runs: 0, giveUps: 0 });
   }
 
-  /** What a general does when an acceptor's answer to a request reaches it. Answers are told apart by number. */
+  /** A general's move on receiving an acceptor's response. Responses are identified by number. */
   answered(number: number, { acceptor, message: request }: Request, answer: number, body: Value): Move {
     return this.#answered.get(number, answer * 8 + acceptor, () => {
       const { index, world } = this.at(number);
@@ -94,7 +94,7 @@ export class Generals {
     });
   }
 
-  /** What a general does when it starts, calls the operation it stands before, or gives up waiting. */
+  /** A general's move when it starts, calls its next operation or gives up waiting. */
   acted(number: number, kind: "start" | "call" | "give-up"): Move {
     return this.#remembered(`${kind} ${number}`, () => {
       const { index: general, world, runs, giveUps } = this.at(number);
@@ -104,7 +104,7 @@ export class Generals {
     });
   }
 
-  /** The process of a general dies and starts again, with an id that nobody had; it may start its program once more. */
+  /** Restarts a general's process with a fresh proposer id. It may then run its program once more. */
   restarted(number: number, proposer: number): Move {
     return this.#remembered(`restart ${number} ${proposer}`, () => {
       const { index: general, world, runs } = this.at(number);
@@ -165,7 +165,7 @@ function counterOf(memory: Value): number {
   return typeof counter === "number" ? counter : 0;
 }
 
-/** Actions of one general in a row, and what they did. */
+/** A sequence of actions of one general, and their effects. */
 class LocalRun {
   readonly #stage: Stage;
   readonly #index: number;
@@ -187,7 +187,7 @@ class LocalRun {
     this.#note(applied.world, applied.happenings);
   }
 
-  /** Steps until there is none; before a call of an operation it stops, unless it may make one call first. */
+  /** Steps until no step is possible or an operation is about to be called. `mayCall` allows one call first. */
   goOn(mayCall: boolean): void {
     let isCallLeft = mayCall;
     for (let count = 0; this.#general().phase === "ready"; count++) {

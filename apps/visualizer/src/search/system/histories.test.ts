@@ -8,7 +8,7 @@ import { Histories } from "./histories.ts";
 const stage = stageFor("launch");
 const names = ["Lee", "Ross"];
 
-/** The number of the history in which these generals in turn call, or are told what they signed. */
+/** The number of the history in which these generals, in turn, call an operation or receive its result. */
 function numberOf(
   histories: Histories,
   events: readonly (readonly [general: number, told?: Value, message?: string])[],

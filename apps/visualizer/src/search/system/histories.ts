@@ -11,8 +11,8 @@ interface History {
 }
 
 /**
- * What the generals asked and were told, by number. Two histories are one if the same was asked and told, and the same
- * was told before each was asked: nothing else counts for linearizability.
+ * Interns operation histories. Two histories are equivalent if they have the same calls and results, and the same
+ * returns precede each call. Nothing else affects linearizability.
  */
 export class Histories {
   readonly #stage: Stage;
@@ -20,7 +20,7 @@ export class Histories {
   readonly #histories = new Interned<History>();
   readonly #after = new Pairs<number>();
   readonly #violations = new Map<number, string | undefined>();
-  /** Why a history could not be judged, the first time that it was so. */
+  /** The reason why the first undecided history could not be checked. */
   undecided: string | undefined;
 
   constructor(stage: Stage, start: Pick<World, "generals">) {
@@ -43,7 +43,7 @@ export class Histories {
     });
   }
 
-  /** What is wrong with a history, in words. */
+  /** Describes the violation in a history, if any. */
   violation(history: number): string | undefined {
     if (this.#violations.has(history)) return this.#violations.get(history);
     const { operations } = this.#histories.at(history);
@@ -74,13 +74,14 @@ function keyOfHistory(operations: readonly Operation[]): string {
   return operations
     .map((operation, index) => {
       const { general, key, action, actionValue, message, called, returned, result } = operation;
-      // Of each general the first so many: its operations come one after the other. Who was told "unknown" was told nothing.
+      // A count per general suffices, because its operations are sequential. An "unknown" result does not count as a
+      // return.
       const before: number[] = [];
       for (const other of operations) {
         if (other.returned === undefined || other.returned > called || other.result === "unknown") continue;
         before[other.general] = (before[other.general] ?? 0) + 1;
       }
-      // What a general is told next is about its last operation: which one that is counts, too.
+      // A general's next result belongs to its last operation, so the key must identify that operation too.
       const place = operations.slice(0, index).filter((other) => other.general === general).length;
       const told = returned === undefined || result === "unknown" ? "" : valueKey(result);
       return `${general} ${place} ${key} ${action} ${graphKey(actionValue)} ${valueKey(message)} ${told} ${before.join()}`;

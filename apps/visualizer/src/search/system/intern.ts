@@ -1,4 +1,4 @@
-/** Gives equal keys the same number, counting from 0, and keeps what was first made for each. */
+/** Assigns consecutive numbers from 0 to distinct keys, and stores the item first created for each. */
 export class Interned<Item> {
   readonly #numbers = new Map<string, number>();
   readonly #items: Item[] = [];
@@ -13,7 +13,7 @@ export class Interned<Item> {
     return number;
   }
 
-  /** What was made for a number that was given out. */
+  /** The item of an assigned number. */
   at(number: number): Item {
     return this.#items[number] as Item;
   }
@@ -23,7 +23,7 @@ export class Interned<Item> {
   }
 }
 
-/** What was computed for pairs of numbers below 2^26. */
+/** A cache keyed by pairs of numbers below 2^26. */
 export class Pairs<Result> {
   readonly #results = new Map<number, Result>();
 

@@ -2,18 +2,18 @@ import { valueKey } from "../../language/index.ts";
 import type { Message } from "../../world/index.ts";
 import { Interned } from "./intern.ts";
 
-/** A request in flight, without what makes no difference to what it can do. */
+/** An in-flight request, reduced to the fields that affect its behaviour. */
 export interface Request {
   /** The general that still counts its answer, -1 if none does. */
   readonly general: number;
   readonly acceptor: number;
-  /** One such message. */
+  /** A representative message. */
   readonly message: Message;
   /** The number of the same request once its answer does not count any more. */
   readonly late: number;
 }
 
-/** All requests that a search met, by number. */
+/** Interns the requests of a search. */
 export class Requests {
   readonly #interned = new Interned<Request>();
 

@@ -8,27 +8,28 @@ import { Histories } from "./histories.ts";
 import { Requests } from "./requests.ts";
 
 /**
- * A state of the search: numbers of the states of generals and acceptors, of the history, what of the options is spent,
- * and behind them, in order, the requests in flight.
+ * A search state: the numbers of the general states, acceptor states and history, the used budgets, and then the sorted
+ * in-flight requests.
  */
 export type SearchState = readonly number[];
 
-/** The kinds of what ends a search early, as its reasons begin. */
+/** The prefixes of the reasons that end a search early. */
 export const reasons = { violation: "violation: ", failure: "failure: " } as const;
 
-/** In a state: no chain. */
+/** Marks a state that has no chain. */
 const none = -1;
 
 /**
- * The runs of a stage as a transition system. A state is made of parts whose own steps are those of the world, so that
- * only the first of many equal steps runs any text. A request is served with its answer told at once or never: what is
- * told later could have been told at once, for what a general does then may still be delayed where it has an effect.
- * What an acceptor does without telling anybody is put off until right before it tells something: a chain at an acceptor
- * leaves no choice but to go on there.
+ * The runs of a stage as a transition system. A state consists of parts whose transitions are computed by the world and
+ * memoized, so only the first of many equal steps executes any code.
+ *
+ * Two reductions apply. A response is delivered immediately or never: a delayed response could have been delivered
+ * immediately, because the effects of the general's reaction can still be delayed. Silent acceptor steps are postponed
+ * until just before that acceptor responds: once such a chain has started, only steps at that acceptor are enabled.
  */
 export class StageSystem implements System<SearchState> {
   readonly initial: readonly SearchState[];
-  /** How many transitions were left out because a counter got too high. */
+  /** The number of transitions pruned because a counter exceeded its bound. */
   cuts = 0;
   readonly #options: SearchOptions;
   readonly #requests = new Requests();
@@ -73,7 +74,7 @@ export class StageSystem implements System<SearchState> {
     }
   };
 
-  /** Why a history could not be judged, the first time that it was so. */
+  /** The reason why the first undecided history could not be checked. */
   get undecided(): string | undefined {
     return this.#histories.undecided;
   }
@@ -83,7 +84,7 @@ export class StageSystem implements System<SearchState> {
     return this.#choices[Number(label)] as Choice;
   }
 
-  /** Whether a state is within a chain: its last choice told nobody anything. */
+  /** Whether a state is within a chain, meaning that its last choice delivered no response. */
   isSilent(state: SearchState): boolean {
     return state[this.#chain] !== none;
   }
@@ -96,7 +97,7 @@ export class StageSystem implements System<SearchState> {
     return this.#history + 4;
   }
 
-  /** Whether any general can be told anything more: nothing else can break what they were told. */
+  /** Whether any general can still receive a result. Only a new result can violate linearizability. */
   #mayTell(state: SearchState): boolean {
     if ((state[this.#history + 1] as number) < this.#options.restarts) return true;
     for (let general = 0; general < this.#counts.generals; general++) {
@@ -110,7 +111,7 @@ export class StageSystem implements System<SearchState> {
     return () => String(this.#choices.push(choice) - 1);
   }
 
-  /** Whether something may happen at an acceptor now: there is no chain at another one. */
+  /** Whether an acceptor may take a step, which requires that no other acceptor has an open chain. */
   #isOpen(state: SearchState, acceptor: number): boolean {
     const chain = state[this.#chain];
     return chain === none || chain === acceptor;
@@ -165,7 +166,7 @@ export class StageSystem implements System<SearchState> {
     const choice = { kind: "deliver", acceptor, message, general, isCopied } as const;
     const broken = served.failure && reasons.failure + served.failure;
     const silent = state.with(this.#chain, acceptor);
-    // Where nothing was written the request could as well still be in flight.
+    // If nothing was written, this is equivalent to the request still being in flight.
     if (state[place] !== before[place] || broken) emit(silent, this.#label({ ...choice, isAnswered: false }), broken);
     if (general < 0 || served.answer === undefined) return;
     const answer = this.#acceptors.answerAt(served.answer);
@@ -174,7 +175,7 @@ export class StageSystem implements System<SearchState> {
   }
 
   #emitMove(state: SearchState, general: number, move: Move, choice: Choice, emit: Emit<SearchState>): void {
-    // What a general was told counts even where it does not go on.
+    // A general's result counts even if the general does not continue.
     if (this.#generals.at(move.to).isCut && !move.events.some(({ kind }) => kind === "returned")) {
       this.cuts++;
       return;
@@ -189,7 +190,7 @@ export class StageSystem implements System<SearchState> {
     emit(next, this.#label(choice), move.failure && reasons.failure + move.failure);
   }
 
-  /** Answers to what a general asked before do not count any more. */
+  /** Marks a general's earlier requests as late, so that their responses are ignored. */
   #retire(state: number[], general: number): void {
     for (let place = this.#counts.pending; place < state.length; place++) {
       const request = this.#requests.at(state[place] as number);

@@ -25,13 +25,15 @@ export interface SpaceTimeProps extends Diagram {
 }
 
 const rowPx = 22;
-/** Beside the lines there is room for words from this width on. */
+/** The minimum width at which row text fits beside the lines. */
 const textFromPx = 520;
 const textSharePx = 230;
-/** The last column of lines needs no more than this for each process. */
+/** The maximum column width per process. */
 const columnPxMax = 150;
 
-/** A run as lines and arrows, time downwards. Only the rows that are seen are drawn, so that a run may be long. */
+/**
+ * Draws a run as lines and arrows, with time running downwards. Only visible rows are rendered, so long runs stay fast.
+ */
 export function SpaceTime({ processes, marks, arrows, cursor, onJump }: SpaceTimeProps): JSX.Element {
   const diagram = useMemo(() => ({ processes, marks, arrows }), [processes, marks, arrows]);
   const rows = useMemo(() => rowsOf(diagram), [diagram]);
@@ -100,11 +102,11 @@ interface DrawingProps {
   readonly seen: Rows;
   readonly cursor: number;
   readonly widthPx: number;
-  /** The part of the width that the lines have; words have the rest. */
+  /** The width used by the lines. Row text takes the rest. */
   readonly linesPx: number;
 }
 
-/** The rows that are seen. */
+/** Draws the visible rows. */
 function Drawing({ diagram, seen, cursor, widthPx, linesPx }: DrawingProps): JSX.Element {
   const layout = layoutOf(diagram, { widthPx: linesPx, rowPx }, seen);
   return (
@@ -137,7 +139,7 @@ function Drawing({ diagram, seen, cursor, widthPx, linesPx }: DrawingProps): JSX
 
 const headPx = 28;
 
-/** Where the frame is scrolled to and how large it is, and again whenever that changes. */
+/** Tracks the frame's scroll position and size. */
 function useView(frame: { readonly current: HTMLDivElement | null }): {
   readonly topPx: number;
   readonly widthPx: number;
@@ -163,7 +165,7 @@ function useView(frame: { readonly current: HTMLDivElement | null }): {
   return { ...view, onScroll };
 }
 
-/** Scrolls so that the row of the cursor is seen; it moves no more than it has to. */
+/** Scrolls the minimum distance that reveals the cursor's row. */
 function follow(frame: HTMLDivElement | null, row: number): void {
   if (frame === null) return;
   const top = row * rowPx;
@@ -184,7 +186,7 @@ function drawArrow({ arrow, x1, y1, x2, y2 }: PlacedArrow): JSX.Element {
   );
 }
 
-/** The end of an arrow: a head, a cross for a lost one, an open circle for one that is under way. */
+/** The end of an arrow: a head if delivered, a cross if lost, an open circle if in flight. */
 function headOf(state: PlacedArrow["arrow"]["state"]): JSX.Element {
   if (state === "lost") return <path class="arrow-cross" d="M-4 -4L4 4M-4 4L4 -4" />;
   if (state === "waiting") return <circle class="arrow-open" r="3.5" />;
@@ -205,7 +207,7 @@ function drawMark({ mark, x, y }: PlacedMark, colour: string | undefined): JSX.E
   );
 }
 
-/** The words of each row, at the right of the lines. */
+/** Draws each row's text to the right of the lines. */
 function drawWords(texts: readonly RowText[], fromPx: number, toPx: number): readonly JSX.Element[] {
   const lettersMax = Math.floor((toPx - fromPx - 20) / 6.4);
   return texts.map(({ y, text, kind }) => (

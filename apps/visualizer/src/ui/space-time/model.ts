@@ -1,4 +1,4 @@
-/** A line of the diagram: someone to whom things happen. */
+/** A process, drawn as a vertical line. */
 export interface Process {
   readonly id: string;
   readonly label: string;
@@ -11,22 +11,22 @@ export interface Mark {
   readonly process: string;
   /** The index of the step, a row of the diagram. */
   readonly at: number;
-  /** Chooses the look, as the class `mark-<kind>`. */
+  /** Selects the CSS class `mark-<kind>`. */
   readonly kind: string;
   readonly label: string;
   /** A quorum was reached here. */
   readonly isQuorum?: boolean;
 }
 
-/** A message on its way. */
+/** A message between two processes. */
 export interface Arrow {
   readonly from: string;
   readonly fromAt: number;
   readonly to: string;
-  /** Undefined for one that was lost, or is still under way. */
+  /** Undefined if the message was lost or is still in flight. */
   readonly toAt: number | undefined;
   readonly label: string;
-  /** Chooses the look, as the class `arrow-<kind>`. */
+  /** Selects the CSS class `arrow-<kind>`. */
   readonly kind: string;
   readonly state: "delivered" | "lost" | "waiting" | "duplicate";
 }
@@ -44,7 +44,7 @@ export interface Sizes {
   readonly rowPx: number;
 }
 
-/** Rows, both included. */
+/** An inclusive range of rows. */
 export interface Rows {
   readonly first: number;
   readonly last: number;
@@ -76,9 +76,9 @@ export interface Layout {
   readonly arrows: readonly PlacedArrow[];
 }
 
-/** The most marks, and the most arrows, of one window: more than that nobody can tell apart. */
+/** The maximum number of marks, and of arrows, in one window. More would be unreadable. */
 const drawnMax = 600;
-/** How far an arrow that never arrives is drawn: this share of its way, over this many rows. */
+/** The length of an arrow that never arrives: the fraction of its path, and the number of rows. */
 const stubShare = 0.45;
 const stubRows = 1.4;
 
@@ -89,20 +89,20 @@ export function rowsOf({ marks, arrows }: Diagram): number {
   return last + 1;
 }
 
-/** The rows that are seen, and some around them, of a diagram scrolled to `topPx`. */
+/** The visible rows, plus a margin, of a diagram scrolled to `topPx`. */
 export function visibleRows(topPx: number, heightPx: number, rowPx: number, rows: number): Rows {
   const margin = 6;
   const first = Math.max(0, Math.floor(topPx / rowPx) - margin);
   return { first, last: Math.max(first, Math.min(rows - 1, Math.ceil((topPx + heightPx) / rowPx) + margin)) };
 }
 
-/** How far right the line of each process is. */
+/** The x coordinate of each process line. */
 export function columnsOf(processes: readonly Process[], widthPx: number): readonly PlacedProcess[] {
   const gap = widthPx / Math.max(1, processes.length);
   return processes.map((process, index) => ({ process, x: gap * (index + 0.5) }));
 }
 
-/** The places of what is seen in a window of rows. Marks and arrows of unknown processes are left out. */
+/** Lays out a window of rows. Marks and arrows of unknown processes are omitted. */
 export function layoutOf(diagram: Diagram, { widthPx, rowPx }: Sizes, rows: Rows): Layout {
   const processes = columnsOf(diagram.processes, widthPx);
   const xOf = new Map(processes.map(({ process, x }) => [process.id, x]));
@@ -128,15 +128,18 @@ export function layoutOf(diagram: Diagram, { widthPx, rowPx }: Sizes, rows: Rows
   return { processes, marks, arrows };
 }
 
-/** The words of one row. */
+/** The text of one row. */
 export interface RowText {
   readonly y: number;
   readonly text: string;
-  /** The kind of the mark that they are of; `arrow` for a message. */
+  /** The kind of the mark that the text describes; `arrow` for a message. */
   readonly kind: string;
 }
 
-/** The words of each row of a window, from the top: of its first mark, else of a message that leaves or arrives. */
+/**
+ * The text of each row in a window, from the top. It describes the row's first mark, or else a sent or received
+ * message.
+ */
 export function textsOf({ marks, arrows }: Layout): readonly RowText[] {
   const texts = new Map<number, RowText>();
   const add = (y: number, text: string, kind: string) => {
@@ -158,7 +161,7 @@ function marksAt({ marks }: Diagram, row: number): readonly Mark[] {
   return marks.slice(first, end);
 }
 
-/** What happens in a row, in words: its marks, then the messages that leave and arrive. */
+/** Describes a row: its marks, then the messages sent and received. */
 export function wordsOf(diagram: Diagram, row: number): string {
   const labels = diagram.processes.reduce((known, { id, label }) => known.set(id, label), new Map<string, string>());
   const marks = marksAt(diagram, row).map(({ process, label }) => `${labels.get(process) ?? process}: ${label}`);
@@ -168,7 +171,7 @@ export function wordsOf(diagram: Diagram, row: number): string {
   return `${labels.get(arrow.from) ?? arrow.from} → ${labels.get(arrow.to) ?? arrow.to}: ${arrow.label}`;
 }
 
-/** The row a key leads to from the present one; undefined for a key that is not for moving. */
+/** The row to which a key moves the cursor; undefined if it is not a navigation key. */
 export function rowAfterKey(key: string, row: number, rows: number, page: number): number | undefined {
   const last = Math.max(0, rows - 1);
   switch (key) {

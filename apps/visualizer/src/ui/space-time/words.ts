@@ -1,7 +1,7 @@
-/** The words of the space-time diagram. */
+/** The UI strings of the space-time diagram. */
 export const words = {
   title: "Space-time diagram",
-  /** Read by screen readers as the place of the cursor. */
+  /** The cursor position as announced by screen readers. */
   place: (row: number, rows: number, what: string): string =>
     `Row ${row} of ${rows - 1}${what === "" ? "" : `: ${what}`}`,
   keys: "Arrow keys move one step, Page Up and Page Down move one page, and Home and End go to the start and the end",
