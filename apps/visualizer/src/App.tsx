@@ -99,7 +99,7 @@ function useLive(): Live {
   const [live, setLive] = useState<Live>(() => (location.pathname.endsWith("/ui/") ? "asking" : "absent"));
   useEffect(() => {
     if (live !== "asking") return;
-    // The request goes on after the timeout: aborting it would close the browser's login dialog.
+    // The request continues after the timeout, because aborting it would close the browser's login dialog.
     const timer = setTimeout(() => setLive("absent"), probeMs);
     const settle = (found: Live): void => {
       clearTimeout(timer);

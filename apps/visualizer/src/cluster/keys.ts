@@ -1,4 +1,4 @@
-/** What a key does on the cluster page. */
+/** A keyboard command of the cluster page. */
 export type ClusterKey =
   | "run"
   | "step"

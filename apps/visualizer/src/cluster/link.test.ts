@@ -21,7 +21,7 @@ describe("a link to a run", () => {
     await expect(unpacked(await packed({ run, at: -1 }))).rejects.toThrow(/"at" .* -1/);
     const huge = { ...run, more: "x".repeat(2_000_000) };
     await expect(unpacked(await packed({ run: huge, at: 0 }))).rejects.toThrow(/exceeds the size limit/);
-    // Deflated: null, and a list.
+    // The deflated encodings of null and of a list.
     for (const text of ["yyvNyQEA", "i44FAA"])
       await expect(unpacked(text)).rejects.toThrow(/options must be an object/);
   });

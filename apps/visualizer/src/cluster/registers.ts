@@ -9,7 +9,7 @@ export function dataKeys({ nodes }: StageView): readonly string[] {
   return [...keys].toSorted();
 }
 
-/** What a register shows as its value. */
+/** Formats a register's value for display. */
 export function valueText({ value, isTombstone, accepted }: RegisterView, deleted: string): string {
   if (isTombstone) return deleted;
   return accepted === undefined ? "" : (value ?? "");

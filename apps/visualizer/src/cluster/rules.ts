@@ -1,4 +1,4 @@
-/** The numbered rules of the design that this page names, each in a sentence. */
+/** One-sentence summaries of the numbered design rules that this page cites. */
 export const rules: Readonly<Record<string, string>> = {
   R1: "Ballots are ordered by epoch, counter and proposer. An acceptor serves only ballots of its adopted epoch.",
   R2: "Every message carries its epoch and configuration. Messages from another epoch are refused.",

@@ -3,7 +3,7 @@ import { Controller } from "./controller.ts";
 
 /** The panels of the phone layout, one of which is shown. */
 export const tabs = ["node", "ask", "messages", "members", "walls", "events", "diagram", "fresh"] as const;
-/** One of them. */
+/** The name of a phone layout panel. */
 export type Tab = (typeof tabs)[number];
 
 /** View state that is not part of the run. */

@@ -135,7 +135,7 @@ const phases: Readonly<Record<string, string>> = {
   ADOPTING: "Adopting: notifying all members",
 };
 
-/** A ballot in short: `epoch.counter node`. */
+/** Abbreviates a ballot as `epoch.counter node`. */
 export function ballotText({ epoch, counter, by }: BallotView): string {
   return `${epoch}.${counter}${by === "" ? "" : ` ${by}`}`;
 }
@@ -175,7 +175,7 @@ export function messageText({ what, key, ballot, why, isAnswer }: MessageView): 
   return `${isAnswer ? "↩ " : ""}${parts.filter(Boolean).join(" ")}`;
 }
 
-/** A frame in one line. */
+/** Describes a frame in one line. */
 export function frameText({ messages, isCopy }: Pick<FrameView, "messages" | "isCopy">): string {
   const [first] = messages;
   const more = messages.length > 1 ? ` and ${messages.length - 1} more` : "";
@@ -230,7 +230,7 @@ export function outcomeText({ state, answer }: OperationView): string {
   }
 }
 
-/** The steps of a change in words, with the rules that order them. */
+/** Descriptions of the steps of a membership change, with the rules that order them. */
 const changeSteps: Readonly<Record<string, string>> = {
   "reconfig-probe": "probes the new members (R10, R12)",
   "reconfig-decide-joint": "proposes the joint configuration to the old set (R9)",

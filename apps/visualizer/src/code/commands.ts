@@ -133,7 +133,6 @@ export class Commands {
     this.#session.move(by);
   }
 
-  /** Shows a moment. */
   jump(id: number): void {
     this.#player.stop();
     this.#session.jump(id);

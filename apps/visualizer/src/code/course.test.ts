@@ -38,7 +38,7 @@ describe("a lesson", () => {
   it("rewinds by exactly one action from the end of every step", () => {
     const page = takeFirst();
     const { course, session } = page;
-    // The search of no-comparison needs a worker.
+    // The no-comparison lesson runs a search, which needs a worker.
     for (const { id, steps } of lessons.filter((lesson) => lesson.id !== "no-comparison")) {
       page.beginLesson(id);
       for (const { instructions } of steps) {

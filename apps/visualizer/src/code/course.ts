@@ -72,7 +72,6 @@ export class Course {
     if (hint !== undefined && sentenceOf(hint) === sentenceOf(pressed)) this.followed.value += 1;
   }
 
-  /** Ends the lesson. */
   leave(): void {
     this.lesson.value = undefined;
   }

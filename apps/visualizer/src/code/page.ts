@@ -157,7 +157,6 @@ export class Page {
     location.hash = hashOf(route);
   }
 
-  /** Opens a run from a link. */
   async openLink(text: string): Promise<void> {
     this.player.stop();
     try {

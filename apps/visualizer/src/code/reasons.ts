@@ -10,7 +10,7 @@ export interface Reasons {
   readonly giveUp: string | undefined;
 }
 
-/** What a general cannot do now, and why. */
+/** The reasons why a general's actions are currently unavailable. */
 export function reasonsOf(general: General | undefined): Reasons {
   const { reasons } = words;
   switch (general?.phase) {

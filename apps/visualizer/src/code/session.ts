@@ -139,7 +139,6 @@ export class Session {
     this.loaded.value = { stage, film, run };
   }
 
-  /** Shows another moment of the run. */
   jump(id: number): void {
     const { run, film, stage } = this.loaded.peek();
     const next = moved(run, id);

@@ -8,7 +8,7 @@ export function depthOf(thread: Thread): number {
   return thread.frames.length;
 }
 
-/** The statement that runs next or waits, the place of the failure, or undefined for a thread that returned. */
+/** The position of the next or waiting statement, or of the failure; undefined if the thread has returned. */
 export function positionOf(program: Program, thread: Thread): Position | undefined {
   if (thread.state.kind === "failed") return thread.state.position;
   const frame = thread.frames.at(-1);
@@ -26,7 +26,7 @@ export function framesOf(program: Program, thread: Thread): readonly FrameView[]
     .toReversed();
 }
 
-/** The exact place that runs at this moment, also inside a statement. */
+/** The exact position being executed, which may be inside a statement. */
 export function placeOf(program: Program, thread: Thread): Position {
   const frame = thread.frames.at(-1);
   return frame === undefined ? nowhere : place(codeOf(program, frame), Math.max(0, frame.pc - 3));

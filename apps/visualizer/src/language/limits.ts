@@ -2,7 +2,7 @@
 export const limits = {
   /** Instructions, and elements that natives touch, between two statement boundaries. */
   instructionsPerStep: 1_000_000,
-  /** Instructions of all texts together. */
+  /** Compiled instructions in the whole program. */
   instructions: 200_000,
   /** Calls in progress. */
   frames: 200,

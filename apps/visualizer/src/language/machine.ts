@@ -31,20 +31,20 @@ export interface Machine {
   watched: { readonly code: number; readonly watch: Watch } | undefined;
 }
 
-/** Charges `count` elements that an operation touches or makes. Throws LimitReached. */
+/** Charges for `count` elements that an operation reads or allocates. Throws LimitReached. */
 export function charge(machine: Machine, count: number): void {
   machine.budget -= count;
   machine.thread.made += count;
   if (machine.budget < 0) throw new LimitReached(words.tooLongStep);
 }
 
-/** Checks the length of a list that an operation makes, and charges it. */
+/** Checks the length of a new list and charges for it. */
 export function chargeList(machine: Machine, length: number): void {
   if (length > limits.arrayLength) throw new LimitReached(words.listTooLong(limits.arrayLength));
   charge(machine, length);
 }
 
-/** Checks the length of a text that an operation makes, and charges it. */
+/** Checks the length of a new string and charges for it. */
 export function chargeText(machine: Machine, length: number): void {
   if (length > limits.textLength) throw new LimitReached(words.textTooLong(limits.textLength));
   charge(machine, length >> 4);

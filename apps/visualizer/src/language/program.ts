@@ -1,7 +1,7 @@
 import type { FunctionValue, Program, Thread, Value } from "./types.ts";
 import { isFunctionValue } from "./values.ts";
 
-/** Whether the texts have a top-level function of this name. */
+/** Whether the program has a top-level function with this name. */
 export function hasFunction(program: Program, name: string): boolean {
   return program.functionNames.includes(name);
 }

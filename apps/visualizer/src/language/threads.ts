@@ -63,7 +63,7 @@ export function resume(_program: Program, thread: Thread, value: Value): void {
   thread.state = paused;
 }
 
-/** Makes the host call of a waiting thread throw `Error(message)` in the text, where a `catch` may take it. */
+/** Makes the pending host call throw a catchable `Error(message)` in the program. */
 export function reject(program: Program, thread: Thread, message: string, watch?: Watch): StepResult {
   if (thread.state.kind !== "waiting")
     throw new Error(`reject: the thread must be waiting, but is ${thread.state.kind}`);

@@ -1,4 +1,4 @@
-/** A value of the language, also the form in which hosts give and take values: plain data and functions of the texts. */
+/** A value of the language, also used to exchange values with the host: plain data or a program function. */
 export type Value =
   | undefined
   | null
@@ -37,7 +37,7 @@ export interface Frame {
   scope: Scope;
 }
 
-/** A place in a text; lines and columns count from 1. */
+/** A source position. Lines and columns count from 1. */
 export interface Position {
   readonly source: string;
   readonly line: number;
@@ -50,7 +50,7 @@ export interface Problem {
   readonly message: string;
 }
 
-/** A named text of the language. */
+/** A named source text. */
 export interface SourceText {
   readonly name: string;
   readonly text: string;
@@ -93,7 +93,7 @@ export interface Thread {
   made: number;
 }
 
-/** A variable's name and the instructions between which the slot of the scope belongs to it. */
+/** A variable's name and the instruction range in which it occupies its slot. */
 export interface VariableRange {
   readonly name: string;
   readonly level: number;
@@ -135,7 +135,7 @@ export interface Program {
   readonly topNames: readonly string[];
   readonly topValues: readonly Value[];
   readonly hostNames: HostNames;
-  /** The top-level functions, in the order of the texts. */
+  /** The top-level functions, in source order. */
   readonly functionNames: readonly string[];
 }
 

@@ -5,19 +5,19 @@ import { words } from "./words.ts";
 /** A value cannot be copied or keyed because it is too large, too deeply nested, cyclic or contains a function. */
 export class ValueError extends Error {}
 
-/** An array or object of the language. Functions are objects too: ask `isFunctionValue` first where it matters. */
+/** An array or object of the language. Functions are objects too, so check `isFunctionValue` first where it matters. */
 export type Container = Value[] | { [name: string]: Value };
 
-/** Whether a value is a function of a text or a built-in one. */
+/** Whether a value is a user-defined or built-in function. */
 export function isFunctionValue(value: Value): value is FunctionValue {
   if (typeof value !== "object" || value === null) return false;
   return (value as Partial<FunctionValue>).prototype === "function";
 }
 
-/** A value that has no parts. */
+/** A value that is not an array, object or function. */
 export type Primitive = undefined | null | boolean | number | string;
 
-/** Whether a value has no parts. */
+/** Whether a value is not an array, object or function. */
 export function isPrimitive(value: Value): value is Primitive {
   return !isContainer(value);
 }
@@ -57,7 +57,7 @@ export function copyValue(value: Value): Value {
   return copy(value, 0);
 }
 
-/** Freezes a value and all that it reaches, the variables of its functions included. */
+/** Freezes a value and everything reachable from it, including captured variables. */
 export function freezeDeep(value: Value): void {
   const queue: object[] = isContainer(value) ? [value] : [];
   for (let next = queue.pop(); next !== undefined; next = queue.pop()) {

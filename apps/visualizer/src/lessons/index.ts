@@ -10,7 +10,7 @@ export type { Lesson, LessonView, Question } from "./types.ts";
 /** All lessons, in the order in which they build on each other. */
 export const lessons: readonly Lesson[] = [...protocolLessons, ...brokenLessons, ...memberLessons, ...serviceLessons];
 
-/** The lesson of an id, or undefined. */
+/** The lesson with this id, or undefined. */
 export function lessonOf(id: string): Lesson | undefined {
   return lessons.find((lesson) => lesson.id === id);
 }

@@ -25,13 +25,13 @@ export interface Question {
   readonly answers: readonly { readonly text: string; readonly isRight: boolean; readonly why: string }[];
 }
 
-/** A lesson: texts to start from, steps, and a goal. */
+/** A lesson: its initial source, steps and goal. */
 export interface Lesson {
   readonly id: string;
   readonly title: string;
-  /** The id of the preset with its texts. */
+  /** The id of the preset that provides the source. */
   readonly preset: string;
-  /** How many generals there are, where it is not the preset's number. */
+  /** Overrides the preset's number of generals. */
   readonly generals?: number;
   readonly steps: readonly LessonStep[];
   readonly goal: { readonly words: string; readonly isReached: (view: LessonView) => boolean };

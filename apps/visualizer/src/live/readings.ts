@@ -43,7 +43,7 @@ export interface Track {
 
 export const emptyTrack: Track = { readings: [], moments: [] };
 
-/** Takes what the plots need from a node's metrics. */
+/** Extracts the plotted values from a node's metrics. */
 export function readingOf(metrics: Metrics, atMs: number): Reading {
   const requests = (labels: Readonly<Record<string, string>>) =>
     total(metrics, "quorate_proposer_requests_total", labels);

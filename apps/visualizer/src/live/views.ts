@@ -121,7 +121,7 @@ export function keysCopied({ keysDone, keysTotal }: ChangeProgress): { done: num
 export interface RegisterRow {
   readonly key: string;
   readonly kind: string;
-  /** What a deleted key waits for. */
+  /** What garbage collection of a deleted key is waiting for. */
   readonly note: string | undefined;
   readonly promised: BallotShown;
   readonly accepted: BallotShown;

@@ -1,8 +1,8 @@
 /** The faults that the search may inject, and its limits. */
 export interface SearchOptions {
-  /** How often each general starts its program. */
+  /** The number of times that each general runs its program. */
   readonly runs: number;
-  /** How often each general gives up waiting. */
+  /** The number of times that each general may give up waiting. */
   readonly giveUps: number;
   /** How many requests are served twice. */
   readonly duplicates: number;

@@ -9,7 +9,7 @@ export interface Progress {
   readonly depth: number;
   /** The number of states still to explore. */
   readonly queue: number;
-  /** Random runs that went further than the present scope. */
+  /** The number of random runs beyond the current scope. */
   readonly walks: number;
   /** Since the search began. */
   readonly elapsedMs: number;

@@ -144,7 +144,7 @@ export const presets: readonly Preset[] = [
   },
 ];
 
-/** The preset of an id, or undefined. */
+/** The preset with this id, or undefined. */
 export function presetOf(id: string): Preset | undefined {
   return presets.find((preset) => preset.id === id);
 }

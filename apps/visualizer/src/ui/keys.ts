@@ -1,6 +1,6 @@
 import type { words } from "./words.ts";
 
-/** What a key does on the code page. */
+/** A keyboard command of the code page. */
 export type KeyCommand = keyof typeof words.keys;
 
 /** A keyboard shortcut, used by both the key handler and the help dialog that `?` opens. */

@@ -1,6 +1,6 @@
 import { type Signal, signal } from "@preact/signals";
 
-/** `system` follows the device. */
+/** `system` follows the operating system's preference. */
 export type Theme = "system" | "light" | "dark";
 
 /** All themes, in the order of the switch. */

@@ -17,7 +17,7 @@ export function impossible(why: string): Applied {
   return { kind: "impossible", why };
 }
 
-/** The general of an index, or why there is none. */
+/** A draft for the general at an index, or the reason why there is none. */
 export function draftOf(stage: Stage, world: World, index: number): Draft | undefined {
   const general = world.generals[index];
   return general && { stage, world, general, index, happenings: [] };

@@ -61,7 +61,7 @@ export class Play {
     return this.act({ kind: "start", general }).run(general);
   }
 
-  /** The id of the first message in flight with a title. */
+  /** The id of the first in-flight message with this title. */
   message(title: string): number {
     const found = this.world.network.find((message) => titleOf(message) === title);
     if (found === undefined) throw new Error(`${title} is not in flight; there are ${this.titles.join("; ")}`);
@@ -77,7 +77,7 @@ export class Play {
     return this;
   }
 
-  /** Brings a request to acceptors, and each answer back. */
+  /** Delivers a request to the acceptors, and each response back. */
   exchange(about: string, general: string, ...acceptors: readonly string[]): this {
     for (const acceptor of acceptors) {
       this.deliver(`${about} · ${general} → ${acceptor}`, `${answerTo(about)} · ${acceptor} → ${general}`);

@@ -18,7 +18,7 @@ export type Staged =
 
 const generalNames = ["Lee", "Ross", "Grant"];
 
-/** The sources of the texts, as positions name them. */
+/** The source names used in positions. */
 export const engineSource = "engine";
 export const machineSource = "machine";
 

@@ -6,7 +6,7 @@ export interface Texts {
   readonly machine: string;
 }
 
-/** What a run starts from. */
+/** The initial configuration of a run. */
 export interface Scenario {
   readonly texts: Texts;
   /** 1 to 3. */
@@ -89,7 +89,7 @@ export interface Acceptor {
   readonly isUp: boolean;
   /** What the engine calls `disk`: slots by key. */
   readonly disk: Value;
-  /** Lines of the texts that its last delivery ran, in their order. */
+  /** The source lines executed by its last delivery, in order. */
   readonly ran: readonly SourceLine[];
   /** The error of the last handler, if it ended without a response. */
   readonly failure: Failure | undefined;
@@ -99,7 +99,7 @@ export interface Acceptor {
 export interface Operation {
   readonly general: number;
   readonly key: string;
-  /** The transition: a top-level function of the texts, or what it looks like. */
+  /** The transition: the name of a top-level function, or else a description of it. */
   readonly action: string;
   readonly actionValue: Value;
   readonly message: Value;
@@ -121,7 +121,7 @@ export interface World {
   readonly nextProposer: number;
 }
 
-/** What an action did, for the space-time diagram and the feed. Messages are named by id. */
+/** An event caused by an action, for the space-time diagram and the feed. Messages are referenced by id. */
 export type Happening =
   | { readonly kind: "sent"; readonly message: Message }
   | { readonly kind: "delivered"; readonly message: Message; readonly counted: boolean }
@@ -150,6 +150,6 @@ export type Applied =
 export interface Stage {
   readonly scenario: Scenario;
   readonly program: Program;
-  /** Names of the acceptors, as the texts see them. */
+  /** The acceptor names, as programs see them. */
   readonly acceptors: readonly string[];
 }

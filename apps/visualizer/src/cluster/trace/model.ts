@@ -21,7 +21,7 @@ export interface Filter {
 
 /** Kinds of events that are shown or hidden together. */
 export const kindGroups = ["frames", "disks", "membership", "clients", "faults"] as const;
-/** One of them. */
+/** The name of a group of event kinds. */
 export type KindGroup = (typeof kindGroups)[number];
 
 const groupOf: Readonly<Record<string, KindGroup>> = {
@@ -149,7 +149,7 @@ export interface TraceNode {
   readonly registers: readonly TraceRegister[];
 }
 
-/** The nodes as of an event, that one included. */
+/** The node states up to and including an event. */
 export function stateAt(events: readonly TraceRecord[], last: number): readonly TraceNode[] {
   const nodes = new Map<string, { isUp: boolean; epoch: number; registers: Map<string, TraceRegister> }>();
   const nodeOf = (name: string) => {
@@ -191,7 +191,7 @@ export function rowOf(shown: readonly number[], index: number): number {
   return row;
 }
 
-/** An event as a line. */
+/** Formats an event as one line. */
 export function labelOf({ kind, where, detail }: TraceRecord): string {
   return `${where} ${kind}${detail === "" ? "" : ` ${detail}`}`;
 }

@@ -255,7 +255,7 @@ function dotClass({ session }: Page, message: Message): string {
   ].join(" ");
 }
 
-/** A click selects it, a click on the selected one delivers it. */
+/** A click selects the message, and a second click delivers it. */
 function MessageDot({ page, placed }: { readonly page: Page; readonly placed: PlacedMessage }): JSX.Element {
   const { session, commands } = page;
   const { message, at, label, half } = placed;

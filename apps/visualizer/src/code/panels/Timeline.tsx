@@ -158,7 +158,7 @@ function Automatic({ page }: { readonly page: Page }): JSX.Element {
   );
 }
 
-/** The bar of the phone layout: the selected general, and time. */
+/** The phone toolbar: controls for the selected general and the timeline. */
 export function PhoneBar({ page }: { readonly page: Page }): JSX.Element {
   const { session, commands } = page;
   const { generals } = session.world.value;

@@ -22,7 +22,6 @@ export interface LineMarks {
   readonly problems: readonly number[];
 }
 
-/** Nothing is marked. */
 const noMarks: LineMarks = { stands: [], ran: [], changed: [], gaps: [], problems: [] };
 
 /** Replaces the marks. */

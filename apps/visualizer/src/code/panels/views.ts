@@ -65,12 +65,12 @@ function slotRow(key: string, slot: Value, old: Value): SlotRow {
   return { kind: "slot", key, promised: cell("promised"), accepted: cell("accepted"), value: cell("value") };
 }
 
-/** A named value of a watch list or a memory. */
+/** A named value in a watch list or in a proposer's memory. */
 export interface NamedCell extends Cell {
   readonly name: string;
 }
 
-/** A general's proposer: what is in its memory. */
+/** The in-memory state of a general's proposer. */
 export interface ProposerView {
   readonly name: string;
   readonly proposer: number;

@@ -199,7 +199,7 @@ export interface TopName {
   readonly index: number;
   readonly source: string;
   readonly line: number;
-  /** An index of the functions, or undefined for a constant. */
+  /** The function index, or undefined for a constant. */
   readonly code: number | undefined;
   readonly isAsync: boolean;
 }
@@ -212,7 +212,7 @@ export interface Compilers {
   readonly statements: (builder: Builder, nodes: readonly Node[]) => void;
 }
 
-/** What the functions of one program share while they are compiled. */
+/** The compiler state shared by all functions of a program. */
 export class Unit {
   readonly hostNames: HostNames;
   readonly compilers: Compilers;

@@ -136,7 +136,7 @@ function compileUnary(builder: Builder, node: Of<"UnaryExpression">): void {
     return builder.literal(node, undefined);
   }
   const value = withoutTypes(node.argument);
-  // A negative literal is one value, so that constants need no calculation.
+  // Fold a negative literal into one value, so that it needs no runtime negation.
   if (node.operator === "-" && value.type === "Literal" && typeof value.value === "number") {
     return builder.literal(node, -value.value);
   }

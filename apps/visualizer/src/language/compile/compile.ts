@@ -102,7 +102,7 @@ function compileConstants(builder: Builder, node: Extract<Node, { type: "Variabl
   }
 }
 
-/** The statements of a text that run or are rejected, without their `export`. */
+/** The top-level statements that are compiled or rejected, with `export` removed. */
 function topStatements(tree: SyntaxTree): readonly Node[] {
   return tree.body.flatMap((statement): Node[] => {
     if (isTypeOnly(statement)) return [];

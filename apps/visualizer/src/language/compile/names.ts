@@ -96,7 +96,7 @@ export function checkFieldName(builder: Builder, node: Node, name: string): void
   if (refusedNames.has(name)) builder.problem(node, words.refusedName(name));
 }
 
-/** How many scopes lie between the one in which the code runs and another. */
+/** The number of scopes between the current scope and `wanted`. */
 export function hopsTo(builder: Builder, wanted: SlotScope): number {
   let hops = 0;
   for (let scope: SlotScope | null = builder.scope; scope !== wanted && scope !== null; scope = scope.up) hops += 1;

@@ -23,7 +23,7 @@ export function isMissing(part: unknown): part is null | undefined {
   return part === null || part === undefined;
 }
 
-/** Where a node begins. */
+/** The start position of a node. */
 export function positionOfNode(source: string, node: Node): Position {
   const start = node.loc?.start;
   return { source, line: start?.line ?? 1, column: (start?.column ?? 0) + 1 };

@@ -6,10 +6,10 @@ import type { FunctionValue, Value } from "../types.ts";
 import { describeValue, isFunctionValue, isSame } from "../values.ts";
 import { words } from "../words.ts";
 
-/** A method that texts call on an array. */
+/** A built-in array method. */
 export type ArrayMethod = (machine: Machine, list: Value[], args: readonly Value[]) => Value;
 
-/** A function argument of a native. Fails for anything else. */
+/** Checks that an argument of a native is a function, and fails otherwise. */
 export function functionArgument(value: Value, caller: string): FunctionValue {
   return isFunctionValue(value) ? value : fail(words.needsFunction(caller, describeValue(value, 60)));
 }
@@ -197,5 +197,5 @@ const changing: readonly (readonly [string, ArrayMethod])[] = [
   ],
 ];
 
-/** The methods that texts can call on arrays, by name. */
+/** The built-in array methods, by name. */
 export const arrayMethods: ReadonlyMap<string, ArrayMethod> = new Map([...searching, ...making, ...changing]);

@@ -8,7 +8,7 @@ import type { Value } from "../types.ts";
 import { isContainer, isFunctionValue } from "../values.ts";
 import { words } from "../words.ts";
 
-/** A built-in function that texts call by its name, such as `Math.max`. */
+/** A built-in function that programs call by name, such as `Math.max`. */
 export interface Native {
   readonly name: string;
   readonly call: (machine: Machine, args: readonly Value[]) => Value;

@@ -4,7 +4,7 @@ import { shortText } from "./text.ts";
 import type { Value } from "../types.ts";
 import { words } from "../words.ts";
 
-/** A method that texts call on a string or a number. */
+/** A built-in string or number method. */
 export type TextMethod<T> = (machine: Machine, owner: T, args: readonly Value[], name: string) => Value;
 
 function text(value: Value, caller: string): string {
@@ -58,7 +58,7 @@ function digits(owner: number, args: readonly Value[], name: string): string {
     : fail(words.needsArgument(name, "a radix from 2 to 36", shortText(args[0])));
 }
 
-/** The methods that texts can call on strings, by name. */
+/** The built-in string methods, by name. */
 export const stringMethods: ReadonlyMap<string, TextMethod<string>> = new Map<string, TextMethod<string>>([
   ["includes", (machine, owner, args, name) => found(machine, owner, args, name) >= 0],
   ["startsWith", (_, owner, args, name) => owner.startsWith(text(args[0], name), number(args[1], name, 0))],
@@ -76,7 +76,7 @@ export const stringMethods: ReadonlyMap<string, TextMethod<string>> = new Map<st
   ["toString", (_, owner) => owner],
 ]);
 
-/** The methods that texts can call on numbers, by name. */
+/** The built-in number methods, by name. */
 export const numberMethods: ReadonlyMap<string, TextMethod<number>> = new Map<string, TextMethod<number>>([
   ["toFixed", (_, owner, args, name) => owner.toFixed(Math.min(100, Math.max(0, number(args[0], name, 0))))],
   ["toString", (_, owner, args, name) => digits(owner, args, name)],

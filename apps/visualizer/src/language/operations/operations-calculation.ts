@@ -51,7 +51,7 @@ function add(machine: Machine, left: Value, right: Value): Value {
   return sum;
 }
 
-/** Operators: the ones of two operands take the right one from the top of the stack. */
+/** Operators. Binary operators take their right operand from the top of the stack. */
 export const calculationOperations = {
   "+": binary(add),
   "-": arithmetic((left, right) => left - right),
@@ -65,7 +65,7 @@ export const calculationOperations = {
   "<<": arithmetic((left, right) => left << right),
   ">>": arithmetic((left, right) => left >> right),
   ">>>": arithmetic((left, right) => left >>> right),
-  // The platform compares two strings as strings and everything else as numbers, as the language does.
+  // JavaScript compares two strings as strings and everything else as numbers, which matches the language.
   "<": comparison((left, right) => (left as number) < (right as number)),
   "<=": comparison((left, right) => (left as number) <= (right as number)),
   ">": comparison((left, right) => (left as number) > (right as number)),

@@ -42,7 +42,7 @@ export class Acceptors {
     return this.#answers.at(number);
   }
 
-  /** What an acceptor does when it is given a request. */
+  /** The result of an acceptor serving a request. */
   serve(state: number, request: number): Service {
     return this.#services.get(state, request, () => this.#served(state, request));
   }

@@ -9,7 +9,7 @@ export type Choice =
       readonly acceptor: number;
       /** A request equivalent to the one delivered. */
       readonly message: Message;
-      /** The general that counts the answer, -1 if none does. */
+      /** The general that is waiting for the response, or -1. */
       readonly general: number;
       /** Whether the response reaches the general immediately. Otherwise it is lost. */
       readonly isAnswered: boolean;

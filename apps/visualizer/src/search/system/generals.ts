@@ -26,7 +26,7 @@ export interface GeneralState {
   readonly isCut: boolean;
 }
 
-/** An operation called, or returned with its result. */
+/** The call or return of an operation. */
 export type Event =
   | { readonly kind: "called"; readonly operation: Operation }
   | { readonly kind: "returned"; readonly result: Value };

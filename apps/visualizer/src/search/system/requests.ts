@@ -4,12 +4,12 @@ import { Interned } from "./intern.ts";
 
 /** An in-flight request, reduced to the fields that affect its behaviour. */
 export interface Request {
-  /** The general that still counts its answer, -1 if none does. */
+  /** The general that is still waiting for the response, or -1. */
   readonly general: number;
   readonly acceptor: number;
   /** A representative message. */
   readonly message: Message;
-  /** The number of the same request once its answer does not count any more. */
+  /** The number of the same request once its response is obsolete. */
   readonly late: number;
 }
 

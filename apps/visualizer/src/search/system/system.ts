@@ -79,7 +79,7 @@ export class StageSystem implements System<SearchState> {
     return this.#histories.undecided;
   }
 
-  /** The choice that a label stands for. */
+  /** Decodes a transition label into its choice. */
   choiceOf(label: string): Choice {
     return this.#choices[Number(label)] as Choice;
   }
@@ -155,7 +155,7 @@ export class StageSystem implements System<SearchState> {
     this.#serve((state as number[]).with(spent, duplicates + 1), request, true, emit);
   }
 
-  /** Lets an acceptor serve a request in a state from which the request was taken, unless it is a copy. */
+  /** Serves a request at an acceptor. The request has already been removed from the state, unless it is a copy. */
   #serve(before: SearchState, request: number, isCopied: boolean, emit: Emit<SearchState>): void {
     const asked = this.#requests.at(request);
     const { general, acceptor, message } = asked;

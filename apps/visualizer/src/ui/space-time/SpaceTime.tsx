@@ -19,7 +19,7 @@ import "./space-time.css";
 
 /** What the space-time diagram shows; a click or a key jumps to the step of a row. */
 export interface SpaceTimeProps extends Diagram {
-  /** The present step, a row. */
+  /** The row of the current step. */
   readonly cursor: number;
   readonly onJump: (at: number) => void;
 }

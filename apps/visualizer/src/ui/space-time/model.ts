@@ -69,7 +69,7 @@ export interface PlacedArrow {
   readonly y2: number;
 }
 
-/** What is drawn of a window of rows. Heights count from the first row of the whole diagram. */
+/** The layout of a window of rows. Y coordinates are relative to the first row of the whole diagram. */
 export interface Layout {
   readonly processes: readonly PlacedProcess[];
   readonly marks: readonly PlacedMark[];
@@ -153,7 +153,6 @@ export function textsOf({ marks, arrows }: Layout): readonly RowText[] {
   return [...texts.values()].toSorted((a, b) => a.y - b.y);
 }
 
-/** The marks of one row. */
 function marksAt({ marks }: Diagram, row: number): readonly Mark[] {
   const first = firstAt(marks, row);
   let end = first;
