@@ -6,10 +6,10 @@ import { runChaos } from "./run.ts";
 
 const seed = readSeed(process.env["SEED"]);
 const DURATION_MS = 14_000;
-/** On a busy machine it takes its time until all is well again. */
+/** Recovery can take a long time on a busy machine. */
 const TEST_MS = 240_000;
 
-// A slice; `npm run chaos -- --minutes 10` is the whole.
+// A short run. `npm run chaos -- --minutes 10` runs the full test.
 it(`loses nothing while nodes crash and hang, links fail and members change (SEED=${seed})`, {
   timeout: TEST_MS,
 }, async () => {

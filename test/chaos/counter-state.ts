@@ -1,4 +1,6 @@
-/** The state of the machine `counter`: its value, and by client which increments made it so, as pairs of first and last. */
+/**
+ * The state of the `counter` machine: its value and, for each client, the applied increments as [first, last] ranges.
+ */
 export interface CounterState {
   readonly value: number;
   readonly applied: Readonly<Record<string, readonly (readonly [first: number, last: number])[]>>;

@@ -6,7 +6,7 @@ import { inParallel } from "../cluster/support/bed.ts";
 import { lastingPort } from "./fleet/port.ts";
 import { seeded } from "./random.ts";
 
-/** How much to delete. */
+/** The options of the deleted-keys test. */
 export interface DeletedKeysOptions {
   readonly keys: number;
   readonly echo: (line: string) => void;
@@ -17,17 +17,17 @@ const WIDTH = 240;
 const DISTURB_EVERY_MS = 20_000;
 const DOWN_MS = 1_000;
 const TELL_EVERY_MS = 10_000;
-/** After the last delete: this long at least, and longer the more there is. */
+/** The minimum time allowed for garbage collection after the last delete. More keys extend it. */
 const GONE_LEAST_MS = 60_000;
 const GONE_PER_KEY_MS = 2;
 const SAMPLE = 200;
 const START_MS = 30_000;
-/** Far longer than a node is away. */
+/** Far longer than any node's downtime. */
 const INSIST_MS = 120_000;
 
 /**
- * Creates and deletes so many keys while nodes are killed, and waits until nothing is left of them in any store.
- * Resolves with what was wrong.
+ * Creates and deletes `keys` keys while nodes are killed, then waits until no store has any trace of them. Resolves
+ * with the violations.
  */
 export async function runDeletedKeys({ keys, echo }: DeletedKeysOptions): Promise<readonly string[]> {
   const cluster = await createCluster({ flags: ["--request-timeout", "2s"] });
@@ -73,7 +73,7 @@ async function found(cluster: Cluster): Promise<Restart> {
   };
 }
 
-/** Kills one node after the other, never two at a time. */
+/** Kills the nodes in turn, never two at a time. */
 async function disturb(restart: Restart, stop: AbortSignal, echo: (line: string) => void): Promise<void> {
   for (let turn = 0; !stop.aborted; turn++) {
     await new Promise<void>((resolve) => {
@@ -104,7 +104,7 @@ async function createAndDelete(clients: readonly Client[], keys: number, tell: (
   });
 }
 
-/** Repeats an operation that may be repeated, whatever became of it, until it is acknowledged; not without end. */
+/** Retries an idempotent operation after any outcome, until it is acknowledged or the time limit expires. */
 async function insist<Result>(act: () => Promise<Result>): Promise<Result> {
   const until = performance.now() + INSIST_MS;
   for (;;) {

@@ -5,19 +5,19 @@ import { damageStores } from "./images/store.ts";
 import { cutTail } from "./images/tail.ts";
 import { seeded } from "./random.ts";
 
-/** How much to damage. */
+/** The options of the disk corruption test. */
 export interface DiskImagesOptions {
   readonly seed: number;
-  /** Clusters to take directories of. */
+  /** The number of clusters whose data directories are used. */
   readonly rounds: number;
-  /** Damages of each kind to each kind of file of each directory, on the store alone. */
+  /** Store-level cases per combination of damage kind, file kind and directory. */
   readonly each: number;
-  /** Damaged directories of each cluster that a whole node is started on. */
+  /** The number of damaged directories per cluster on which a full node is started. */
   readonly nodes: number;
   readonly echo: (line: string) => void;
 }
 
-/** Damages many data directories; resolves with what was wrong, after telling a table of what came of it. */
+/** Corrupts many data directories, prints a table of the outcomes, and resolves with the violations. */
 export async function runDiskImages(options: DiskImagesOptions): Promise<readonly string[]> {
   const { seed, rounds, each, nodes, echo } = options;
   const random = seeded(seed);

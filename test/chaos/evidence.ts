@@ -5,11 +5,11 @@ import { type Operation, renderTimeline } from "@quorate/linearizability";
 import { counterModel, keyModel } from "./load/models.ts";
 import type { Evidence } from "./run.ts";
 
-/** Writes down all there is of a run that failed, the data of the nodes included; resolves with the directory. */
+/** Saves all evidence of a failed run, including the nodes' data, and resolves with its directory. */
 export async function keepEvidence(evidence: Evidence): Promise<string> {
   const { options, load, fleet, tally, findings, strangeEnds, violations } = evidence;
   const directory = await mkdtemp(join(tmpdir(), `quorate-chaos-seed-${options.seed}-`));
-  // What is copied must not change meanwhile.
+  // The data must not change while it is copied.
   for (const slot of fleet.slots) {
     slot.enlisted = false;
     await slot.kill();

@@ -1,33 +1,33 @@
 import { parseArgs } from "node:util";
 import { readSeed } from "./random.ts";
 
-/** What a run is to do. */
+/** The kind of run and its parameters. */
 export type What =
   | { readonly kind: "chaos"; readonly minutes: number }
   | { readonly kind: "disk-images" }
   | { readonly kind: "deleted-keys"; readonly keys: number }
   | { readonly kind: "help" };
 
-/** A command line, read. */
+/** The parsed command line. */
 export interface Options {
   readonly what: What;
   readonly seed: number;
   readonly quiet: boolean;
 }
 
-/** The command line makes no sense; the message says what is wrong with it. */
+/** The command line is invalid. The message describes the problem. */
 export class UsageError extends Error {
   override readonly name = "UsageError";
 }
 
-/** What the command line may be. */
+/** The usage text. */
 export const usage: string = `usage: npm run chaos -- [--minutes N] [--seed N] [--quiet]
        npm run chaos -- --disk-images [--seed N]
        npm run chaos -- --deleted-keys N`;
 
 const MINUTES_DEFAULT = 5;
 
-/** Reads the arguments; throws a {@link UsageError}. */
+/** Parses the arguments. Throws a {@link UsageError} if they are invalid. */
 export function readOptions(argv: readonly string[]): Options {
   const values = parsed(argv);
   const common = { seed: seedOf(values.seed), quiet: values.quiet };

@@ -1,18 +1,18 @@
-/** Random numbers that a seed decides. */
+/** A seeded random number generator. */
 export interface Random {
-  /** A number from 0, below 1. */
+  /** A number in [0, 1). */
   unit(): number;
-  /** A whole number from 0, below `limit`. */
+  /** An integer in [0, limit). */
   below(limit: number): number;
-  /** A number from `least`, below `most`. */
+  /** A number in [least, most). */
   between(least: number, most: number): number;
-  /** Whether something of this probability happens. */
+  /** Returns true with the given probability. */
   chance(probability: number): boolean;
   /** One of the items; throws if there are none. */
   pick<Item>(items: readonly Item[]): Item;
-  /** The items in another order. */
+  /** A shuffled copy of the items. */
   shuffled<Item>(items: readonly Item[]): Item[];
-  /** A generator of its own, which draws the same numbers however often this one is used afterwards. */
+  /** An independent generator, whose sequence is unaffected by later use of this one. */
   fork(): Random;
 }
 
@@ -45,7 +45,7 @@ export function seeded(seed: number): Random {
   };
 }
 
-/** A seed given as text, or a new one. Throws a RangeError for what is no seed. */
+/** Parses a seed, or generates one if none is given. Throws a RangeError if it is invalid. */
 export function readSeed(text: string | undefined): number {
   if (text === undefined || text === "") return Math.floor(Math.random() * 2 ** 32);
   const seed = Number(text);

@@ -1,6 +1,6 @@
 import type { ChaosReport } from "./run.ts";
 
-/** A run's account for a terminal; its last line is the verdict. */
+/** Formats a run's report for a terminal. The last line is the verdict. */
 export function reportInWords(report: ChaosReport): string {
   const { seed, seconds, faults, operations, keysChecked, stalls, violations, evidence } = report;
   const longest = stalls.reduce((most, { fromMs, toMs }) => Math.max(most, toMs - fromMs), 0);

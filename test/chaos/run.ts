@@ -11,33 +11,33 @@ import type { Finding } from "./load/history.ts";
 import { Load, type Stall } from "./load/load.ts";
 import { seeded } from "./random.ts";
 
-/** How to run. */
+/** The options of a chaos run. */
 export interface ChaosOptions {
   readonly seed: number;
   readonly durationMs: number;
-  /** Told every event as it happens. */
+  /** Called with each event as it happens. */
   readonly echo: (line: string) => void;
 }
 
-/** What a run did and found. */
+/** The statistics and findings of a run. */
 export interface ChaosReport {
   readonly seed: number;
   readonly seconds: number;
-  /** What was done to the cluster, how often. */
+  /** The number of injected faults by kind. */
   readonly faults: ReadonlyMap<string, number>;
   readonly kills: number;
   readonly changesCompleted: number;
-  /** What the clients did: operation, outcome and reason, how often. */
+  /** The number of client operations by operation, outcome and reason. */
   readonly operations: ReadonlyMap<string, number>;
   readonly keysChecked: number;
   readonly stalls: readonly Stall[];
-  /** Everything that must not be, in words; empty if all is well. */
+  /** Descriptions of all violations; empty if the run passed. */
   readonly violations: readonly string[];
-  /** Where the evidence is; undefined if all is well. */
+  /** The evidence directory; undefined if the run passed. */
   readonly evidence: string | undefined;
 }
 
-/** What is kept of a run that failed. */
+/** The data saved from a failed run. */
 export interface Evidence {
   readonly options: ChaosOptions;
   readonly load: Load;
@@ -56,7 +56,7 @@ const CHECK_MS = 1_000;
 const HEALED_MS = 60_000;
 const STOPPED_MS = 15_000;
 
-/** Runs a cluster under load and faults; `keep` is given what is known when something was wrong, and says where it is. */
+/** Runs a cluster under load and faults. On failure, `keep` saves the evidence and returns its location. */
 export async function runChaos(
   options: ChaosOptions,
   keep: (evidence: Evidence) => Promise<string>,
@@ -114,7 +114,7 @@ export async function runChaos(
   }
 }
 
-/** Everything that was found to be wrong. */
+/** Collects the violations of a run. */
 class Failures {
   readonly findings: Finding[] = [];
   readonly others: string[] = [];
@@ -138,7 +138,7 @@ interface Run {
   readonly failures: Failures;
 }
 
-/** Keeps nodes running and checks the histories that are complete, until the time is over or something is wrong. */
+/** Keeps nodes running and checks completed histories, until the time is up or a violation is found. */
 async function during(
   durationMs: number,
   work: readonly Promise<unknown>[],
@@ -160,7 +160,7 @@ async function during(
   }
 }
 
-/** Ends the faults and the load, waits until all is well again, and accounts for what was acknowledged. */
+/** Stops the faults and the load, waits for the cluster to recover, and verifies the acknowledged writes. */
 async function settle({
   fleet,
   load,
@@ -200,7 +200,7 @@ async function settle({
   }
 }
 
-/** Checks every history; what is still pending then is a failure of its own. */
+/** Checks every history. An operation that is still pending is itself a failure. */
 async function checkAll(load: Load): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
   for (const histories of [load.keys, load.counters]) {
@@ -208,7 +208,7 @@ async function checkAll(load: Load): Promise<readonly Finding[]> {
       if (histories.pending(key) > 0) continue;
       const finding = histories.check(key);
       if (finding !== undefined) findings.push(finding);
-      // Nodes and timers get their turn between two histories.
+      // Yield to the event loop between histories, so that node traffic and timers are served.
       await new Promise((resolve) => setImmediate(resolve));
     }
   }

@@ -42,7 +42,7 @@ it(`keeps whom a change of unknown end may have made a member, until a later epo
   try {
     await vi.waitUntil(() => newcomer?.enlisted && askedAt.length > 0, DEADLINE);
     const before = askedAt.length;
-    // Between two changes it tidies up.
+    // The administrator cleans up between changes.
     await vi.waitUntil(() => askedAt.length > before + 1, DEADLINE);
     expect(dismissed).toBe(0);
     expect(new Set(askedAt)).toEqual(new Set(["5"]));
@@ -61,7 +61,7 @@ interface Changing {
   readonly options: ChangeOptionsReceived | null;
 }
 
-/** Nodes that take every change and never say what became of it. */
+/** Fake nodes that accept every change and never report its outcome. */
 async function muteNodes(
   onAsked: (expectedEpoch: string) => void,
 ): Promise<{ readonly port: number; readonly close: () => void }> {

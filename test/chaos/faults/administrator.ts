@@ -6,7 +6,7 @@ import type { Random } from "../random.ts";
 import { pause } from "./processes.ts";
 import type { Tally } from "./tally.ts";
 
-/** What the administrator needs. */
+/** The options of an {@link Administrator}. */
 export interface AdministratorOptions {
   readonly fleet: Pick<Fleet, "slots" | "slot" | "enlist" | "dismiss" | "views">;
   readonly random: Random;
@@ -16,40 +16,40 @@ export interface AdministratorOptions {
 
 const MEMBERS_LEAST = 3;
 const MEMBERS_MOST = 5;
-/** Nothing goes on without the first nodes, however busy the machine is. */
+/** Generous, because the run cannot start without the initial nodes, however busy the machine is. */
 const FOUND_MS = 90_000;
 const CHANGE_MS = 15_000;
 const SETTLED_MS = 40_000;
 const POLL_MS = 150;
 const REST_MOST_MS = 800;
 
-/** One change: the nodes that join by it must be ready, and `ask` asks for it. */
+/** One membership change. The joining nodes must be ready before `ask` requests it. */
 interface Plan {
   readonly kind: string;
   readonly newcomers: readonly Slot[];
-  /** Members whose store is thrown away before. */
+  /** Members whose store is wiped first. */
   readonly wiped: readonly Slot[];
   readonly ask: (client: Client) => Promise<unknown>;
 }
 
-/** Changes the set of members again and again, and keeps account of who belongs to it. */
+/** Repeatedly changes the membership and tracks the current members. */
 export class Administrator {
   readonly #options: AdministratorOptions;
   #members: readonly string[] = [];
   #epoch = 0;
-  /** Whom changes of unknown end, asked for at an epoch, would bring in. */
+  /** The nodes that changes of unknown outcome would add, and the epoch at which those changes were requested. */
   #doubtful: { readonly epoch: number; readonly names: ReadonlySet<string> } = { epoch: 0, names: new Set() };
 
   constructor(options: AdministratorOptions) {
     this.#options = options;
   }
 
-  /** The members in force when it looked last. */
+  /** The members as last observed. */
   get members(): readonly string[] {
     return this.#members;
   }
 
-  /** Forms a cluster of the first slots. */
+  /** Bootstraps a cluster from the first `size` slots. */
   async found(size: number): Promise<void> {
     const { fleet } = this.#options;
     const [first, ...others] = fleet.slots.slice(0, size);
@@ -63,7 +63,7 @@ export class Administrator {
     await this.settled();
   }
 
-  /** Makes one change after the other until it is told to stop. */
+  /** Makes membership changes, one at a time, until stopped. */
   async work(): Promise<void> {
     const { random, stop, tally } = this.#options;
     while (!stop.aborted) {
@@ -81,8 +81,8 @@ export class Administrator {
   }
 
   /**
-   * Waits until a majority of the members agree on one stable configuration that is the latest anybody knows of;
-   * undefined if `stop` or the time limit comes first.
+   * Waits until a majority of the members agree on a stable configuration that is the latest known to any node.
+   * Resolves with undefined if `stop` fires or the time limit expires first.
    */
   async settled(stop?: AbortSignal, withinMs: number = SETTLED_MS): Promise<View | undefined> {
     const until = performance.now() + withinMs;
@@ -110,15 +110,15 @@ export class Administrator {
   }
 
   /**
-   * Waits until every member serves and agrees; resolves with the view, without members whose store was thrown away and
-   * that were not replaced yet. Rejects after `withinMs` with what is the matter.
+   * Waits until all members are serving and agree. Resolves with the view, excluding wiped members that have not been
+   * replaced yet. Rejects with a diagnosis after `withinMs`.
    */
   async healed(withinMs: number): Promise<View> {
     const until = performance.now() + withinMs;
     for (;;) {
       const view = await this.settled(undefined, Math.max(0, until - performance.now()));
       const views = await this.#options.fleet.views();
-      // A member on another store than the one that is a member waits to be replaced, and is none.
+      // A node whose store differs from the one in the configuration is not a member: it is waiting to be replaced.
       const behind = (view?.members ?? []).filter(({ name, storeId }) => {
         const own = views.get(name);
         return own === undefined || (own.storeId === storeId && (own.epoch !== view?.epoch || own.stage !== "member"));
@@ -135,7 +135,7 @@ export class Administrator {
     }
   }
 
-  /** Who had lost its store has it back when it runs on the one that is a member, or when it is none any more. */
+  /** Clears `lost` for a node once its store is the one in the configuration, or once it is no longer a member. */
   #noteLost({ members }: View, views: ReadonlyMap<string, View>): void {
     for (const slot of this.#options.fleet.slots) {
       const member = members.find(({ name }) => name === slot.name);
@@ -144,8 +144,8 @@ export class Administrator {
   }
 
   /**
-   * Ends and empties what runs and is no member, nor may become one: a change of unknown end may go on while the epoch it
-   * was asked at seems to be in force, and its newcomers' stores may be counted among its new set.
+   * Stops and wipes running nodes that are not members and cannot become members. A change of unknown outcome may still
+   * proceed while its epoch appears current, and its new set may include the joining nodes' stores.
    */
   async #tidy(): Promise<void> {
     const { fleet, tally } = this.#options;
@@ -153,7 +153,7 @@ export class Administrator {
     if (view === undefined) throw new Error("the members do not agree");
     for (const slot of fleet.slots) {
       if (this.#members.includes(slot.name)) {
-        // It was taken for removed, or its removal was undone.
+        // The node was wrongly considered removed, or its removal was undone.
         slot.enlisted = true;
         continue;
       }
@@ -163,7 +163,7 @@ export class Administrator {
     }
   }
 
-  /** A replacement for a member whose store was thrown away. Nothing else may be lost before that is done. */
+  /** Plans the replacement of a wiped member. No other store may be lost until it completes. */
   #mend(): Plan | undefined {
     const slot = this.#options.fleet.slots.find(({ lost }) => lost);
     if (slot === undefined) return undefined;
@@ -201,7 +201,7 @@ export class Administrator {
     return { kind: "whole set", newcomers, wiped: [], ask };
   }
 
-  /** A change that begins at this epoch or never, so that a later epoch ends every doubt about it. */
+  /** Pins a change to the current epoch, so that a later epoch resolves any uncertainty about its outcome. */
   #fromHere(): ChangeOptions {
     return { timeoutMs: CHANGE_MS, expectedEpoch: this.#epoch };
   }
@@ -221,7 +221,7 @@ export class Administrator {
     tally.note(`change: ${end.said}`);
     if (end.isUnknown) this.#doubt(askedAt, newcomers);
     const after = await this.settled(this.#options.stop);
-    // What counts is what came of it, whatever the one who asked was told.
+    // Count the actual outcome, regardless of the response that the caller received.
     if (before === undefined || after === undefined) tally.count("changes of unknown end");
     else if (storesOf(before) !== storesOf(after)) {
       tally.count("changes completed");
@@ -234,7 +234,7 @@ export class Administrator {
     this.#doubtful = { epoch, names: new Set([...before, ...newcomers.map(({ name }) => name)]) };
   }
 
-  /** A member loses its disk. It comes back blank, waiting to be its own replacement. */
+  /** Wipes a member's disk and restarts it empty, ready to replace itself. */
   async #wipe(slot: Slot): Promise<void> {
     this.#options.tally.count("disks wiped");
     [slot.held, slot.lost] = [true, true];
@@ -282,7 +282,7 @@ function storesOf({ members }: View): string {
     .join();
 }
 
-/** `done`, or the reason why not, and whether it may still come. */
+/** Resolves with `done`, or with the failure reason and whether the change may still take effect. */
 async function endOf(act: () => Promise<unknown>): Promise<{ readonly said: string; readonly isUnknown: boolean }> {
   try {
     await act();

@@ -6,10 +6,10 @@ import { type FaultOptions, pause } from "./processes.ts";
 const PAUSE_MOST_MS = 3_000;
 const FAULT_LEAST_MS = 300;
 const FAULT_MOST_MS = 3_000;
-/** Links that may be faulty at a time. */
+/** The maximum number of simultaneously faulty links. */
 const FAULTY_MAX = 2;
 
-/** Lets single links fail, and from time to time all links of one node. */
+/** Injects faults into single links, and occasionally into all links of one node. */
 export async function disturbNetwork(options: FaultOptions): Promise<void> {
   const { random, stop } = options;
   let faulty = 0;
@@ -26,7 +26,7 @@ export async function disturbNetwork(options: FaultOptions): Promise<void> {
   }
 }
 
-/** One link fails. */
+/** Injects a fault into one link. */
 async function fail({ fleet, tally, stop }: FaultOptions, members: readonly string[], random: Random): Promise<void> {
   const [to = "", from = ""] = random.shuffled(members);
   const source = random.chance(0.2) ? clients : from;
@@ -41,7 +41,7 @@ async function fail({ fleet, tally, stop }: FaultOptions, members: readonly stri
   tally.note(`${source} to ${to}: healed`);
 }
 
-/** One node loses all others, both ways or one way. */
+/** Isolates one node from all others, in one or both directions. */
 async function isolate(
   { fleet, tally, stop }: FaultOptions,
   members: readonly string[],

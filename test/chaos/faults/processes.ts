@@ -3,12 +3,12 @@ import type { Slot } from "../fleet/slot.ts";
 import type { Random } from "../random.ts";
 import type { Tally } from "./tally.ts";
 
-/** What a source of faults needs. */
+/** The options of a fault injector. */
 export interface FaultOptions {
   readonly fleet: Fleet;
   readonly random: Random;
   readonly tally: Tally;
-  /** The names of the members in force, as far as is known. */
+  /** The names of the current members, as far as they are known. */
   readonly members: () => readonly string[];
   readonly stop: AbortSignal;
 }
@@ -19,7 +19,7 @@ const DOWN_MOST_MS = 3_000;
 const BLACKOUT_CHANCE = 0.05;
 const BLACKOUT_LEAST_MS = 1_000;
 
-/** Kills, pauses and starves the processes of nodes, usually so that a majority is left. */
+/** Kills and pauses node processes and fills their disks, usually leaving a majority available. */
 export async function disturbProcesses(options: FaultOptions): Promise<void> {
   const { fleet, random, stop } = options;
   while (!stop.aborted) {
@@ -34,12 +34,12 @@ export async function disturbProcesses(options: FaultOptions): Promise<void> {
     }
     const enlisted = fleet.slots.filter((slot) => slot.enlisted && !slot.held);
     const candidates = enlisted.filter(({ condition }) => condition === "running");
-    // Newcomers count too: while they join, a majority of them is needed as well.
+    // Joining nodes count too, because a joint configuration also needs a majority of the new set.
     const troubled = enlisted.filter(({ serves, lost }) => !serves || lost).length;
     const spare = Math.floor((members.length - 1) / 2) - troubled;
     const chosen = candidates.length === 0 ? undefined : random.pick(candidates);
     if (chosen === undefined || spare <= 0) continue;
-    // Not awaited: while one is down, another may fall.
+    // Not awaited, so that another node can fail while this one is down.
     void disturb(options, chosen, random.fork()).catch((error: unknown) =>
       options.tally.failed(`no fault of ${chosen.name}`, error),
     );
@@ -74,12 +74,12 @@ async function disturb(
     try {
       await slot.disk.fill(slot.pid);
     } catch (error) {
-      // No end of this process is to be excused by a disk that has room.
+      // An exit must not be attributed to a full disk when the disk has space.
       slot.diskIsFull = false;
       throw error;
     }
     await pause(FULL_MS, stop);
-    // Whoever wrote nothing meanwhile has not noticed; it is given a new process and space again.
+    // A node that wrote nothing meanwhile has not noticed the full disk. Restart it with free space.
     if (slot.diskIsFull) await slot.kill();
   }
   await fleet.keep();
@@ -87,7 +87,7 @@ async function disturb(
 
 const FULL_MS = 2_500;
 
-/** Waits, but not beyond the end of the faults. */
+/** Sleeps for `ms`, or until fault injection stops. */
 export async function pause(ms: number, stop: AbortSignal): Promise<void> {
   if (stop.aborted) return;
   await new Promise<void>((resolve) => {

@@ -1,6 +1,6 @@
 const mistakes = [TypeError, RangeError, ReferenceError, SyntaxError];
 
-/** What was done to a cluster, kind by kind, and when. */
+/** Counts the injected faults by kind and records their schedule. */
 export class Tally {
   readonly #counts = new Map<string, number>();
   readonly #schedule: string[] = [];
@@ -32,8 +32,8 @@ export class Tally {
   }
 
   /**
-   * Something could not be done to the cluster. What the cluster, or a process that is just ending, refuses is no news; a
-   * mistake in what does the faults must not pass for a quiet run.
+   * Records a failed fault injection. Rejections by the cluster or by an exiting process are expected, but a bug in the
+   * fault injector must not look like a clean run.
    */
   failed(what: string, error: unknown): void {
     this.note(`${what}: ${error instanceof Error ? error.message.split("\n")[0] : String(error)}`);
@@ -41,7 +41,7 @@ export class Tally {
     if (isMistake) this.#mistakes.push(`${what}: ${String(error)}`);
   }
 
-  /** Mistakes in what does the faults, in words. */
+  /** Descriptions of bugs in the fault injectors. */
   get mistakes(): readonly string[] {
     return this.#mistakes;
   }

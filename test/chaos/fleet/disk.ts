@@ -5,31 +5,31 @@ import { promisify } from "node:util";
 
 const run = promisify(execFile);
 
-/** The place of one node's data, which can be made to be full. */
+/** A node's data directory, which can simulate a full disk. */
 export interface Disk {
   /** Where the node keeps its data. */
   readonly directory: string;
-  /** How it becomes full: the file system has no space, or the process may not make its files longer. */
+  /** How a full disk is simulated: by filling the file system, or by limiting the process's file size. */
   readonly kind: "small file system" | "limit of file sizes";
-  /** From now on the process that runs on it can hardly write any more. */
+  /** Leaves the process almost no space to write. */
   fill(pid: number): Promise<void>;
-  /** There is space again, for the process that is started next. */
+  /** Restores free space for the next process. */
   free(): Promise<void>;
-  /** Throws away what is on it. */
+  /** Deletes all data. */
   wipe(): Promise<void>;
   close(): Promise<void>;
-  /** The same at once, while this process ends. */
+  /** Releases the disk synchronously, for use during process exit. */
   abandon(): void;
 }
 
 /** Enough for the tables and logs of a node under the load of a run. */
 const SMALL_DISK_BYTES = 192 * 1024 * 1024;
-/** What may still be written before the disk is full. */
+/** The free space that remains after filling the disk. */
 const LEFT_BYTES = 16 * 1024;
 const UNMOUNT = "umount";
 const BLOCK = Buffer.alloc(1024 * 1024, "full");
 
-/** A file system of its own in memory, mounted below `path`; undefined where this user may not mount. */
+/** Mounts a dedicated in-memory file system below `path`; undefined if this user may not mount. */
 export async function smallDisk(path: string): Promise<Disk | undefined> {
   await mkdir(path, { recursive: true });
   try {
@@ -62,7 +62,7 @@ export async function smallDisk(path: string): Promise<Disk | undefined> {
   };
 }
 
-/** A directory of the ordinary disk; it becomes full by the limit of file sizes of the process that runs on it. */
+/** A regular directory that simulates a full disk with the process's file size limit. */
 export async function limitedDisk(path: string): Promise<Disk> {
   await mkdir(path, { recursive: true });
   const directory = join(path, "data");

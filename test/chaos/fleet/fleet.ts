@@ -13,11 +13,11 @@ import { type View, viewOf } from "./view.ts";
 export interface FleetOptions {
   readonly slots: number;
   readonly random: Random;
-  /** Told what happens, for the schedule. */
+  /** Receives events for the schedule. */
   readonly note: (what: string) => void;
 }
 
-/** The parties of connections that are not nodes. */
+/** The party name for connections that do not come from nodes. */
 export const clients = "clients";
 
 const START_MS = 30_000;
@@ -25,12 +25,12 @@ const NODE_FLAGS = ["--request-timeout", "2s", "--reconfig-timeout", "4s", "--lo
 const LOGS_KEPT = 40;
 const PRECEDENCE = 10;
 
-/** The nodes of a run as processes, each behind its proxy; those that are enlisted are kept running. */
+/** The node processes of a run, each behind a proxy. Enlisted nodes are restarted when they exit. */
 export class Fleet {
   readonly directory: string;
   readonly network: Network;
   readonly slots: readonly Slot[];
-  /** Processes that ended though nobody made them. */
+  /** Processes that exited unexpectedly. */
   readonly strangeEnds: StrangeEnd[];
   readonly #note: (what: string) => void;
   readonly #atExit: () => void;
@@ -53,7 +53,7 @@ export class Fleet {
     process.on("exit", this.#atExit);
   }
 
-  /** Slots without processes. Half of them have a small file system of their own where mounting is allowed. */
+  /** Creates slots without starting processes. If mounting is allowed, half of them get their own small file system. */
   static async create({ slots: count, random, note }: FleetOptions): Promise<Fleet> {
     const directory = await mkdtemp(join(tmpdir(), "quorate-chaos-"));
     const slots: Slot[] = [];
@@ -81,12 +81,12 @@ export class Fleet {
     return found;
   }
 
-  /** Those whose process is there and not paused. */
+  /** The slots whose process is running and not paused. */
   alive(): readonly Slot[] {
     return this.slots.filter(({ condition }) => condition === "running");
   }
 
-  /** Starts a node that waits to be added, on whatever is on its disk; resolves when it is ready, undisturbed. */
+  /** Starts a standby node on its existing data, and resolves when it is ready. The slot is held meanwhile. */
   async enlist(slot: Slot, word: readonly string[] = ["--standby"], withinMs: number = START_MS): Promise<void> {
     [slot.enlisted, slot.held] = [true, true];
     try {
@@ -96,7 +96,7 @@ export class Fleet {
     }
   }
 
-  /** Ends a node for good and empties its disk. */
+  /** Stops a node permanently and wipes its disk. */
   async dismiss(slot: Slot): Promise<void> {
     slot.enlisted = false;
     await slot.kill();
@@ -105,7 +105,7 @@ export class Fleet {
     await slot.disk.wipe();
   }
 
-  /** Starts what is enlisted and has ended, when its time has come. */
+  /** Restarts enlisted nodes that have exited, once their restart time is due. */
   async keep(): Promise<void> {
     if (this.#keeping) return;
     this.#keeping = true;
@@ -129,14 +129,14 @@ export class Fleet {
     }
   }
 
-  /** How every node that answers sees the cluster. */
+  /** The cluster view of each node that responds. */
   async views(): Promise<ReadonlyMap<string, View>> {
     const asked = this.alive().map(async ({ name, direct }) => [name, await viewOf(direct)] as const);
     const answers = await Promise.all(asked);
     return new Map(answers.flatMap(([name, view]) => (view === undefined ? [] : [[name, view] as const])));
   }
 
-  /** Ends all processes and throws everything away. */
+  /** Stops all processes and deletes all data. */
   async close(): Promise<void> {
     this.#closed = true;
     for (const slot of this.slots) slot.enlisted = false;
@@ -158,8 +158,8 @@ export class Fleet {
 }
 
 /**
- * Lets this process go before others, where this user may: it is the network of all nodes, and no network takes seconds for
- * a few bytes because the processors are busy. Returns the command by which the nodes are started like everybody else.
+ * Raises this process's scheduling priority, if permitted. It proxies all node traffic, and a real network does not
+ * stall for seconds under CPU load. Returns the command prefix that starts nodes at normal priority.
  */
 function goFirst(priority: number): readonly string[] {
   try {
@@ -175,7 +175,7 @@ async function diskFor(path: string, small: boolean): Promise<Disk> {
   return (small ? await smallDisk(path) : undefined) ?? (await limitedDisk(path));
 }
 
-/** What the end of a process means: it was killed here, its disk was full, it was removed, or it is strange. */
+/** Classifies a process exit: killed by the test, disk full, removed from the cluster, or unexpected. */
 function ended(slot: Slot, exit: Exit, strangeEnds: StrangeEnd[], note: (what: string) => void): void {
   if (slot.wasKilled || !slot.enlisted) return;
   const end = exit.signal ?? `exit code ${exit.code}`;

@@ -1,12 +1,12 @@
 import { createServer } from "node:net";
 import type { Random } from "../random.ts";
 
-/** Below the ports that the kernel gives to outgoing connections, one of which would else take a node's while it is down. */
+/** Below the ephemeral port range, so that an outgoing connection cannot take a node's port while the node is down. */
 const FIRST = 20_000;
 const LAST = 32_000;
 const TRIES = 200;
 
-/** A port of loopback that a node can listen on again after it was killed. */
+/** A loopback port that a node can bind again after it was killed. */
 export async function lastingPort(random: Random): Promise<number> {
   for (let attempt = 0; attempt < TRIES; attempt++) {
     const port = FIRST + random.below(LAST - FIRST);

@@ -2,10 +2,10 @@ import type { Exit, NodeProcess } from "@quorate/demo";
 import { spawnNode } from "@quorate/demo";
 import type { Disk } from "./disk.ts";
 
-/** What became of a node's process last. */
+/** The last known state of a node's process. */
 export type Condition = "off" | "running" | "paused";
 
-/** How a process ended that nobody had made to. */
+/** An unexpected process exit. */
 export interface StrangeEnd {
   readonly node: string;
   readonly end: string;
@@ -15,7 +15,7 @@ export interface StrangeEnd {
 export interface SlotOptions {
   readonly name: string;
   readonly port: number;
-  /** Where everybody else reaches it: its proxy. */
+  /** The URL of its proxy, which peers and clients use. */
   readonly url: string;
   readonly disk: Disk;
   readonly flags: readonly string[];
@@ -24,7 +24,7 @@ export interface SlotOptions {
   readonly onEnd: (slot: Slot, exit: Exit) => void;
 }
 
-/** A place for a node: a name, an address and a disk. Processes come and go in it. */
+/** A node's name, address and disk, which persist across process restarts. */
 export class Slot {
   readonly name: string;
   readonly port: number;
@@ -37,14 +37,14 @@ export class Slot {
   #paused = false;
   #killed = false;
   #ready = false;
-  /** Whether it is to run: a process that ends is started again. */
+  /** Whether the node should be running, so that its process is restarted after an exit. */
   enlisted = false;
-  /** When, by `performance.now()`, a process that was ended may be started again. */
+  /** The earliest restart time, on the `performance.now()` clock. */
   restartAt = 0;
   diskIsFull = false;
-  /** Whoever stopped its process will start it again. */
+  /** Whether the code that stopped the process is responsible for restarting it. */
   held = false;
-  /** It is a member whose store was thrown away, and that was not replaced yet. */
+  /** Whether the node is a wiped member that has not been replaced yet. */
   lost = false;
 
   constructor({ name, port, url, disk, flags, by, onEnd }: SlotOptions) {
@@ -62,7 +62,7 @@ export class Slot {
     return this.#paused ? "paused" : "running";
   }
 
-  /** Whether its process is there, is not paused, and has got so far as to serve. */
+  /** Whether the process is running, not paused, and ready to serve. */
   get serves(): boolean {
     return this.#ready && this.condition === "running";
   }
@@ -71,12 +71,12 @@ export class Slot {
     return this.#process?.running() ? this.#process.pid : undefined;
   }
 
-  /** Where this process itself reaches it, past the faults of the network. */
+  /** The node's direct URL, which bypasses network faults. */
   get direct(): string {
     return `http://127.0.0.1:${this.port}`;
   }
 
-  /** Whether the process that ended last was killed here. */
+  /** Whether the test killed the process that exited last. */
   get wasKilled(): boolean {
     return this.#killed;
   }
@@ -86,7 +86,7 @@ export class Slot {
     return this.#process?.logs() ?? [];
   }
 
-  /** Starts a process; on an empty directory it does what `word` says. */
+  /** Starts a process. `word` holds the bootstrap flags that apply to an empty directory. */
   start(word: readonly string[]): NodeProcess {
     if (this.condition !== "off") throw new Error(`${this.name} runs already`);
     const flags = ["--listen-url", this.direct, "--advertise-url", this.url, ...this.#flags, ...word];

@@ -14,14 +14,14 @@ export interface View {
   readonly storeId: string;
   readonly epoch: number;
   readonly joint: boolean;
-  /** While joint, the old set. */
+  /** In a joint configuration, the old set. */
   readonly members: readonly ViewedMember[];
   readonly registers: number;
 }
 
 const ASK_MS = 1_500;
 
-/** Asks one node; undefined if it does not answer in time. */
+/** Fetches one node's view; undefined if the request times out. */
 export async function viewOf(url: string): Promise<View | undefined> {
   const node = rawNode(url);
   try {

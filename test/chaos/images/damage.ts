@@ -1,7 +1,7 @@
 import { readFile, rm, stat, truncate, writeFile } from "node:fs/promises";
 import type { Random } from "../random.ts";
 
-/** What is done to a file. */
+/** A corruption to apply to a file. */
 export type Damage =
   | { readonly kind: "flip"; readonly at: number; readonly bit: number }
   | { readonly kind: "truncate"; readonly to: number }
@@ -13,7 +13,7 @@ export const damageKinds: readonly Damage["kind"][] = ["flip", "truncate", "zero
 
 const ZEROED_MOST = 4_096;
 
-/** Damage of a kind, somewhere in a file. */
+/** Picks a corruption of the given kind at a random position in a file. */
 export async function drawDamage(kind: Damage["kind"], path: string, random: Random): Promise<Damage> {
   const { size } = await stat(path);
   const at = random.below(Math.max(1, size));

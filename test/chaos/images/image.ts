@@ -6,10 +6,10 @@ import { inParallel } from "../../cluster/support/bed.ts";
 import { lastingPort } from "../fleet/port.ts";
 import type { Random } from "../random.ts";
 
-/** The data directories of a cluster of three as a crash left them, and what was acknowledged before it. */
+/** The data directories of a crashed three-node cluster, and the writes acknowledged before the crash. */
 export interface Images {
   readonly cluster: Cluster;
-  /** By node, where its directory was left. */
+  /** The data directory of each node. */
   readonly directories: ReadonlyMap<string, string>;
   readonly acknowledged: ReadonlyMap<string, string>;
   /** Starts a node on a directory, at the address that its peers know. */
@@ -32,7 +32,7 @@ export async function makeImages(random: Random): Promise<Images> {
     const nodes = session === 1 ? await found(cluster, listen) : await startAll(cluster, listen);
     const client = connect({ endpoints: cluster.endpoints() });
     const turns = Array.from({ length: 2 * KEYS }, (_, turn) => ({ key: `key/${turn % KEYS}`, turn }));
-    // Every key is written in order: its last value is the one acknowledged last.
+    // Writes to a key are sequential, so its last value is the one acknowledged last.
     for (const half of [turns.slice(0, KEYS), turns.slice(KEYS)]) {
       await inParallel(half, WRITERS, async ({ key, turn }) => {
         const value = `${session}.${turn} ${"y".repeat(random.below(600))}`;
@@ -52,19 +52,19 @@ export async function makeImages(random: Random): Promise<Images> {
   };
 }
 
-/** Copies a directory and resolves with where the copy is. */
+/** Copies a directory and resolves with the path of the copy. */
 export async function copyOf(images: Images, name: string, label: string): Promise<string> {
   const copy = join(images.cluster.directory, label);
   await cp(images.directories.get(name) ?? "", copy, { recursive: true });
   return copy;
 }
 
-/** What kind of file this is, by its name; numbers and generations do not matter. */
+/** The kind of a file, derived from its name without numbers and generations. */
 export function kindOf(file: string): string {
   return file.replace(/\d{6,}/, "N");
 }
 
-/** The newest of the logs, which a crash may have left without its end. */
+/** The newest log file, whose tail a crash may have truncated. */
 export async function newestLog(directory: string): Promise<string> {
   const logs = (await readdir(directory)).filter((name) => name.endsWith(".log")).toSorted();
   const newest = logs.at(-1);

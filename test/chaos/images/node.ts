@@ -13,16 +13,16 @@ const END_MS = 20_000;
 const ANSWER_MS = 20_000;
 const READERS = 32;
 
-/** What a node on a damaged directory did. */
+/** The behaviour of a node started on a damaged directory. */
 type Conduct =
-  /** It refused its store, and gave a reason. */
+  /** The node rejected its store with a reason. */
   | { readonly kind: "refused"; readonly reason: string | undefined }
-  /** It answered, and these answers were wrong. */
+  /** The node served reads. `wrong` lists the incorrect responses. */
   | { readonly kind: "answered"; readonly wrong: readonly string[] };
 
 /**
- * Starts a node of the images on a damaged directory, beside one that is sound, `cases` times. The two are a quorum, so
- * whatever it answers is the cluster's answer. Resolves with what was wrong.
+ * Starts a node on a damaged directory next to a healthy node, `cases` times. The two form a quorum, so their responses
+ * are the cluster's responses. Resolves with the violations.
  */
 export async function damageNodes(
   images: Images,
@@ -32,7 +32,7 @@ export async function damageNodes(
 ): Promise<readonly string[]> {
   const problems: string[] = [];
   const names = await readdir(images.directories.get("n1") ?? "");
-  // What holds no data is left to the stores, which are quicker to open.
+  // Files without data are covered by the store-level cases, which are faster.
   const kinds = [...Map.groupBy(names, kindOf).keys()].filter((kind) => !["LOCK", "LOG", "LOG.old"].includes(kind));
   const all = random.shuffled(kinds.flatMap((file) => damageKinds.map((damage) => ({ file, damage }))));
   for (const [index, { file: kind, damage: way }] of all.slice(0, cases).entries()) {
@@ -51,7 +51,7 @@ export async function damageNodes(
   return problems;
 }
 
-/** Lets a node run on a directory beside a sound n2, and asks it for every key. */
+/** Runs a node on a directory next to a healthy n2, and reads every key through it. */
 async function conductOf(images: Images, directory: string, label: string): Promise<Conduct> {
   const beside = await copyOf(images, "n2", label);
   const [peer, node] = [images.start("n2", beside), images.start("n1", directory)];
@@ -65,7 +65,7 @@ async function conductOf(images: Images, directory: string, label: string): Prom
 }
 
 async function answers(images: Images, node: NodeProcess): Promise<Conduct> {
-  // A node that ends before it is ready, or while it is asked, is judged by its end.
+  // If the node exits before it is ready or during the reads, its exit determines the result.
   const never = new Promise<never>(() => undefined);
   const info: ReadyInfo = await node.ready.catch(() => never);
   const wrong: string[] = [];
@@ -92,8 +92,8 @@ async function answers(images: Images, node: NodeProcess): Promise<Conduct> {
 }
 
 /**
- * Waits until the node refuses its store: it ends, or puts the store aside and waits for a majority that replaces it.
- * The reason is the code of the store's error, or what a peer saw.
+ * Waits until the node rejects its store: it either exits, or sets the store aside and waits for a majority to replace
+ * it. The reason is the store's error code or a peer's evidence.
  */
 async function refusal(node: NodeProcess): Promise<Conduct> {
   const refused = () => !node.running() || node.logs().some((line) => line.includes("the store is damaged"));

@@ -1,4 +1,4 @@
-/** How often damage of a kind to a file of a kind led to what. */
+/** Counts outcomes by damage kind and file kind. */
 export class Results {
   readonly #counts = new Map<string, Map<string, number>>();
 

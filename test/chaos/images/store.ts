@@ -8,17 +8,18 @@ import { applyDamage, type Damage, damageKinds, drawDamage } from "./damage.ts";
 import { copyOf, type Images, kindOf, newestLog } from "./image.ts";
 import type { Results } from "./results.ts";
 
-/** All there is in a store. */
+/** The complete contents of a store. */
 interface Content {
-  /** The number of its last batch. */
+  /** The sequence number of the last batch. */
   readonly sequence: number;
   readonly registers: ReadonlyMap<string, Register>;
 }
 
 /**
- * Damages every kind of file of a node's directory in every way, `each` times, and opens the store. It refuses, or holds
- * exactly what it held; only a damaged end of the newest log may take batches away, and then the store says so by its
- * sequence number. Adds what it did to the results; resolves with what was wrong.
+ * Applies every kind of damage to every kind of file in a node's directory, `each` times, and opens the store. The
+ * store must fail to open or have exactly its original contents. Only a damaged tail of the newest log may lose
+ * batches, and the sequence number must then show the loss. Records the outcomes in the results and resolves with the
+ * violations.
  */
 export async function damageStores(
   images: Images,
@@ -88,7 +89,7 @@ function judge(found: Found, sound: Content, isTail: boolean): { readonly isRigh
   return { isRight: isTail && sequence < sound.sequence && older, words: older ? "behind, and says so" : "WRONG" };
 }
 
-/** Whether a register is one that this one may have been before. */
+/** Whether `register` could be an earlier state of `later`. */
 function isOlder(register: Register, later: Register | undefined): boolean {
   if (later === undefined) return false;
   if (isDeepStrictEqual(register, later)) return true;

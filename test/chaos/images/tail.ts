@@ -6,13 +6,13 @@ import { eventually } from "../../cluster/support/bed.ts";
 import { type RawNode, rawNode } from "../../cluster/support/raw.ts";
 import { copyOf, type Images, newestLog } from "./image.ts";
 
-/** What became of a node whose newest log had lost its end. */
+/** The outcome for a node whose newest log was truncated. */
 export interface Cut {
-  /** It gave its store up by itself, because a peer saw more of it than it holds. */
+  /** Whether the node abandoned its store because a peer had seen batches that it no longer has. */
   readonly caught: boolean;
-  /** What was answered though something newer was acknowledged. */
+  /** Reads that returned a value older than an acknowledged write. */
   readonly stale: readonly string[];
-  /** What it did, in words. */
+  /** A description of the node's behaviour. */
   readonly why: string;
 }
 
@@ -20,15 +20,22 @@ const KEYS = 40;
 const READY_MS = 20_000;
 const END_MS = 20_000;
 const READ_AT_ONCE = 4;
-/** More than `few` loses. */
+/** More batches than the `few` case loses. */
 const BATCHES_AGAIN = 10;
 
 /**
- * A node loses the end of its log while its peers are there. `many`: all three acknowledged many batches that it loses.
- * `few`: it loses two batches while n3 is down; n1 and n3 would be a quorum that knows nothing of them, and n3
- * asks n1 as soon as it comes back. `late`: the same, but n2 is silent until n1 has written more batches than it lost,
- * so that their numbers are in use again. In all, n2 saw all but the last batch: a number travels with the next frame.
- * What is answered while n2 is silent is nobody's fault and not looked at.
+ * Truncates a node's log while its peers are present.
+ *
+ * `many`: the node loses many batches that all three nodes acknowledged.
+ *
+ * `few`: it loses two batches while n3 is down. n1 and n3 would form a quorum that lacks them, and n3 queries n1 as
+ * soon as it returns.
+ *
+ * `late`: like `few`, but n2 is silent until n1 has written more batches than it lost, so their sequence numbers are
+ * reused.
+ *
+ * In every case, n2 has seen all but the last batch, because a sequence number travels with the next frame. Responses
+ * given while n2 is silent cannot be guaranteed and are not checked.
  */
 export async function cutTail(images: Images, round: number, lost: "many" | "few" | "late"): Promise<Cut> {
   const directories = new Map<string, string>();
@@ -53,7 +60,7 @@ export async function cutTail(images: Images, round: number, lost: "many" | "few
     const [first, third] = [ask(info1), ask(info3)];
     await put(first, keys, "old");
     await put(third, ["cut/all"], "settles");
-    // Not only paused: what waits in its sockets would be a witness when it goes on.
+    // Pausing is not enough: frames buffered in its sockets would reveal the loss when it resumes.
     if (lost !== "many") await n3.kill();
     const log = join(n1.directory, await newestLog(n1.directory));
     const { size } = await stat(log);
@@ -94,7 +101,7 @@ async function put(node: RawNode, keys: readonly string[], value: string): Promi
   );
 }
 
-/** Reads the keys again and again until something ends; resolves with the answers that were not the newest value. */
+/** Reads the keys repeatedly until `end` settles, and resolves with the stale responses. */
 async function readUntil(node: RawNode, keys: readonly string[], end: Promise<unknown>): Promise<readonly string[]> {
   const stale: string[] = [];
   let ended = false;

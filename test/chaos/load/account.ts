@@ -10,8 +10,8 @@ const READERS = 64;
 const READ_MS = 30_000;
 
 /**
- * Reads every key and every counter through members, each key through one and the contended ones through all, and adds
- * the reads to the histories; says what the counters' own accounts have to complain of.
+ * Reads every key and counter (contended keys through all members, other keys through one) and adds the reads to the
+ * histories. Resolves with the discrepancies in the counters' records of applied increments.
  */
 export async function accountFor(load: Load, members: readonly Slot[]): Promise<readonly string[]> {
   const problems: string[] = [];
@@ -43,7 +43,7 @@ export async function accountFor(load: Load, members: readonly Slot[]): Promise<
   return [...new Set(problems)];
 }
 
-/** Whom a node hears, in words: for the report of a failure. */
+/** Describes which peers a node hears from, for failure reports. */
 async function hearing(node: RawNode): Promise<string> {
   const status = await node.call(services.Maintenance.Status, {});
   if (status.kind !== "answered") return `its status: ${JSON.stringify(status)}`;
@@ -51,7 +51,7 @@ async function hearing(node: RawNode): Promise<string> {
   return [`it is a ${stage}`, ...standings.map(({ name, state }) => `${name} is ${state}`)].join(", ");
 }
 
-/** Asks until it is answered: nothing is wrong with the cluster any more. Rejects after half a minute. */
+/** Retries until the request succeeds, since all faults have ended. Rejects after 30 seconds. */
 async function insist<Request, Response>(
   what: string,
   node: RawNode,

@@ -4,7 +4,7 @@ import type { Random } from "../random.ts";
 export interface BankOptions {
   readonly random: Random;
   readonly workers: number;
-  /** The URLs of the nodes that serve now. */
+  /** The URLs of the nodes that are currently serving. */
   readonly endpoints: () => readonly string[];
 }
 
@@ -16,11 +16,11 @@ const clientMs = 3_000;
 const pauseMs = 20;
 
 /**
- * Clients that move money between accounts, each time in one transaction (R23), and look at all of them. Whatever becomes of
- * a transaction, known or not, there is neither more nor less money than at first.
+ * Clients that transfer money between accounts in transactions (R23) and read all accounts. The total must stay
+ * constant whatever the outcome of a transaction, known or unknown.
  */
 export class Bank {
-  /** How often something ended, by operation, outcome and reason. */
+  /** Counts by operation, outcome and reason. */
   readonly outcomes: Map<string, number> = new Map();
   readonly problems: string[] = [];
   readonly #options: BankOptions;
@@ -36,13 +36,13 @@ export class Bank {
     }
   }
 
-  /** Ends it after the transactions under way; rejects if a client broke. */
+  /** Stops after the transactions in progress. Rejects if a client failed. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     await Promise.all(this.#working);
   }
 
-  /** Looks at all accounts through one node, until it answers. */
+  /** Reads all accounts through one node, retrying until it responds. */
   async audit(endpoint: string): Promise<void> {
     const client = connect({ endpoints: [endpoint], timeoutMs: 30_000 });
     try {
@@ -52,7 +52,7 @@ export class Bank {
     }
   }
 
-  /** All accounts begin at once: nobody ever sees some of them. To begin once more changes no total. */
+  /** Creates all accounts atomically, so that no reader sees only some. Repeating this does not change the total. */
   async #open(): Promise<void> {
     const client = connect({ endpoints: this.#options.endpoints(), timeoutMs: 30_000 });
     try {

@@ -3,7 +3,7 @@ import { CounterClient, Revisions } from "./operations.ts";
 import { counterHistories, type KeyHistories, keyHistories } from "./history.ts";
 import type { KeyInput, KeyOutput } from "./models.ts";
 
-/** An operation from its call to its end, alone. */
+/** Records a complete operation that overlaps no other. */
 function done(histories: KeyHistories, input: KeyInput, output: KeyOutput): void {
   histories.call("c", "k", input)({ outcome: "applied", output });
 }

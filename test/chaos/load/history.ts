@@ -1,17 +1,17 @@
 import { checkHistory, type Model, type Operation, type Verdict } from "@quorate/linearizability";
 import { type CounterInput, counterModel, type KeyInput, keyModel, type KeyOutput } from "./models.ts";
 
-/** What a run's clients did, kind by kind: `op outcome reason` to how often. */
+/** Operation counts, keyed by `op outcome reason`. */
 export type Outcomes = ReadonlyMap<string, number>;
 
-/** What was done to one object, and what is known of it. */
+/** The history of one object and what is known about it. */
 interface Book<Input, Output> {
   readonly operations: Operation<Input, Output>[];
   pending: number;
   unknown: number;
 }
 
-/** A history that no order explains. */
+/** A history that is not linearizable. */
 export interface Finding {
   readonly key: string;
   readonly verdict: Exclude<Verdict<unknown, unknown, unknown>, { readonly kind: "linearizable" }>;
@@ -22,7 +22,7 @@ export type End<Output> =
   | { readonly outcome: "applied"; readonly output: Output }
   | { readonly outcome: "not-applied" | "unknown"; readonly reason: string };
 
-/** An operation that was called. */
+/** Records the end of an operation that was called. */
 export type Returned<Output> = (end: End<Output>) => void;
 
 /** Far above what a history of a run needs. */
@@ -43,7 +43,7 @@ export class Histories<State, Input extends { readonly kind: string }, Output> {
     return this.#outcomes;
   }
 
-  /** How many operations are in the histories that are kept. */
+  /** The number of operations in the retained histories. */
   get total(): number {
     return this.#total;
   }
@@ -56,7 +56,7 @@ export class Histories<State, Input extends { readonly kind: string }, Output> {
     return [...this.#books.keys()];
   }
 
-  /** Notes the call of an operation; what is returned notes its end. */
+  /** Records the call of an operation, and returns a function that records its end. */
   call(client: string, key: string, input: Input): Returned<Output> {
     const book = this.#book(key);
     const call = performance.now();
@@ -91,7 +91,7 @@ export class Histories<State, Input extends { readonly kind: string }, Output> {
     return this.#books.get(key)?.pending ?? 0;
   }
 
-  /** Checks all there is of one key; undefined if it is linearizable. Nothing of the key may be pending. */
+  /** Checks the full history of a key; undefined if it is linearizable. The key must have no pending operations. */
   check(key: string): Finding | undefined {
     if (this.pending(key) > 0) throw new Error(`${this.pending(key)} operations on ${key} are pending`);
     const verdict = checkHistory(this.#model, this.#books.get(key)?.operations ?? [], { statesMax: STATES_MAX });

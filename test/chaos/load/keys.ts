@@ -6,12 +6,15 @@ export interface Count {
   unknown(key: string): number;
 }
 
-/** Operations of unknown outcome that one history may hold before its object is left alone: each may be anywhere. */
+/**
+ * The number of unknown outcomes after which an object is retired. Each can be linearized anywhere, which slows the
+ * check.
+ */
 const UNKNOWN_MAX = 6;
-/** Operations of one history, so that a violation is found while the run goes on. */
+/** Limits the length of a history, so that violations are found during the run. */
 const OPERATIONS_MAX = 1_500;
 
-/** So many objects that clients work on at random; one whose history is long enough is replaced by a new one. */
+/** A fixed-size pool of objects that clients pick at random. An object is replaced when its history is long enough. */
 export class Objects {
   readonly #prefix: string;
   readonly #count: Count;
@@ -35,7 +38,7 @@ export class Objects {
     return made;
   }
 
-  /** Those nobody is sent to any more, once each. */
+  /** Returns the objects retired since the last call. */
   takeRetired(): readonly string[] {
     return this.#retired.splice(0);
   }

@@ -11,19 +11,19 @@ import {
 import { Objects } from "./keys.ts";
 import { CounterClient, KeyClient, Revisions, valueNamed } from "./operations.ts";
 
-/** What a load needs. */
+/** The options of a {@link Load}. */
 export interface LoadOptions {
   readonly random: Random;
   readonly workers: number;
-  /** The URLs of the nodes that serve now; a client takes one of them first. */
+  /** The URLs of the nodes that are currently serving. A client connects to one of them first. */
   readonly endpoints: () => readonly string[];
 }
 
-/** Objects that clients fight over. */
+/** The number of objects that clients contend for. */
 const CONTENDED_KEYS = 6;
 const CONTENDED_COUNTERS = 2;
 const MANY_KEYS = 2_000;
-/** How long a client is used before a new one begins elsewhere. */
+/** How long a client is used before it is replaced by one on another endpoint. */
 const CLIENT_LEAST_MS = 1_000;
 const CLIENT_MOST_MS = 5_000;
 /** Operations whose histories are kept; about half a gigabyte. */
@@ -38,7 +38,7 @@ export interface Stall {
   readonly toMs: number;
 }
 
-/** Clients that read, write, compare and set, delete, create again and count, until they are stopped. */
+/** Clients that get, put, compare-and-set, delete, recreate and increment until stopped. */
 export class Load {
   readonly keys: KeyHistories = keyHistories();
   readonly counters: CounterHistories = counterHistories();
@@ -47,7 +47,7 @@ export class Load {
   readonly #hot: Objects = new Objects("hot", CONTENDED_KEYS, this.keys);
   readonly #many: Objects = new Objects("many", MANY_KEYS, this.keys);
   readonly #counted: Objects = new Objects("count", CONTENDED_COUNTERS, this.counters);
-  /** Checked and found to be right, the oldest first. */
+  /** Histories that passed the check, oldest first. */
   readonly #checked: { readonly histories: KeyHistories | CounterHistories; readonly key: string }[] = [];
   #complete: { readonly histories: KeyHistories | CounterHistories; readonly key: string }[] = [];
   readonly #options: LoadOptions;
@@ -60,20 +60,20 @@ export class Load {
     this.#options = options;
     for (let index = 0; index < options.workers; index++) {
       const working = this.#work(`c${index}`, options.random.fork());
-      // Whoever never stops the load must not be ended by it.
+      // Avoid an unhandled rejection if the caller never stops the load.
       working.catch(() => undefined);
       this.#working.push(working);
     }
   }
 
-  /** The times of a second and more without any acknowledgement. */
+  /** The periods of at least one second without an acknowledgement. */
   get stalls(): readonly Stall[] {
     return this.#stalls;
   }
 
   /**
-   * Checks some of the histories that nothing is added to any more. The oldest of those that are right are forgotten
-   * when there are too many; all others are read and checked once more at the end.
+   * Checks some of the retired histories. When too many have passed, the oldest are discarded. All others are read and
+   * checked again at the end.
    */
   checkSome(): readonly Finding[] {
     const retired = (objects: Objects, histories: KeyHistories | CounterHistories) =>
@@ -96,7 +96,7 @@ export class Load {
     return findings;
   }
 
-  /** Ends it after the operations under way; rejects if a client broke. */
+  /** Stops after the operations in progress. Rejects if a client failed. */
   async stop(): Promise<void> {
     this.#stopped = true;
     await Promise.all(this.#working);
@@ -146,7 +146,7 @@ export class Load {
       : blind;
   }
 
-  /** Something is acknowledged, or nothing will be any more. */
+  /** Ends the current stall, on an acknowledgement or when the load stops. */
   #noteStall(): void {
     const now = performance.now();
     if (now - this.#lastAt >= STALL_MS) this.#stalls.push({ fromMs: this.#lastAt, toMs: now });
@@ -159,7 +159,7 @@ interface Turn {
   readonly counters: CounterClient;
   readonly client: Client;
   readonly random: Random;
-  /** The name of the next value, which no other has. */
+  /** Returns a unique name for the next value. */
   readonly next: () => string;
 }
 

@@ -1,21 +1,21 @@
 import type { Model } from "@quorate/linearizability";
 
-/** An operation on one key. Every value that is written is written once; a value stands for its revision too. */
+/** An operation on one key. Each value is written only once, so a value also identifies its revision. */
 export type KeyInput =
   | { readonly kind: "get" }
   | { readonly kind: "put"; readonly value: string }
-  /** `expected` is the value whose revision is expected; null expects that there is no such key. */
+  /** `expected` is the value whose revision is expected, or null if the key must not exist. */
   | { readonly kind: "compare-and-set"; readonly expected: string | null; readonly value: string }
-  /** `expected` is undefined for a delete whatever is there. */
+  /** `expected` is undefined for an unconditional delete. */
   | { readonly kind: "delete"; readonly expected: string | undefined };
 
-/** What an operation on a key answered. */
+/** The result of an operation on a key. */
 export type KeyOutput =
   | { readonly kind: "found"; readonly value: string | null }
   | { readonly kind: "put"; readonly created: boolean }
   | { readonly kind: "set" }
   | { readonly kind: "deleted"; readonly count: number }
-  /** What was expected was not there. */
+  /** The comparison failed. */
   | { readonly kind: "mismatch" };
 
 /** A key of the key-value store: the value it holds, or null. */
@@ -61,7 +61,7 @@ export const keyModel: Model<string | null, KeyInput, KeyOutput> = {
   describeState: (state) => state ?? "none",
 };
 
-/** An operation on a counter, and what it answered: the value afterwards. */
+/** An operation on a counter. Its result is the value afterwards. */
 export type CounterInput = { readonly kind: "increment" } | { readonly kind: "look" };
 
 /** A counter that begins at 0. */

@@ -4,17 +4,17 @@ import type { Random } from "../random.ts";
 import type { CounterHistories, End, KeyHistories } from "./history.ts";
 import type { KeyInput, KeyOutput } from "./models.ts";
 
-/** What one client has seen of a key last. */
+/** The last state of a key that a client observed. */
 export interface Seen {
   readonly value: string | null;
   readonly revision: string | undefined;
 }
 
-/** The longest an operation of the load may take. */
+/** The timeout of each operation. */
 const OPERATION_MS = 3_000;
 const MISMATCH: ReadonlySet<string> = new Set(["REVISION_MISMATCH", "KEY_EXISTS"]);
 
-/** Which revision every value had, for as long as its key is of interest: a value has one, and a revision one value. */
+/** Tracks the revision of each value while its key is in use. Values and revisions must correspond one to one. */
 export class Revisions {
   readonly #ofKey = new Map<string, Map<string, string>>();
   readonly problems: string[] = [];
@@ -37,7 +37,7 @@ export class Revisions {
   }
 }
 
-/** A value is a name that is written once, and bytes that make it longer. */
+/** A value consists of a unique name and padding. */
 export function valueNamed(name: string, random: Random): string {
   const length = random.chance(0.02) ? random.below(60_000) : random.below(200);
   return `${name} ${"x".repeat(length)}`;
@@ -49,7 +49,7 @@ export function nameOf(value: Uint8Array): string {
   return text.slice(0, text.indexOf(" "));
 }
 
-/** One client at work on keys; what it does is in the histories. */
+/** A client that operates on keys and records its operations in the histories. */
 export class KeyClient {
   readonly #name: string;
   readonly #histories: KeyHistories;
@@ -62,7 +62,7 @@ export class KeyClient {
     this.#revisions = revisions;
   }
 
-  /** What it saw of a key last. */
+  /** The last observed state of a key. */
   seen(key: string): Seen | undefined {
     return this.#seen.get(key);
   }
@@ -83,7 +83,7 @@ export class KeyClient {
     });
   }
 
-  /** Expects what this client has seen last, if it has seen anything. */
+  /** Compares against the state that this client last observed, if any. */
   async compareAndSet(client: Client, key: string, name: string, value: string): Promise<End<KeyOutput>> {
     const { value: expected, revision } = this.#seen.get(key) ?? { value: null, revision: undefined };
     return await this.#run(key, { kind: "compare-and-set", expected, value: name }, async () => {
@@ -114,16 +114,16 @@ export class KeyClient {
     const returned = this.#histories.call(this.#name, key, input);
     const end = await endOf(act);
     returned(end);
-    // What is expected next must have a chance to be there.
+    // Give the next comparison a chance to succeed.
     if (end.outcome === "applied" && end.output.kind === "mismatch") this.#seen.delete(key);
     return end;
   }
 }
 
-/** Keys of which one client remembers what it saw. */
+/** The maximum number of keys whose last state a client remembers. */
 const SEEN_MAX = 1_000;
 
-/** One client at work on counters. Its increments are numbered from 1, counter by counter, and none is sent twice. */
+/** A client that operates on counters. Its increments are numbered from 1 per counter, and none is sent twice. */
 export class CounterClient {
   readonly #name: string;
   readonly #histories: CounterHistories;
@@ -159,7 +159,7 @@ export class CounterClient {
     return end;
   }
 
-  /** What is wrong with the increments of this client that a counter's state holds. */
+  /** The discrepancies between this client's increments and those recorded in a counter's state. */
   problems(key: string, { applied }: CounterState): readonly string[] {
     const { applied: acknowledged, unknown } = this.#sent.get(key) ?? { applied: [], unknown: [] };
     const held = new Set(
@@ -175,14 +175,14 @@ export class CounterClient {
   }
 }
 
-/** Runs an operation to its end. Whatever is not an error of the client's own rejects. */
+/** Runs an operation and classifies its outcome. Rejects on any error that is not a client library error. */
 async function endOf<Output>(act: () => Promise<Output>): Promise<End<Output | MismatchOf<Output>>> {
   try {
     return { outcome: "applied", output: await act() };
   } catch (error) {
     if (!(error instanceof QuorateError)) throw error;
     if (MISMATCH.has(error.reason)) return { outcome: "applied", output: { kind: "mismatch" } as MismatchOf<Output> };
-    // An error that says "applied" has lost the answer, which the models cannot do without.
+    // An error with the outcome "applied" carries no result, and the models need one.
     const outcome = error.outcome === "not-applied" ? "not-applied" : "unknown";
     return { outcome, reason: error.reason };
   }

@@ -1,29 +1,29 @@
 /** What happens to the bytes of one direction of a connection. */
 export type Impairment =
   | { readonly kind: "none" }
-  /** They come later, in order. */
+  /** Bytes are delayed but stay in order. */
   | { readonly kind: "delay"; readonly delayMs: number; readonly jitterMs: number }
   | { readonly kind: "throttle"; readonly bytesPerSecond: number }
-  /** They wait until the fault ends, as while a network is down for less than TCP's patience. */
+  /** Bytes are held until the fault ends, as in an outage shorter than the TCP timeout. */
   | { readonly kind: "hold" }
-  /** They vanish, and nobody hears of it; what lost bytes is reset when the fault ends. */
+  /** Bytes are silently dropped. Connections that lost bytes are reset when the fault ends. */
   | { readonly kind: "drop" };
 
-/** A fault of a link, a pair of who connects and who is connected to. */
+/** A fault on a link, which is a pair of a connecting party and a target node. */
 export type Fault =
-  /** `there` is what the connecting side sends. */
+  /** `there` applies to the bytes that the connecting side sends. */
   | { readonly kind: "impair"; readonly there: Impairment; readonly back: Impairment }
-  /** New connections are accepted, and then there is silence; those that exist fall silent both ways. */
+  /** New connections are accepted but carry no data. Existing ones go silent in both directions. */
   | { readonly kind: "half-open" }
-  /** Connections, those that exist and new ones, are reset after so many more bytes of the connecting side. */
+  /** Existing and new connections are reset after the connecting side has sent `afterBytes` more bytes. */
   | { readonly kind: "reset"; readonly afterBytes: number }
-  /** New connections are reset at once, and so are those that exist. */
+  /** Existing and new connections are reset immediately. */
   | { readonly kind: "refuse" };
 
-/** Nothing is changed. */
+/** No impairment. */
 export const whole: Impairment = { kind: "none" };
 
-/** A fault in words, for the schedule of a run. */
+/** Describes a fault for the run's schedule. */
 export function faultInWords(fault: Fault): string {
   switch (fault.kind) {
     case "impair":

@@ -3,7 +3,7 @@ import type { Random } from "../random.ts";
 import { type Fault, type Impairment, whole } from "./fault.ts";
 import { Pipe } from "./pipe.ts";
 
-/** All connections from one party to one node, and what is wrong with them now. */
+/** All connections from one party to one node, and their current fault. */
 export class Link {
   readonly #random: Random;
   readonly #connections = new Set<Connection>();
@@ -21,14 +21,14 @@ export class Link {
     return this.#fault;
   }
 
-  /** Lets something happen to the connections there are and to new ones, instead of what happened to them before. */
+  /** Replaces the current fault, for both existing and new connections. */
   set(fault: Fault): void {
     this.heal();
     this.#fault = fault;
     for (const connection of this.#connections) connection.suffer(fault);
   }
 
-  /** Ends the fault. Connections that lost bytes meanwhile, or never were any, are reset. */
+  /** Ends the fault, and resets connections that lost bytes or were never established. */
   heal(): void {
     this.#fault = undefined;
     for (const connection of this.#connections) connection.heal();
@@ -76,7 +76,7 @@ class Connection {
     this.#there = new Pipe(this.#near, far, this.#random);
     this.#back = new Pipe(far, this.#near, this.#random);
     if (this.#fault !== undefined) this.suffer(this.#fault);
-    // Paused since it was accepted, so that nothing came before there was anybody to hear it.
+    // The socket has been paused since it was accepted, so no data arrived before the listeners were attached.
     this.#near.resume();
   }
 
@@ -108,7 +108,7 @@ class Connection {
     this.#there?.keep();
   }
 
-  /** Ends it so that both sides see an error, in whatever they were. */
+  /** Resets the connection so that both sides see an error, whatever their state. */
   reset(): void {
     this.#near.resetAndDestroy();
     this.#far?.resetAndDestroy();
@@ -120,7 +120,7 @@ class Connection {
     this.#back?.impair(back);
   }
 
-  /** A side is gone. The other hears of it unless the news is lost too; then it stays open by itself. */
+  /** Propagates a close to the other side. If the fault drops the close too, the other side stays half-open. */
   #closed(other: Socket | undefined): void {
     const isLost = this.#fault?.kind === "half-open" || (this.#fault?.kind === "impair" && isCut(this.#fault));
     if (isLost && other !== undefined && !other.destroyed) return;

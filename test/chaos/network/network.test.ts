@@ -8,12 +8,12 @@ import { Network } from "./network.ts";
 import { inodeOf, Owners } from "./owner.ts";
 
 const SOON_MS = 5_000;
-/** Long enough for bytes on loopback to arrive, were they let through. */
+/** Long enough for bytes to arrive over loopback if they were forwarded. */
 const SILENCE_MS = 100;
 const drop: Impairment = { kind: "drop" };
 const hold: Impairment = { kind: "hold" };
 
-/** One end of a connection, and what came to it. */
+/** One end of a connection and the data that it received. */
 class End {
   readonly socket: Socket;
   readonly #came: Buffer[] = [];
@@ -79,7 +79,7 @@ function dial(): End {
   return new End(connect({ port: Number(url.port), host: "127.0.0.1", allowHalfOpen: true }));
 }
 
-/** A connection that has carried a word both ways. */
+/** A connection that has carried data in both directions. */
 async function connected(): Promise<{ readonly near: End; readonly far: End }> {
   const before = accepted.length;
   const near = dial();

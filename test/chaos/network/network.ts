@@ -3,13 +3,13 @@ import type { Random } from "../random.ts";
 import { Link } from "./link.ts";
 import { Owners } from "./owner.ts";
 
-/** Who makes connections: the name of their party by process id. Asked when there are new connections. */
+/** Maps process ids to party names. Called when new connections arrive. */
 export type Parties = () => ReadonlyMap<number, string>;
 
 /**
- * Proxies in front of nodes, with a link for every pair of a party that connects and a node that is connected to. Peers
- * learn a node's address from the configuration, so all of them come to the node's one proxy; which link a connection
- * belongs to is found out by asking the kernel whose it is.
+ * Proxies in front of the nodes, with one link per pair of connecting party and target node. Peers get a node's address
+ * from the configuration, so they all connect to the same proxy. The proxy finds a connection's link by asking the
+ * kernel which process owns it.
  */
 export class Network {
   readonly #random: Random;
@@ -19,7 +19,7 @@ export class Network {
   readonly #servers = new Map<string, Server>();
   readonly #links = new Map<string, Link>();
 
-  /** `others` is the name of all who connect and are no party. */
+  /** `others` is the party name for connections from unknown processes. */
   constructor(random: Random, parties: Parties, others: string = "stranger") {
     this.#random = random;
     this.#parties = parties;
@@ -27,7 +27,7 @@ export class Network {
     this.#owners = new Owners(() => parties().keys());
   }
 
-  /** Opens the proxy of a node that listens at this port of loopback; resolves with the URL that leads through it. */
+  /** Opens a proxy for a node that listens on this loopback port, and resolves with the proxy's URL. */
   async front(node: string, port: number): Promise<string> {
     const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (socket) => {
       void this.#carry(socket, node, port);
@@ -68,7 +68,7 @@ export class Network {
     const { remotePort = 0, localPort = 0 } = socket;
     const owner = await this.#owners.of(remotePort, localPort);
     if (socket.destroyed) return;
-    // Whoever only looked whether somebody is there has seen it.
+    // The connection was only a probe, and it has already succeeded.
     if (owner === "gone") return void socket.destroy();
     this.link((owner === undefined ? undefined : this.#parties().get(owner)) ?? this.#others, node).carry(socket, port);
   }

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 
-/** The process that has a connection open; undefined if it is none of those known, `gone` if nobody has it any more. */
+/** The process that owns a connection; undefined for an unknown process, or `gone` if the connection is closed. */
 export type Owner = number | "gone" | undefined;
 
 interface Asked {
@@ -10,12 +10,12 @@ interface Asked {
 }
 
 /**
- * Finds out which process made a loopback connection. Linux only: it reads /proc. A connection does not say who made it
- * before its first bytes are decoded, and then only those between nodes do; the kernel knows at once.
+ * Identifies the process that opened a loopback connection. Linux only, because it reads /proc. The traffic identifies
+ * its sender only after the first bytes are decoded, and only between nodes, whereas the kernel knows immediately.
  *
- * A look takes milliseconds of processor time, whoever connects gives up after a while and connects again, and a machine
- * may be busy. So one look serves all that wait by then, a pause as long follows, and nothing of it waits for a thread:
- * else they pile up until nobody is let through in time any more.
+ * A lookup takes milliseconds of CPU time, callers time out and reconnect, and the machine may be busy. One lookup
+ * therefore serves all waiting connections, is followed by an equally long pause, and never waits for the thread pool.
+ * Otherwise lookups would pile up until no connection is forwarded in time.
  */
 export class Owners {
   readonly #pids: () => Iterable<number>;
@@ -23,12 +23,12 @@ export class Owners {
   #isDue = false;
   #pausedUntil = 0;
 
-  /** One of the processes that `pids` names is the owner, or none is. */
+  /** `pids` returns the candidate owners. */
   constructor(pids: () => Iterable<number>) {
     this.#pids = pids;
   }
 
-  /** Whose the connection from `port` to `toPort` is. */
+  /** The owner of the connection from `port` to `toPort`. */
   of(port: number, toPort: number): Promise<Owner> {
     return new Promise((answer) => {
       this.#waiting.push({ port, toPort, answer });
@@ -78,7 +78,7 @@ export function inodeOf(table: string, port: number, toPort: number): string | u
     .split(/\s+/)[8];
 }
 
-/** What a process has open; nothing if it ended. */
+/** The open files of a process; empty if it has exited. */
 function filesOf(pid: number): readonly string[] {
   const folder = `/proc/${pid}/fd`;
   try {
@@ -88,7 +88,7 @@ function filesOf(pid: number): readonly string[] {
   }
 }
 
-/** What a link leads to; it may have been closed by now. */
+/** The target of a file descriptor's symlink. The descriptor may already be closed. */
 function linkAt(path: string): string {
   try {
     return readlinkSync(path);

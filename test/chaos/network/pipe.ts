@@ -3,15 +3,15 @@ import type { Random } from "../random.ts";
 import { type Impairment, whole } from "./fault.ts";
 
 interface Parcel {
-  /** Undefined stands for the end of the stream. */
+  /** Undefined marks the end of the stream. */
   readonly bytes: Buffer | undefined;
   readonly dueAt: number;
 }
 
-/** Bytes that may wait in a pipe before its source is no longer read. */
+/** The number of buffered bytes at which a pipe pauses its source. */
 const WAITING_BYTES_MAX = 1024 * 1024;
 
-/** One direction of a connection: carries bytes from a socket to another, as well as its impairment allows. */
+/** One direction of a connection. Forwards bytes from one socket to another, subject to its impairment. */
 export class Pipe {
   readonly #from: Socket;
   readonly #to: Socket;
@@ -33,7 +33,7 @@ export class Pipe {
     to.on("drain", () => this.#pump());
   }
 
-  /** Whether bytes were lost, so that this stream can never be right again. */
+  /** Whether bytes were dropped, which corrupts the stream permanently. */
   get lossy(): boolean {
     return this.#lossy;
   }
@@ -43,12 +43,12 @@ export class Pipe {
     this.#pump();
   }
 
-  /** Calls `reset` when so many more bytes were passed on. */
+  /** Calls `reset` after `bytes` more bytes have been forwarded. */
   resetAfter(bytes: number, reset: () => void): void {
     this.#resetAfter = { bytes, reset };
   }
 
-  /** Takes a reset back that has not come yet. */
+  /** Cancels a pending reset. */
   keep(): void {
     this.#resetAfter = undefined;
   }
@@ -64,7 +64,7 @@ export class Pipe {
       this.#push(bytes);
       return;
     }
-    // What goes before the reset must be on its way, or the reset would overtake it.
+    // Flush the preceding bytes first, or the reset would overtake them.
     const { bytes: left, reset } = this.#resetAfter;
     this.#from.pause();
     if (this.#waiting.length > 0) reset();

@@ -9,7 +9,7 @@ export async function withCluster(
   await used(await startCluster(options), body, withinMs);
 }
 
-/** The same with a cluster that has no node yet. */
+/** Like `withCluster`, for a cluster that has no nodes yet. */
 export async function withEmptyCluster(
   options: Omit<ClusterOptions, "names">,
   body: (cluster: Cluster) => Promise<void>,
@@ -17,7 +17,7 @@ export async function withEmptyCluster(
   await used(await createCluster(options), body);
 }
 
-/** Waits until `look` gives something; rejects with what it said last when that takes too long. */
+/** Polls `look` until it returns a value. On timeout, rejects with its last error. */
 export async function eventually<Found>(
   what: string,
   withinMs: number,
@@ -25,7 +25,7 @@ export async function eventually<Found>(
 ): Promise<Found> {
   const deadline = performance.now() + withinMs;
   let last = "";
-  // What is long in coming is asked for less often: asking takes processor time from what is waited for.
+  // Back off, because polling takes CPU time from the work being waited for.
   for (let pollMs = POLL_LEAST_MS; ; pollMs = Math.min(1.5 * pollMs, POLL_MOST_MS)) {
     try {
       const found = await look();
@@ -54,7 +54,7 @@ export async function inParallel<Item>(
 
 const POLL_LEAST_MS = 20;
 const POLL_MOST_MS = 150;
-/** Sooner than the runner gives up, which would leave the nodes behind. */
+/** Shorter than the test runner's timeout, which would leave the nodes running. */
 const BODY_MS = 110_000;
 
 async function used(

@@ -17,12 +17,12 @@ export interface CommandOptions {
 
 const COMMAND_MS = 30_000;
 
-/** Runs `quorate` to its end. */
+/** Runs `quorate` to completion. */
 export function quorate(args: readonly string[], options: CommandOptions = {}): Promise<CommandEnd> {
   return command(process.execPath, [quorateScript(), ...args], options);
 }
 
-/** Runs a command to its end; after 30 s it is killed, and its code is null. */
+/** Runs a command to completion. After 30 s it is killed, and its exit code is null. */
 export function command(
   program: string,
   args: readonly string[],

@@ -8,8 +8,8 @@ import { eventually } from "./bed.ts";
 import { type RawNode, rawNode } from "./raw.ts";
 
 /**
- * Two nodes in networks of their own, which need each other for every read: how long after a fault of one of them, or of
- * the way between them, each answers again. Run it as root in a new network, with faults, their seconds and how often:
+ * Measures how soon two nodes in separate network namespaces, both needed for every read, respond again after a fault
+ * of one node or of their link. Run it as root in a new namespace, giving each fault's name, seconds and repetitions:
  * `unshare -n node --conditions=@quorate/source cut-off.ts both,7,20 kill,2,20`. It prints a line of JSON for each.
  */
 
@@ -22,7 +22,7 @@ export interface CutOff {
 }
 
 interface Party {
-  /** A new one after a restart: how soon a channel of the library notices is not what is looked at. */
+  /** Replaced after a restart, so that the gRPC channel's reconnect delay is not measured. */
   node: RawNode;
   readonly url: string;
   readonly start: (word: readonly string[]) => NodeProcess;
@@ -38,7 +38,7 @@ function run(...commands: readonly string[]): void {
   for (const command of commands) execFileSync("/bin/sh", ["-c", command], { stdio: ["ignore", "ignore", "inherit"] });
 }
 
-/** A node that peers reach at one address and this process at another, whatever happens to the first. */
+/** A node with one address for peers and another for this process, which faults do not affect. */
 function party(name: string, peerHost: string, ownHost: string, by: readonly string[]): Party {
   const start = (word: readonly string[]): NodeProcess => {
     const urls = ["--listen-url", `http://0.0.0.0:${port}`, "--listen-http-url", `http://0.0.0.0:${port + 1}`];
@@ -58,7 +58,10 @@ async function untilAnswered({ node }: Party): Promise<number> {
   return Math.round(performance.now() - startedAt);
 }
 
-/** Lays two ways between this network and another one, for peers and for this process, and returns what enters that. */
+/**
+ * Creates a second network namespace with two links to it, one for peers and one for this process. Returns the command
+ * prefix that enters it.
+ */
 async function twoNetworks(): Promise<readonly string[]> {
   const { pid } = spawn("unshare", ["-n", "sleep", "infinity"], { stdio: "ignore" });
   others.add(pid ?? 0);
@@ -91,7 +94,7 @@ const drops: Readonly<Record<string, readonly string[]>> = {
   both: ["nft add rule inet cut in iifname peers drop", "nft add rule inet cut out oifname peers drop"],
 };
 
-/** Resolves when the fault is over. */
+/** Injects a fault and resolves when it has ended. */
 async function suffer(fault: string, seconds: number, other: Party, running: NodeProcess): Promise<NodeProcess> {
   const passed = () => new Promise((resolve) => setTimeout(resolve, seconds * 1_000));
   if (fault === "stop") {
@@ -115,7 +118,7 @@ async function suffer(fault: string, seconds: number, other: Party, running: Nod
   return running;
 }
 
-/** Reads again and again, as clients do, until the returned function is called. */
+/** Reads continuously until the returned function is called. */
 function keepReading(parties: readonly Party[]): () => Promise<unknown> {
   let isOver = false;
   const readers = parties.map(async (party) => {

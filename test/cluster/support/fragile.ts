@@ -1,7 +1,7 @@
 import { defineMachine } from "@quorate/machine";
 import { z } from "zod";
 
-/** A machine that says no when it is asked to, and else counts. */
+/** A machine that rejects an action on request, and otherwise counts. */
 const fragile: ReturnType<typeof define> = define();
 
 export default fragile;

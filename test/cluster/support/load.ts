@@ -3,12 +3,12 @@ import { services } from "@quorate/protos";
 import { inParallel } from "./bed.ts";
 import type { RawNode } from "./raw.ts";
 
-/** What became of one write. */
+/** The outcome of one write. */
 export type Written =
   | { readonly kind: "acknowledged" }
   | { readonly kind: "not-applied"; readonly why: string }
   | { readonly kind: "unknown"; readonly why: string }
-  /** There is nobody to write to any more. */
+  /** No node is left to write to. */
   | { readonly kind: "gone"; readonly why: string };
 
 /** Writes one value under one key. */
@@ -18,24 +18,24 @@ export type Write = (key: string, value: string) => Promise<Written>;
 export interface WriterReport {
   readonly writer: string;
   readonly acknowledged: number;
-  /** The failures that applied nothing, and those of unknown outcome, in words. */
+  /** Descriptions of the failures that applied nothing, and of those with an unknown outcome. */
   readonly notApplied: readonly string[];
   readonly unknown: readonly string[];
   /** The longest time without an acknowledgement while it wrote. */
   readonly longestPauseMs: number;
 }
 
-/** A writer at work. */
+/** A running writer. */
 export interface Writer {
   /** How many writes were acknowledged so far. */
   acknowledged(): number;
-  /** Ends it after the write it is at. */
+  /** Stops after the current write. */
   stop(): Promise<WriterReport>;
 }
 
 /**
- * What every key must hold: the value acknowledged last, or one written later whose outcome is unknown. A key is
- * written by one writer, one value after the other, and never again after an unknown outcome.
+ * The expected value of each key: the last acknowledged value, or a later one whose outcome is unknown. Each key has
+ * one writer, which writes sequentially and never writes the key again after an unknown outcome.
  */
 export class Ledger {
   readonly #acknowledged = new Map<string, string>();
@@ -62,7 +62,7 @@ export class Ledger {
     return this.#unknown.has(key);
   }
 
-  /** What is wrong with a value that was read back; undefined if nothing is. */
+  /** Describes why a value that was read back is wrong; undefined if it is correct. */
   problem(key: string, found: string | undefined): string | undefined {
     const [wanted, possible] = [this.#acknowledged.get(key), this.#unknown.get(key)];
     if (found === wanted || (found !== undefined && found === possible)) return undefined;
@@ -75,7 +75,7 @@ const AFTER_FAILURE_MS = 10;
 /** Picks the key of a write by its number, from 0. */
 export type Choice = (turn: number) => string;
 
-/** These keys in turn. */
+/** Cycles through these keys. */
 export function inTurn(keys: readonly string[]): Choice {
   return (turn) => {
     const key = keys.at(turn % keys.length);
@@ -84,7 +84,7 @@ export function inTurn(keys: readonly string[]): Choice {
   };
 }
 
-/** Writes one value after the other, until it is stopped or there is nobody left to write to. */
+/** Writes sequentially until stopped or until no node is left to write to. */
 export function startWriter(writer: string, keyOf: Choice, ledger: Ledger, write: Write): Writer {
   let [stopped, acknowledged, longestPauseMs] = [false, 0, 0];
   const [notApplied, unknown]: [string[], string[]] = [[], []];
@@ -111,7 +111,7 @@ export function startWriter(writer: string, keyOf: Choice, ledger: Ledger, write
     longestPauseMs = Math.max(longestPauseMs, performance.now() - lastAt);
   };
   const done = run();
-  // Whoever never stops a writer must not be ended by it; the failure is for whoever does.
+  // Avoid an unhandled rejection if the writer is never stopped. `stop` reports the failure.
   done.catch(() => undefined);
   return {
     acknowledged: () => acknowledged,
@@ -123,7 +123,7 @@ export function startWriter(writer: string, keyOf: Choice, ledger: Ledger, write
   };
 }
 
-/** Waits a moment before each write: a steady load that leaves the processors to those who are to recover under it. */
+/** Delays each write briefly, for a steady load that leaves CPU time for the recovering nodes. */
 export function paced(write: Write): Write {
   return async (key, value) => {
     await new Promise((resolve) => setTimeout(resolve, PACE_MS));
@@ -133,7 +133,7 @@ export function paced(write: Write): Write {
 
 const PACE_MS = 10;
 
-/** Writes through the client library, which finds a node that serves by itself. */
+/** Writes through the client library, which fails over automatically. */
 export function clientWrite(client: Client): Write {
   return async (key, value) => {
     try {
@@ -148,8 +148,8 @@ export function clientWrite(client: Client): Write {
 }
 
 /**
- * Writes through one node by plain gRPC, every other time by compare-and-set on the revision written before. A node
- * that takes no connection once it has served is gone.
+ * Writes through one node over plain gRPC, using compare-and-set on the previous revision for every second write. A
+ * node that refuses connections after it has served is considered gone.
  */
 export function rawWrite(node: RawNode, revisions: Map<string, string> = new Map()): Write {
   let served = false;
@@ -196,7 +196,7 @@ export function rawRead(node: RawNode): Read {
   };
 }
 
-/** Reads keys of the ledger back, and says what is wrong. */
+/** Reads back keys of the ledger and resolves with the mismatches. */
 export async function readBack(read: Read, ledger: Ledger, keys: Iterable<string>): Promise<readonly string[]> {
   const problems: string[] = [];
   await inParallel(keys, READERS, async (key) => {

@@ -3,7 +3,7 @@ import { exchangeMethod, type Hello, helloType, type PeerMessageReceived, servic
 
 /** How a stream to a node's peer service ended. */
 export interface StreamEnd {
-  /** The name of its status; `still open` if the node let it be. */
+  /** The status name, or `still open` if the node did not close the stream. */
   readonly code: string;
   readonly reason: string | undefined;
 }
@@ -11,7 +11,7 @@ export interface StreamEnd {
 const OPEN_MS = 500;
 const ANSWER_MS = 10_000;
 
-/** How a node of release 0.1.0 greets. */
+/** The handshake of a 0.1.0 node. */
 const firstRelease: Hello = {
   protocol: 3,
   cluster: "c".repeat(24),
@@ -42,7 +42,7 @@ function openStream(url: string, hello: Hello | undefined): PeerStream {
   return { call, close };
 }
 
-/** Opens a stream as another node would, writes these bytes as its frames, and tells how it ended. */
+/** Opens a peer stream, writes these bytes as its frames, and resolves with how the stream ended. */
 export function exchangeBytes(
   url: string,
   frames: readonly Buffer[],
@@ -65,13 +65,13 @@ export function exchangeBytes(
   });
 }
 
-/** How a node greeted, and what it answered. */
+/** A node's handshake and responses. */
 interface Answered {
   readonly hello: Hello;
   readonly messages: readonly PeerMessageReceived[];
 }
 
-/** Opens a stream as a node of release 0.1.0 does, asks so many questions in one frame, and waits for all answers. */
+/** Opens a stream as a 0.1.0 node does, sends one frame of requests, and waits for all of their responses. */
 export function askAsFirstRelease(url: string, frame: Buffer, questions: number): Promise<Answered> {
   const { call, close } = openStream(url, firstRelease);
   let timer: NodeJS.Timeout | undefined;

@@ -4,11 +4,11 @@ import { services } from "@quorate/protos";
 /** How a plain gRPC call ended. */
 export type RawAnswer<Response> =
   | { readonly kind: "answered"; readonly response: Response }
-  /** The node refused it, in the words of its trailers. */
+  /** The node rejected the call. The details come from its trailers. */
   | { readonly kind: "refused"; readonly code: string; readonly reason: string; readonly outcome: string }
   /** There was no connection, so nothing was sent. */
   | { readonly kind: "unsent"; readonly code: string; readonly details: string }
-  /** An error that is not the node's: a broken connection, or the library. */
+  /** An error from the connection or the gRPC library, not from the node. */
   | { readonly kind: "broken"; readonly code: string; readonly details: string };
 
 /** The part of a method definition that a call needs. */
@@ -18,12 +18,12 @@ export interface RawMethod<Request, Response> {
   readonly responseDeserialize: (bytes: Buffer) => Response;
 }
 
-/** Plain gRPC to one node, without anything this project adds to a client. */
+/** A plain gRPC connection to one node, without this project's client logic. */
 export interface RawNode {
   call<Request, Response>(method: RawMethod<Request, Response>, request: Request): Promise<RawAnswer<Response>>;
-  /** A call whose request is these bytes, whatever they are. */
+  /** Makes a call with arbitrary bytes as its request. */
   send(path: string, bytes: Uint8Array): Promise<RawAnswer<Buffer>>;
-  /** A call with a stream of answers; `onMessage` is told each. */
+  /** Makes a server-streaming call. `onMessage` receives each response. */
   stream<Request, Response>(
     method: RawMethod<Request, Response>,
     request: Request,
@@ -32,7 +32,7 @@ export interface RawNode {
   close(): void;
 }
 
-/** Above the node's own limit, so that it is the node that ends an operation. */
+/** Longer than the node's own timeout, so that the node is the one to end an operation. */
 const CALL_MS = 20_000;
 
 /** Connects when first used. */
@@ -88,11 +88,11 @@ export interface View {
   readonly stage: string;
   readonly epoch: number;
   readonly joint: boolean;
-  /** The names in force, in order; while joint those of the old set. */
+  /** The sorted names of the current members; in a joint configuration, the old set. */
   readonly members: readonly string[];
 }
 
-/** Asks one node how it sees the cluster; rejects if it does not answer. */
+/** Fetches one node's view of the cluster. Rejects if the node does not respond. */
 export async function viewOf(url: string): Promise<View> {
   const node = rawNode(url);
   try {

@@ -3,19 +3,19 @@ import { chmod, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { quorateScript, within } from "@quorate/demo";
 
-/** A command line at work that was typed as it is. */
+/** A running shell command that was entered verbatim. */
 export interface TypedCommand {
   /** What it wrote to stdout so far. */
   stdout(): string;
   stderr(): string;
   readonly ended: Promise<number | null>;
-  /** SIGTERM, and waits for its end. */
+  /** Sends SIGTERM and waits for the exit. */
   stop(): Promise<number | null>;
 }
 
 const STOP_MS = 15_000;
 
-/** Types command lines into a shell in which `quorate` is this project's. `directory` gets the wrapper. */
+/** Opens a shell in which `quorate` runs this project's CLI. The wrapper script is written to `directory`. */
 export async function openShell(directory: string): Promise<{ type(line: string): TypedCommand }> {
   const bin = join(directory, "bin");
   await mkdir(bin, { recursive: true });
