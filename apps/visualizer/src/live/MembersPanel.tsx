@@ -19,7 +19,7 @@ export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Elem
         <>
           <p>{configurationSentence(membership)}</p>
           <RingsDrawing membership={membership} rows={rows} />
-          {/* The roles are explicit because screen readers would not treat the narrow-screen card layout as a table. */}
+          {/* Explicit roles keep this a table for screen readers when a narrow screen shows it as cards. */}
           <table role="table" class="live-table" aria-label={text.title}>
             <thead role="rowgroup">
               <tr role="row">
