@@ -12,6 +12,9 @@ import { isCrowded, shifted, splitIntoPages } from "./queue-pages.ts";
 /** A free lock or an unused page is kept this long. Creating a lock costs an extra write, which a busy lock should not pay. */
 const idleMs = 5_000;
 
+/** Release 0.2.0 never deleted a lock, so a store may contain more unused locks than fit in memory. */
+const tasksMaxDefault = 100_000;
+
 /**
  * The background work on locks, from format level 4: it deletes free locks, removes expired holders that nobody waits for,
  * moves long queues to pages and deletes unused pages (R24). The members take turns.
@@ -20,6 +23,7 @@ export class LockMaintenance {
   readonly #clock: Clock;
   readonly #hasLease: (id: string) => boolean;
   readonly #tasks: Scheduler;
+  readonly #tasksMax: number;
   /** Held locks need no task until the lease of their holder ends. */
   readonly #holders = new HolderIndex();
   /** The locks whose task moves entries to pages. Further writes must not postpone it. */
@@ -34,10 +38,16 @@ export class LockMaintenance {
   #floor = 0;
 
   /** `hasLease` tells whether the local store has a lease. */
-  constructor(clock: Clock, hasLease: (id: string) => boolean) {
+  constructor(clock: Clock, hasLease: (id: string) => boolean, tasksMax: number = tasksMaxDefault) {
     this.#clock = clock;
+    this.#tasksMax = tasksMax;
     this.#hasLease = hasLease;
     this.#tasks = new Scheduler(clock);
+  }
+
+  /** The number of registers that have a task. */
+  get size(): number {
+    return this.#deferred?.size ?? this.#tasks.size;
   }
 
   begin(node: LeaseContext): void {
@@ -70,7 +80,7 @@ export class LockMaintenance {
     const isHeld = lease !== undefined && this.#hasLease(lease);
     this.#holders.set(register, isHeld ? lease : undefined);
     if (lock === undefined || isHeld) this.#cancel(register);
-    else this.#schedule(register, idleMs);
+    else this.#scheduleUnused(register);
   }
 
   /** Must be called when the local store writes a page. */
@@ -83,8 +93,14 @@ export class LockMaintenance {
   leaseEnded(id: string): void {
     for (const register of this.#holders.heldBy(id)) {
       this.#holders.set(register, undefined);
-      this.#schedule(register, idleMs);
+      this.#scheduleUnused(register);
     }
+  }
+
+  /** At the limit, an unused lock stays in the store until it is written again or the scan after a restart finds it. */
+  #scheduleUnused(register: string): void {
+    this.#cancel(register);
+    if (this.size < this.#tasksMax) this.#schedule(register, idleMs);
   }
 
   #schedule(register: string, inMs: number): void {
