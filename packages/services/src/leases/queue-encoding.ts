@@ -9,12 +9,13 @@ interface EncodedEntry {
   readonly bytes: number;
 }
 
-const locks = new WeakMap<Uint8Array, Lock>();
+/** The replica passes each step a copy of the payload, so the last one is recognized by its bytes. */
+let last: { readonly payload: Buffer; readonly lock: Lock } | undefined;
 const entries = new WeakMap<Place, EncodedEntry>();
 
-/** Like {@link lockIn}, but reuses the lock that was encoded as this payload. */
+/** Like {@link lockIn}, but reuses the last encoded lock if it has this payload. */
 export function decodeLock(current: Pick<Current, "payload"> | undefined): Lock {
-  return (current && locks.get(current.payload)) ?? lockIn(current);
+  return current !== undefined && last?.payload.equals(current.payload) === true ? last.lock : lockIn(current);
 }
 
 export function encodeLock(lock: Lock): Uint8Array {
@@ -22,7 +23,7 @@ export function encodeLock(lock: Lock): Uint8Array {
   const payload = Buffer.from(
     `{"places":[${places.map((place) => entryOf(place).json).join()}],${JSON.stringify(rest).slice(1)}`,
   );
-  locks.set(payload, lock);
+  last = { payload, lock };
   return payload;
 }
 
