@@ -2,6 +2,7 @@ import type { Mutant } from "../mutant.ts";
 import { access } from "./access.ts";
 import { archive } from "./archive.ts";
 import { ballots } from "./ballots.ts";
+import { busyReads } from "./busy-reads.ts";
 import { clients } from "./clients.ts";
 import { collection } from "./collection.ts";
 import { configurations } from "./configurations.ts";
@@ -50,6 +51,7 @@ export const mutants: readonly Mutant[] = [
   ...machines,
   ...transactions,
   ...relay,
+  ...busyReads,
   ...time,
   ...locks,
   ...ttl,

@@ -88,7 +88,7 @@ export class Run implements Transaction {
   private readonly pending = new Set<Promise<unknown>>();
   private isOver = false;
 
-  /** `known` holds values that the previous commit attempt returned, which need not be read again. */
+  /** `known` holds values that the previous validation returned, which need not be read again. */
   constructor(preview: Preview, known: Known) {
     this.preview = preview;
     this.known = known;
@@ -101,6 +101,14 @@ export class Run implements Transaction {
       result: "EQUAL",
       target: seen === "" ? { kind: "absent" } : { kind: "revision", revision: seen },
     }));
+  }
+
+  /** Whether every value that the run read belongs to the atomic read with which it started. */
+  get isSnapshot(): boolean {
+    return this.read.every(({ name, seen }) => {
+      const known = this.known.get(textOf(name));
+      return known !== undefined && "revision" in known && known.revision === seen;
+    });
   }
 
   /** The operations that reread the read set. */

@@ -5,11 +5,15 @@ import { invalid, typeName } from "../input/validate.ts";
 import type { AnswerTo, CallOptions, Operator, Runner } from "../operations/runner.ts";
 import { status } from "../status.ts";
 import { now } from "../wait.ts";
-import { type Attempt, type Ended, repeat } from "./retry.ts";
+import { type Attempt, repeat } from "./retry.ts";
 import { type Known, Run, type Transaction } from "./run.ts";
 import { kindOf } from "./txn.ts";
 
 type Ask = (txn: Partial<Txn<TxnStep>>) => Promise<AnswerTo<Txn<TxnStep>>>;
+
+type Validation = Pick<AnswerTo<Txn<TxnStep>>, "succeeded" | "results">;
+
+const valid: Validation = { succeeded: true, results: [] };
 
 /**
  * After this many conflicts, a transaction asks the node to reserve its keys. A reservation gives it priority, but also
@@ -49,56 +53,72 @@ export async function transaction<Result>(
     const run = new Run(async (success) => (await ask({ success, preview: true })).results, known);
     known = new Map();
     const ended = await ending(run, ask, attempt, act);
-    // A single read is atomic by itself and needs no validation.
-    if (ended.kind === "changed" || (run.steps.length === 0 && run.compare.length <= 1)) return ended;
-    const { succeeded, results } = await commit(run, ask);
-    if (succeeded) return ended;
-    known = run.knownBy(results);
+    if (ended.kind === "done") return ended;
+    known = run.knownBy(ended.reread);
     // Commits of one key are not routed to one node, so only a backoff keeps the nodes from preempting each other.
     return { kind: "changed", isRefreshed: known.size > 1 };
   });
 }
 
-/** Runs the function once. A rejection or exception is thrown only if everything that the run read is still current. */
+/** `reread` has the current values of the read set, or is empty if they are not known. */
+type Ending<Result> =
+  | { readonly kind: "done"; readonly result: Result }
+  | { readonly kind: "changed"; readonly reread: Validation["results"] };
+
+/**
+ * Runs the function once and commits its writes. A result, rejection or exception is reported only if all values that the
+ * run read were current at one time during the call. A run that writes nothing can therefore finish on the values that the
+ * previous validation returned, so concurrent writers cannot starve it.
+ */
 async function ending<Result>(
   run: Run,
   ask: Ask,
   attempt: Attempt,
   act: (transaction: Transaction) => Result | Promise<Result>,
-): Promise<Ended<Result>> {
+): Promise<Ending<Result>> {
   const acting = attempt.act(() => act(run));
   // The run ends on a timeout too, so that a function that is still running can do nothing more.
   await Promise.allSettled([acting]);
   await run.end();
   const acted = await acting;
-  if (acted.status === "fulfilled" && run.failure === undefined) return { kind: "done", result: acted.value };
-  if (run.isStale || !(await isCurrent(run, ask))) return { kind: "changed" };
+  if (acted.status === "fulfilled" && run.failure === undefined) {
+    // A single read is atomic by itself.
+    const isValid = run.steps.length === 0 && (run.compare.length <= 1 || run.isSnapshot);
+    const { succeeded, results } = isValid ? valid : await validate(run, ask, { success: run.steps });
+    return succeeded ? { kind: "done", result: acted.value } : { kind: "changed", reread: results };
+  }
+  if (run.isStale) return { kind: "changed", reread: [] };
+  const { succeeded, results } = await validateFailed(run, ask);
+  if (!succeeded) return { kind: "changed", reread: results };
   throw acted.status === "rejected" ? acted.reason : run.failure;
 }
 
 /**
- * Commits if the read set is unchanged. Otherwise rereads it in the same request, which shortens the window for the
- * next conflict.
+ * Sends the transaction on the condition that the read set is unchanged. Otherwise rereads it in the same request, which
+ * shortens the window for the next conflict.
  */
-async function commit({ compare, steps, looks }: Run, ask: Ask): ReturnType<Ask> {
+async function validate({ compare, looks }: Run, ask: Ask, parts: Partial<Txn<TxnStep>>): Promise<Validation> {
   try {
-    return await ask({ compare, success: steps, failure: looks });
+    return await ask({ ...parts, compare, failure: looks });
   } catch (error) {
     // The reread values may be too large for one response.
     if (!(error instanceof QuorateError) || error.reason !== "VALUE_TOO_LARGE") throw error;
-    return await ask({ compare, success: steps });
+    return await ask({ ...parts, compare });
   }
 }
 
-/** Whether the read set is unchanged. Rejects if an outage or a cancellation prevents the check. */
-async function isCurrent({ compare, failure }: Run, ask: Ask): Promise<boolean> {
+/** Validates the reads of a run that failed. Rejects if an outage or a cancellation prevents the check. */
+async function validateFailed(run: Run, ask: Ask): Promise<Validation> {
+  const { compare, failure } = run;
   // An outage that ended the run has nothing to do with its reads.
-  if (compare.length === 0 || isTransient(failure)) return true;
+  if (compare.length === 0 || isTransient(failure)) return valid;
+  // A failed operation, such as a rejected transition, may have seen a later state than the snapshot.
+  if (failure === undefined && run.isSnapshot) return valid;
   try {
-    return (await ask({ compare, preview: true })).succeeded;
+    return await validate(run, ask, { preview: true });
   } catch (error) {
     if (isTransient(error) || (error instanceof QuorateError && error.code === status.CANCELLED)) throw error;
     // For example too many reads for one transaction: a rerun would fail in the same way.
-    return true;
+    return valid;
   }
 }

@@ -1,0 +1,28 @@
+import { type Mutant, scripted } from "../mutant.ts";
+
+const transactions = "packages/client/src/transactions";
+const test = "apps/node/src/grpc/busy-reads.test.ts";
+
+/** Transaction functions that finish without validation, because their reads form a snapshot. */
+export const busyReads: readonly Mutant[] = [
+  {
+    name: "partial-snapshot-trusted",
+    rule: "R23",
+    breaks: "a transaction function is not validated although only some of its reads belong to the snapshot",
+    rewrites: [{ file: `${transactions}/run.ts`, from: "return this.read.every(", to: "return this.read.some(" }],
+    killer: scripted(test, "is validated again if it reads a key that the previous run did not read"),
+  },
+  {
+    name: "rejection-after-snapshot-trusted",
+    rule: "R23",
+    breaks: "a rejection by a state that is newer than the function's snapshot is reported",
+    rewrites: [
+      {
+        file: `${transactions}/transaction.ts`,
+        from: "if (failure === undefined && run.isSnapshot)",
+        to: "if (run.isSnapshot)",
+      },
+    ],
+    killer: scripted(test, "does not report a rejection by a state that is newer"),
+  },
+];
