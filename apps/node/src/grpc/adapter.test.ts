@@ -18,7 +18,8 @@ import {
   services,
 } from "@quorate/protos/contract";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { type ErrorReason, wireStatus, ServiceError } from "@quorate/services/base/error";
+import { type ErrorReason, ServiceError } from "@quorate/services";
+import { wireStatus } from "@quorate/services/internal";
 import {
   MemoryReplica,
   memoryNode,
