@@ -99,6 +99,13 @@ export const wholeTransactions: readonly Mutant[] = [
     killer: byClient("before any listener is called"),
   },
   {
+    name: "skipped-deletion-lost",
+    rule: "R22",
+    breaks: "a watch never reports a deletion if a batch ends between two deletions of the key",
+    rewrites: [{ file: watcher, from: " || hasTurnedIn(known, this.#prunedAt, before)", to: "" }],
+    killer: scripted(`${room}/skipped-deletion.test.ts`, "if a batch ended after the first deletion"),
+  },
+  {
     name: "locked-snapshot-misses-new-key",
     rule: "R21",
     breaks: "a snapshot by transaction omits a key that was created before the transaction",

@@ -39,6 +39,11 @@ export function wasPresentAt({ turns }: Known, position: number): boolean {
   return next < 0 ? turns.length % 2 === 1 : next % 2 === 1 || (next === 0 && turns.length >= turnsMax);
 }
 
+/** Whether a key was created or deleted after position `after`, and no later than `upTo`. */
+export function hasTurnedIn({ turns }: Known, after: number, upTo: number): boolean {
+  return turns.some((turn) => turn > after && turn <= upTo);
+}
+
 /** The number of deleted keys remembered. A watcher that missed a forgotten deletion is reset. */
 const deletedMax = 10_000;
 

@@ -3,7 +3,7 @@ import type { Watch, WatchEvent } from "../api/watching.ts";
 import { revisionOf } from "../content/envelope.ts";
 import { copyFor } from "../content/slab.ts";
 import type { Follower } from "./follower.ts";
-import { type Known, type Place, isLast, wasPresentAt } from "./view.ts";
+import { type Known, type Place, hasTurnedIn, isLast, wasPresentAt } from "./view.ts";
 
 export interface WatcherOptions {
   readonly follower: Pick<Follower, "view" | "mark">;
@@ -37,7 +37,9 @@ export class Watcher implements Watch {
   #isReset: boolean;
   /** The last position at which the watcher had caught up with the view, which never has part of a transaction (R32). */
   #caughtUpAt = 0;
-  /** Whether it has passed a transaction's write since then. */
+  /** The client has no key that has been absent since this position. Unknown, and so 0, after a resumption. */
+  #prunedAt = 0;
+  /** Whether it has passed a transaction's write since it caught up. */
   #isPartial: boolean;
   /** The last change while `#isPartial`. It is held back until it is known whether another one follows. */
   #withheld: Change | undefined;
@@ -156,6 +158,7 @@ export class Watcher implements Watch {
     if (this.#isReset) events.push({ kind: "reset", position: this.#options.print(0) });
     this.#isReset = false;
     const before = this.#at;
+    if (before === 0) this.#prunedAt = view.last;
     const { places, upTo } = view.after(before, eventsMax);
     if (!places.every((place) => this.#isAtHand(place))) return this.#lookUp(events, places, upTo);
     let bytes = 0;
@@ -192,6 +195,7 @@ export class Watcher implements Watch {
     this.#withheld = undefined;
     this.#isPartial = false;
     this.#caughtUpAt = upTo;
+    this.#prunedAt = upTo;
     if (!this.#isSynced && !this.#isProgress) return events;
     const position = this.#options.print(upTo);
     if (this.#isSynced) events.push({ kind: "synced", position });
@@ -240,7 +244,9 @@ export class Watcher implements Watch {
     const { key, isPresent, content } = known;
     if (known.transactionAt > this.#caughtUpAt) this.#isPartial = true;
     if (!isPresent) {
-      if (wasPresentAt(known, before)) this.#push(events, { kind: "delete", key, position: print(at) });
+      // An earlier batch may have skipped a deletion, because the key had changed again.
+      const mayBeKnown = wasPresentAt(known, before) || hasTurnedIn(known, this.#prunedAt, before);
+      if (mayBeKnown) this.#push(events, { kind: "delete", key, position: print(at) });
       return 0;
     }
     if (keysOnly) {
