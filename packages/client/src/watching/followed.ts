@@ -68,6 +68,8 @@ class Following extends Map<string, Entry | FollowedState<Json>> {
   private readonly listeners = new Set<(change: Change) => void>();
   private readonly startedAt: Date;
   private isReady = false;
+  /** The value of `currentAt` while a group is incomplete: the watch counts its changes as handled, but the map lacks them. */
+  private frozenAt: Date | undefined;
 
   constructor(startedAt: Date, watching: Watching<AnyEvent>) {
     super();
@@ -92,7 +94,7 @@ class Following extends Map<string, Entry | FollowedState<Json>> {
 
   get currentAt(): Date | undefined {
     if (!this.isReady || !(this.watching instanceof Watcher)) return undefined;
-    return this.watching.currentAt ?? this.startedAt;
+    return this.frozenAt ?? this.watching.currentAt ?? this.startedAt;
   }
 
   on(_: "change", listener: (change: Change) => void): () => void {
@@ -109,7 +111,11 @@ class Following extends Map<string, Entry | FollowedState<Json>> {
     const group = new Map<string, Change>();
     for await (const event of this.watching) {
       if (event.type !== "synced") group.set(nameOf(event), event);
+      // A long group must not accumulate the keys that were created and deleted during it.
+      if (event.type === "delete" && !this.has(nameOf(event))) group.delete(nameOf(event));
+      this.frozenAt = this.currentAt;
       if (event.type !== "synced" && (event.more === true || !this.isReady)) continue;
+      this.frozenAt = undefined;
       this.apply([...group.values()]);
       group.clear();
       if (event.type !== "synced") continue;
