@@ -138,7 +138,7 @@ describe("what members tell of a key", () => {
 
   it("is not settled while a transaction has locked it, because that may have committed", async () => {
     const { finder, clock, asked } = finderWith({ held: 5, shown: () => 5, transaction: "t" });
-    for (const store of [a, b, c]) finder.told(store, "k", at(5));
+    for (const store of [a, b]) finder.told(store, "k", at(5));
     void finder.settled(() => true).then(() => asked.push("settled"));
     await clock.advance(200);
     expect([asked, finder.size]).toEqual([["read", "end", "read", "settled"], 0]);
@@ -146,7 +146,7 @@ describe("what members tell of a key", () => {
 
   it("is settled when the next transaction takes over the lock, and stays open for later callers", async () => {
     const { finder, clock, asked } = finderWith({ held: 5, shown: () => 5, transaction: "t", successor: "u" });
-    for (const store of [a, b, c]) finder.told(store, "k", at(5));
+    for (const store of [a, b]) finder.told(store, "k", at(5));
     void finder.settled(() => true).then(() => asked.push("settled"));
     await clock.advance(150);
     expect([asked, finder.size]).toEqual([["read", "end", "read", "settled"], 1]);
