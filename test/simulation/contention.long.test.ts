@@ -72,3 +72,9 @@ it("commits a slow transaction on all keys while fast ones keep writing them", a
   expect(slow.length).toBeGreaterThan(1);
   expect(slow.at(-1)).toBeLessThan(1_000);
 });
+
+it("commits a slow transaction while transactions on one key each keep writing its keys", async () => {
+  const [slow = []] = await latenciesOf([rewrite(4, 4, 40), ...Array<Work>(6).fill(rewrite(1, 4))], 2_000);
+  // A starved transaction commits once, after the other callers have stopped.
+  expect(slow.length).toBeGreaterThan(1);
+});

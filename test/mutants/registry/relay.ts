@@ -91,4 +91,11 @@ export const relay: readonly Mutant[] = [
     ],
     killer: scripted("test/simulation/contention.long.test.ts", "commits a slow transaction on all keys"),
   },
+  {
+    name: "one-key-transaction-never-relayed",
+    rule: "R23",
+    breaks: "transactions on one key bypass the coordinator's reservations, and starve a slow transaction function",
+    rewrites: [{ file: `${services}/txn/txn.ts`, from: " && !node.router.meetsLocks(node, registers)", to: "" }],
+    killer: scripted("test/simulation/contention.long.test.ts", "while transactions on one key each"),
+  },
 ];

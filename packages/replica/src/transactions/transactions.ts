@@ -108,6 +108,7 @@ export class Transactions {
   /** Like `released`, for a change, which counts as pending meanwhile. */
   async freed(key: string, hold: Hold, deadline: number): Promise<void> {
     this.#checkLoad();
+    this.#turns.blocked(key, hold.transaction);
     this.#blockedChanges++;
     try {
       await this.released(key, hold, deadline);

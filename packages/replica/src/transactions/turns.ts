@@ -60,6 +60,11 @@ export class Turns {
     this.#saw(key, marksIn(register)?.hold?.transaction);
   }
 
+  /** Called when a change of this node has to wait for a lock. */
+  blocked(key: string, transaction: string): void {
+    if (this.#isForeign(transaction)) this.#saw(key, transaction);
+  }
+
   /** Called when this node has locked a key. */
   locked(key: string): void {
     const contention = this.#contended.get(key);

@@ -8,6 +8,15 @@ const windowMs = 1_000;
 /** The number of registers that are tracked. The least recently updated ones are forgotten. */
 const registersMax = 4_096;
 
+/** Whether this node has recently met transactions of other nodes on any of the registers. */
+export function isAnyContended(
+  registers: readonly string[],
+  relay: Pick<Relay, "isContended">,
+  nowMs: number,
+): boolean {
+  return registers.some((register) => relay.isContended(register, nowMs - windowMs));
+}
+
 /** The sender's view: a register is hot while its transactions should go to the coordinator. */
 export class HotRegisters {
   readonly #sharedAtMs = new Map<string, number>();

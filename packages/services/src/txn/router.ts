@@ -4,7 +4,7 @@ import type { StoreId } from "@quorate/synod";
 import type { BaseContext } from "../base/context.ts";
 import { type ErrorReason, ServiceError } from "../base/error.ts";
 import { randomId } from "../base/random.ts";
-import { BusyRegisters, HotRegisters, RegisterUsers } from "./contention.ts";
+import { BusyRegisters, HotRegisters, RegisterUsers, isAnyContended } from "./contention.ts";
 import { type RelayHeader, decodeResult, encodeRequest, relayStatus } from "./relay-messages.ts";
 import { type Slot, closeSlot, openSession, sessionPrefix, sessionTtlMs } from "./relay-session.ts";
 
@@ -54,6 +54,12 @@ export class Router {
     this.users.local(registers, nowMs);
     const isHot = relay !== undefined && this.#hot.hasAny(registers, relay, nowMs);
     return isHot ? relay.coordinator() : undefined;
+  }
+
+  /** Whether this node has recently met transactions of other nodes on any of the registers. */
+  meetsLocks(node: BaseContext, registers: readonly string[]): boolean {
+    const { relay } = node.replica();
+    return relay !== undefined && isAnyContended(registers, relay, node.clock.now());
   }
 
   /** Runs a transaction on the coordinator. Resolves with undefined if it was not applied there, and never will be. */

@@ -44,8 +44,10 @@ export async function runPlan(
   const { txn } = plan;
   const registers = registersOf(plan);
   const mayWrite = !isReadOnly(plan, recorder);
-  // A write of one register is an ordinary change, which takes no locks.
-  const isPlain = mayWrite && recorder === undefined && registers.length < 2;
+  // A write of one register is an ordinary change, which takes no locks. It is relayed only while it meets the locks of other
+  // nodes, because it would otherwise bypass their reservations.
+  const isPlain =
+    mayWrite && recorder === undefined && registers.length < 2 && !node.router.meetsLocks(node, registers);
   const coordinator = txn === undefined || isPlain ? undefined : node.router.coordinatorFor(node, registers);
   // Attaching a key to a lease needs the caller's permissions, which do not travel.
   if (txn !== undefined && coordinator !== undefined && !operationsOf(plan).some(({ lease }) => lease !== undefined)) {
