@@ -122,7 +122,8 @@ export interface Client {
   listKeys(options?: ListOptions): AsyncIterableIterator<string>;
   /**
    * Reads up to 128 keys atomically. The results are in the order of `keys`, with undefined for a key that does not
-   * exist. The values must total at most 1 MiB. Rejects with `RANGE_CHANGED` if the keys are modified continuously.
+   * exist. The values must total at most 1 MiB. Keys that keep changing are locked briefly; if that times out, the call
+   * rejects with `OVERLOADED`.
    */
   snapshot(keys: readonly string[], options?: CallOptions): Promise<readonly (Entry | undefined)[]>;
   /** Watches a key, a prefix or state machine instances. Yields the current values, then changes. */

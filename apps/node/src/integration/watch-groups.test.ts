@@ -34,7 +34,7 @@ it("ends the group of a transaction at the last key that the user may read, over
 
   await writeAll(replica, node.clock.now() + 20_000, ["a", "app/1", "app/2", "z"]);
 
-  const sent = () => [...text.matchAll(/^data: (\{"key.*)$/gm)].map(([, data]) => JSON.parse(data));
+  const sent = () => [...text.matchAll(/^data: (\{"key.*)$/gm)].map(([, data = ""]) => JSON.parse(data));
   await vi.waitFor(() => expect([seen.length, sent().length]).toEqual([3, 2]), patience);
   const expected = ["app/1 true", "app/2 undefined"];
   expect([seen.slice(1), sent().map(({ key, more }) => `${key} ${more}`)]).toEqual([expected, expected]);
