@@ -275,7 +275,7 @@ describe("KV.Txn", () => {
       succeeded: true,
       results: [{ put: { created: true } }, { get: { value: Buffer.from("1") } }, { execute: { outputJson: "2" } }],
     });
-    await expect(ask({ compare: [{ key: "a", result: 9 as never, absent: {} }] })).rejects.toThrow("a result");
+    await expect(ask({ compare: [{ key: "a", result: 9 as never, absent: {} }] })).rejects.toThrow("`result`");
     await expect(ask({ success: [{}] })).rejects.toThrow("does not support");
     await expect(ask({ success: [{ delete: { key: "a", ifRevision: "r" } }] })).rejects.toThrow("if_revision");
   });
