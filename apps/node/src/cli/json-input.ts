@@ -21,7 +21,10 @@ export function readJson(what: string, json: string, advice: string): unknown {
   }
   const lossy = lossyPart(json);
   if (lossy !== undefined)
-    throw new InvalidInput(`${what} ${lossy.slice(0, 200)}`, "remove duplicate names and excessive nesting");
+    throw new InvalidInput(
+      `${what} ${lossy.slice(0, 200)}`,
+      "use each property name once per JSON object, and nest objects and arrays less deeply",
+    );
   const inexact = inexactNumber(json);
   if (inexact === undefined) return value;
   const why = `${what} contains the number ${inexact.slice(0, 100)}, which would be rounded to ${Number(inexact)}`;

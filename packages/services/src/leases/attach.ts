@@ -47,7 +47,10 @@ export function ttlForTag(node: LeaseContext, key: string, expiry: Expiry): numb
   if (leaseExpiry.ages.bytes < ttlBytesMax || leaseExpiry.tracks(registerOfKey(key))) return expiry.ttlMs;
   const limit = `TTLs and leases may use at most ${ttlBytesMax} bytes of memory on ${node.name}`;
   const next = "wait until some expire, or give the nodes more memory";
-  throw new ServiceError("OVERLOADED", `${limit}, and ${leaseExpiry.leases} of them fill it; ${next}`);
+  throw new ServiceError(
+    "OVERLOADED",
+    `${limit}, and the current ${leaseExpiry.leases} have reached that limit; ${next}`,
+  );
 }
 
 /** Validates the expiry of a key, and returns its lease. A TTL needs one only below {@link ttlTagLevel}. */
