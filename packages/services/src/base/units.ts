@@ -16,8 +16,10 @@ const DURATION_MAX_MS = 2 ** 31 - 1;
 export function parseDurationMs(text: string): number {
   const scaled = scale(text, MILLISECONDS);
   if (scaled === undefined || scaled < 1 || scaled > DURATION_MAX_MS) {
+    // An option may have a lower maximum of its own, so this one is named only when it is the cause.
+    const limit = scaled !== undefined && scaled > DURATION_MAX_MS ? "; the maximum is 596h" : "";
     throw new UnitError(
-      `"${text}" is not a duration: use a positive number with a unit (ms, s, m, h), such as 30s; the maximum is 596h`,
+      `"${text}" is not a duration: use a positive number with a unit (ms, s, m, h), such as 30s${limit}`,
     );
   }
   return scaled;
