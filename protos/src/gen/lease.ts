@@ -25,6 +25,7 @@ import type { LeaseKeepAliveRequest as _quorate_v1_LeaseKeepAliveRequest, LeaseK
 import type { LeaseKeepAliveResponse as _quorate_v1_LeaseKeepAliveResponse, LeaseKeepAliveResponse__Output as _quorate_v1_LeaseKeepAliveResponse__Output } from './quorate/v1/LeaseKeepAliveResponse.ts';
 import type { LeaseListRequest as _quorate_v1_LeaseListRequest, LeaseListRequest__Output as _quorate_v1_LeaseListRequest__Output } from './quorate/v1/LeaseListRequest.ts';
 import type { LeaseListResponse as _quorate_v1_LeaseListResponse, LeaseListResponse__Output as _quorate_v1_LeaseListResponse__Output } from './quorate/v1/LeaseListResponse.ts';
+import type { LeasePutOnceRequest as _quorate_v1_LeasePutOnceRequest, LeasePutOnceRequest__Output as _quorate_v1_LeasePutOnceRequest__Output } from './quorate/v1/LeasePutOnceRequest.ts';
 import type { LeasePutRequest as _quorate_v1_LeasePutRequest, LeasePutRequest__Output as _quorate_v1_LeasePutRequest__Output } from './quorate/v1/LeasePutRequest.ts';
 import type { LeaseRevokeRequest as _quorate_v1_LeaseRevokeRequest, LeaseRevokeRequest__Output as _quorate_v1_LeaseRevokeRequest__Output } from './quorate/v1/LeaseRevokeRequest.ts';
 import type { LeaseRevokeResponse as _quorate_v1_LeaseRevokeResponse, LeaseRevokeResponse__Output as _quorate_v1_LeaseRevokeResponse__Output } from './quorate/v1/LeaseRevokeResponse.ts';
@@ -81,6 +82,7 @@ export interface ProtoGrpcType {
       LeaseKeepAliveResponse: MessageTypeDefinition<_quorate_v1_LeaseKeepAliveResponse, _quorate_v1_LeaseKeepAliveResponse__Output>
       LeaseListRequest: MessageTypeDefinition<_quorate_v1_LeaseListRequest, _quorate_v1_LeaseListRequest__Output>
       LeaseListResponse: MessageTypeDefinition<_quorate_v1_LeaseListResponse, _quorate_v1_LeaseListResponse__Output>
+      LeasePutOnceRequest: MessageTypeDefinition<_quorate_v1_LeasePutOnceRequest, _quorate_v1_LeasePutOnceRequest__Output>
       LeasePutRequest: MessageTypeDefinition<_quorate_v1_LeasePutRequest, _quorate_v1_LeasePutRequest__Output>
       LeaseRevokeRequest: MessageTypeDefinition<_quorate_v1_LeaseRevokeRequest, _quorate_v1_LeaseRevokeRequest__Output>
       LeaseRevokeResponse: MessageTypeDefinition<_quorate_v1_LeaseRevokeResponse, _quorate_v1_LeaseRevokeResponse__Output>

@@ -74,6 +74,7 @@ export type { LeaseKeepAliveRequest, LeaseKeepAliveRequest__Output as LeaseKeepA
 export type { LeaseKeepAliveResponse, LeaseKeepAliveResponse__Output as LeaseKeepAliveResponseReceived } from "./quorate/v1/LeaseKeepAliveResponse.ts";
 export type { LeaseListRequest, LeaseListRequest__Output as LeaseListRequestReceived } from "./quorate/v1/LeaseListRequest.ts";
 export type { LeaseListResponse, LeaseListResponse__Output as LeaseListResponseReceived } from "./quorate/v1/LeaseListResponse.ts";
+export type { LeasePutOnceRequest, LeasePutOnceRequest__Output as LeasePutOnceRequestReceived } from "./quorate/v1/LeasePutOnceRequest.ts";
 export type { LeasePutRequest, LeasePutRequest__Output as LeasePutRequestReceived } from "./quorate/v1/LeasePutRequest.ts";
 export type { LeaseRevokeRequest, LeaseRevokeRequest__Output as LeaseRevokeRequestReceived } from "./quorate/v1/LeaseRevokeRequest.ts";
 export type { LeaseRevokeResponse, LeaseRevokeResponse__Output as LeaseRevokeResponseReceived } from "./quorate/v1/LeaseRevokeResponse.ts";

@@ -599,6 +599,7 @@ export const schema: Namespace = {
                 "Revoke": { "requestType": "LeaseRevokeRequest", "responseType": "LeaseRevokeResponse" },
                 "TimeToLive": { "requestType": "LeaseTimeToLiveRequest", "responseType": "LeaseTimeToLiveResponse" },
                 "Put": { "requestType": "LeasePutRequest", "responseType": "PutResponse" },
+                "PutOnce": { "requestType": "LeasePutOnceRequest", "responseType": "PutResponse" },
                 "List": { "requestType": "LeaseListRequest", "responseType": "LeaseListResponse" }
               }
             },
@@ -646,6 +647,12 @@ export const schema: Namespace = {
                 "value": { "type": "bytes", "id": 2 },
                 "lease": { "type": "string", "id": 3 },
                 "ttlMs": { "type": "uint64", "id": 4 }
+              }
+            },
+            "LeasePutOnceRequest": {
+              "fields": {
+                "idempotencyKey": { "type": "string", "id": 1 },
+                "put": { "type": "LeasePutRequest", "id": 2 }
               }
             },
             "LeaseTimeToLiveRequest": {

@@ -197,7 +197,11 @@ export const grpcAliasDriver: Driver<Connection> = {
     const put = putRequest(request);
     const hasExpiry = (request.ttlMs ?? request.lease) !== undefined;
     const hasCondition = (request.ifAbsent ?? request.ifRevision) !== undefined;
-    if (hasExpiry && !hasCondition && idempotencyKey === undefined) return rpc(Lease.Put, put, written);
+    if (hasExpiry && !hasCondition) {
+      return idempotencyKey === undefined
+        ? rpc(Lease.Put, put, written)
+        : rpc(Lease.PutOnce, { idempotencyKey, put }, written);
+    }
     if (hasExpiry || idempotencyKey !== undefined) return "only KV.Write combines these options";
     return hasCondition ? rpc(KV.CompareAndSet, put, stamp, ["created"]) : rpc(KV.Put, put, written);
   },

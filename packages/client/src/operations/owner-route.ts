@@ -25,7 +25,7 @@ export class OwnerRoute {
     this.closing = closing;
   }
 
-  /** Returns the owner if the operation should go there and can be sent at once. */
+  /** Returns the owner if the operation should go there and can be sent immediately. */
   endpointFor({ kind }: SessionOperation, time: number): Endpoint | undefined {
     // Not transitions: the owner may lack the machine, and then declines them when they are forwarded.
     return kind === "put" || kind === "delete" || kind === "compareAndSet" ? this.usable(time) : undefined;

@@ -7,7 +7,7 @@ import { type Chosen, type Known, type Revision, type View, compareContents, isS
 
 export interface StagingOptions {
   readonly view: View;
-  /** Publishes every state at once. A range of one key cannot show part of a transaction. */
+  /** Publishes every state immediately. A range of one key cannot show part of a transaction. */
   readonly isBypassed: boolean;
   readonly payloads: Pick<Payloads, "keep">;
   readonly proposals: Pick<Proposals, "get">;
@@ -37,7 +37,7 @@ const stagedMax = 64;
 
 /**
  * Holds back the learned states of a range until they can be published to its view without exposing part of a
- * transaction (R32). A single-key write is published at once, unless an earlier state of its key is held back.
+ * transaction (R32). A single-key write is published immediately, unless an earlier state of its key is held back.
  */
 export class Staging {
   readonly #options: StagingOptions;

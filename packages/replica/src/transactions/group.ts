@@ -177,7 +177,7 @@ export class Group {
       if (this.#members.length >= Math.min(this.#sizeMax, member.groupSizeMax) || !suitable(member)) return false;
       const bytes = this.#bytesOf(member);
       if (bytes > 0 && this.#keysBytes + bytes > keysBytesMax) return false;
-      // Without chaining, few members get to run, so further keys would be locked in vain. And a writer learns the
+      // Without chaining, few members get to run, so further keys would be locked needlessly. And a writer learns the
       // revision of its lowest key in time only if that is the group's primary key.
       if (!this.#isChaining && (bytes > 0 || member.keys[0] !== this.#home)) return false;
       this.#add(member);

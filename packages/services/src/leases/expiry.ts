@@ -46,7 +46,7 @@ export class LeaseExpiry {
   /** Starts deleting expired leases and keys. */
   begin({ rankOf, end }: LeaseExpiryOptions): void {
     this.#tasks.begin({ rankOf, act: (register) => this.#end(register, end) });
-    // The ages of the previous run apply at once, because the scan of a large store takes minutes to reach them all.
+    // The ages of the previous run apply immediately, because the scan of a large store takes minutes to reach them all.
     for (const [register, seen] of this.ages.entries()) this.#schedule(register, seen);
   }
 

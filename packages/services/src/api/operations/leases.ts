@@ -45,6 +45,13 @@ export const Lease: Service<"Lease"> = {
     permission: ({ key, value }) => put.permission({ key, value }),
     run: (context, request, call) => put.run(context, leasedPutOf(request), call),
   },
+  PutOnce: {
+    permission: (request) => (request.put === null ? anyUser : put.permission(request.put)),
+    async run(context, { idempotencyKey, put: request }, call) {
+      if (request === null) throw invalid("put", "put is required");
+      return await put.run(context, { ...leasedPutOf(request), idempotencyKey }, call);
+    },
+  },
 };
 
 function leasedPutOf({ key, value, ...request }: LeasePutRequestReceived): Put {

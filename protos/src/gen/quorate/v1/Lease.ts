@@ -8,6 +8,7 @@ import type { LeaseKeepAliveRequest as _quorate_v1_LeaseKeepAliveRequest, LeaseK
 import type { LeaseKeepAliveResponse as _quorate_v1_LeaseKeepAliveResponse, LeaseKeepAliveResponse__Output as _quorate_v1_LeaseKeepAliveResponse__Output } from '../../quorate/v1/LeaseKeepAliveResponse.ts';
 import type { LeaseListRequest as _quorate_v1_LeaseListRequest, LeaseListRequest__Output as _quorate_v1_LeaseListRequest__Output } from '../../quorate/v1/LeaseListRequest.ts';
 import type { LeaseListResponse as _quorate_v1_LeaseListResponse, LeaseListResponse__Output as _quorate_v1_LeaseListResponse__Output } from '../../quorate/v1/LeaseListResponse.ts';
+import type { LeasePutOnceRequest as _quorate_v1_LeasePutOnceRequest, LeasePutOnceRequest__Output as _quorate_v1_LeasePutOnceRequest__Output } from '../../quorate/v1/LeasePutOnceRequest.ts';
 import type { LeasePutRequest as _quorate_v1_LeasePutRequest, LeasePutRequest__Output as _quorate_v1_LeasePutRequest__Output } from '../../quorate/v1/LeasePutRequest.ts';
 import type { LeaseRevokeRequest as _quorate_v1_LeaseRevokeRequest, LeaseRevokeRequest__Output as _quorate_v1_LeaseRevokeRequest__Output } from '../../quorate/v1/LeaseRevokeRequest.ts';
 import type { LeaseRevokeResponse as _quorate_v1_LeaseRevokeResponse, LeaseRevokeResponse__Output as _quorate_v1_LeaseRevokeResponse__Output } from '../../quorate/v1/LeaseRevokeResponse.ts';
@@ -52,6 +53,15 @@ export interface LeaseClient extends grpc.Client {
   put(argument: _quorate_v1_LeasePutRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_PutResponse__Output>): grpc.ClientUnaryCall;
   put(argument: _quorate_v1_LeasePutRequest, callback: grpc.requestCallback<_quorate_v1_PutResponse__Output>): grpc.ClientUnaryCall;
   
+  PutOnce(argument: _quorate_v1_LeasePutOnceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_PutResponse__Output>): grpc.ClientUnaryCall;
+  PutOnce(argument: _quorate_v1_LeasePutOnceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_quorate_v1_PutResponse__Output>): grpc.ClientUnaryCall;
+  PutOnce(argument: _quorate_v1_LeasePutOnceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_PutResponse__Output>): grpc.ClientUnaryCall;
+  PutOnce(argument: _quorate_v1_LeasePutOnceRequest, callback: grpc.requestCallback<_quorate_v1_PutResponse__Output>): grpc.ClientUnaryCall;
+  putOnce(argument: _quorate_v1_LeasePutOnceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_PutResponse__Output>): grpc.ClientUnaryCall;
+  putOnce(argument: _quorate_v1_LeasePutOnceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_quorate_v1_PutResponse__Output>): grpc.ClientUnaryCall;
+  putOnce(argument: _quorate_v1_LeasePutOnceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_PutResponse__Output>): grpc.ClientUnaryCall;
+  putOnce(argument: _quorate_v1_LeasePutOnceRequest, callback: grpc.requestCallback<_quorate_v1_PutResponse__Output>): grpc.ClientUnaryCall;
+  
   Revoke(argument: _quorate_v1_LeaseRevokeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_LeaseRevokeResponse__Output>): grpc.ClientUnaryCall;
   Revoke(argument: _quorate_v1_LeaseRevokeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_quorate_v1_LeaseRevokeResponse__Output>): grpc.ClientUnaryCall;
   Revoke(argument: _quorate_v1_LeaseRevokeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_LeaseRevokeResponse__Output>): grpc.ClientUnaryCall;
@@ -81,6 +91,8 @@ export interface LeaseHandlers extends grpc.UntypedServiceImplementation {
   
   Put: grpc.handleUnaryCall<_quorate_v1_LeasePutRequest__Output, _quorate_v1_PutResponse>;
   
+  PutOnce: grpc.handleUnaryCall<_quorate_v1_LeasePutOnceRequest__Output, _quorate_v1_PutResponse>;
+  
   Revoke: grpc.handleUnaryCall<_quorate_v1_LeaseRevokeRequest__Output, _quorate_v1_LeaseRevokeResponse>;
   
   TimeToLive: grpc.handleUnaryCall<_quorate_v1_LeaseTimeToLiveRequest__Output, _quorate_v1_LeaseTimeToLiveResponse>;
@@ -92,6 +104,7 @@ export interface LeaseDefinition extends grpc.ServiceDefinition {
   KeepAlive: MethodDefinition<_quorate_v1_LeaseKeepAliveRequest, _quorate_v1_LeaseKeepAliveResponse, _quorate_v1_LeaseKeepAliveRequest__Output, _quorate_v1_LeaseKeepAliveResponse__Output>
   List: MethodDefinition<_quorate_v1_LeaseListRequest, _quorate_v1_LeaseListResponse, _quorate_v1_LeaseListRequest__Output, _quorate_v1_LeaseListResponse__Output>
   Put: MethodDefinition<_quorate_v1_LeasePutRequest, _quorate_v1_PutResponse, _quorate_v1_LeasePutRequest__Output, _quorate_v1_PutResponse__Output>
+  PutOnce: MethodDefinition<_quorate_v1_LeasePutOnceRequest, _quorate_v1_PutResponse, _quorate_v1_LeasePutOnceRequest__Output, _quorate_v1_PutResponse__Output>
   Revoke: MethodDefinition<_quorate_v1_LeaseRevokeRequest, _quorate_v1_LeaseRevokeResponse, _quorate_v1_LeaseRevokeRequest__Output, _quorate_v1_LeaseRevokeResponse__Output>
   TimeToLive: MethodDefinition<_quorate_v1_LeaseTimeToLiveRequest, _quorate_v1_LeaseTimeToLiveResponse, _quorate_v1_LeaseTimeToLiveRequest__Output, _quorate_v1_LeaseTimeToLiveResponse__Output>
 }
