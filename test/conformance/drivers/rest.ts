@@ -1,7 +1,6 @@
 import * as http from "node:http";
 import * as https from "node:https";
 import { text } from "node:stream/consumers";
-import { valueBytesMax } from "../model.ts";
 import {
   type Call,
   type Calls,
@@ -117,12 +116,10 @@ const calls: Calls<Connection> = {
       asJson,
     ),
   txn: ({ idempotencyKey, ...body }) =>
-    JSON.stringify(body).length > valueBytesMax
-      ? "--max-value-bytes limits the whole body of a transaction"
-      : call("POST /v1/txn", { body, options: { idempotencyKey } }, ({ json }) => ({
-          succeeded: json["succeeded"],
-          results: json.results.map(stepResult),
-        })),
+    call("POST /v1/txn", { body, options: { idempotencyKey } }, ({ json }) => ({
+      succeeded: json["succeeded"],
+      results: json.results.map(stepResult),
+    })),
   get: ({ key }) =>
     call("GET /v1/kv/*", { params: [key] }, ({ body, revision }) => ({ value: body, revision }), {
       omits: ["version"],
