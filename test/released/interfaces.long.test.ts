@@ -37,8 +37,15 @@ const grown: Readonly<Record<string, Grown>> = {
     "@quorate/transport-grpc": ["PeerCredentials"],
     // Unchanged, but the compiler cannot compare two copies of a conditional type.
     "@quorate/client": ["ExecuteArguments"],
-    // A transaction gained the step `expiringPut`.
-    "@quorate/protos": ["WireReader", "WireWriter", "TxnStep", "TxnOperation", "TxnOperation__Output"],
+    // A transaction gained the step `expiringPut`, and the peer protocol gained the message `relay`.
+    "@quorate/protos": [
+      "WireReader",
+      "WireWriter",
+      "TxnStep",
+      "TxnOperation",
+      "TxnOperation__Output",
+      "PeerMessage__Output",
+    ],
     "@quorate/simulator": ["Playback", "Stage", "Situation"],
   },
 };

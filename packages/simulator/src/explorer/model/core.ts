@@ -1,5 +1,5 @@
 import { dataQuorum, registerQuorum, stepChange } from "@quorate/membership";
-import { applyChain } from "@quorate/replica/steps";
+import { type ChainInput, type Pending, applyChain } from "@quorate/replica/steps";
 import { acceptVerdict, prepareVerdict, readVerdict, unanimityOf } from "@quorate/synod";
 import { stepStore } from "./store.ts";
 
@@ -18,7 +18,11 @@ export interface Core {
   readonly registerQuorum: typeof registerQuorum;
   /** The quorum that garbage collection requires (R14). */
   readonly collectQuorum: typeof unanimityOf;
-  readonly applyChain: typeof applyChain;
+  /** Applies plain changes. The steps of transactions have scopes of their own. */
+  readonly applyChain: (
+    operations: readonly Omit<Pending, "intervention">[],
+    input: ChainInput,
+  ) => ReturnType<typeof applyChain>;
   readonly stepChange: typeof stepChange;
 }
 
