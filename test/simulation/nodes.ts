@@ -2,12 +2,14 @@ import { inspect } from "node:util";
 import type { Call, CallEvents } from "@quorate/client/local";
 import { type RelayHandler, withPrefix } from "@quorate/replica";
 import { type Services, createServices, inlineMachines, withCaller } from "@quorate/services";
-import { acquireWithKeepAlive } from "@quorate/services/api/operations/locks";
-import { inProcessConnection } from "@quorate/services/api/rpc/in-process";
-import { RpcServer } from "@quorate/services/api/rpc/server";
-import { registerOfKey } from "@quorate/services/kv/kv";
-import { leasePrefix } from "@quorate/services/leases/content";
-import { decodeRequest } from "@quorate/services/txn/relay-messages";
+import {
+  RpcServer,
+  decodeRequest,
+  inProcessConnection,
+  leasePrefix,
+  lockOperations,
+  registerOfKey,
+} from "@quorate/services/internal";
 import type { Clock, Guest, Simulation } from "@quorate/simulator/services";
 import { account } from "./account.ts";
 import { epochMs } from "./globals.ts";
@@ -138,7 +140,12 @@ function restLockCall({ services, pipeline }: RpcServer, events: CallEvents): Ca
     const context = withCaller(services, services.access.anonymous);
     const deadline = services.clock.now() + request.waitMs + 2 * services.requestTimeoutMs;
     const call = { name: restLockPath, deadline, signal, isClosed: () => signal.aborted };
-    const { fence } = await pipeline.invoke(context, acquireWithKeepAlive, { ...request, value: "" }, call);
+    const { fence } = await pipeline.invoke(
+      context,
+      lockOperations.acquireWithKeepAlive,
+      { ...request, value: "" },
+      call,
+    );
     events.message(Buffer.from(String(fence)));
   };
   return {

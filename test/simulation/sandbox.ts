@@ -1,7 +1,7 @@
 import { type AnyMachine, type TransitionRun, runTransition } from "@quorate/machine";
 import { type HostedMachine, type Machines, inlineMachines } from "@quorate/services";
-import { type Run, remoteChange } from "@quorate/services/transitions/evaluation";
-import { momentOf } from "@quorate/services/transitions/job";
+import { type Run, remoteChange } from "@quorate/services/internal";
+import { momentOf } from "@quorate/services/runner";
 
 /**
  * Hosts a machine as the sandbox of a node does: transitions run asynchronously, in batches, and may be forwarded to other
