@@ -1,5 +1,11 @@
+import { brandError } from "@quorate/protos/calls";
+
 /** An invalid duration or size. The message contains the value and the accepted format. */
 export class UnitError extends Error {
+  static {
+    brandError(this, "@quorate/services.UnitError");
+  }
+
   constructor(message: string) {
     super(message);
     this.name = "UnitError";

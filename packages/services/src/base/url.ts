@@ -1,3 +1,5 @@
+import { brandError } from "@quorate/protos/calls";
+
 /** A listen or advertised address of a node. */
 export interface NodeUrl {
   readonly host: string;
@@ -8,6 +10,10 @@ export interface NodeUrl {
 
 /** An invalid URL. The message gives the requirement and the value. */
 export class UrlError extends Error {
+  static {
+    brandError(this, "@quorate/services.UrlError");
+  }
+
   constructor(message: string) {
     super(message);
     this.name = "UrlError";
