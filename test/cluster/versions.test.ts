@@ -15,7 +15,7 @@ describe("a node of today", () => {
       const asked = Buffer.concat([known, Buffer.of(0x5a, later.length), later]);
       const { hello, messages } = await askAsFirstRelease(cluster.node("n1").info.grpcUrl, asked, 2);
       // Any other number is refused by a node of that release.
-      expect(hello).toMatchObject({ protocol: 3, speaks: 4, node: "n1" });
+      expect(hello).toMatchObject({ protocol: 3, speaks: 5, node: "n1" });
       // Each is answered when its answer is there, in one frame or in two.
       expect(messages.toSorted((one, other) => one.attempt - other.attempt)).toMatchObject([
         { attempt: 7, probed: { node: "n1" } },
