@@ -12,7 +12,7 @@ const sumOf = (entries: Iterable<Entry | undefined>) => [...entries].reduce((sum
 
 /** Moves half of a balance, or all of it and deletes the account. Every other primary key is outside the bank. */
 function transfer(client: Client, turn: number): Promise<void> {
-  const [from = "", to = ""] = [accounts[turn % 10], accounts[(turn + 1 + (turn % 9)) % 10]];
+  const [from = "", to = ""] = [accounts.at(turn % 10), accounts.at((turn + 1 + (turn % 9)) % 10)];
   return client.transaction(async (tx) => {
     const [source, target] = await Promise.all([tx.get(from), tx.get(to)]);
     const amount = turn % 7 === 0 ? amountOf(source) : Math.floor(amountOf(source) / 2);
@@ -45,7 +45,7 @@ describe("a bank with transfers from every node", () => {
       });
       const advance = (): Promise<unknown> => {
         const goals = observers.map(({ totals }) => totals.length + 100);
-        const isReached = () => observers.every(({ totals }, index) => totals.length >= (goals[index] as number));
+        const isReached = () => observers.every(({ totals }, index) => totals.length >= (goals.at(index) as number));
         return eventually("100 changes in every map", waitMs, () => isReached() || undefined);
       };
 
