@@ -38,7 +38,7 @@ export class FollowedBankWorkload {
     while (!this.#context.isOver()) {
       const shuffled = stream.shuffled(this.#accounts);
       // A transfer from an empty account writes nothing.
-      const from = shuffled.find((key) => this.#followed.has(key)) ?? (shuffled.at(0) as string);
+      const from = (shuffled.find((key) => this.#followed.has(key)) ?? shuffled.at(0)) as string;
       const to = shuffled.findLast((key) => key !== from) as string;
       const kind = this.#isOpen ? stream.pick(["half", "half", "all", "audited", "rewrite"] as const) : "audited";
       const { client } = process;
