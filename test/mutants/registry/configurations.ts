@@ -251,7 +251,7 @@ export const configurations: readonly Mutant[] = [
     ],
     killer: scripted(
       "packages/membership/src/coordinator/coordinator.test.ts",
-      "succeeds once a majority adopted it, whoever made the change",
+      "succeeds once a majority adopted it, whichever node made the change",
     ),
   },
   {

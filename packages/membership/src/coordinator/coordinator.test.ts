@@ -120,7 +120,7 @@ describe("a change that succeeds", () => {
 });
 
 describe("a change to what is in force already", () => {
-  it("succeeds once a majority adopted it, whoever made the change", async () => {
+  it("succeeds once a majority adopted it, whichever node made the change", async () => {
     const on = world("1 2 3", "");
     for (const name of ["2", "3"]) on.store(name).epoch = 6;
     const prose = "n2 and n3 have not adopted the members in force. No success is reported before n2 has (R11).";
