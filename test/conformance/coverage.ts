@@ -10,6 +10,7 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
   // They change the membership of the cluster that all cases share.
   "test/cluster/resize.test.ts": [
     "Cluster/MemberAdd",
+    "Cluster/MemberChange",
     "Cluster/MemberRemove",
     "Cluster/MemberReplace",
     "Cluster/Reconfigure",

@@ -1,7 +1,15 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
 import { type Backup, type BackupEntry, backup, putState } from "./backup/backup.ts";
 import { type Auth, authOf } from "./users/auth.ts";
-import { Cluster, type ChangeOptions, type Members, type Progress, type ReconfigurationStatus } from "./cluster.ts";
+import {
+  Cluster,
+  type ChangeOptions,
+  type Members,
+  type NewMemberOptions,
+  type TargetMember,
+  type Progress,
+  type ReconfigurationStatus,
+} from "./cluster.ts";
 import type { Health } from "./connection/health.ts";
 import { http2Transport } from "./connection/http2-transport.ts";
 import { type Inspectable, type InspectOptions, type Inspected, inspect } from "./inspection/register.ts";
@@ -178,16 +186,13 @@ export interface Client {
   /** Returns the current members of the cluster. */
   members(options?: CallOptions): Promise<Members>;
   /** Adds the running node at `peerUrl` as a member. Resolves when the membership change is complete. */
-  addMember(name: string, peerUrl: string, options?: ChangeOptions): Promise<Progress>;
-  /** Removes a member. Resolves when the membership change is complete. */
+  addMember(name: string, peerUrl: string, options?: NewMemberOptions): Promise<Progress>;
+  /** Removes a member, or unregisters a standby. Resolves when the membership change is complete. */
   removeMember(name: string, options?: ChangeOptions): Promise<Progress>;
   /** Replaces a member with the running node at `peerUrl`, in a single membership change. */
-  replaceMember(oldName: string, newName: string, peerUrl: string, options?: ChangeOptions): Promise<Progress>;
+  replaceMember(oldName: string, newName: string, peerUrl: string, options?: NewMemberOptions): Promise<Progress>;
   /** Changes to an arbitrary member set, in a single membership change. */
-  reconfigure(
-    members: readonly { readonly name: string; readonly peerUrl: string }[],
-    options?: ChangeOptions,
-  ): Promise<Progress>;
+  reconfigure(members: readonly TargetMember[], options?: ChangeOptions): Promise<Progress>;
   /**
    * Raises the cluster to the newest storage format level. Resolves immediately if it is already there. Older releases
    * cannot open any member's data afterwards; see docs/operations/upgrading.md.

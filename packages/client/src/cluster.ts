@@ -8,13 +8,34 @@ import { describeValue, invalid, requireEpoch, requireFlags, requireOptions, req
 import type { CallOptions, Runner } from "./operations/runner.ts";
 import { status } from "./status.ts";
 
-/** A member of the cluster. */
+/**
+ * The role of a node. A `voter` stores the data. A `suspended` voter was failed over and has not caught up yet. A
+ * `witness` votes only on the configuration. A `standby` is not a member: it relays requests and can be promoted.
+ */
+export type MemberRole = "voter" | "suspended" | "witness" | "standby";
+
+/** A member of the cluster, or a standby. */
 export interface Member {
   readonly name: string;
   /** The ID of the member's store. */
   readonly storeId: string;
   /** The URL at which other nodes reach the member. */
   readonly peerUrl: string;
+  /** Absent if the responding node runs a release before 0.3.0, in which every member is a voter. */
+  readonly role?: MemberRole;
+  /** The node's failure domain, if it has one. */
+  readonly zone?: string;
+}
+
+/** A member of the set that `reconfigure` changes to. A {@link Member} from `members()` is valid. */
+export interface TargetMember {
+  readonly name: string;
+  readonly peerUrl: string;
+  /**
+   * By default a current member keeps its role and a new node becomes a voter. `suspended` is equivalent to `voter`,
+   * and `standby` is rejected.
+   */
+  readonly role?: MemberRole | undefined;
 }
 
 /** The current cluster configuration. */
@@ -28,6 +49,13 @@ export interface Members {
   readonly members: readonly Member[];
   /** During a membership change, the complete new member set. */
   readonly joining: readonly Member[];
+  /** The registered standbys. Absent if there are none. */
+  readonly standbys?: readonly Member[];
+  /**
+   * How many more members can fail, in the worst case, before the cluster stops serving. Absent if the responding node
+   * does not know.
+   */
+  readonly failuresTolerated?: number;
 }
 
 /** The progress of a membership change. */
@@ -65,6 +93,15 @@ export interface ChangeOptions extends CallOptions {
   readonly onProgress?: ((progress: Progress) => void) | undefined;
 }
 
+/** Options for adding or replacing a member. */
+export interface NewMemberOptions extends ChangeOptions {
+  /**
+   * The role of the new node. By default an added node is a voter, and a replacement takes the role of the member that
+   * it replaces. A witness requires format level 4 and exactly two voters.
+   */
+  readonly role?: "voter" | "witness" | undefined;
+}
+
 /** The status of the current membership change, if any. */
 export interface ReconfigurationStatus {
   readonly clusterId: string;
@@ -96,11 +133,18 @@ export class Cluster {
   async members(options: CallOptions = {}): Promise<Members> {
     requireOptions(options);
     const method = services.Cluster.MemberList;
-    const { header, members, joining, joint } = await this.runner.unary(
+    const { header, members, joining, joint, standbys, failuresTolerated } = await this.runner.unary(
       { name: "members", kind: "read", method, request: {} },
       options,
     );
-    return { ...headerOf(header), joint, members: members.map(memberOf), joining: joining.map(memberOf) };
+    return {
+      ...headerOf(header),
+      joint,
+      members: members.map(memberOf),
+      joining: joining.map(memberOf),
+      ...(standbys.length === 0 ? {} : { standbys: standbys.map(memberOf) }),
+      ...(failuresTolerated === undefined ? {} : { failuresTolerated }),
+    };
   }
 
   async reconfigurationStatus(options: CallOptions = {}): Promise<ReconfigurationStatus> {
@@ -130,8 +174,12 @@ export class Cluster {
     return { ...headerOf(header), members: members.map(memberOf) };
   }
 
-  async addMember(name: string, peerUrl: string, options: ChangeOptions = {}): Promise<Progress> {
+  async addMember(name: string, peerUrl: string, given: NewMemberOptions = {}): Promise<Progress> {
     const request = { name: requireText("name", name), peerUrl: requireUrlArgument(peerUrl) };
+    const { role, options } = splitRole(given);
+    if (role === "witness") {
+      return this.change("addMember", services.Cluster.MemberChange, { add: { ...request, role } }, options);
+    }
     return this.change("addMember", services.Cluster.MemberAdd, request, options);
   }
 
@@ -144,28 +192,35 @@ export class Cluster {
     oldName: string,
     newName: string,
     peerUrl: string,
-    options: ChangeOptions = {},
+    given: NewMemberOptions = {},
   ): Promise<Progress> {
     const request = {
       oldName: requireText("oldName", oldName),
       newName: requireText("newName", newName),
       peerUrl: requireUrlArgument(peerUrl),
     };
+    const { role, options } = splitRole(given);
+    if (role !== undefined) {
+      const replace = { oldName, member: { name: newName, peerUrl: request.peerUrl, role } };
+      return this.change("replaceMember", services.Cluster.MemberChange, { replace }, options);
+    }
     return this.change("replaceMember", services.Cluster.MemberReplace, request, options);
   }
 
-  async reconfigure(
-    members: readonly { readonly name: string; readonly peerUrl: string }[],
-    options: ChangeOptions = {},
-  ): Promise<Progress> {
+  async reconfigure(members: readonly TargetMember[], options: ChangeOptions = {}): Promise<Progress> {
     if (!Array.isArray(members) || members.length === 0)
       throw invalid(`\`members\` must be a non-empty array, got ${describeValue(members)}`);
     const request = {
-      members: members.map(({ name, peerUrl }) => ({
+      members: members.map(({ name, peerUrl, role }: TargetMember) => ({
         name: requireText("name", name),
         peerUrl: requireUrlArgument(peerUrl),
+        ...(role === undefined ? {} : { role: requireRole(role === "suspended" ? "voter" : role) }),
       })),
     };
+    // An older node ignores roles, which is harmless only for voters.
+    if (request.members.some(({ role }) => role === "witness")) {
+      return this.change("reconfigure", services.Cluster.MemberChange, { set: request }, options);
+    }
     return this.change("reconfigure", services.Cluster.Reconfigure, request, options);
   }
 
@@ -179,7 +234,7 @@ export class Cluster {
     request: Request,
     given: ChangeOptions,
   ): Promise<Progress> {
-    requireOptions(given, "expectedEpoch", "dryRun", "allowDegraded", "onProgress");
+    requireOptions(given, ...changeOptionNames);
     const { expectedEpoch, dryRun = false, allowDegraded = false, onProgress, ...options } = given;
     requireFlags({ dryRun, allowDegraded });
     const epoch = requireEpoch(expectedEpoch);
@@ -202,6 +257,20 @@ export class Cluster {
     if (last !== undefined && (last.phase === "DONE" || (dryRun && last.phase !== "ABORTED"))) return progressOf(last);
     throw unfinished(last);
   }
+}
+
+const changeOptionNames = ["expectedEpoch", "dryRun", "allowDegraded", "onProgress"] as const;
+
+function splitRole(given: NewMemberOptions): { role: NewMemberOptions["role"]; options: ChangeOptions } {
+  requireOptions(given, ...changeOptionNames, "role");
+  const { role, ...options } = given;
+  return { role: role === undefined ? undefined : requireRole(role), options };
+}
+
+function requireRole(role: unknown): "voter" | "witness" {
+  if (role === "voter" || role === "witness") return role;
+  const hint = role === "standby" ? "; a standby registers itself when it starts" : "";
+  throw invalid(`\`role\` must be "voter" or "witness", got ${describeValue(role)}${hint}`);
 }
 
 /** Rethrows an exception from the callback as an uncaught exception, so that it does not end the stream. */
@@ -246,8 +315,14 @@ function headerOf(header: ResponseHeaderReceived | null): { readonly clusterId: 
   return { clusterId: header?.clusterId ?? "", epoch: integer(header?.epoch ?? "0") };
 }
 
-function memberOf({ name, storeId, peerUrl }: MemberReceived): Member {
-  return { name, storeId, peerUrl };
+export function memberOf(member: MemberReceived): Member {
+  const { name, storeId, peerUrl } = member;
+  return { name, storeId, peerUrl, ...placementOf(member) };
+}
+
+/** The role and zone of a response, without those that the node did not report. */
+export function placementOf({ role, zone }: Pick<MemberReceived, "role" | "zone">): Pick<Member, "role" | "zone"> {
+  return { ...(role === "" ? {} : { role: role as MemberRole }), ...(zone === "" ? {} : { zone }) };
 }
 
 function progressOf(received: ChangeProgressReceived): Progress {

@@ -1,7 +1,16 @@
 export type { Backup, BackupEntry } from "./backup/backup.ts";
 export type { Auth, AuthChange, Identity, Permission, Role, User } from "./users/auth.ts";
 export { type Client, connect, type ConnectOptions } from "./client.ts";
-export type { ChangeOptions, Member, Members, Progress, ReconfigurationStatus } from "./cluster.ts";
+export type {
+  ChangeOptions,
+  Member,
+  MemberRole,
+  Members,
+  NewMemberOptions,
+  Progress,
+  ReconfigurationStatus,
+  TargetMember,
+} from "./cluster.ts";
 export { type ErrorFacts, type MachineRefusal, type Outcome, QuorateError } from "./error.ts";
 export type { Health } from "./connection/health.ts";
 export type { Inspectable, InspectOptions, Inspected, StoredRegister } from "./inspection/register.ts";

@@ -1,4 +1,5 @@
 import { type ResponseHeaderReceived, services } from "@quorate/protos/calls";
+import { type MemberRole, placementOf } from "./cluster.ts";
 import { Endpoint } from "./connection/endpoint.ts";
 import type { Method } from "./connection/method.ts";
 import { QuorateError } from "./error.ts";
@@ -73,6 +74,17 @@ export interface NodeStatus {
   readonly insecure: boolean;
   /** The names of the registered state machines. */
   readonly machines: readonly string[];
+  /** Absent if the node is neither a member nor a registered standby, and in releases before 0.3.0. */
+  readonly role?: MemberRole;
+  /** The node's failure domain, if it has one. */
+  readonly zone?: string;
+  /**
+   * How many more members can fail, in the worst case, before the cluster stops serving. It is based on the members
+   * that the node can reach. Absent if the node does not know.
+   */
+  readonly failuresTolerated?: number;
+  /** Present while a voter is suspended. The cluster serves, but has only one current copy of the data. */
+  readonly degraded?: true;
 }
 
 /** Requests to one specific node. They need no quorum and do not fail over. */
@@ -111,6 +123,9 @@ export class Nodes {
       })),
       insecure: rest.insecure,
       machines: rest.machines,
+      ...placementOf(rest),
+      ...(rest.failuresTolerated === undefined ? {} : { failuresTolerated: rest.failuresTolerated }),
+      ...(rest.degraded ? { degraded: true } : {}),
     };
   }
 

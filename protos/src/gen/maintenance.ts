@@ -44,10 +44,12 @@ import type { MachineClient as _quorate_v1_MachineClient, MachineDefinition as _
 import type { MaintenanceClient as _quorate_v1_MaintenanceClient, MaintenanceDefinition as _quorate_v1_MaintenanceDefinition } from './quorate/v1/Maintenance.ts';
 import type { Member as _quorate_v1_Member, Member__Output as _quorate_v1_Member__Output } from './quorate/v1/Member.ts';
 import type { MemberAddRequest as _quorate_v1_MemberAddRequest, MemberAddRequest__Output as _quorate_v1_MemberAddRequest__Output } from './quorate/v1/MemberAddRequest.ts';
+import type { MemberChangeRequest as _quorate_v1_MemberChangeRequest, MemberChangeRequest__Output as _quorate_v1_MemberChangeRequest__Output } from './quorate/v1/MemberChangeRequest.ts';
 import type { MemberListRequest as _quorate_v1_MemberListRequest, MemberListRequest__Output as _quorate_v1_MemberListRequest__Output } from './quorate/v1/MemberListRequest.ts';
 import type { MemberListResponse as _quorate_v1_MemberListResponse, MemberListResponse__Output as _quorate_v1_MemberListResponse__Output } from './quorate/v1/MemberListResponse.ts';
 import type { MemberRemoveRequest as _quorate_v1_MemberRemoveRequest, MemberRemoveRequest__Output as _quorate_v1_MemberRemoveRequest__Output } from './quorate/v1/MemberRemoveRequest.ts';
 import type { MemberReplaceRequest as _quorate_v1_MemberReplaceRequest, MemberReplaceRequest__Output as _quorate_v1_MemberReplaceRequest__Output } from './quorate/v1/MemberReplaceRequest.ts';
+import type { MemberReplacement as _quorate_v1_MemberReplacement, MemberReplacement__Output as _quorate_v1_MemberReplacement__Output } from './quorate/v1/MemberReplacement.ts';
 import type { MemberStanding as _quorate_v1_MemberStanding, MemberStanding__Output as _quorate_v1_MemberStanding__Output } from './quorate/v1/MemberStanding.ts';
 import type { PendingAlarm as _quorate_v1_PendingAlarm, PendingAlarm__Output as _quorate_v1_PendingAlarm__Output } from './quorate/v1/PendingAlarm.ts';
 import type { PutRequest as _quorate_v1_PutRequest, PutRequest__Output as _quorate_v1_PutRequest__Output } from './quorate/v1/PutRequest.ts';
@@ -62,6 +64,7 @@ import type { SecurityFinding as _quorate_v1_SecurityFinding, SecurityFinding__O
 import type { StatusRequest as _quorate_v1_StatusRequest, StatusRequest__Output as _quorate_v1_StatusRequest__Output } from './quorate/v1/StatusRequest.ts';
 import type { StatusResponse as _quorate_v1_StatusResponse, StatusResponse__Output as _quorate_v1_StatusResponse__Output } from './quorate/v1/StatusResponse.ts';
 import type { StoredRegister as _quorate_v1_StoredRegister, StoredRegister__Output as _quorate_v1_StoredRegister__Output } from './quorate/v1/StoredRegister.ts';
+import type { TargetMembers as _quorate_v1_TargetMembers, TargetMembers__Output as _quorate_v1_TargetMembers__Output } from './quorate/v1/TargetMembers.ts';
 import type { TxnCompare as _quorate_v1_TxnCompare, TxnCompare__Output as _quorate_v1_TxnCompare__Output } from './quorate/v1/TxnCompare.ts';
 import type { TxnOnceRequest as _quorate_v1_TxnOnceRequest, TxnOnceRequest__Output as _quorate_v1_TxnOnceRequest__Output } from './quorate/v1/TxnOnceRequest.ts';
 import type { TxnOperation as _quorate_v1_TxnOperation, TxnOperation__Output as _quorate_v1_TxnOperation__Output } from './quorate/v1/TxnOperation.ts';
@@ -122,10 +125,12 @@ export interface ProtoGrpcType {
       Maintenance: SubtypeConstructor<typeof grpc.Client, _quorate_v1_MaintenanceClient> & { service: _quorate_v1_MaintenanceDefinition }
       Member: MessageTypeDefinition<_quorate_v1_Member, _quorate_v1_Member__Output>
       MemberAddRequest: MessageTypeDefinition<_quorate_v1_MemberAddRequest, _quorate_v1_MemberAddRequest__Output>
+      MemberChangeRequest: MessageTypeDefinition<_quorate_v1_MemberChangeRequest, _quorate_v1_MemberChangeRequest__Output>
       MemberListRequest: MessageTypeDefinition<_quorate_v1_MemberListRequest, _quorate_v1_MemberListRequest__Output>
       MemberListResponse: MessageTypeDefinition<_quorate_v1_MemberListResponse, _quorate_v1_MemberListResponse__Output>
       MemberRemoveRequest: MessageTypeDefinition<_quorate_v1_MemberRemoveRequest, _quorate_v1_MemberRemoveRequest__Output>
       MemberReplaceRequest: MessageTypeDefinition<_quorate_v1_MemberReplaceRequest, _quorate_v1_MemberReplaceRequest__Output>
+      MemberReplacement: MessageTypeDefinition<_quorate_v1_MemberReplacement, _quorate_v1_MemberReplacement__Output>
       MemberStanding: MessageTypeDefinition<_quorate_v1_MemberStanding, _quorate_v1_MemberStanding__Output>
       PendingAlarm: MessageTypeDefinition<_quorate_v1_PendingAlarm, _quorate_v1_PendingAlarm__Output>
       PutRequest: MessageTypeDefinition<_quorate_v1_PutRequest, _quorate_v1_PutRequest__Output>
@@ -140,6 +145,7 @@ export interface ProtoGrpcType {
       StatusRequest: MessageTypeDefinition<_quorate_v1_StatusRequest, _quorate_v1_StatusRequest__Output>
       StatusResponse: MessageTypeDefinition<_quorate_v1_StatusResponse, _quorate_v1_StatusResponse__Output>
       StoredRegister: MessageTypeDefinition<_quorate_v1_StoredRegister, _quorate_v1_StoredRegister__Output>
+      TargetMembers: MessageTypeDefinition<_quorate_v1_TargetMembers, _quorate_v1_TargetMembers__Output>
       TxnCompare: MessageTypeDefinition<_quorate_v1_TxnCompare, _quorate_v1_TxnCompare__Output>
       TxnOnceRequest: MessageTypeDefinition<_quorate_v1_TxnOnceRequest, _quorate_v1_TxnOnceRequest__Output>
       TxnOperation: MessageTypeDefinition<_quorate_v1_TxnOperation, _quorate_v1_TxnOperation__Output>

@@ -99,10 +99,12 @@ export type { MachineClient, MachineDefinition, MachineHandlers } from "./quorat
 export type { MaintenanceClient, MaintenanceDefinition, MaintenanceHandlers } from "./quorate/v1/Maintenance.ts";
 export type { Member, Member__Output as MemberReceived } from "./quorate/v1/Member.ts";
 export type { MemberAddRequest, MemberAddRequest__Output as MemberAddRequestReceived } from "./quorate/v1/MemberAddRequest.ts";
+export type { MemberChangeRequest, MemberChangeRequest__Output as MemberChangeRequestReceived } from "./quorate/v1/MemberChangeRequest.ts";
 export type { MemberListRequest, MemberListRequest__Output as MemberListRequestReceived } from "./quorate/v1/MemberListRequest.ts";
 export type { MemberListResponse, MemberListResponse__Output as MemberListResponseReceived } from "./quorate/v1/MemberListResponse.ts";
 export type { MemberRemoveRequest, MemberRemoveRequest__Output as MemberRemoveRequestReceived } from "./quorate/v1/MemberRemoveRequest.ts";
 export type { MemberReplaceRequest, MemberReplaceRequest__Output as MemberReplaceRequestReceived } from "./quorate/v1/MemberReplaceRequest.ts";
+export type { MemberReplacement, MemberReplacement__Output as MemberReplacementReceived } from "./quorate/v1/MemberReplacement.ts";
 export type { MemberSet, MemberSet__Output as MemberSetReceived } from "./quorate/v1/MemberSet.ts";
 export type { MemberStanding, MemberStanding__Output as MemberStandingReceived } from "./quorate/v1/MemberStanding.ts";
 export type { Met, Met__Output as MetReceived } from "./quorate/v1/Met.ts";
@@ -145,6 +147,7 @@ export type { Standing, Standing__Output as StandingReceived } from "./quorate/v
 export type { StatusRequest, StatusRequest__Output as StatusRequestReceived } from "./quorate/v1/StatusRequest.ts";
 export type { StatusResponse, StatusResponse__Output as StatusResponseReceived } from "./quorate/v1/StatusResponse.ts";
 export type { StoredRegister, StoredRegister__Output as StoredRegisterReceived } from "./quorate/v1/StoredRegister.ts";
+export type { TargetMembers, TargetMembers__Output as TargetMembersReceived } from "./quorate/v1/TargetMembers.ts";
 export type { TokenShown, TokenShown__Output as TokenShownReceived } from "./quorate/v1/TokenShown.ts";
 export type { Told, Told__Output as ToldReceived } from "./quorate/v1/Told.ts";
 export type { TxnCompare, TxnCompare__Output as TxnCompareReceived } from "./quorate/v1/TxnCompare.ts";

@@ -36,10 +36,12 @@ import type { Level as _quorate_v1_Level, Level__Output as _quorate_v1_Level__Ou
 import type { ListKeys as _quorate_v1_ListKeys, ListKeys__Output as _quorate_v1_ListKeys__Output } from './quorate/v1/ListKeys.ts';
 import type { Member as _quorate_v1_Member, Member__Output as _quorate_v1_Member__Output } from './quorate/v1/Member.ts';
 import type { MemberAddRequest as _quorate_v1_MemberAddRequest, MemberAddRequest__Output as _quorate_v1_MemberAddRequest__Output } from './quorate/v1/MemberAddRequest.ts';
+import type { MemberChangeRequest as _quorate_v1_MemberChangeRequest, MemberChangeRequest__Output as _quorate_v1_MemberChangeRequest__Output } from './quorate/v1/MemberChangeRequest.ts';
 import type { MemberListRequest as _quorate_v1_MemberListRequest, MemberListRequest__Output as _quorate_v1_MemberListRequest__Output } from './quorate/v1/MemberListRequest.ts';
 import type { MemberListResponse as _quorate_v1_MemberListResponse, MemberListResponse__Output as _quorate_v1_MemberListResponse__Output } from './quorate/v1/MemberListResponse.ts';
 import type { MemberRemoveRequest as _quorate_v1_MemberRemoveRequest, MemberRemoveRequest__Output as _quorate_v1_MemberRemoveRequest__Output } from './quorate/v1/MemberRemoveRequest.ts';
 import type { MemberReplaceRequest as _quorate_v1_MemberReplaceRequest, MemberReplaceRequest__Output as _quorate_v1_MemberReplaceRequest__Output } from './quorate/v1/MemberReplaceRequest.ts';
+import type { MemberReplacement as _quorate_v1_MemberReplacement, MemberReplacement__Output as _quorate_v1_MemberReplacement__Output } from './quorate/v1/MemberReplacement.ts';
 import type { MemberSet as _quorate_v1_MemberSet, MemberSet__Output as _quorate_v1_MemberSet__Output } from './quorate/v1/MemberSet.ts';
 import type { Met as _quorate_v1_Met, Met__Output as _quorate_v1_Met__Output } from './quorate/v1/Met.ts';
 import type { Nothing as _quorate_v1_Nothing, Nothing__Output as _quorate_v1_Nothing__Output } from './quorate/v1/Nothing.ts';
@@ -62,6 +64,7 @@ import type { Scan as _quorate_v1_Scan, Scan__Output as _quorate_v1_Scan__Output
 import type { ScanPage as _quorate_v1_ScanPage, ScanPage__Output as _quorate_v1_ScanPage__Output } from './quorate/v1/ScanPage.ts';
 import type { Sighting as _quorate_v1_Sighting, Sighting__Output as _quorate_v1_Sighting__Output } from './quorate/v1/Sighting.ts';
 import type { Standing as _quorate_v1_Standing, Standing__Output as _quorate_v1_Standing__Output } from './quorate/v1/Standing.ts';
+import type { TargetMembers as _quorate_v1_TargetMembers, TargetMembers__Output as _quorate_v1_TargetMembers__Output } from './quorate/v1/TargetMembers.ts';
 import type { Told as _quorate_v1_Told, Told__Output as _quorate_v1_Told__Output } from './quorate/v1/Told.ts';
 import type { UpgradeRequest as _quorate_v1_UpgradeRequest, UpgradeRequest__Output as _quorate_v1_UpgradeRequest__Output } from './quorate/v1/UpgradeRequest.ts';
 
@@ -107,10 +110,12 @@ export interface ProtoGrpcType {
       ListKeys: MessageTypeDefinition<_quorate_v1_ListKeys, _quorate_v1_ListKeys__Output>
       Member: MessageTypeDefinition<_quorate_v1_Member, _quorate_v1_Member__Output>
       MemberAddRequest: MessageTypeDefinition<_quorate_v1_MemberAddRequest, _quorate_v1_MemberAddRequest__Output>
+      MemberChangeRequest: MessageTypeDefinition<_quorate_v1_MemberChangeRequest, _quorate_v1_MemberChangeRequest__Output>
       MemberListRequest: MessageTypeDefinition<_quorate_v1_MemberListRequest, _quorate_v1_MemberListRequest__Output>
       MemberListResponse: MessageTypeDefinition<_quorate_v1_MemberListResponse, _quorate_v1_MemberListResponse__Output>
       MemberRemoveRequest: MessageTypeDefinition<_quorate_v1_MemberRemoveRequest, _quorate_v1_MemberRemoveRequest__Output>
       MemberReplaceRequest: MessageTypeDefinition<_quorate_v1_MemberReplaceRequest, _quorate_v1_MemberReplaceRequest__Output>
+      MemberReplacement: MessageTypeDefinition<_quorate_v1_MemberReplacement, _quorate_v1_MemberReplacement__Output>
       MemberSet: MessageTypeDefinition<_quorate_v1_MemberSet, _quorate_v1_MemberSet__Output>
       Met: MessageTypeDefinition<_quorate_v1_Met, _quorate_v1_Met__Output>
       Nothing: MessageTypeDefinition<_quorate_v1_Nothing, _quorate_v1_Nothing__Output>
@@ -133,6 +138,7 @@ export interface ProtoGrpcType {
       ScanPage: MessageTypeDefinition<_quorate_v1_ScanPage, _quorate_v1_ScanPage__Output>
       Sighting: MessageTypeDefinition<_quorate_v1_Sighting, _quorate_v1_Sighting__Output>
       Standing: MessageTypeDefinition<_quorate_v1_Standing, _quorate_v1_Standing__Output>
+      TargetMembers: MessageTypeDefinition<_quorate_v1_TargetMembers, _quorate_v1_TargetMembers__Output>
       Told: MessageTypeDefinition<_quorate_v1_Told, _quorate_v1_Told__Output>
       UpgradeRequest: MessageTypeDefinition<_quorate_v1_UpgradeRequest, _quorate_v1_UpgradeRequest__Output>
     }

@@ -126,6 +126,7 @@ export const schema: Namespace = {
                 "MemberRemove": { "requestType": "MemberRemoveRequest", "responseType": "ChangeProgress", "responseStream": true },
                 "MemberReplace": { "requestType": "MemberReplaceRequest", "responseType": "ChangeProgress", "responseStream": true },
                 "Reconfigure": { "requestType": "ReconfigureRequest", "responseType": "ChangeProgress", "responseStream": true },
+                "MemberChange": { "requestType": "MemberChangeRequest", "responseType": "ChangeProgress", "responseStream": true },
                 "Upgrade": { "requestType": "UpgradeRequest", "responseType": "ChangeProgress", "responseStream": true },
                 "ReconfigurationStatus": { "requestType": "ReconfigurationStatusRequest", "responseType": "ReconfigurationStatusResponse" },
                 "Abort": { "requestType": "AbortRequest", "responseType": "AbortResponse" }
@@ -135,18 +136,29 @@ export const schema: Namespace = {
               "fields": {
                 "name": { "type": "string", "id": 1 },
                 "storeId": { "type": "string", "id": 2 },
-                "peerUrl": { "type": "string", "id": 3 }
+                "peerUrl": { "type": "string", "id": 3 },
+                "role": { "type": "string", "id": 4 },
+                "zone": { "type": "string", "id": 5 }
               }
             },
             "MemberListRequest": {
               "fields": {}
             },
             "MemberListResponse": {
+              "oneofs": {
+                "_failuresTolerated": { "oneof": [ "failuresTolerated" ] }
+              },
               "fields": {
                 "header": { "type": "ResponseHeader", "id": 1 },
                 "members": { "rule": "repeated", "type": "Member", "id": 2 },
                 "joining": { "rule": "repeated", "type": "Member", "id": 3 },
-                "joint": { "type": "bool", "id": 4 }
+                "joint": { "type": "bool", "id": 4 },
+                "standbys": { "rule": "repeated", "type": "Member", "id": 5 },
+                "failuresTolerated": {
+                  "type": "uint32",
+                  "id": 6,
+                  "options": { "proto3_optional": true }
+                }
               }
             },
             "ChangeOptions": {
@@ -188,6 +200,28 @@ export const schema: Namespace = {
               "fields": {
                 "members": { "rule": "repeated", "type": "Member", "id": 1 },
                 "options": { "type": "ChangeOptions", "id": 2 }
+              }
+            },
+            "MemberChangeRequest": {
+              "oneofs": {
+                "change": { "oneof": [ "add", "replace", "set" ] }
+              },
+              "fields": {
+                "add": { "type": "Member", "id": 1 },
+                "replace": { "type": "MemberReplacement", "id": 2 },
+                "set": { "type": "TargetMembers", "id": 3 },
+                "options": { "type": "ChangeOptions", "id": 4 }
+              }
+            },
+            "MemberReplacement": {
+              "fields": {
+                "oldName": { "type": "string", "id": 1 },
+                "member": { "type": "Member", "id": 2 }
+              }
+            },
+            "TargetMembers": {
+              "fields": {
+                "members": { "rule": "repeated", "type": "Member", "id": 1 }
               }
             },
             "UpgradeRequest": {
@@ -755,6 +789,9 @@ export const schema: Namespace = {
               "fields": {}
             },
             "StatusResponse": {
+              "oneofs": {
+                "_failuresTolerated": { "oneof": [ "failuresTolerated" ] }
+              },
               "fields": {
                 "header": { "type": "ResponseHeader", "id": 1 },
                 "version": { "type": "string", "id": 2 },
@@ -770,7 +807,15 @@ export const schema: Namespace = {
                 "collection": { "type": "Collection", "id": 12 },
                 "standings": { "rule": "repeated", "type": "MemberStanding", "id": 13 },
                 "level": { "type": "uint64", "id": 14 },
-                "storeLevel": { "type": "uint64", "id": 15 }
+                "storeLevel": { "type": "uint64", "id": 15 },
+                "role": { "type": "string", "id": 16 },
+                "zone": { "type": "string", "id": 17 },
+                "failuresTolerated": {
+                  "type": "uint32",
+                  "id": 18,
+                  "options": { "proto3_optional": true }
+                },
+                "degraded": { "type": "bool", "id": 19 }
               }
             },
             "MemberStanding": {

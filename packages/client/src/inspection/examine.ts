@@ -1,6 +1,6 @@
 import type { HostFactsReceived } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
-import type { Member } from "../cluster.ts";
+import { type Member, memberOf } from "../cluster.ts";
 import { integer } from "../input/integer.ts";
 import { type Nodes, responderOf } from "../nodes.ts";
 import type { CallOptions } from "../operations/runner.ts";
@@ -93,6 +93,8 @@ export async function examine(nodes: Nodes, endpoint: string, options: CallOptio
   return {
     ...responderOf(header),
     ...rest,
+    members: rest.members.map(memberOf),
+    joining: rest.joining.map(memberOf),
     wallMs: integer(wallMs),
     tookMs: integer(tookMs),
     host: host === null ? undefined : factsOf(host),

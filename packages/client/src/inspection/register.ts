@@ -1,6 +1,6 @@
 import type { StoredRegisterReceived } from "@quorate/protos/contract";
 import { services } from "@quorate/protos/calls";
-import type { Member } from "../cluster.ts";
+import { type Member, memberOf } from "../cluster.ts";
 import { integer } from "../input/integer.ts";
 import { requireOnly, requireOptions, requireText } from "../input/validate.ts";
 import type { PendingAlarm } from "../machines.ts";
@@ -94,8 +94,8 @@ export async function inspect(
     stage,
     process,
     joint,
-    members,
-    joining,
+    members: members.map(memberOf),
+    joining: joining.map(memberOf),
     register: register === null ? undefined : registerOf(register),
   };
 }

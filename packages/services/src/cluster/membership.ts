@@ -6,12 +6,27 @@ import { checkText } from "../kv/kv.ts";
 import { type Membership, knownMembership, membershipOf } from "./header.ts";
 import type { BaseContext } from "../base/context.ts";
 
+/** A node that a request names. An empty or undefined role selects the default. */
+interface RequestedMember {
+  readonly name: string;
+  readonly peerUrl: string;
+  readonly role?: string | undefined;
+}
+
 /** A requested membership change. Its names and addresses are not yet validated. */
 export type MembershipChange =
-  | { readonly kind: "add"; readonly name: string; readonly peerUrl: string }
+  | ({ readonly kind: "add" } & RequestedMember)
   | { readonly kind: "remove"; readonly name: string }
-  | { readonly kind: "replace"; readonly oldName: string; readonly newName: string; readonly peerUrl: string }
-  | { readonly kind: "set"; readonly members: readonly { readonly name: string; readonly peerUrl: string }[] }
+  | {
+      readonly kind: "replace";
+      readonly oldName: string;
+      readonly newName: string;
+      readonly peerUrl: string;
+      readonly role?: string | undefined;
+    }
+  | { readonly kind: "set"; readonly members: readonly RequestedMember[] }
+  /** The request sets none of the changes that this release knows. */
+  | { readonly kind: "missing" }
   /** Keeps the members and raises the format level (R26). */
   | { readonly kind: "upgrade" };
 
@@ -63,6 +78,9 @@ export function runningChange(
 /** Validates a change and computes its target members. Pure. */
 export function requestOf(change: MembershipChange, options: ChangeOptions, current: Membership): ReconfigureRequest {
   const { dryRun, allowDegraded } = options;
+  const roles = change.kind === "set" ? change.members.map(({ role }) => role) : "role" in change ? [change.role] : [];
+  const unsupported = roles.find((role) => role !== undefined && role !== "" && role !== "voter");
+  if (unsupported !== undefined) throw invalid("role", `role must be "voter", got ${JSON.stringify(unsupported)}`);
   // A target derived from the current members is valid only for their epoch. An explicit target is valid for any.
   const expectedEpoch = options.expectedEpoch ?? (change.kind === "set" ? undefined : current.epoch);
   // During a change the replica rejects the request with its target and progress, which is the most useful error.
@@ -99,6 +117,8 @@ function targetOf(change: MembershipChange, members: readonly Member[]): Goal {
     }
     case "set":
       return { target: wholeSet(change.members), replace: [] };
+    case "missing":
+      throw invalid("change", "one of `add`, `replace` and `set` is required");
     case "upgrade":
       return { target: members, replace: [] };
   }

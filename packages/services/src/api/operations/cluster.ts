@@ -1,5 +1,5 @@
 import { type Progress, levelOf } from "@quorate/membership";
-import type { ChangeOptionsReceived, ChangeProgress } from "@quorate/protos/codecs";
+import type { ChangeOptionsReceived, ChangeProgress, MemberChangeRequestReceived } from "@quorate/protos/codecs";
 import { administrator, anyUser } from "../../auth/required-permissions.ts";
 import { deadlineOf } from "../../base/deadline.ts";
 import { type MembershipChange, changeMembers, runningChange } from "../../cluster/membership.ts";
@@ -34,6 +34,10 @@ export const Cluster: Service<"Cluster"> = {
   MemberAdd: change(({ name, peerUrl }) => ({ kind: "add", name, peerUrl })),
   MemberRemove: change(({ name }) => ({ kind: "remove", name })),
   MemberReplace: change(({ oldName, newName, peerUrl }) => ({ kind: "replace", oldName, newName, peerUrl })),
+  MemberChange: {
+    ...change(changeWithRoles),
+    isLocal: ({ set }) => set !== undefined && set !== null,
+  },
   Reconfigure: {
     ...change(({ members }) => ({ kind: "set", members })),
     // Members whose addresses have all changed regain their quorum only through this call.
@@ -93,6 +97,14 @@ function change<Request extends { readonly options: ChangeOptionsReceived | null
       stream.write({ phase: "DONE", keysDone, keysTotal, bytesDone, ...reached });
     },
   };
+}
+
+function changeWithRoles({ add, replace, set }: MemberChangeRequestReceived): MembershipChange {
+  if (add) return { kind: "add", name: add.name, peerUrl: add.peerUrl, role: add.role };
+  if (set) return { kind: "set", members: set.members };
+  if (!replace) return { kind: "missing" };
+  const { name = "", peerUrl = "", role } = replace.member ?? {};
+  return { kind: "replace", oldName: replace.oldName, newName: name, peerUrl, role };
 }
 
 function subjectOf(wanted: MembershipChange): string | undefined {

@@ -6,6 +6,7 @@ import type { AbortRequest as _quorate_v1_AbortRequest, AbortRequest__Output as 
 import type { AbortResponse as _quorate_v1_AbortResponse, AbortResponse__Output as _quorate_v1_AbortResponse__Output } from '../../quorate/v1/AbortResponse.ts';
 import type { ChangeProgress as _quorate_v1_ChangeProgress, ChangeProgress__Output as _quorate_v1_ChangeProgress__Output } from '../../quorate/v1/ChangeProgress.ts';
 import type { MemberAddRequest as _quorate_v1_MemberAddRequest, MemberAddRequest__Output as _quorate_v1_MemberAddRequest__Output } from '../../quorate/v1/MemberAddRequest.ts';
+import type { MemberChangeRequest as _quorate_v1_MemberChangeRequest, MemberChangeRequest__Output as _quorate_v1_MemberChangeRequest__Output } from '../../quorate/v1/MemberChangeRequest.ts';
 import type { MemberListRequest as _quorate_v1_MemberListRequest, MemberListRequest__Output as _quorate_v1_MemberListRequest__Output } from '../../quorate/v1/MemberListRequest.ts';
 import type { MemberListResponse as _quorate_v1_MemberListResponse, MemberListResponse__Output as _quorate_v1_MemberListResponse__Output } from '../../quorate/v1/MemberListResponse.ts';
 import type { MemberRemoveRequest as _quorate_v1_MemberRemoveRequest, MemberRemoveRequest__Output as _quorate_v1_MemberRemoveRequest__Output } from '../../quorate/v1/MemberRemoveRequest.ts';
@@ -29,6 +30,11 @@ export interface ClusterClient extends grpc.Client {
   MemberAdd(argument: _quorate_v1_MemberAddRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_quorate_v1_ChangeProgress__Output>;
   memberAdd(argument: _quorate_v1_MemberAddRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_quorate_v1_ChangeProgress__Output>;
   memberAdd(argument: _quorate_v1_MemberAddRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_quorate_v1_ChangeProgress__Output>;
+  
+  MemberChange(argument: _quorate_v1_MemberChangeRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_quorate_v1_ChangeProgress__Output>;
+  MemberChange(argument: _quorate_v1_MemberChangeRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_quorate_v1_ChangeProgress__Output>;
+  memberChange(argument: _quorate_v1_MemberChangeRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_quorate_v1_ChangeProgress__Output>;
+  memberChange(argument: _quorate_v1_MemberChangeRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_quorate_v1_ChangeProgress__Output>;
   
   MemberList(argument: _quorate_v1_MemberListRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_quorate_v1_MemberListResponse__Output>): grpc.ClientUnaryCall;
   MemberList(argument: _quorate_v1_MemberListRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_quorate_v1_MemberListResponse__Output>): grpc.ClientUnaryCall;
@@ -75,6 +81,8 @@ export interface ClusterHandlers extends grpc.UntypedServiceImplementation {
   
   MemberAdd: grpc.handleServerStreamingCall<_quorate_v1_MemberAddRequest__Output, _quorate_v1_ChangeProgress>;
   
+  MemberChange: grpc.handleServerStreamingCall<_quorate_v1_MemberChangeRequest__Output, _quorate_v1_ChangeProgress>;
+  
   MemberList: grpc.handleUnaryCall<_quorate_v1_MemberListRequest__Output, _quorate_v1_MemberListResponse>;
   
   MemberRemove: grpc.handleServerStreamingCall<_quorate_v1_MemberRemoveRequest__Output, _quorate_v1_ChangeProgress>;
@@ -92,6 +100,7 @@ export interface ClusterHandlers extends grpc.UntypedServiceImplementation {
 export interface ClusterDefinition extends grpc.ServiceDefinition {
   Abort: MethodDefinition<_quorate_v1_AbortRequest, _quorate_v1_AbortResponse, _quorate_v1_AbortRequest__Output, _quorate_v1_AbortResponse__Output>
   MemberAdd: MethodDefinition<_quorate_v1_MemberAddRequest, _quorate_v1_ChangeProgress, _quorate_v1_MemberAddRequest__Output, _quorate_v1_ChangeProgress__Output>
+  MemberChange: MethodDefinition<_quorate_v1_MemberChangeRequest, _quorate_v1_ChangeProgress, _quorate_v1_MemberChangeRequest__Output, _quorate_v1_ChangeProgress__Output>
   MemberList: MethodDefinition<_quorate_v1_MemberListRequest, _quorate_v1_MemberListResponse, _quorate_v1_MemberListRequest__Output, _quorate_v1_MemberListResponse__Output>
   MemberRemove: MethodDefinition<_quorate_v1_MemberRemoveRequest, _quorate_v1_ChangeProgress, _quorate_v1_MemberRemoveRequest__Output, _quorate_v1_ChangeProgress__Output>
   MemberReplace: MethodDefinition<_quorate_v1_MemberReplaceRequest, _quorate_v1_ChangeProgress, _quorate_v1_MemberReplaceRequest__Output, _quorate_v1_ChangeProgress__Output>

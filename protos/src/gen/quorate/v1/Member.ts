@@ -5,10 +5,14 @@ export interface Member {
   'name'?: (string);
   'storeId'?: (string);
   'peerUrl'?: (string);
+  'role'?: (string);
+  'zone'?: (string);
 }
 
 export interface Member__Output {
   'name': (string);
   'storeId': (string);
   'peerUrl': (string);
+  'role': (string);
+  'zone': (string);
 }

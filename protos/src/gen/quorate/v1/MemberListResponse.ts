@@ -8,6 +8,9 @@ export interface MemberListResponse {
   'members'?: (_quorate_v1_Member)[];
   'joining'?: (_quorate_v1_Member)[];
   'joint'?: (boolean);
+  'standbys'?: (_quorate_v1_Member)[];
+  'failuresTolerated'?: (number);
+  '_failuresTolerated'?: "failuresTolerated";
 }
 
 export interface MemberListResponse__Output {
@@ -15,4 +18,7 @@ export interface MemberListResponse__Output {
   'members': (_quorate_v1_Member__Output)[];
   'joining': (_quorate_v1_Member__Output)[];
   'joint': (boolean);
+  'standbys': (_quorate_v1_Member__Output)[];
+  'failuresTolerated'?: (number);
+  '_failuresTolerated'?: "failuresTolerated";
 }

@@ -21,6 +21,11 @@ export interface StatusResponse {
   'standings'?: (_quorate_v1_MemberStanding)[];
   'level'?: (number | string | Long);
   'storeLevel'?: (number | string | Long);
+  'role'?: (string);
+  'zone'?: (string);
+  'failuresTolerated'?: (number);
+  'degraded'?: (boolean);
+  '_failuresTolerated'?: "failuresTolerated";
 }
 
 export interface StatusResponse__Output {
@@ -39,4 +44,9 @@ export interface StatusResponse__Output {
   'standings': (_quorate_v1_MemberStanding__Output)[];
   'level': (string);
   'storeLevel': (string);
+  'role': (string);
+  'zone': (string);
+  'failuresTolerated'?: (number);
+  'degraded': (boolean);
+  '_failuresTolerated'?: "failuresTolerated";
 }
