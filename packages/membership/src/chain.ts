@@ -7,8 +7,10 @@ import {
   levelOf,
   lineageAfter,
   sameMembers,
+  withSoleVoter,
 } from "./configuration.ts";
 import { sameMembersLevel, truncationLevel } from "./level.ts";
+import { canFailOver, votersIn } from "./roles.ts";
 
 /** The most recent chosen configurations that a node has adopted, oldest first, with consecutive epochs (R3). */
 export type Chain = readonly Link[];
@@ -95,12 +97,13 @@ export function linksFrom(chain: Chain, epoch: number, limit: number): readonly 
 
 /**
  * Returns whether `child` is a valid successor of `parent`. The valid steps are stable to joint, and joint to stable by
- * commit or abort, at an unchanged format level; and stable to stable with the same members, at the same or a higher
- * format level that permits it (R26).
+ * commit or abort, at an unchanged format level; stable to stable with the same members, at the same or a higher
+ * format level that permits it (R26); and a failover (W3).
  */
 export function follows(parent: Configuration, child: Configuration): boolean {
   if (child.epoch !== parent.epoch + 1 || child.parent !== parent.id) return false;
   if (configurationProblem(child) !== undefined || !inherits(parent, child)) return false;
+  if (isFailover(parent, child)) return true;
   const level = levelOf(child);
   if (parent.kind === "stable" && child.kind === "stable") {
     return level >= Math.max(sameMembersLevel, levelOf(parent)) && sameMembers(child.members, parent.members);
@@ -115,6 +118,13 @@ export function follows(parent: Configuration, child: Configuration): boolean {
 function inherits(parent: Configuration, child: Configuration): boolean {
   const { since, joined = [] } = lineageAfter(parent, child, child.since);
   return child.since === since && joined.every((epoch, index) => child.joined?.[index] === epoch);
+}
+
+/** Returns whether `child` suspends one of the two voters of `parent`, and changes nothing else (W3). */
+export function isFailover(parent: Configuration, child: Configuration): boolean {
+  if (parent.kind !== "stable" || child.kind !== "stable" || !canFailOver(parent.members)) return false;
+  if (child.cut !== undefined || levelOf(child) !== levelOf(parent)) return false;
+  return votersIn(parent.members).some(({ store }) => sameMembers(child.members, withSoleVoter(parent.members, store)));
 }
 
 /** Returns whether `child` aborts the joint configuration `parent`, by restoring its old members. */

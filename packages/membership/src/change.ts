@@ -1,5 +1,6 @@
 import type { Ballot, StoreId } from "@quorate/synod";
 import type { Configuration, ConfigurationId, Link, Member, NodeId } from "./configuration.ts";
+import type { Role } from "./roles.ts";
 
 /** A requested member. Its store id is discovered by probing the address. */
 export interface Target {
@@ -7,6 +8,11 @@ export interface Target {
   readonly node: NodeId;
   /** The URL at which peers reach the node. */
   readonly address: string;
+  /**
+   * The requested role. Default: the role of the existing member with this name, or `voter` for a new one. A suspended
+   * voter that stays in the list is restored, so `suspended` means the same as `voter`. `witness` requires format level 4.
+   */
+  readonly role?: Role | undefined;
 }
 
 /** A request to change the cluster's members or format level. */
@@ -100,6 +106,8 @@ export interface ProbeAnswer {
   readonly version: number;
   /** The newest format level that the node's release supports (R26). Default: 1. */
   readonly level?: number;
+  /** Present if the node was started as a witness. It must not join as a voter. */
+  readonly role?: "witness";
 }
 
 /** One page of a store's keys. */

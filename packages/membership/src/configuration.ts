@@ -1,5 +1,14 @@
-import { type Ballot, type Brand, type Quorum, type StoreId, assert, isQuorum, quorumOf } from "@quorate/synod";
-import { cutLevel, levelFields, newestLevel, truncationLevel } from "./level.ts";
+import { type Ballot, type Brand, type Quorum, type StoreId, assert, isQuorum } from "@quorate/synod";
+import { cutLevel, levelFields, newestLevel, rolesLevel, truncationLevel } from "./level.ts";
+import {
+  type Voters,
+  canFailOver,
+  decidersOf,
+  layoutProblem,
+  majorityOfDeciders,
+  majorityOfVoters,
+  votersIn,
+} from "./roles.ts";
 
 /** The name that an operator gives a node. The protocol identifies a member by its store id, not by this name (R12). */
 export type NodeId = Brand<"NodeId">;
@@ -17,6 +26,8 @@ export interface Member {
   readonly store: StoreId;
   /** The URL at which peers and clients reach the node. */
   readonly address: string;
+  /** The member's {@link Role}. Absent for a voter. Requires format level 4. */
+  readonly role?: "witness" | "suspended";
 }
 
 /** The fields shared by stable and joint configurations. */
@@ -41,10 +52,10 @@ interface Common {
 /** The history that a configuration carries, so that its predecessors can be deleted from the chain (T1). */
 export type Lineage = Pick<Common, "since" | "joined">;
 
-/** A configuration with one set of members. A quorum is a majority of that set. */
+/** A configuration with one set of members. A data quorum is a majority of its voters. */
 export interface Stable extends Common {
   readonly kind: "stable";
-  /** The voting members. */
+  /** The members, in all roles. */
   readonly members: readonly Member[];
   /**
    * Present if this configuration is a cut: the majority of stores that snapshot their data for a backup when they
@@ -54,7 +65,7 @@ export interface Stable extends Common {
 }
 
 /**
- * The transitional configuration of a membership change. A quorum is a majority of both the old and the new members.
+ * The transitional configuration of a membership change. A data quorum is a majority of both the old and the new voters.
  */
 export interface Joint extends Common {
   readonly kind: "joint";
@@ -128,6 +139,25 @@ export function abortJoint(from: Configuration, id: ConfigurationId): Stable {
 }
 
 /**
+ * Returns the configuration in which `survivor` is the only voter and the other voter is suspended: `stable(a, b)@k →
+ * stable(a)@k+1` (W3). It keeps `since` (W5), and ends a cut (R25).
+ */
+export function failOver(from: Configuration, survivor: StoreId, id: ConfigurationId): Stable {
+  checked(from);
+  assert(from.kind === "stable" && canFailOver(from.members), "a failover requires two voters and a witness");
+  assert(memberIn(votersIn(from.members), survivor) !== undefined, "the survivor of a failover must be a voter");
+  const common = { epoch: from.epoch + 1, id, parent: from.id, ...levelFields(from.level) };
+  return withLineage(from, { kind: "stable", ...common, members: withSoleVoter(from.members, survivor) });
+}
+
+/** Returns the members with every voter except `survivor` suspended. */
+export function withSoleVoter(members: readonly Member[], survivor: StoreId): readonly Member[] {
+  return members.map((member) =>
+    member.role === undefined && member.store !== survivor ? { ...member, role: "suspended" } : member,
+  );
+}
+
+/**
  * The lineage that `child` inherits from `parent` (T1). The members of a parent below `truncationLevel` count as having
  * joined in its epoch: each of them noted the new level in that epoch, so none is further behind (T5).
  */
@@ -162,6 +192,14 @@ export function membersOf(configuration: Configuration): readonly Member[] {
   return [...configuration.old.filter(({ store }) => !joining.has(store)), ...configuration.new];
 }
 
+/**
+ * Returns the members that vote on data. In a joint configuration they are the voters of both sets, which include a
+ * returning voter.
+ */
+export function votersOf(configuration: Configuration): Voters {
+  return votersIn(membersOf(configuration));
+}
+
 /** Returns the member with this store id, if there is one. */
 export function memberWith(configuration: Configuration, store: StoreId): Member | undefined {
   if (configuration.kind === "stable") return memberIn(configuration.members, store);
@@ -174,12 +212,13 @@ function memberIn(members: readonly Member[], store: StoreId): Member | undefine
 }
 
 /**
- * Returns the quorum system for data registers: a majority of the members, or of both sets in a joint configuration.
+ * Returns the quorum system for data registers: a majority of the voters, or of both sets of voters in a joint
+ * configuration (W1).
  */
 export function dataQuorum(configuration: Configuration): Quorum {
   return configuration.kind === "stable"
-    ? quorumOf(storesIn(configuration.members))
-    : quorumOf(storesIn(configuration.old), storesIn(configuration.new));
+    ? majorityOfVoters(votersIn(configuration.members))
+    : majorityOfVoters(votersIn(configuration.old), votersIn(configuration.new));
 }
 
 /**
@@ -187,7 +226,7 @@ export function dataQuorum(configuration: Configuration): Quorum {
  * members only, so that a change can be aborted even if all new members are down (R10).
  */
 export function registerQuorum(configuration: Configuration): Quorum {
-  return quorumOf(storesIn(configuration.kind === "stable" ? configuration.members : configuration.old));
+  return majorityOfDeciders(decidersOf(configuration));
 }
 
 /** Returns the members' store ids, in the same order. */
@@ -195,12 +234,14 @@ export function storesIn(members: readonly Member[]): readonly StoreId[] {
   return members.map(({ store }) => store);
 }
 
-/** Returns whether two lists contain the same members, by name, store and address, in any order. */
+/** Returns whether two lists contain the same members, by name, store, address and role, in any order. */
 export function sameMembers(a: readonly Member[], b: readonly Member[]): boolean {
   return (
     a.length === b.length &&
-    a.every(({ node, store, address }) =>
-      b.some((other) => other.node === node && other.store === store && other.address === address),
+    a.every(({ node, store, address, role }) =>
+      b.some(
+        (other) => other.node === node && other.store === store && other.address === address && other.role === role,
+      ),
     )
   );
 }
@@ -244,9 +285,31 @@ export function configurationProblem(configuration: Configuration): string | und
   if (parent === id) return "a configuration must not be its own parent";
   const problem =
     configuration.kind === "stable"
-      ? (membersProblem(configuration.members) ?? cutProblem(configuration))
+      ? membersProblem(configuration.members)
       : (membersProblem(configuration.old) ?? membersProblem(configuration.new));
-  return problem ?? lineageProblem(configuration);
+  return problem ?? rolesProblem(configuration) ?? cutProblem(configuration) ?? lineageProblem(configuration);
+}
+
+function rolesProblem(configuration: Configuration): string | undefined {
+  const hasRoles = (members: readonly Member[]): boolean => members.some(({ role }) => role !== undefined);
+  const isStable = configuration.kind === "stable";
+  if (!hasRoles(decidersOf(configuration)) && (isStable || !hasRoles(configuration.new))) return undefined;
+  const level = levelOf(configuration);
+  if (level < rolesLevel) return `member roles require format level ${rolesLevel}, got ${level}`;
+  if (isStable) return layoutProblem(configuration.members);
+  return layoutProblem(configuration.old) ?? layoutProblem(configuration.new) ?? roleChangeProblem(configuration);
+}
+
+/** A change restores or removes a suspended voter, and no store gains or loses the role of witness (R12). */
+function roleChangeProblem({ old, new: members }: Joint): string | undefined {
+  for (const { node, store, role } of members) {
+    if (role === "suspended") return `a membership change must restore or remove the suspended voter ${node}`;
+    const before = memberIn(old, store);
+    if (before !== undefined && (before.role === "witness") !== (role === "witness")) {
+      return `${node} must get a new store to change between voter and witness`;
+    }
+  }
+  return undefined;
 }
 
 function lineageProblem(configuration: Configuration): string | undefined {
@@ -261,12 +324,14 @@ function lineageProblem(configuration: Configuration): string | undefined {
   return isComplete ? undefined : `joined must hold an epoch from 1 to ${epoch} for each member`;
 }
 
-function cutProblem({ members, cut, level = 1 }: Stable): string | undefined {
-  if (cut === undefined) return undefined;
+function cutProblem(configuration: Configuration): string | undefined {
+  if (configuration.kind === "joint" || configuration.cut === undefined) return undefined;
+  const { members, cut, level = 1 } = configuration;
   if (level < cutLevel) return `a cut (backup snapshot) requires format level ${cutLevel}, got ${level}`;
-  const isOfMembers = cut.every((store, index) => memberIn(members, store) && cut.indexOf(store) === index);
-  const isMajority = isOfMembers && isQuorum(quorumOf(storesIn(members)), cut);
-  return isMajority ? undefined : "a cut (backup snapshot) must list a majority of the members, without duplicates";
+  const voters = votersIn(members);
+  const isOfVoters = cut.every((store, index) => memberIn(voters, store) && cut.indexOf(store) === index);
+  const isMajority = isOfVoters && isQuorum(majorityOfVoters(voters), cut);
+  return isMajority ? undefined : "a cut (backup snapshot) must list a majority of the voters, without duplicates";
 }
 
 /** Returns the configuration if it is valid, and throws otherwise. */

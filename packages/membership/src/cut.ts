@@ -1,6 +1,6 @@
-import { type StoreId, isQuorum, quorumOf } from "@quorate/synod";
+import { type StoreId, isQuorum } from "@quorate/synod";
 import type { Chain } from "./chain.ts";
-import { type Configuration, type Stable, checked, levelOf, storesIn, withLineage } from "./configuration.ts";
+import { type Configuration, type Stable, checked, dataQuorum, levelOf, withLineage } from "./configuration.ts";
 import { cutLevel } from "./level.ts";
 
 /**
@@ -21,11 +21,11 @@ export function mayBegin(configuration: Configuration, adopted: ReadonlySet<Stor
 
 /**
  * Returns whether a cut is valid. `remained` are the stores that were still in its epoch after all snapshotting stores
- * had adopted it. If they form a majority, no later epoch can have started rounds before the snapshots were taken
+ * had adopted it. If they are a majority of the voters, no later epoch can have started rounds before the snapshots were taken
  * (R25).
  */
 export function countsAsCut(configuration: Configuration, remained: ReadonlySet<StoreId>): boolean {
-  return configuration.kind === "stable" && isQuorum(quorumOf(storesIn(configuration.members)), [...remained]);
+  return configuration.kind === "stable" && isQuorum(dataQuorum(configuration), [...remained]);
 }
 
 /**

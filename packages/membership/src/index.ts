@@ -5,6 +5,7 @@ export {
   extendChain,
   follows,
   isAbort,
+  isFailover,
   linksFrom,
   rejoinedAfter,
   truncateChain,
@@ -50,6 +51,7 @@ export {
   configurationProblem,
   dataQuorum,
   enterJoint,
+  failOver,
   formed,
   joinedIn,
   leaveJoint,
@@ -60,6 +62,7 @@ export {
   registerQuorum,
   sameMembers,
   storesIn,
+  votersOf,
 } from "./configuration.ts";
 export { countsAsCut, cutOf, mayBegin, unchangedSince, withCut } from "./cut.ts";
 export {
@@ -70,6 +73,24 @@ export {
   resumeChange,
   stepChange,
 } from "./coordinator/coordinator.ts";
-export { cutLevel, levelFields, newestLevel, transactionsLevel, truncationLevel } from "./level.ts";
+export { cutLevel, levelFields, newestLevel, rolesLevel, transactionsLevel, truncationLevel } from "./level.ts";
 export { type Plan, type PlanEntry, planChange } from "./plan.ts";
 export { compareByCodePoint } from "./keys.ts";
+export {
+  type Deciders,
+  type Role,
+  type Voters,
+  canFailOver,
+  decidersIn,
+  decidersOf,
+  failuresTolerated,
+  hasWitness,
+  layoutProblem,
+  majorityOfDeciders,
+  majorityOfVoters,
+  roleFields,
+  roleIn,
+  roleOf,
+  suspendedIn,
+  votersIn,
+} from "./roles.ts";

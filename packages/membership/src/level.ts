@@ -24,6 +24,9 @@ export const cutLevel = 3;
  */
 export const truncationLevel = 4;
 
+/** The first format level at which members have roles. Older releases would count a witness as a voter (W1). */
+export const rolesLevel = 4;
+
 /** Returns the `level` field to store or send. Level 1 is omitted, for compatibility with release 0.1.0. */
 export function levelFields(level: number | undefined): { readonly level?: number } {
   return level === undefined || level === 1 ? {} : { level };

@@ -90,6 +90,7 @@ export {
   type Page,
   type ProbeAnswer,
   type Progress,
+  type Role,
   type ScanPage,
   type Target,
   checked as checkedConfiguration,

@@ -1,4 +1,4 @@
-import type { ChangeResult, Link, Member, Progress } from "@quorate/membership";
+import type { ChangeResult, Link, Member, Progress, Role } from "@quorate/membership";
 import { type Bounded, boundChange, unbounded } from "./operations/bounded-change.ts";
 import { HeldBy } from "./operations/operation.ts";
 import {
@@ -15,7 +15,7 @@ import type { Relay } from "./api/relay.ts";
 import type { Cut } from "./api/cut.ts";
 import { tellOperation } from "./api/delays.ts";
 import type { ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } from "./api/listing.ts";
-import { type Core, createCore, progressKnown, readStore } from "./core.ts";
+import { type Core, type OpenedStore, createCore, progressKnown, readStore } from "./core.ts";
 import { stageOf } from "./content/durable-state.ts";
 import { OperationError } from "./api/error.ts";
 import { Bootstrap } from "./bootstrap.ts";
@@ -62,15 +62,16 @@ export async function openReplica(options: ReplicaOptions): Promise<Replica> {
 class OpenReplica implements Replica {
   readonly #options: ReplicaOptions;
   readonly #former: Bootstrap;
+  readonly #roleListeners = new Set<(role: Role | undefined) => void>();
   #core: Core;
   #draining = false;
   #reformatting = false;
   #stopped = false;
   #closing: Promise<void> | undefined;
 
-  constructor(options: ReplicaOptions, opened: Awaited<ReturnType<typeof readStore>>) {
+  constructor(options: ReplicaOptions, opened: OpenedStore) {
     this.#options = options;
-    this.#core = createCore(options, opened, (error) => this.#fail(error));
+    this.#core = this.#createCore(opened);
     this.#former = new Bootstrap({
       ...options,
       core: () => this.#core,
@@ -83,6 +84,26 @@ class OpenReplica implements Replica {
     this.#former.resume();
   }
 
+  #createCore(opened: OpenedStore): Core {
+    const core = createCore(this.#options, opened, (error) => this.#fail(error));
+    let { role } = core.inForce;
+    core.inForce.onAdopted(() => {
+      if (core.inForce.role === role) return;
+      role = core.inForce.role;
+      for (const listener of this.#roleListeners) listener(role);
+    });
+    return core;
+  }
+
+  role(): Role | undefined {
+    return this.#core.inForce.role;
+  }
+
+  onRoleChange(listener: (role: Role | undefined) => void): () => void {
+    this.#roleListeners.add(listener);
+    return () => this.#roleListeners.delete(listener);
+  }
+
   status(): ReplicaStatus {
     const { host, inForce, proposer, reader, reconfigurations, collection, repair, self } = this.#core;
     const { transactions, ballots, relay } = this.#core;
@@ -92,6 +113,7 @@ class OpenReplica implements Replica {
       process: ballots.proposer,
       cluster: host.state.identity.cluster,
       stage: stageOf(host.state),
+      role: inForce.role,
       configuration: inForce.configuration,
       progress: progressKnown(this.#core),
       lastChange: reconfigurations.lastEnd,
@@ -300,7 +322,7 @@ class OpenReplica implements Replica {
       const head = { sequence: 0, registers: 0, counter: 0, meta: new Map<string, Uint8Array>() };
       const opened = await readStore(this.#options, head);
       this.#checkRunning();
-      this.#core = createCore(this.#options, opened, (error) => this.#fail(error));
+      this.#core = this.#createCore(opened);
     } catch (error) {
       // A half erased store must not serve anything (R18).
       this.#fail(error instanceof Error ? error : new Error(String(error)));

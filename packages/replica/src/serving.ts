@@ -1,4 +1,4 @@
-import { membersOf } from "@quorate/membership";
+import { votersOf } from "@quorate/membership";
 import type { AcceptorHost } from "./acceptor/acceptor-host.ts";
 import { stageOf } from "./content/durable-state.ts";
 import { OperationError } from "./api/error.ts";
@@ -12,18 +12,24 @@ export function notReady(detail: string): OperationError {
 /** The components that determine whether a node may serve. */
 interface Servant {
   readonly host: Pick<AcceptorHost, "state">;
-  readonly inForce: Pick<ConfigurationInForce, "configuration">;
+  readonly inForce: Pick<ConfigurationInForce, "configuration" | "role">;
 }
 
-/** Throws unless a store in this stage serves clients (R12, Birth). */
+/** Throws unless this node serves clients: it must be a voter of a bootstrapped cluster (R12, W1). */
 export function checkServing({ host, inForce }: Servant): void {
   const stage = stageOf(host.state);
   const { configuration } = inForce;
   // No configuration is active until the cluster's bootstrap is durable.
   if (stage.kind === "blank" || configuration === undefined) throw notReady("this node has not joined a cluster yet");
   if (stage.kind === "forming") throw notReady("the cluster bootstrap has not finished yet");
-  if (stage.kind !== "retired") return;
-  const members = membersOf(configuration).map(({ address }) => address);
+  const { role } = inForce;
+  if (stage.kind !== "retired" && role === "voter") return;
+  const members = votersOf(configuration).map(({ address }) => address);
+  if (stage.kind !== "retired" && role !== undefined) {
+    const what = role === "witness" ? "a witness and holds no data" : "a suspended voter and its data is stale";
+    const metadata = { role, members: members.join(",") };
+    throw new OperationError("NOT_READY", "not-applied", `this node is ${what}; use a voter`, metadata);
+  }
   const detail = "this node is no longer a member of the cluster; use another member";
   throw new OperationError("NOT_A_MEMBER", "not-applied", detail, { members: members.join(",") });
 }

@@ -1544,7 +1544,8 @@ export const schema: Namespace = {
                   "type": "double",
                   "id": 6,
                   "options": { "proto3_optional": true }
-                }
+                },
+                "witness": { "type": "bool", "id": 7 }
               },
               "nested": {
                 "Stage": {
@@ -1592,7 +1593,9 @@ export const schema: Namespace = {
                   "id": 7,
                   "options": { "proto3_optional": true }
                 },
-                "joined": { "rule": "repeated", "type": "double", "id": 8 }
+                "joined": { "rule": "repeated", "type": "double", "id": 8 },
+                "witnesses": { "rule": "repeated", "type": "string", "id": 9 },
+                "suspended": { "rule": "repeated", "type": "string", "id": 10 }
               }
             },
             "MemberSet": {

@@ -1,4 +1,4 @@
-import type { ChangeLimits, Configuration, Link, Member, NodeId, Progress, Target } from "@quorate/membership";
+import type { ChangeLimits, Configuration, Link, Member, NodeId, Progress, Role, Target } from "@quorate/membership";
 import type { Ballot, ProposerId, StoreId } from "@quorate/synod";
 import type { Applied, Change, Current } from "./change.ts";
 import type { Command, Commands } from "./command.ts";
@@ -88,6 +88,8 @@ export interface ReplicaOptions {
   readonly onRelay?: RelayHandler;
   /** The initial format level of a cluster that this node forms (R26). Default: the newest level. */
   readonly firstLevel?: number;
+  /** Declares that this node must not hold data: a membership change that adds it as a voter is rejected. */
+  readonly role?: "witness" | undefined;
   /**
    * Awaited after the store is opened and locked, and before any peer is contacted. If it rejects, so does {@link
    * openReplica}.
@@ -141,6 +143,8 @@ export interface ReplicaStatus {
   readonly cluster: string | undefined;
   /** The store's membership stage. */
   readonly stage: Stage;
+  /** This node's role in its configuration. Undefined if the store is blank or retired. */
+  readonly role?: Role | undefined;
   /** The latest configuration that this node has adopted. */
   readonly configuration: Configuration | undefined;
   /** The progress of the membership change that this node is coordinating or last heard of, while one is running. */
@@ -267,6 +271,13 @@ export interface ReconfigureRequest {
 export interface Replica {
   /** Returns this node's local state, without contacting other nodes. */
   status(): ReplicaStatus;
+  /**
+   * Returns this node's current role, or undefined if its store is blank or retired. It is cheap enough to call for every
+   * request. A witness or suspended voter rejects data operations and `reconfigure` with NOT_READY.
+   */
+  role?(): Role | undefined;
+  /** Calls `listener` whenever the result of `role` changes. Returns a function that removes the listener. */
+  onRoleChange?(listener: (role: Role | undefined) => void): () => void;
   /**
    * Lists the registers in this node's own store, for debugging. No quorum is consulted, so the result may be stale or
    * not chosen. Reserved keys are omitted. Rejects an invalid query with INVALID_ARGUMENT.

@@ -70,9 +70,11 @@ function cutFrom(value: unknown): { readonly cut?: readonly StoreId[] } {
 
 function membersFrom(value: unknown): readonly Member[] {
   assert(Array.isArray(value), "a configuration's members must be a list");
-  return value.map(({ node, store, address }: Record<string, unknown>) => {
+  return value.map(({ node, store, address, role }: Record<string, unknown>) => {
     for (const part of [node, store, address])
       assert(typeof part === "string", "a member's node, store and address must be strings");
-    return { node, store, address } as Member;
+    if (role === undefined) return { node, store, address } as Member;
+    assert(role === "witness" || role === "suspended", "a member's role must be witness, suspended or absent");
+    return { node, store, address, role } as Member;
   });
 }

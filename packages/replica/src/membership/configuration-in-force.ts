@@ -2,9 +2,13 @@ import {
   type Configuration,
   type Link,
   type Member,
+  type Role,
   dataQuorum,
   memberWith,
-  membersOf,
+  decidersOf,
+  roleIn,
+  suspendedIn,
+  votersOf,
   registerQuorum,
   cutOf,
   unchangedSince,
@@ -12,6 +16,7 @@ import {
 import { type StoreId, assert, unanimityOf } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Context, Exchange } from "../rounds/exchange.ts";
+import { stageOf } from "../content/durable-state.ts";
 import { missingLinks } from "../acceptor/fence.ts";
 import type { Frame, Refusal } from "../api/frame.ts";
 import type { Electorate } from "../rounds/phase.ts";
@@ -48,6 +53,7 @@ export class ConfigurationInForce {
   /** Cached for the configuration in force: every round asks for it. */
   #electorate: Electorate | undefined;
   #gate: CutGate | undefined;
+  #role: Role | undefined;
   /** The stores that were seen in a later epoch than the current one. */
   readonly #ahead = new Map<StoreId, number>();
 
@@ -58,7 +64,19 @@ export class ConfigurationInForce {
     this.#historyBytesMax = options.frameBytesMax * historyShare;
     this.#adopted = options.host.state.chain.at(-1);
     this.#adopting = this.#adopted?.configuration.epoch ?? 0;
+    this.#role = this.#findRole();
     this.#close();
+  }
+
+  /** This node's role in the current configuration. Undefined if its store is blank or retired. */
+  get role(): Role | undefined {
+    return this.#role;
+  }
+
+  #findRole(): Role | undefined {
+    const { state } = this.#host;
+    if (this.#adopted === undefined || stageOf(state).kind === "retired") return undefined;
+    return roleIn(this.#adopted.configuration, state.identity.store);
   }
 
   /** The gate that delays data rounds, if the current configuration is a cut (R25). */
@@ -85,6 +103,7 @@ export class ConfigurationInForce {
   /** Called by the host when an adoption became durable. */
   advance(link: Link): void {
     this.#adopted = link;
+    this.#role = this.#findRole();
     this.#electorate = undefined;
     this.#helpedAt.clear();
     this.#close();
@@ -130,12 +149,12 @@ export class ConfigurationInForce {
     });
   }
 
-  /** Returns the members and quorum for data rounds in the current configuration. */
+  /** Returns the voters and quorum for data rounds in the current configuration. */
   dataElectorate(): Electorate {
     const configuration = this.#inForce();
     this.#electorate ??= {
       context: this.context(),
-      members: membersOf(configuration),
+      members: votersOf(configuration),
       quorum: dataQuorum(configuration),
       since: unchangedSince(this.#host.state.chain),
       ...(this.#gate === undefined ? {} : { gate: this.#gate }),
@@ -144,13 +163,14 @@ export class ConfigurationInForce {
   }
 
   /**
-   * Returns the electorate for garbage collection, in which all members must agree (R14). Undefined unless the
-   * configuration is stable and includes this store.
+   * Returns the electorate for garbage collection, in which all voters must agree (R14). Undefined unless the
+   * configuration is stable, has no suspended voter (W6), and names this store as a voter.
    */
   unanimousElectorate(): Electorate | undefined {
     const { configuration } = this;
     if (configuration?.kind !== "stable") return undefined;
-    const { members } = configuration;
+    if (suspendedIn(configuration) !== undefined) return undefined;
+    const members = votersOf(configuration);
     if (!members.some(({ store }) => store === this.#host.state.identity.store)) return undefined;
     return { ...this.dataElectorate(), quorum: unanimityOf(members.map(({ store }) => store)) };
   }
@@ -160,7 +180,7 @@ export class ConfigurationInForce {
    */
   registerElectorate(): Electorate {
     const configuration = this.#inForce();
-    const deciding = configuration.kind === "stable" ? configuration.members : configuration.old;
+    const deciding = decidersOf(configuration);
     // A member whose address is changing is already at its new address.
     const members = deciding.map((member) => memberWith(configuration, member.store) ?? member);
     // A configuration is chosen in the previous epoch, so only a ballot of this epoch proves that it is still current

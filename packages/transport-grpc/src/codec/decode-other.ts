@@ -150,13 +150,14 @@ function isPhase(phase: string): phase is Phase {
   return Object.hasOwn(phases, phase);
 }
 
-function probeAnswerFrom({ node, store, stage, cluster, version, level }: wire.ProbedReceived): ProbeAnswer {
+function probeAnswerFrom({ node, store, stage, cluster, version, level, witness }: wire.ProbedReceived): ProbeAnswer {
   const common = {
     node: node as NodeId,
     store: store as StoreId,
     cluster,
     version: count(version, "version"),
     ...levelFrom(level),
+    ...(witness ? { role: "witness" as const } : {}),
   };
   switch (stage) {
     case "BLANK":
@@ -203,7 +204,12 @@ function linkFrom(link: wire.ConfigurationLinkReceived, processes: Processes): C
 }
 
 function configurationFrom(received: wire.ConfigurationReceived): Configuration {
-  const { members, stable, joint, since, joined } = received;
+  const { members, stable, joint, since, joined, witnesses, suspended } = received;
+  const withRoles = (list: readonly wire.MemberReceived[], suspendedStores: readonly string[]): readonly Member[] =>
+    list.map(memberFrom).map((member) => {
+      if (witnesses.includes(member.store)) return { ...member, role: "witness" };
+      return suspendedStores.includes(member.store) ? { ...member, role: "suspended" } : member;
+    });
   const common = {
     epoch: count(received.epoch, "epoch"),
     id: received.id as Configuration["id"],
@@ -214,11 +220,11 @@ function configurationFrom(received: wire.ConfigurationReceived): Configuration 
   };
   if (members === "stable") {
     const { members: named, cut } = there(stable, "stable");
-    const known = { ...common, kind: "stable", members: named.map(memberFrom) } as const;
+    const known = { ...common, kind: "stable", members: withRoles(named, suspended) } as const;
     return cut.length === 0 ? known : { ...known, cut: cut as StoreId[] };
   }
   const { old, new: joining } = there(joint, "member set");
-  return { ...common, kind: "joint", old: old.map(memberFrom), new: joining.map(memberFrom) };
+  return { ...common, kind: "joint", old: withRoles(old, suspended), new: withRoles(joining, []) };
 }
 
 function levelFrom(level: number | undefined): { readonly level?: number } {

@@ -187,8 +187,8 @@ function rangeOf(after: string | undefined, end: string | undefined): { after?: 
 
 const stages = { blank: "BLANK", member: "MEMBER", retired: "RETIRED" } as const;
 
-function probedOf({ node, store, stage, cluster, version, level }: ProbeAnswer): wire.Probed {
-  const known = { node, store, stage: stages[stage], version: count(version) };
+function probedOf({ node, store, stage, cluster, version, level, role }: ProbeAnswer): wire.Probed {
+  const known = { node, store, stage: stages[stage], version: count(version), ...(role && { witness: true }) };
   const probed = level === undefined ? known : { ...known, level: count(level) };
   return cluster === undefined ? probed : { ...probed, cluster };
 }
@@ -223,10 +223,19 @@ function configurationOf(configuration: Configuration): wire.Configuration {
     ...(level === undefined ? {} : { level: count(level) }),
     ...(since === undefined ? {} : { since: count(since) }),
     ...(joined === undefined ? {} : { joined: joined.map((each) => count(each)) }),
+    ...rolesOf(configuration.kind === "stable" ? configuration.members : [...configuration.old, ...configuration.new]),
   };
   return configuration.kind === "stable"
     ? { ...common, stable: stableOf(configuration) }
     : { ...common, joint: { old: configuration.old.map(memberOf), new: configuration.new.map(memberOf) } };
+}
+
+function rolesOf(members: readonly Member[]): Pick<wire.Configuration, "witnesses" | "suspended"> {
+  const storesWith = (wanted: Member["role"]) => [
+    ...new Set(members.filter(({ role }) => role === wanted).map(({ store }) => store)),
+  ];
+  const witnesses = storesWith("witness");
+  return witnesses.length === 0 ? {} : { witnesses, suspended: storesWith("suspended") };
 }
 
 function stableOf({ members, cut }: Extract<Configuration, { readonly kind: "stable" }>): wire.MemberSet {

@@ -12,6 +12,8 @@ export interface Configuration {
   'level'?: (number | string);
   'since'?: (number | string);
   'joined'?: (number | string)[];
+  'witnesses'?: (string)[];
+  'suspended'?: (string)[];
   '_parent'?: "parent";
   'members'?: "stable"|"joint";
   '_level'?: "level";
@@ -27,6 +29,8 @@ export interface Configuration__Output {
   'level'?: (number);
   'since'?: (number);
   'joined': (number)[];
+  'witnesses': (string)[];
+  'suspended': (string)[];
   '_parent'?: "parent";
   'members'?: "stable"|"joint";
   '_level'?: "level";

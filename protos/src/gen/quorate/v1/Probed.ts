@@ -29,6 +29,7 @@ export interface Probed {
   'cluster'?: (string);
   'version'?: (number | string);
   'level'?: (number | string);
+  'witness'?: (boolean);
   '_cluster'?: "cluster";
   '_level'?: "level";
 }
@@ -40,6 +41,7 @@ export interface Probed__Output {
   'cluster'?: (string);
   'version': (number);
   'level'?: (number);
+  'witness': (boolean);
   '_cluster'?: "cluster";
   '_level'?: "level";
 }
