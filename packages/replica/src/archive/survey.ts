@@ -17,16 +17,16 @@ export interface Survey<Store extends Remains> {
   readonly cluster: string;
   /** The newest configuration that any of the stores adopted. */
   readonly configuration: Configuration;
-  /** The stores that belong to members of that configuration. */
+  /** The stores that belong to members of that configuration. A witness's store holds no data. */
   readonly members: readonly Found<Store>[];
   /**
    * The stores that do not belong to a member. They are ignored, because they may hold keys that were deleted since
    * their removal (R25).
    */
   readonly strangers: readonly Store[];
-  /** The members whose stores were not provided. */
+  /** The members that hold data and whose stores were not provided. */
   readonly missing: readonly Member[];
-  /** Whether the stores form a quorum, and therefore contain every acknowledged write. */
+  /** Whether the stores form a quorum of the voters, and therefore contain every acknowledged write. */
   readonly isMajority: boolean;
 }
 
@@ -65,13 +65,16 @@ export function surveyOf<Store extends Remains>(stores: readonly Store[]): Surve
   if (twice !== undefined) return `two of these stores are copies of the store of member ${twice.member.node}`;
   if (members.length === 0)
     return `none of these stores belongs to a current member; the members are ${namesOf(configuration)}`;
+  if (members.every(({ member }) => member.role === "witness")) {
+    return `a rescue requires the store of a voter, got only that of the witness ${members[0]?.member.node}, which holds no data`;
+  }
   const there = new Set(members.map(({ member }) => member.store));
   return {
     cluster,
     configuration,
     members,
     strangers: stores.filter((store) => members.every((each) => each.store !== store)),
-    missing: membersOf(configuration).filter(({ store }) => !there.has(store)),
+    missing: membersOf(configuration).filter(({ store, role }) => role !== "witness" && !there.has(store)),
     isMajority:
       isQuorum(dataQuorum(configuration), [...there]) && members.every(({ lostBatches }) => lostBatches === 0),
   };

@@ -1,4 +1,4 @@
-import type { NodeId } from "@quorate/membership";
+import { type NodeId, suspendedIn } from "@quorate/membership";
 import type { Ballot, Register, StoreId } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import { Collector, type CollectorOptions } from "./collector.ts";
@@ -32,7 +32,7 @@ const knownMax = 65_536;
 
 /**
  * Garbage-collects deleted and absent keys (R14). It tracks them as they are written, and scans the store for older
- * ones. Promises without a value are dropped locally; tombstones are removed together with the other members.
+ * ones. Promises without a value are dropped locally; tombstones are removed together with the other voters.
  */
 export class Collection {
   readonly #options: CollectionOptions;
@@ -78,9 +78,17 @@ export class Collection {
   get status(): CollectionStatus {
     return {
       waiting: this.#tombstones.size,
-      blockedBy: this.#collector.blockedBy.map(({ node }): NodeId => node),
+      blockedBy: this.#blockedBy(),
       collected: this.#collected,
     };
+  }
+
+  /** Names the members that waiting tombstones depend on: a suspended voter (W6), or unresponsive voters. */
+  #blockedBy(): readonly NodeId[] {
+    const { configuration, role } = this.#options.inForce;
+    if (role !== "voter" || configuration === undefined || this.#tombstones.size === 0) return [];
+    const suspended = suspendedIn(configuration);
+    return suspended === undefined ? this.#collector.blockedBy.map(({ node }) => node) : [suspended.node];
   }
 
   /** Returns the collection state of a deleted key. */

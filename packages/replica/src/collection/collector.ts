@@ -101,7 +101,7 @@ export class Collector {
   #pump(): void {
     if (this.#stopped) return;
     this.#removeRipe();
-    // Collection is suspended in a joint configuration, and if this store is not a member (R14).
+    // Collection pauses in a joint configuration (R14), while a voter is suspended (W6), and if this store is not a voter.
     if (this.#options.inForce.unanimousElectorate() === undefined) return;
     const nowMs = this.#options.clock.now();
     while (this.#trying < this.#triesMax(nowMs)) {

@@ -21,7 +21,7 @@ export type Settling =
   | { readonly kind: "contested" }
   /** These members did not answer, or refused. */
   | { readonly kind: "blocked"; readonly by: readonly Member[] }
-  /** The current configuration is not stable, or does not include this store. */
+  /** The current configuration is joint, has a suspended voter, or does not name this store as a voter. */
   | { readonly kind: "suspended" };
 
 /**

@@ -5,11 +5,13 @@ import {
   cutLevel,
   levelOf,
   memberWith,
+  votersIn,
   withCut,
 } from "@quorate/membership";
 import { type StoreId, isQuorum } from "@quorate/synod";
 import { keptMax } from "../acceptor/kept-cuts.ts";
 import type { Cut } from "../api/cut.ts";
+import { OperationError } from "../api/error.ts";
 import type { AnswerBody } from "../api/frame.ts";
 import type { Failpoint } from "../api/ports.ts";
 import { CutQueue, NoCut, type TakenCut, refused } from "./cut-queue.ts";
@@ -99,6 +101,10 @@ export class Cutter {
     if (configuration !== undefined && memberWith(configuration, self) === undefined) {
       throw refused("NOT_A_MEMBER", "this node is not a member of the cluster; use another member");
     }
+    if (inForce.role === "suspended") {
+      const detail = "this node was suspended before the backup started; retry on a voter";
+      throw new OperationError("NOT_READY", "not-applied", detail, { role: "suspended" });
+    }
     if (configuration?.kind !== "stable") throw new NoCut("RECONFIG_IN_PROGRESS", "a membership change is in progress");
     const level = levelOf(configuration);
     if (level < cutLevel) {
@@ -108,7 +114,7 @@ export class Cutter {
     return configuration;
   }
 
-  /** Returns the first members to answer that form a majority with this one. */
+  /** Returns the first voters to answer that form a majority of the voters with this one. */
   async #present({ members }: Stable): Promise<readonly StoreId[]> {
     const { inForce, self } = this.#options;
     const { quorum } = inForce.dataElectorate();
@@ -117,9 +123,9 @@ export class Cutter {
       if (body.kind === "met" && !present.includes(store) && !isQuorum(quorum, present)) present.push(store);
       return isQuorum(quorum, present);
     };
-    const others = members.filter(({ store }) => store !== self);
+    const others = votersIn(members).filter(({ store }) => store !== self);
     if (isQuorum(quorum, present) || (await this.#ask(others, isEnough))) return present;
-    throw new NoCut("NO_QUORUM", "no majority of the members answered");
+    throw new NoCut("NO_QUORUM", "no majority of the voters answered");
   }
 
   /**

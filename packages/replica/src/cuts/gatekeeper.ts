@@ -1,4 +1,4 @@
-import { type Configuration, type ConfigurationId, type Link, membersOf, withCut } from "@quorate/membership";
+import { type Configuration, type ConfigurationId, type Link, membersOf, votersOf, withCut } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { Clock, Random } from "../api/ports.ts";
 import type { Exchange } from "../rounds/exchange.ts";
@@ -36,7 +36,7 @@ const questionsMax = (2 * timeoutFactorMax) / askShare;
 
 /**
  * Opens the gate for data rounds in a cut's epoch once all its stores have adopted it. If one does not answer, advances
- * the cluster to an epoch that is not a cut (R25). Every node does this, because the node that requested the cut may
+ * the cluster to an epoch that is not a cut (R25). Every voter does this, because the node that requested the cut may
  * have failed.
  */
 export class Gatekeeper {
@@ -72,8 +72,8 @@ export class Gatekeeper {
     this.#end();
     const { adopted } = inForce;
     if (adopted === undefined || this.#isOpen) return;
-    const rank = membersOf(adopted.configuration).findIndex(({ store }) => store === self);
-    // A store that is not a member runs no rounds.
+    const rank = votersOf(adopted.configuration).findIndex(({ store }) => store === self);
+    // Only voters run data rounds, so no other store needs an open gate.
     if (rank < 0) return;
     this.#ask();
     // Stagger the timeouts by rank, so that usually only one member abandons the cut.
@@ -90,7 +90,7 @@ export class Gatekeeper {
     const { inForce, exchange, clock, roundMs } = this.#options;
     const { gate, configuration } = inForce;
     if (gate === undefined || gate.isOpen || configuration === undefined) return;
-    const forget = exchange.ask(membersOf(configuration), inForce.context(), { kind: "meet" }, (store, body) => {
+    const forget = exchange.ask(votersOf(configuration), inForce.context(), { kind: "meet" }, (store, body) => {
       if (body.kind !== "met") return;
       if (body.mayBegin) gate.open();
       else gate.heard(store);

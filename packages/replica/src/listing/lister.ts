@@ -160,10 +160,11 @@ export class Lister {
     return held;
   }
 
-  /** One pass, repeated until a quorum answers in time and in one epoch. */
+  /** Runs one pass, and retries until a quorum answers in time and in one epoch. Fails if this node is suspended. */
   async pass(range: KeyRange, part: Part, deadline: number): Promise<Passed> {
     const { self, inForce, clock, roundMs } = this.#options;
     for (let restMs = restMinMs; clock.now() < deadline; restMs = Math.min(2 * restMs, roundMs)) {
+      if (inForce.role === "suspended") throw suspended();
       const electorate = inForce.dataElectorate();
       const { context, quorum, since, gate } = electorate;
       if (gate?.isOpen === false && !(await gate.opened(Math.min(deadline, clock.now() + roundMs)))) continue;
@@ -176,6 +177,12 @@ export class Lister {
       "timed out waiting for a quorum to list the keys; it is safe to try again",
     );
   }
+}
+
+/** A suspended voter receives no writes, so its store can supply neither values nor deletions (R21). */
+function suspended(): OperationError {
+  const detail = "this node was suspended while it listed the keys; retry on a voter";
+  return new OperationError("NOT_READY", "not-applied", detail, { role: "suspended" });
 }
 
 /** Computes the revision once, for all listings. */

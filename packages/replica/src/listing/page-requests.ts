@@ -11,7 +11,7 @@ export interface Part {
   readonly after: string;
   readonly end?: string | undefined;
   readonly entriesMax: number;
-  /** Selects the stores to ask. Default: all members. */
+  /** Selects the stores to ask. Default: all voters. */
   readonly among?: ((store: StoreId) => boolean) | undefined;
 }
 

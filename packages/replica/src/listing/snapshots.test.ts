@@ -14,7 +14,7 @@ interface Row {
 
 /** A replica in which each list shows the next state, and then the last one for ever. A transaction reads `locked`. */
 function replicaOf(states: readonly (readonly Row[])[], locked?: readonly Row[]) {
-  const times = { deletions: 0, epoch: 1 };
+  const times = { deletions: 0, epoch: 1, role: "voter" as string | undefined };
   const between: (() => void)[] = [];
   const queries: ListQuery[] = [];
   const heldIn = ({ key, revision, isDeleted = false }: Row): Held => {
@@ -47,7 +47,12 @@ function replicaOf(states: readonly (readonly Row[])[], locked?: readonly Row[])
       },
       isAnyIn: (range: KeyRange, since: number) => times.deletions > since && isInRange("m", range),
     },
-    inForce: { dataElectorate: () => ({ context: { epoch: times.epoch } }) },
+    inForce: {
+      dataElectorate: () => ({ context: { epoch: times.epoch } }),
+      get role() {
+        return times.role;
+      },
+    },
     readLocked,
     process: "p1",
     clock: { now: () => 0, after: () => () => undefined, defer: () => undefined },
@@ -96,6 +101,12 @@ describe("a snapshot (R21)", () => {
     between.push(() => void (times.epoch = 2));
     await snapshots.list(query, 9);
     expect(queries).toHaveLength(4);
+  });
+
+  it("fails on a node that was removed between two attempts, because its store no longer sees deletions", async () => {
+    const { snapshots, between, times } = replicaOf([ab]);
+    between.push(() => void Object.assign(times, { epoch: 3, role: undefined }));
+    await expect(snapshots.list(query, 9)).rejects.toMatchObject({ reason: "RANGE_CHANGED" });
   });
 
   it("ends as RANGE_CHANGED after some tries", async () => {

@@ -15,7 +15,7 @@ import { FillingPage, type Held } from "./page.ts";
 export interface SnapshotsOptions {
   readonly lister: Pick<Lister, "list">;
   readonly deletions: Pick<Deletions, "count" | "isAnyIn">;
-  readonly inForce: Pick<ConfigurationInForce, "dataElectorate">;
+  readonly inForce: Pick<ConfigurationInForce, "dataElectorate" | "role">;
   /** Reads sorted keys in a read-only transaction. Resolves with undefined if the format level has no transactions. */
   readonly readLocked: (keys: readonly string[], deadline: number) => Promise<Contents | undefined>;
   readonly process: string;
@@ -164,6 +164,8 @@ export class Snapshots {
   /** Whether the epoch is unchanged, and no key in the ranges can have been garbage-collected unseen. */
   #isUntouched({ epoch, deletions: since }: Mark, ranges: readonly KeyRange[]): boolean {
     const { deletions, inForce } = this.#options;
+    // Only a voter's store accepts every tombstone before it is collected.
+    if (inForce.role !== "voter") return false;
     if (inForce.dataElectorate().context.epoch !== epoch) return false;
     return deletions.count === since || !ranges.some((range) => deletions.isAnyIn(range, since));
   }

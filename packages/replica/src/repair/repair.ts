@@ -1,4 +1,4 @@
-import type { Member } from "@quorate/membership";
+import { type Member, suspendedIn } from "@quorate/membership";
 import { type ProposerId, type StoreId, isQuorum, quorumOf } from "@quorate/synod";
 import type { AcceptorHost } from "../acceptor/acceptor-host.ts";
 import type { Exchange } from "../rounds/exchange.ts";
@@ -58,7 +58,7 @@ const startRests = 70;
 const rangesMax = 4;
 
 /**
- * Anti-entropy: continuously compares this store with the other members' and copies what it missed (R29). It runs fast
+ * Anti-entropy: continuously compares this store with the other voters' and copies what it missed (R29). It runs fast
  * after a start, after a membership change, and when an unresponsive member returns. Otherwise it runs slowly and
  * eventually reads every record, so that corruption is found before the record is needed (R19).
  */
@@ -122,10 +122,10 @@ export class Repair {
     };
   }
 
-  /** The lag of each current member, as last known to this node. */
+  /** The lag of each voter, as last known to this node. Empty on a node that is not a voter. */
   get members(): readonly MemberStanding[] {
-    const { self, inForce } = this.#options;
-    return (inForce.unanimousElectorate()?.members ?? []).map((member) =>
+    const { self } = this.#options;
+    return (this.#electorate()?.members ?? []).map((member) =>
       member.store === self
         ? { node: member.node, store: self, ...this.standing, answers: true }
         : this.#standings.of(member),
@@ -155,21 +155,32 @@ export class Repair {
     this.#requests.stop();
   }
 
+  /** Returns the voters to compare with. Undefined unless the configuration is stable and this store is a voter. */
+  #electorate(): Electorate | undefined {
+    const { inForce } = this.#options;
+    return inForce.role === "voter" && inForce.configuration?.kind === "stable" ? inForce.dataElectorate() : undefined;
+  }
+
   /**
    * Restarts the comparison if the members changed in any epoch since the previous adoption, which may be several epochs
    * back. With the same members (R25), completed comparisons stay valid.
    */
   #adopted(epoch: number): void {
-    const { since = epoch } = this.#options.inForce.unanimousElectorate() ?? {};
+    const { since = epoch } = this.#electorate() ?? {};
+    const { role, configuration } = this.#options.inForce;
+    // A suspended voter misses writes from now on.
+    if (role === "suspended") this.#isBehind = true;
     const isUnderWay = this.#isBehind || this.#urgent !== undefined || this.#wanted.size > 0;
     const haveMembersChanged = since > this.#adoptedEpoch;
+    // A failover keeps `since` (W5), but leaves no voter to compare with.
+    const isFailedOver = configuration !== undefined && suspendedIn(configuration) !== undefined;
     this.#adoptedEpoch = epoch;
-    if (haveMembersChanged || isUnderWay) this.#begin();
+    if (haveMembersChanged || isUnderWay || isFailedOver) this.#begin();
   }
 
   /** Starts a full comparison with all members, after the store opens or the membership changes. */
   #begin(): void {
-    const electorate = this.#options.inForce.unanimousElectorate();
+    const electorate = this.#electorate();
     [this.#urgent, this.#background] = [undefined, undefined];
     // The new members may have a higher latency.
     this.#quickestMs = Number.POSITIVE_INFINITY;
@@ -216,9 +227,9 @@ export class Repair {
 
   /** Starts to compare the next range. Resolves with the delay before the following one. */
   async #step(lateMs: number): Promise<number> {
-    const { host, inForce, store, tempo, pageBytesMax } = this.#options;
-    const electorate = inForce.unanimousElectorate();
-    // In a joint configuration, the change itself copies missing data (R7). A non-member has nothing to compare.
+    const { host, store, tempo, pageBytesMax } = this.#options;
+    const electorate = this.#electorate();
+    // In a joint configuration, the change itself copies missing data (R7). Only voters are compared.
     if (electorate === undefined) return tempo.everyMs;
     // A copy could expose a value to clients that is in none of the cut's snapshots (R25).
     if (electorate.gate?.isOpen === false) return soonMs;
