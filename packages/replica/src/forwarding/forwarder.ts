@@ -91,6 +91,8 @@ export class Forwarder {
   readonly #sharing: Sharing;
   /** All waits share one timer, because nearly all end long before their timeout. */
   readonly #waiting = new Set<Wait>();
+  /** For each owner, the size of the commands that it has not answered yet. */
+  readonly #pendingBytes = new Map<StoreId, number>();
   #looksAtMs: number = Number.POSITIVE_INFINITY;
   #cancelLook: () => void = () => {};
   /** Whether the last timeout check was postponed to read the messages that arrived during a stall. */
@@ -147,18 +149,19 @@ export class Forwarder {
   forward(
     owner: Owner,
     key: string,
-    { operations, commands, birth }: Parcel,
+    { operations, commands, bytes, birth }: Parcel,
   ): { readonly end: Promise<ForwardEnd>; readonly forget: () => void } {
     const { exchange, inForce, clock } = this.#options;
     const sent = operations.map(({ doubt }, index) => ({ number: doubt?.number ?? 0, command: commands[index] }));
     let forget = (): void => {};
     const end = new Promise<ForwardEnd>((resolve) => {
       const finish = (result: ForwardEnd): void => {
-        this.#waiting.delete(wait);
+        if (this.#waiting.delete(wait)) this.#addPending(wait.owner, -bytes);
         wait.end = over;
         resolve(result);
       };
-      const [sentAtMs, timeouts] = [clock.now(), this.#timeoutFor(owner)];
+      const pendingBytes = this.#addPending(owner.member.store, bytes);
+      const [sentAtMs, timeouts] = [clock.now(), this.#timeoutFor(owner, pendingBytes)];
       const forwarded: OpenForward = { owner, operations, sentAtMs, attempts: [], end: finish };
       const wait: Wait = { owner: owner.member.store, sentAtMs, timeouts, end: finish };
       this.#waiting.add(wait);
@@ -229,10 +232,18 @@ export class Forwarder {
     }
   }
 
-  #timeoutFor({ member }: Owner): ForwardTimeouts {
+  /** Returns the owner's new total. */
+  #addPending(owner: StoreId, bytes: number): number {
+    const total = (this.#pendingBytes.get(owner) ?? 0) + bytes;
+    if (total === 0) this.#pendingBytes.delete(owner);
+    else this.#pendingBytes.set(owner, total);
+    return total;
+  }
+
+  #timeoutFor({ member }: Owner, pendingBytes: number): ForwardTimeouts {
     const { peers } = this.#options;
     const { leastMs, typicalMs } = peers.forwardingTo(member.store);
-    return forwardTimeoutsOf(typicalMs, leastMs ?? 2 * (peers.distanceOf(member.store) ?? 0));
+    return forwardTimeoutsOf(typicalMs, leastMs ?? 2 * (peers.distanceOf(member.store) ?? 0), pendingBytes);
   }
 
   #lookAt(atMs: number): void {
@@ -337,6 +348,8 @@ export interface Parcel {
   readonly operations: readonly Operation[];
   /** One for each operation; undefined for a read. */
   readonly commands: readonly (Uint8Array | undefined)[];
+  /** The total size of the commands. */
+  readonly bytes: number;
   /** Below every round that ever carried or will carry one of them (R17). */
   readonly birth: Ballot;
 }
@@ -353,7 +366,7 @@ function parcelOf(operations: readonly Operation[], promised: Ballot, bytesMax: 
   const taken: Operation[] = [];
   const commands: (Uint8Array | undefined)[] = [];
   // Every node declines operations whose birth is of another epoch (R2).
-  if (birth.epoch !== promised.epoch) return { operations: taken, commands, birth };
+  if (birth.epoch !== promised.epoch) return { operations: taken, commands, bytes: 0, birth };
   let bytes = 0;
   for (const operation of operations) {
     const { travel } = operation;
@@ -361,12 +374,13 @@ function parcelOf(operations: readonly Operation[], promised: Ballot, bytesMax: 
     // Operations in doubt travel without new ones: a batch is applied as a whole or not at all.
     if (isDoubted(operation) !== isInDoubt || !mayHaveBirth(operation, birth)) break;
     const command = travel.encode();
-    bytes += command?.length ?? 0;
-    if (bytes > bytesMax) break;
+    const length = command?.length ?? 0;
+    if (bytes + length > bytesMax) break;
+    bytes += length;
     taken.push(operation);
     commands.push(command);
   }
-  return { operations: taken, commands, birth };
+  return { operations: taken, commands, bytes, birth };
 }
 
 /**

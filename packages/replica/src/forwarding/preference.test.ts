@@ -47,8 +47,8 @@ describe("the distance of a quorum", () => {
   });
 });
 
-describe("patience with an owner", () => {
-  it("is four times what forwarding takes of late, from 30 to 80 ms where it is near", () => {
+describe("the forwarding timeout", () => {
+  it("is four times the recent latency, and from 30 to 80 ms for a nearby owner", () => {
     expect(forwardTimeoutsOf(undefined, 0).silentMs).toBe(30);
     expect(forwardTimeoutsOf(2, 1).silentMs).toBe(30);
     expect(forwardTimeoutsOf(12, 1).silentMs).toBe(48);
@@ -61,7 +61,12 @@ describe("patience with an owner", () => {
     expect(forwardTimeoutsOf(60, 1).silentMs).toBe(120);
   });
 
-  it("is longer with one that is heard", () => {
+  it("grows by 100 ms per unanswered megabyte, up to 200 ms", () => {
+    const timeouts = [9_000, 1_000_000, 50_000_000].map((bytes) => forwardTimeoutsOf(2, 1, bytes).silentMs);
+    expect(timeouts).toEqual([30, 130, 230]);
+  });
+
+  it("is longer for an owner that sends other messages", () => {
     expect(forwardTimeoutsOf(2, 1).longestMs).toBe(120);
   });
 });

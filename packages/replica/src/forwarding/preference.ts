@@ -26,6 +26,12 @@ const timeoutMsMax = 80;
 /** How many times longer to wait for an owner that sends other messages, but no answer to this one. */
 const aliveFactor = 4;
 
+/** The assumed rate at which an owner receives, replicates and syncs a large batch: 10 MB/s. */
+const bytesPerMs = 10_000;
+
+/** The limit on that allowance, which also delays the takeover from a dead owner. */
+const transferMsMax = 200;
+
 /** Whether an owner is so near that everything goes there. */
 export function isNear(owner: number): boolean {
   return owner <= nearMs;
@@ -57,10 +63,15 @@ export interface ForwardTimeouts {
   readonly longestMs: number;
 }
 
-/** Computes the timeouts for an owner from the recent (`typicalMs`) and minimum (`leastMs`) forwarding latency. */
-export function forwardTimeoutsOf(typicalMs: number | undefined, leastMs: number): ForwardTimeouts {
+/**
+ * Computes the timeouts for an owner from the recent (`typicalMs`) and minimum (`leastMs`) forwarding latency.
+ * `pendingBytes` is the size of all unanswered batches at that owner. A takeover would transfer a large value several
+ * more times, so an owner that is busy with one gets longer.
+ */
+export function forwardTimeoutsOf(typicalMs: number | undefined, leastMs: number, pendingBytes = 0): ForwardTimeouts {
   const typical = Math.max(leastMs, typicalMs ?? leastMs);
   const most = Math.max(timeoutMsMax, 1.5 * leastMs + timeoutMsMin, 2 * typical);
-  const silentMs = Math.min(most, Math.max(timeoutMsMin, 1.5 * leastMs, 4 * typical));
+  const transferMs = Math.min(transferMsMax, Math.floor(pendingBytes / bytesPerMs));
+  const silentMs = Math.min(most, Math.max(timeoutMsMin, 1.5 * leastMs, 4 * typical)) + transferMs;
   return { silentMs, longestMs: aliveFactor * silentMs };
 }
