@@ -106,6 +106,8 @@ const libraries: readonly Folder[] = [
     layers: [
       "base",
       "auth",
+      "directory",
+      "relay",
       "kv",
       "leases",
       "transitions",

@@ -17,6 +17,9 @@ import type { Tracing } from "../base/tracing.ts";
 import { HealthMonitor } from "../cluster/health.ts";
 import type { HostDiagnostics } from "../cluster/host.ts";
 import type { StatusContext } from "../cluster/status.ts";
+import { directoryRegister } from "../directory/content.ts";
+import { Directory } from "../directory/directory.ts";
+import { LocalRole } from "../directory/local-role.ts";
 import { coordinate } from "../idempotency/coordinator.ts";
 import { kvCommands } from "../kv/commands.ts";
 import { lockCommands } from "../leases/commands.ts";
@@ -50,6 +53,8 @@ export interface ServicesOptions {
   readonly machines?: Machines;
   /** Pass it if the machine runner reports to the same log. */
   readonly failureLog?: FailureLog;
+  /** The failure domain of this node. */
+  readonly zone?: string | undefined;
   /** The release that the status reports. Default: "0.0.0". */
   readonly version?: string;
   /** Whether the node listens beyond loopback without TLS. */
@@ -76,6 +81,8 @@ export interface ServicesOptions {
 /** The services of one node. A request also needs a principal: see {@link RequestContext}. */
 export interface Services extends Omit<TxnContext & WatchContext & StatusContext, "caller">, LockFollowers {
   readonly reconfigTimeoutMs: number;
+  readonly role: LocalRole;
+  readonly directory: Directory;
   readonly inFlight: InFlight;
   /** Bounds the memory of large values between their arrival and the response. */
   readonly arriving: ByteBudget;
@@ -105,6 +112,8 @@ export function createServices(options: ServicesOptions): Services {
   let attached: Replica | undefined;
   const replica = (): Replica => attached ?? fail("NOT_READY", `${name} is starting`);
   const base = { name, clock, random, log, replica, requestTimeoutMs, deadlines: new DeadlineTimer(clock) };
+  const role = new LocalRole(() => replica().status(), options.zone);
+  const directory = new Directory({ ...base, access: () => access, isVoter: () => role.current === "voter" });
   const access = accessFor(base, () => options.hasPeerCa !== true && attached !== undefined);
   const [watchers, leaseExpiry, alarms] = [new Watchers(), new LeaseExpiry(clock), new AlarmScheduler(clock)];
   const hasLease = (id: string): boolean => leaseExpiry.tracks(leasePrefix + id);
@@ -113,6 +122,7 @@ export function createServices(options: ServicesOptions): Services {
     lockMaintenance: new LockMaintenance(clock, hasLease),
   };
   const health = new HealthMonitor({ ...base, access }, (isServing) => {
+    if (attached !== undefined) role.refresh();
     options.onHealth?.(isServing);
     watchers.reach(isServing, clock.now());
     if (!isServing) locks.lockWaiters.failOver();
@@ -120,6 +130,8 @@ export function createServices(options: ServicesOptions): Services {
   const services: Services = {
     ...base,
     access,
+    role,
+    directory,
     machines,
     watchers,
     leaseExpiry,
@@ -141,16 +153,18 @@ export function createServices(options: ServicesOptions): Services {
     host: options.host ?? noDiagnostics,
     replicaOptions: {
       commands: commandsOf(machines),
-      attention: attentionOf({ access, leaseExpiry, alarms }, locks),
+      attention: attentionOf({ access, directory, leaseExpiry, alarms }, locks),
       onRelay: (request, origin, deadline) => coordinate(services, request, origin, deadline),
     },
     start(opened) {
       attached = opened;
+      role.refresh();
       startSchedulers(withCaller(services, system));
       health.start();
     },
     stop() {
       health.stop();
+      directory.stop();
       leaseExpiry.stop();
       locks.lockWaiters.stop();
       locks.lockMaintenance.stop();
@@ -196,16 +210,17 @@ export function commandsOf(machines: Machines): Commands {
 
 /** Routes the writes of the local store to the services that follow them. */
 function attentionOf(
-  { access, leaseExpiry, alarms }: Pick<Services, "access" | "leaseExpiry" | "alarms">,
+  { access, directory, leaseExpiry, alarms }: Pick<Services, "access" | "directory" | "leaseExpiry" | "alarms">,
   locks: LockFollowers,
 ): Attention {
   return {
     prefix: timePrefix,
     key: accessRegister,
     taggedPrefix: machinePrefix,
-    selects: (key, isTagged) => isTagged || leaseExpiry.tracks(key),
+    selects: (key, isTagged) => isTagged || key === directoryRegister || leaseExpiry.tracks(key),
     stored: (key, current, isOwn) => {
       if (key === accessRegister) access.stored(current);
+      else if (key === directoryRegister) directory.stored(current?.version ?? 0);
       else if (key.startsWith(machinePrefix)) alarms.stored(key, current, isOwn);
       else leaseExpiry.stored(key, current);
       notifyLockFollowers(locks, key, current);

@@ -1,0 +1,151 @@
+import { type Configuration, type Member, memberWith, membersOf } from "@quorate/membership";
+import { ServiceError } from "../base/error.ts";
+
+// The stored form of the directory, and its changes (G1). All entries share one register, so each change is one
+// compare-and-set, and concurrent registrations cannot take the same name. Pure.
+
+/** Clients can reach only `kv/`, `machine/` and `time/`. */
+export const directoryRegister = "directory/nodes";
+
+/** The maximum number of standbys. */
+export const standbysMax = 128;
+/** The maximum number of absent nodes. Beyond it, the oldest is forgotten. */
+export const absentMax = 128;
+/** How long an absent node may return with its own token. */
+export const absentMsMax: number = 30 * 24 * 60 * 60 * 1000;
+/** How long the replacement of a member may take to start after the member was invited to return. */
+const invitationMs = 60_000;
+
+/** One node in the directory. */
+export interface DirectoryEntry {
+  /**
+   * - `standby`: a node that is not a member, and relays calls.
+   * - `member`: a member that has a zone or relays calls. The configuration has its role.
+   * - `absent`: a standby that has stopped, or a voter that was replaced. It is not listed, and may register again.
+   */
+  readonly kind: "standby" | "member" | "absent";
+  readonly name: string;
+  readonly url: string;
+  readonly store: string;
+  readonly zone?: string | undefined;
+  /** The names of the state machines that a standby hosts. */
+  readonly machines?: readonly string[] | undefined;
+  /** The hash of the token with which the node authenticates. */
+  readonly tokenHash?: string | undefined;
+  /** The Unix time at which an absent node became absent. */
+  readonly sinceMs?: number;
+}
+
+export type Entries = readonly DirectoryEntry[];
+
+/** What a node declares about itself. */
+export type Registration = Omit<DirectoryEntry, "kind" | "sinceMs">;
+
+export function encodeDirectory(cluster: string, entries: Entries): Uint8Array {
+  return Buffer.from(JSON.stringify({ cluster, entries }));
+}
+
+/** The entries of another cluster, as after a restore, do not count. */
+export function decodeDirectory(payload: Uint8Array | undefined, cluster: string | undefined): Entries {
+  if (payload === undefined) return [];
+  const stored = JSON.parse(Buffer.from(payload).toString()) as { cluster: string; entries: Entries };
+  return stored.cluster === cluster ? stored.entries : [];
+}
+
+/** Whether a store is a member, and not merely being added. */
+export function isCommitted(configuration: Configuration, store: string): boolean {
+  const members = configuration.kind === "stable" ? configuration.members : configuration.old;
+  return members.some((member) => member.store === store);
+}
+
+/**
+ * Adds or updates the entry of a node. A standby supersedes an entry with its name or URL if that entry is evidently
+ * its own, or if `isAlive` rejects it. Throws if the name or URL is taken.
+ */
+export function withRegistration(
+  entries: Entries,
+  node: Registration,
+  configuration: Configuration,
+  isAlive: (entry: DirectoryEntry) => boolean,
+): Entries {
+  const others = entries.filter(({ store }) => store !== node.store);
+  if (isCommitted(configuration, node.store)) {
+    const invitations = entries.filter(({ store, kind }) => store === node.store && kind === "absent");
+    const isNeeded = node.zone !== undefined || node.tokenHash !== undefined;
+    return [
+      ...others,
+      ...invitations,
+      ...(isNeeded ? [{ ...node, kind: "member", machines: undefined } as const] : []),
+    ];
+  }
+  const collides = (name: string, url: string): boolean => (name === node.name) !== (url === node.url);
+  // The same name at the same URL is a node that has lost its store.
+  const member = membersOf(configuration).find((each) => collides(each.node, each.address));
+  if (member !== undefined) throw taken("MEMBER_EXISTS", node, `member ${member.node}`, member.address);
+  const isOwn = ({ tokenHash }: DirectoryEntry): boolean => tokenHash !== undefined && tokenHash === node.tokenHash;
+  const standbys = others.filter((entry) => entry.kind === "standby" && !isOwn(entry));
+  const rival = standbys.find((entry) => collides(entry.name, entry.url) && isAlive(entry));
+  if (rival !== undefined) throw taken("NAME_EXISTS", node, `standby ${rival.name}`, rival.url);
+  const isSuperseded = (entry: DirectoryEntry): boolean =>
+    !isCommitted(configuration, entry.store) && (isOwn(entry) || entry.name === node.name || entry.url === node.url);
+  const kept = others.filter((entry) => !isSuperseded(entry));
+  if (kept.filter(({ kind }) => kind === "standby").length >= standbysMax) {
+    const message = `a cluster can have at most ${standbysMax} standbys; stop one, or connect this process as a client`;
+    throw new ServiceError("OVERLOADED", message, { limit: String(standbysMax) });
+  }
+  return [...kept, { ...node, kind: "standby" }];
+}
+
+function taken(reason: "MEMBER_EXISTS" | "NAME_EXISTS", node: Registration, owner: string, url: string): ServiceError {
+  const conflict = `${node.name} at ${node.url} conflicts with ${owner} at ${url}`;
+  return new ServiceError(reason, `a standby needs its own name and URL, but ${conflict}; change the name or the URL`);
+}
+
+/**
+ * Takes standbys off the list. While authentication is disabled, a node needs no token to return, and its token is
+ * dropped: a hidden credential must not outlive `auth enable`.
+ */
+export function withoutStandbys(
+  entries: Entries,
+  isGone: (entry: DirectoryEntry) => boolean,
+  { keepsToken, nowMs }: { readonly keepsToken: boolean; readonly nowMs: number },
+): Entries {
+  return bounded(
+    entries.flatMap((entry): Entries => {
+      if (entry.kind !== "standby" || !isGone(entry)) return [entry];
+      const { name, url, store, tokenHash } = entry;
+      return keepsToken ? [{ kind: "absent", name, url, store, tokenHash, sinceMs: nowMs }] : [];
+    }),
+  );
+}
+
+/** Records that a member may return as a standby once it is replaced (G8). */
+export function withInvitation(
+  entries: Entries,
+  member: Member,
+  tokenHash: string | undefined,
+  nowMs: number,
+): Entries {
+  const { node: name, address: url, store } = member;
+  const others = entries.filter((entry) => entry.store !== store || entry.kind !== "absent");
+  return bounded([...others, { kind: "absent", name, url, store, tokenHash, sinceMs: nowMs }]);
+}
+
+/** Updates the entries after membership changes, and drops those that have expired. */
+export function reconciled(entries: Entries, configuration: Configuration, nowMs: number): Entries {
+  if (configuration.kind === "joint") return entries;
+  return entries.flatMap((entry): Entries => {
+    const isMember = memberWith(configuration, entry.store as Member["store"]) !== undefined;
+    if (entry.kind === "member") return isMember ? [entry] : [];
+    if (entry.kind === "standby") return [isMember ? { ...entry, kind: "member", machines: undefined } : entry];
+    return nowMs - (entry.sinceMs ?? 0) < (isMember ? invitationMs : absentMsMax) ? [entry] : [];
+  });
+}
+
+function bounded(entries: Entries): Entries {
+  const absent = entries
+    .filter(({ kind }) => kind === "absent")
+    .toSorted((a, b) => (b.sinceMs ?? 0) - (a.sinceMs ?? 0));
+  const forgotten = new Set(absent.slice(absentMax));
+  return entries.filter((entry) => !forgotten.has(entry));
+}

@@ -1,0 +1,252 @@
+import { type Configuration, type Member, levelOf, memberWith, rolesLevel } from "@quorate/membership";
+import type { Access } from "../auth/access.ts";
+import type { BaseContext } from "../base/context.ts";
+import { ServiceError } from "../base/error.ts";
+import {
+  type DirectoryEntry,
+  type Entries,
+  type Registration,
+  decodeDirectory,
+  directoryRegister,
+  encodeDirectory,
+  isCommitted,
+  reconciled,
+  withInvitation,
+  withRegistration,
+  withoutStandbys,
+} from "./content.ts";
+
+/** While the directory has entries, a voter reads it and removes stale ones at this interval. */
+export const sweepMs = 5_000;
+/** A standby that sends no heartbeat during this many sweeps is taken off the list. */
+export const missedSweepsMax = 12;
+/** After this many, another standby may take its name or URL. */
+const missedSweepsAlive = 2;
+
+/** The dependencies of the directory. */
+export interface DirectoryOptions extends BaseContext {
+  readonly access: () => Access;
+  /** Whether this node is a voter. Only a voter reads and writes the register. */
+  readonly isVoter: () => boolean;
+}
+
+/**
+ * The standbys of the cluster and the zones of its members (G1). A voter reads them from a quorum; any other node
+ * receives them with its heartbeats. The getters return the last known state, without I/O.
+ */
+export class Directory {
+  readonly #node: DirectoryOptions;
+  #entries: Entries = [];
+  /** The version of the register that {@link entries} comes from. The register is never deleted. */
+  #version = 0;
+  /** The sweeps since each standby's last heartbeat, by store. A paused voter counts none, unlike a clock. */
+  readonly #missed = new Map<string, number>();
+  #reading: Promise<void> | undefined;
+  #nextRead: Promise<void> | undefined;
+  #cancelSweep: (() => void) | undefined;
+  /** Whether the local store has a version that no quorum read has covered yet. */
+  #isOutdated = false;
+  #isStopped = false;
+
+  constructor(node: DirectoryOptions) {
+    this.#node = node;
+  }
+
+  get entries(): Entries {
+    return this.#entries;
+  }
+
+  get version(): number {
+    return this.#version;
+  }
+
+  /** The registered standbys in the order of their names, including one whose promotion is not committed yet. */
+  standbys(): Entries {
+    const { configuration } = this.#node.replica().status();
+    return this.#entries
+      .filter(({ kind, store }) => kind === "standby" && !(configuration && isCommitted(configuration, store)))
+      .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  }
+
+  /** The zone of the member or standby with this store. */
+  zoneOf(store: string): string | undefined {
+    return this.#entries.find((entry) => entry.store === store && entry.kind !== "absent")?.zone;
+  }
+
+  /** The store of the standby or member that authenticates with this token. */
+  storeOfToken(hash: string): string | undefined {
+    const entry = this.#entries.find(({ kind, tokenHash }) => tokenHash === hash && kind !== "absent");
+    if (entry?.kind !== "member") return entry?.store;
+    const { configuration } = this.#node.replica().status();
+    return configuration && memberWith(configuration, entry.store as Member["store"])?.store;
+  }
+
+  /** Reads the directory from a quorum. Concurrent callers share a read, which starts after their calls. */
+  refresh(): Promise<void> {
+    if (this.#reading === undefined) {
+      this.#reading = this.#read().finally(() => {
+        this.#reading = undefined;
+      });
+      return this.#reading;
+    }
+    const readAgain = (): Promise<void> => {
+      this.#nextRead = undefined;
+      return this.refresh();
+    };
+    this.#nextRead ??= this.#reading.then(readAgain, readAgain);
+    return this.#nextRead;
+  }
+
+  /** Records a chosen value of the register, unless a later one is known. */
+  learn(entries: Entries, version: number): void {
+    if (version <= this.#version) return;
+    this.#entries = entries;
+    this.#version = version;
+    for (const store of this.#missed.keys()) {
+      if (!entries.some((entry) => entry.store === store && entry.kind === "standby")) this.#missed.delete(store);
+    }
+    this.#scheduleSweep();
+  }
+
+  /** Must be called when the local store writes the register. The value may not be chosen, so it only triggers a read. */
+  stored(version: number): void {
+    if (version <= this.#version) return;
+    this.#isOutdated = true;
+    this.#node.clock.defer(() => void this.refresh().catch(() => undefined));
+    this.#scheduleSweep();
+  }
+
+  /** Records the heartbeat of a standby. */
+  heard(store: string): void {
+    this.#missed.delete(store);
+  }
+
+  /** Adds or updates the entry of a standby or member. Writes nothing if the entry is current. */
+  async register(node: Registration, deadline: number): Promise<void> {
+    const isAlive = ({ store }: DirectoryEntry): boolean => (this.#missed.get(store) ?? 0) < missedSweepsAlive;
+    await this.#update((entries, configuration) => withRegistration(entries, node, configuration, isAlive), deadline);
+    this.heard(node.store);
+  }
+
+  /** Takes a standby that is stopping off the list. It can register again with its own token. */
+  async deregister(store: string, deadline: number): Promise<void> {
+    await this.#update(
+      this.#without((entry) => entry.store === store),
+      deadline,
+    );
+  }
+
+  /**
+   * Deletes the entries of the standby or absent node with this name, which revokes its token. Resolves with whether
+   * there was one. A running standby that has an administrator's token or a node certificate registers again.
+   */
+  async remove(name: string, deadline: number): Promise<boolean> {
+    return await this.#update(
+      (entries, configuration) =>
+        entries.filter((entry) => entry.name !== name || isCommitted(configuration, entry.store)),
+      deadline,
+    );
+  }
+
+  /** Lets a member return as a standby, with its own token (G8). Call it just before the change that replaces it. */
+  async invite(member: Member, deadline: number): Promise<void> {
+    const { users } = this.#node.access().userIndex;
+    const memberToken = users.nodes?.find(({ store }) => store === member.store)?.hash;
+    const nowMs = this.#nowMs();
+    await this.#update((entries) => {
+      const tokenHash = memberToken ?? entries.find(({ store }) => store === member.store)?.tokenHash;
+      return withInvitation(entries, member, users.isEnabled ? tokenHash : undefined, nowMs);
+    }, deadline);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelSweep?.();
+  }
+
+  async #read(): Promise<void> {
+    const { clock, replica, requestTimeoutMs, isVoter } = this.#node;
+    const { cluster, configuration } = replica().status();
+    if (this.#isStopped || !isVoter() || configuration === undefined || levelOf(configuration) < rolesLevel) return;
+    const current = await replica().read(directoryRegister, clock.now() + requestTimeoutMs);
+    if (this.#nextRead === undefined) this.#isOutdated = false;
+    this.learn(decodeDirectory(current?.payload, cluster), current?.version ?? 0);
+  }
+
+  /** Resolves with whether the entries changed. */
+  async #update(
+    change: (entries: Entries, configuration: Configuration) => Entries,
+    deadline: number,
+  ): Promise<boolean> {
+    const replica = this.#node.replica();
+    const { cluster = "", configuration: first } = replica.status();
+    if (first === undefined) throw new ServiceError("NOT_READY", `${this.#node.name} has not joined a cluster yet`);
+    if (levelOf(first) < rolesLevel) {
+      const requirement = `standbys and zones require format level ${rolesLevel}, got ${levelOf(first)}`;
+      throw new ServiceError("MEMBER_OUTDATED", `${requirement}; update all members, then run \`quorate upgrade\``);
+    }
+    const { output, version } = await replica.change<ServiceError | { entries: Entries; isChanged: boolean }>(
+      directoryRegister,
+      (current) => {
+        try {
+          const before = decodeDirectory(current?.payload, cluster);
+          // The round runs in this node's current epoch, which is at least as new as that of any entry.
+          const entries = change(before, replica.status().configuration ?? first);
+          if (textOf(entries) === textOf(before)) return { kind: "keep", output: { entries, isChanged: false } };
+          return { kind: "write", payload: encodeDirectory(cluster, entries), output: { entries, isChanged: true } };
+        } catch (error) {
+          if (error instanceof ServiceError) return { kind: "keep", output: error };
+          throw error;
+        }
+      },
+      deadline,
+    );
+    if (output instanceof ServiceError) throw output;
+    this.learn(output.entries, version);
+    return output.isChanged;
+  }
+
+  #without(isGone: (entry: DirectoryEntry) => boolean): (entries: Entries) => Entries {
+    const facts = { keepsToken: this.#node.access().userIndex.users.isEnabled, nowMs: this.#nowMs() };
+    return (entries) => withoutStandbys(entries, isGone, facts);
+  }
+
+  #nowMs(): number {
+    return Math.floor(this.#node.clock.wall?.() ?? 0);
+  }
+
+  #scheduleSweep(): void {
+    if (this.#cancelSweep !== undefined || this.#isStopped) return;
+    if (this.#entries.length === 0 && !this.#isOutdated) return;
+    const { clock, log } = this.#node;
+    this.#cancelSweep = clock.after(sweepMs, () => {
+      void this.#sweep()
+        .catch((error: unknown) => log.debug({ err: error }, "failed to update the directory of standbys"))
+        .finally(() => {
+          this.#cancelSweep = undefined;
+          this.#scheduleSweep();
+        });
+    });
+  }
+
+  async #sweep(): Promise<void> {
+    const { clock, replica, requestTimeoutMs, isVoter } = this.#node;
+    if (!isVoter()) return this.#missed.clear();
+    await this.refresh();
+    for (const { store } of this.standbys()) this.#missed.set(store, (this.#missed.get(store) ?? 0) + 1);
+    const withoutSilent = this.#without(({ store }) => (this.#missed.get(store) ?? 0) > missedSweepsMax);
+    const nowMs = this.#nowMs();
+    const change = (entries: Entries, configuration: Configuration): Entries =>
+      configuration.kind === "joint" ? entries : withoutSilent(reconciled(entries, configuration, nowMs));
+    const { configuration } = replica().status();
+    if (configuration === undefined || textOf(change(this.#entries, configuration)) === textOf(this.#entries)) return;
+    await this.#update(change, clock.now() + requestTimeoutMs);
+  }
+}
+
+const fields = ["kind", "name", "url", "store", "zone", "machines", "tokenHash", "sinceMs"];
+
+/** A form in which equal directories are equal strings. */
+function textOf(entries: Entries): string {
+  return JSON.stringify(entries.map((entry) => JSON.stringify(entry, fields)).toSorted());
+}

@@ -1,0 +1,59 @@
+import { type Member, type Role, roleIn } from "@quorate/membership";
+import type { ReplicaStatus } from "@quorate/replica";
+
+/** The role of a node: that of a member, or `standby`. */
+export type NodeRole = Role | "standby";
+
+/** The cluster as a member last described it to this node. */
+export interface ClusterView {
+  readonly cluster: string;
+  readonly epoch: number;
+  readonly level: number;
+  /** During a membership change, the old members. */
+  readonly members: readonly Member[];
+  /** During a membership change, the new members; otherwise empty. */
+  readonly joining: readonly Member[];
+}
+
+/** The role of this node, which changes at run time. */
+export class LocalRole {
+  readonly zone: string | undefined;
+  /** Undefined while the node is neither a member nor a standby. A standby stays one until its promotion is committed. */
+  current: NodeRole | undefined;
+  /** Whether the node relays client calls to a voter (G2). A field, because every request reads it. */
+  relays = false;
+  /** What a node that relays last heard from a voter. A standby has no configuration of its own. */
+  view: ClusterView | undefined;
+  readonly #status: () => ReplicaStatus;
+  readonly #listeners = new Set<() => void>();
+  #isStandby = false;
+
+  constructor(status: () => ReplicaStatus, zone: string | undefined) {
+    this.#status = status;
+    this.zone = zone;
+  }
+
+  /** Makes the node a standby until it becomes a member. */
+  becomeStandby(): void {
+    this.#isStandby = true;
+    this.refresh();
+  }
+
+  /** Derives the role from the replica's configuration. The health check calls it, and a host may do so sooner. */
+  refresh(): void {
+    const { stage, configuration, store } = this.#status();
+    const member = stage.kind === "member" && configuration !== undefined ? roleIn(configuration, store) : undefined;
+    if (member !== undefined) this.#isStandby = false;
+    const role = member ?? (this.#isStandby ? "standby" : undefined);
+    if (role === this.current) return;
+    this.current = role;
+    this.relays = role !== undefined && role !== "voter";
+    for (const listener of [...this.#listeners]) listener();
+  }
+
+  /** Calls the listener whenever the role changes, until the returned function is called. */
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+}
