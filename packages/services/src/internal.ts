@@ -29,6 +29,7 @@ export type { TraceHeaders, Tracing } from "./base/tracing.ts";
 export { membershipOf } from "./cluster/header.ts";
 export type { HostDiagnostics, HostReport } from "./cluster/host.ts";
 export { checkReady, checkWhole, readyMsMax } from "./cluster/status.ts";
+export { failuresToleratedBy } from "./cluster/tolerance.ts";
 export type { Precondition } from "./idempotency/idempotency.ts";
 export { registerOfKey, shown } from "./kv/kv.ts";
 export { LeaseAges } from "./leases/ages.ts";

@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { levelOf } from "@quorate/membership";
+import { hasWitness, levelOf } from "@quorate/membership";
 import { type Survey, Settling, mergedRegisters, surveyOf } from "@quorate/replica";
 import { type StoreCopy, openStoreCopy } from "@quorate/store-level";
 import { withoutPeerKeys } from "@quorate/services/internal";
@@ -62,7 +62,8 @@ export async function rescue(wanted: Rescue, target: BackupTarget): Promise<Resc
 }
 
 async function writeFrom(survey: Survey<Left>, wanted: Rescue, target: BackupTarget): Promise<Rescued> {
-  const { cluster, configuration, members } = survey;
+  const { cluster, configuration } = survey;
+  const members = dataStoresIn(survey);
   const about: About = {
     id: crypto.randomUUID(),
     takenAt: new Date(Math.max(...members.map(({ store }) => store.writtenAt.getTime()))).toISOString(),
@@ -81,12 +82,22 @@ async function writeFrom(survey: Survey<Left>, wanted: Rescue, target: BackupTar
   return { about, totals: await writer.end(), survey, isWhole: about.rescued?.length === 0 };
 }
 
+/** A witness's store only helps to identify the newest configuration. */
+function dataStoresIn({ members }: Survey<Left>): Survey<Left>["members"] {
+  return members.filter(({ member }) => member.role !== "witness");
+}
+
 /** Describes the data that may be missing; empty if the backup is complete. */
-function doubtsOf({ missing, members, isMajority }: Survey<Left>): readonly string[] {
+function doubtsOf(survey: Survey<Left>): readonly string[] {
+  const { missing, isMajority, configuration } = survey;
+  const members = dataStoresIn(survey);
   const damaged = members.filter(({ store }) => store.damage !== undefined);
   if (isMajority && damaged.length === 0) return [];
   const old = members.filter(({ lostBatches }) => lostBatches > 0);
   const gone = missing.map(({ node }) => node).join(", ");
+  const why = hasWitness(configuration)
+    ? "a witness holds no copy of them"
+    : "fewer than a majority of the members survive";
   const last = members.map(({ member, store }) => `${member.node} at ${store.writtenAt.toISOString()}`).join(", ");
   return [
     ...damaged.map(({ member, store }) => {
@@ -95,9 +106,7 @@ function doubtsOf({ missing, members, isMajority }: Survey<Left>): readonly stri
     ...old.map(({ member, store, lostBatches }) => {
       return `the last ${lostBatches} write batches of ${member.node}: ${store.directory} is older than the state that its peers saw`;
     }),
-    ...(missing.length === 0
-      ? []
-      : [`writes stored only on ${gone}, because fewer than a majority of the members survive`]),
+    ...(missing.length === 0 ? [] : [`writes stored only on ${gone}, because ${why}`]),
     `writes made after the last write to these stores: ${last}`,
     "as a result, keys may have stale values, deleted keys may reappear, and transactions may be partially applied",
   ];

@@ -1,4 +1,4 @@
-import type { Configuration, Member } from "@quorate/membership";
+import { type Configuration, type Member, type Role, roleOf } from "@quorate/membership";
 import { ServiceError } from "../base/error.ts";
 import type { BaseContext } from "../base/context.ts";
 
@@ -40,6 +40,15 @@ export function membershipOf(configuration: Configuration | undefined): Membersh
     : { epoch, joint: true, members: configuration.old, joining: configuration.new };
 }
 
-export function wireMember({ node, store, address }: Member): Record<"name" | "storeId" | "peerUrl", string> {
-  return { name: node, storeId: store, peerUrl: address };
+/** A member or a standby as the API reports it. */
+export interface WireMember {
+  readonly name: string;
+  readonly storeId: string;
+  readonly peerUrl: string;
+  readonly role: Role | "standby";
+  readonly zone?: string;
+}
+
+export function wireMember(member: Member): WireMember {
+  return { name: member.node, storeId: member.store, peerUrl: member.address, role: roleOf(member) };
 }

@@ -78,9 +78,6 @@ export function runningChange(
 /** Validates a change and computes its target members. Pure. */
 export function requestOf(change: MembershipChange, options: ChangeOptions, current: Membership): ReconfigureRequest {
   const { dryRun, allowDegraded } = options;
-  const roles = change.kind === "set" ? change.members.map(({ role }) => role) : "role" in change ? [change.role] : [];
-  const unsupported = roles.find((role) => role !== undefined && role !== "" && role !== "voter");
-  if (unsupported !== undefined) throw invalid("role", `role must be "voter", got ${JSON.stringify(unsupported)}`);
   // A target derived from the current members is valid only for their epoch. An explicit target is valid for any.
   const expectedEpoch = options.expectedEpoch ?? (change.kind === "set" ? undefined : current.epoch);
   // During a change the replica rejects the request with its target and progress, which is the most useful error.
@@ -101,7 +98,7 @@ function unchanged({ members }: Membership): Goal {
 function targetOf(change: MembershipChange, members: readonly Member[]): Goal {
   switch (change.kind) {
     case "add":
-      return { target: [...members, newcomer(change.name, change.peerUrl, members)], replace: [] };
+      return { target: [...members, newcomer(change, members)], replace: [] };
     case "remove": {
       const leaving = memberNamed(change.name, members);
       if (members.length === 1) {
@@ -112,7 +109,8 @@ function targetOf(change: MembershipChange, members: readonly Member[]): Goal {
     case "replace": {
       const leaving = memberNamed(change.oldName, members);
       const others = members.filter((member) => member !== leaving);
-      const successor = newcomer(change.newName, change.peerUrl, others);
+      const role = change.role || (leaving.role === "witness" ? "witness" : undefined);
+      const successor = newcomer({ name: change.newName, peerUrl: change.peerUrl, role }, others);
       return { target: members.map((member) => (member === leaving ? successor : member)), replace: [successor.node] };
     }
     case "set":
@@ -124,8 +122,9 @@ function targetOf(change: MembershipChange, members: readonly Member[]): Goal {
   }
 }
 
-function newcomer(name: string, peerUrl: string, others: readonly Member[]): Target {
-  const target = { node: nodeName(name), address: peerAddress(peerUrl) };
+function newcomer(requested: RequestedMember, others: readonly Member[]): Target {
+  const { name } = requested;
+  const target = targetFrom(requested);
   const namesake = others.find(({ node }) => node === target.node);
   if (namesake !== undefined) {
     throw new ServiceError("MEMBER_EXISTS", `${name} is already a member, at ${namesake.address}`, {
@@ -151,12 +150,22 @@ function memberNamed(name: string, members: readonly Member[]): Member {
   throw new ServiceError("MEMBER_NOT_FOUND", `member ${JSON.stringify(name)} does not exist`, { members: names });
 }
 
-function wholeSet(entries: readonly { readonly name: string; readonly peerUrl: string }[]): readonly Target[] {
+function wholeSet(entries: readonly RequestedMember[]): readonly Target[] {
   if (entries.length === 0) throw invalid("members", "`members` must not be empty");
   if (entries.length > membersMax) {
     throw invalid("members", `a cluster can have at most ${membersMax} members, got ${entries.length}`);
   }
-  return entries.map(({ name, peerUrl }) => ({ node: nodeName(name), address: peerAddress(peerUrl) }));
+  return entries.map(targetFrom);
+}
+
+function targetFrom({ name, peerUrl, role = "" }: RequestedMember): Target {
+  const target = { node: nodeName(name), address: peerAddress(peerUrl) };
+  if (role === "") return target;
+  // A list from MemberList may name a suspended voter, which the change restores.
+  if (role === "voter" || role === "suspended") return { ...target, role: "voter" };
+  if (role === "witness") return { ...target, role };
+  const hint = role === "standby" ? "; a standby registers itself when it starts" : "";
+  throw invalid("role", `the role of ${name} must be "voter" or "witness", got ${JSON.stringify(role)}${hint}`);
 }
 
 function nodeName(name: string): NodeId {

@@ -1,6 +1,16 @@
-import { type Configuration, type Progress, levelOf, membersOf } from "@quorate/membership";
+import {
+  type Configuration,
+  type Progress,
+  type Role,
+  levelOf,
+  membersOf,
+  suspendedIn,
+  votersOf,
+} from "@quorate/membership";
 import { type CollectionStatus, type MemberStanding, OperationError } from "@quorate/replica";
 import { runningChange } from "./membership.ts";
+import type { HostDiagnostics } from "./host.ts";
+import { failuresToleratedBy } from "./tolerance.ts";
 import { ServiceError } from "../base/error.ts";
 import type { BaseContext } from "../base/context.ts";
 import type { Machines } from "../transitions/hosted-machine.ts";
@@ -14,6 +24,7 @@ export interface StatusContext extends BaseContext {
   readonly insecure: boolean;
   readonly machines: Machines;
   readonly alarms: AlarmScheduler;
+  readonly host: Pick<HostDiagnostics, "unreached">;
 }
 
 /** The dependencies of health checks. */
@@ -49,6 +60,14 @@ export interface NodeStatus {
   readonly standings: readonly StandingShown[];
   readonly insecure: boolean;
   readonly machines: readonly string[];
+  /** Null if the node is neither a member nor a registered standby. */
+  readonly role: Role | "standby" | null;
+  /** The node's failure domain. */
+  readonly zone: string | null;
+  /** How many more members can fail before the cluster stops serving; null if this node does not know. */
+  readonly failuresTolerated: number | null;
+  /** Whether a voter is suspended, so that there is one current copy of the data. */
+  readonly degraded: boolean;
 }
 
 /**
@@ -96,6 +115,10 @@ export function statusOf(node: StatusContext): NodeStatus {
     standings: status.standings.map(standingOf),
     insecure: node.insecure,
     machines: [...node.machines.keys()],
+    role: status.role ?? null,
+    zone: null,
+    failuresTolerated: failuresToleratedBy(status, node.host.unreached()) ?? null,
+    degraded: configuration !== undefined && suspendedIn(configuration) !== undefined,
   };
 }
 
@@ -127,12 +150,19 @@ export async function checkReady(node: HealthContext, deadline: number): Promise
 }
 
 /**
- * Like {@link checkReady}, and also requires that this node has caught up. Only then is it safe to stop the next one
- * (R29).
+ * Like {@link checkReady}, and also requires that this node has caught up and that no voter is suspended. Only then is it
+ * safe to stop the next node (R29, R31).
  */
 export async function checkWhole(node: HealthContext, deadline: number): Promise<void> {
   await checkReady(node, deadline);
-  const { standings, store } = node.replica().status();
+  const { standings, store, configuration } = node.replica().status();
+  const suspended = configuration && suspendedIn(configuration);
+  if (suspended !== undefined) {
+    throw new ServiceError(
+      "NOT_READY",
+      `${node.name} is serving, but the cluster is degraded: ${suspended.node} is suspended, so there is one current copy of the data`,
+    );
+  }
   const own = standings.find((standing) => standing.store === store);
   if (own === undefined || !own.answers || !own.isBehind) return;
   const known = own.missing === 0 ? "" : `; ${own.missing} keys remain`;
@@ -140,7 +170,7 @@ export async function checkWhole(node: HealthContext, deadline: number): Promise
 }
 
 function namesIn(configuration: Configuration): string {
-  return membersOf(configuration)
+  return votersOf(configuration)
     .map(({ node }) => node)
     .join(", ");
 }

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { levelOf, membersOf } from "@quorate/membership";
+import { levelOf, roleIn, votersOf } from "@quorate/membership";
 import { type Contents, type Current, type Resolution, keyAfter, withPrefix } from "@quorate/replica";
 import { allow } from "../auth/context.ts";
 import { ServiceError, invalid } from "../base/error.ts";
@@ -230,11 +230,14 @@ export function checkTtl(ttlMs: number): void {
   throw invalid("ttl", `ttl must be between 1s and 24h, got ${ttlMs}ms`);
 }
 
-/** This node's rank among the members that run the scheduled task of a register; undefined if it is not a member. */
+/** This node's rank among the voters that run the scheduled task of a register; undefined if it is not a voter (R24). */
 export function rankOf(node: LeaseContext, register: string): number | undefined {
   const { configuration, store, stage } = node.replica().status();
   if (configuration === undefined || stage.kind !== "member") return undefined;
+  // A returning voter runs no tasks until its return is committed, so no other voter waits for it.
+  const voters = votersOf(configuration).filter((member) => roleIn(configuration, member.store) === "voter");
+  if (!voters.some((member) => member.store === store)) return undefined;
   const weight = (name: string): string => createHash("sha256").update(`${register} ${name}`).digest("hex");
   const own = weight(store);
-  return membersOf(configuration).filter((member) => weight(member.store) < own).length;
+  return voters.filter((member) => weight(member.store) < own).length;
 }

@@ -1,13 +1,14 @@
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { urlArgument } from "../arguments.ts";
 import { type ChangeFlags, runChange, withChangeFlags } from "./change.ts";
-import { dataByStore, memberRows, memberTable } from "./members.ts";
+import { dataByStore, dataOf, describeTolerance, hasPlacement, memberRows, memberTable } from "./members.ts";
 import { writeRows } from "../output.ts";
 import type { Shell } from "../shell.ts";
 import { READ, run, defineCommand } from "../command.ts";
 
 interface PeerUrlFlags extends ChangeFlags {
   readonly peerUrls: string;
+  readonly role?: "voter" | "witness";
 }
 
 /** `quorate member list|add|remove|replace`. */
@@ -27,18 +28,25 @@ export function memberCommand(shell: Shell): Command {
 function listCommand(shell: Shell): Command {
   const command = defineCommand(
     "list",
-    "list the members and their status, including those that are joining, leaving or catching up",
+    "list the members and standbys with their status, role and zone, and show how many failures the cluster tolerates",
     ["member list", "member list -w json"],
   );
   return command.action(async () => {
     await run(command, shell, READ, "", async ({ client, endpoints, writeOut }) => {
-      const { clusterId, epoch, joint, members, joining } = await client.members();
+      const { clusterId, epoch, joint, members, joining, standbys = [], failuresTolerated } = await client.members();
       const data = await dataByStore(client, endpoints);
       const rows = memberRows(members, joining, joint).map((row) => ({
         ...row,
-        data: data.get(row.storeId) ?? "unheard",
+        data: dataOf(row, data),
       }));
-      writeRows(shell.stdout, writeOut, memberTable(rows, epoch), { clusterId, epoch, joint, members: rows });
+      const all = [...rows, ...standbys.map((standby) => ({ ...standby, status: "standby" as const }))];
+      const document = { clusterId, epoch, joint, members: rows, standbys, failuresTolerated };
+      writeRows(shell.stdout, writeOut, memberTable(all, epoch), document);
+      const isTable = writeOut === "table" || (writeOut === undefined && shell.stdout.isTTY === true);
+      // Scripts parse every line of standard output as a member, so the summary goes to standard error.
+      if (isTable || (writeOut !== "json" && hasPlacement(all))) {
+        shell.stderr.write(describeTolerance(members, failuresTolerated));
+      }
     });
   });
 }
@@ -46,29 +54,29 @@ function listCommand(shell: Shell): Command {
 function addCommand(shell: Shell): Command {
   const command = defineCommand(
     "add",
-    "add a member: check that it is ready, copy the data to it, then make it a voter",
+    "add a member: check that it is ready, copy the data to it, then make it a voter; or add a witness",
     [
       "start --name n4 --data-dir n4 --listen-url http://127.0.0.1:4274 --standby   # on the new host",
       "member add n4 --peer-urls http://127.0.0.1:4274",
       "member add n4 --peer-urls http://127.0.0.1:4274 --dry-run",
+      "member add w1 --peer-urls http://127.0.0.1:4273 --role witness   # in a cluster of two voters",
     ],
   );
-  return withChangeFlags(
-    withPeerUrl(command.argument("<name>", "the --name of the new node, which must be running with --standby")),
-  ).action(async (name: string, flags: PeerUrlFlags) => {
+  const named = command.argument("<name>", "the --name of the new node, which must be running with --standby");
+  return withChangeFlags(withNewNode(named, "voter")).action(async (name: string, flags: PeerUrlFlags) => {
     const change = { subject: `member "${name}" at ${flags.peerUrls}`, done: `member ${name} added` };
     await runChange(command, shell, flags, change, ({ client }, options) =>
-      client.addMember(name, flags.peerUrls, options),
+      client.addMember(name, flags.peerUrls, { ...options, ...roleOption(flags) }),
     );
   });
 }
 
 function removeCommand(shell: Shell): Command {
-  const command = defineCommand("remove", "remove a member; it does not have to be running", [
+  const command = defineCommand("remove", "remove a member, or unregister a standby; it does not have to be running", [
     "member remove n2",
     "member remove n2 --expected-epoch 5",
   ]);
-  return withChangeFlags(command.argument("<name>", "the member's name")).action(
+  return withChangeFlags(command.argument("<name>", "the name of the member or standby")).action(
     async (name: string, flags: ChangeFlags) => {
       const change = { subject: `member "${name}"`, done: `member ${name} removed` };
       await runChange(command, shell, flags, change, ({ client }, options) => client.removeMember(name, options));
@@ -84,26 +92,32 @@ function replaceCommand(shell: Shell): Command {
       "start --name n5 --data-dir n5 --listen-url http://127.0.0.1:4275 --standby   # on the new host",
       "member replace n2 n5 --peer-urls http://127.0.0.1:4275",
       "member replace n2 n2 --peer-urls http://127.0.0.1:4272   # n2 lost its disk and runs with --standby",
+      "member replace n3 w1 --peer-urls http://127.0.0.1:4274 --role witness   # convert to two voters and a witness",
     ],
   );
   const named = command
     .argument("<old>", "the member to remove; it does not have to be running")
     .argument("<new>", "the --name of the new node, which must be running with --standby");
-  return withChangeFlags(withPeerUrl(named)).action(async (oldName: string, newName: string, flags: PeerUrlFlags) => {
-    const change = {
-      subject: `member "${oldName}", to be replaced by "${newName}" at ${flags.peerUrls}`,
-      done: `member ${oldName} replaced by ${newName}`,
-    };
-    await runChange(command, shell, flags, change, ({ client }, options) =>
-      client.replaceMember(oldName, newName, flags.peerUrls, options),
-    );
-  });
+  return withChangeFlags(withNewNode(named, "the role of the old member")).action(
+    async (oldName: string, newName: string, flags: PeerUrlFlags) => {
+      const change = {
+        subject: `member "${oldName}", to be replaced by "${newName}" at ${flags.peerUrls}`,
+        done: `member ${oldName} replaced by ${newName}`,
+      };
+      await runChange(command, shell, flags, change, ({ client }, options) =>
+        client.replaceMember(oldName, newName, flags.peerUrls, { ...options, ...roleOption(flags) }),
+      );
+    },
+  );
 }
 
-function withPeerUrl(command: Command): Command {
-  return command.requiredOption(
-    "--peer-urls <url>",
-    "the URL at which the other members reach the new node",
-    urlArgument,
-  );
+function withNewNode(command: Command, defaultRole: string): Command {
+  const role = new Option("--role <role>", `the role of the new node (default: ${defaultRole})`);
+  return command
+    .requiredOption("--peer-urls <url>", "the URL at which the other members reach the new node", urlArgument)
+    .addOption(role.choices(["voter", "witness"]));
+}
+
+function roleOption({ role }: PeerUrlFlags): Pick<PeerUrlFlags, "role"> {
+  return role === undefined ? {} : { role };
 }

@@ -9,38 +9,48 @@ import { CHANGE, READ, run, type Session, defineCommand, usageError } from "../c
 
 interface ReconfigFlags extends ChangeFlags {
   readonly members?: readonly NamedUrl[];
+  readonly witness?: string;
 }
 
 /** `quorate reconfig --members …`, `reconfig status`, `reconfig abort`. */
 export function reconfigCommand(shell: Shell): Command {
   const command = defineCommand("reconfig", "replace the member set with any other in one joint-consensus change", [
     "reconfig --members n1=http://127.0.0.1:4271,n4=http://127.0.0.1:4274,n5=http://127.0.0.1:4275",
+    "reconfig --members n1=http://127.0.0.1:4271,n2=http://127.0.0.1:4272,w1=http://127.0.0.1:4274 --witness w1",
     "reconfig status",
     "reconfig abort",
   ]);
   withChangeFlags(
-    command.option(
-      "--members <list>",
-      "the complete new member set, as comma-separated NAME=URL pairs",
-      membersArgument,
-    ),
+    command
+      .option("--members <list>", "the complete new member set, as comma-separated NAME=URL pairs", membersArgument)
+      .option(
+        "--witness <name>",
+        "the node in --members that is the witness; by default, members keep their role and new nodes become voters",
+      ),
   );
   command.addCommand(statusCommand(shell)).addCommand(abortCommand(shell));
   command.hook("preSubcommand", (_, subcommand) => {
-    if (command.getOptionValue("members") === undefined) return;
+    const flag = ["members", "witness"].find((name) => command.getOptionValue(name) !== undefined);
+    if (flag === undefined) return;
     usageError(
       command,
-      `--members starts a membership change and cannot be used with \`reconfig ${subcommand.name()}\``,
+      `--${flag} starts a membership change and cannot be used with \`reconfig ${subcommand.name()}\``,
     );
   });
   return command.action(async (flags: ReconfigFlags) => {
-    const { members } = flags;
+    const { members, witness } = flags;
     if (members === undefined) {
       usageError(command, "--members is required, unless you run `reconfig status` or `reconfig abort`");
     }
     const names = members.map(({ name }) => name).join(", ");
+    if (witness !== undefined && !members.some(({ name }) => name === witness)) {
+      usageError(command, `--witness must name one of the --members (${names}), got "${witness}"`);
+    }
+    const target = members.map((member) =>
+      member.name === witness ? { ...member, role: "witness" as const } : member,
+    );
     const change = { subject: `members ${names}`, done: `members are ${names}` };
-    await runChange(command, shell, flags, change, ({ client }, options) => client.reconfigure([...members], options));
+    await runChange(command, shell, flags, change, ({ client }, options) => client.reconfigure(target, options));
   });
 }
 

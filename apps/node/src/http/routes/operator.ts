@@ -21,7 +21,12 @@ export interface OperatorOptions {
 }
 
 const names = arrayOf(string());
-const members = arrayOf(v.object({ name: string(), storeId: string(), peerUrl: string() }));
+const role = v.picklist(["voter", "suspended", "witness", "standby"]);
+const zone = string("The node's failure domain.");
+const members = arrayOf(
+  v.object({ name: string(), storeId: string(), peerUrl: string(), role, zone: v.exactOptional(zone) }),
+);
+const failuresTolerated = v.nullable(integer("How many more members can fail before the cluster stops serving."));
 const epoch = integer("The number of the cluster's configuration.");
 const joint = boolean("Whether a membership change is in its joint phase.");
 
@@ -65,6 +70,10 @@ const nodeStatus = v.object({
   standings: arrayOf(standing, "The replica lag of each member."),
   insecure: boolean("Whether the node listens beyond loopback without TLS."),
   machines: names,
+  role: v.nullable(role),
+  zone: v.nullable(zone),
+  failuresTolerated,
+  degraded: boolean("Whether a voter is suspended, so that there is one current copy of the data."),
 });
 
 const register = v.object({
@@ -113,7 +122,7 @@ export function monitoringRoutes({ metrics, draining }: OperatorOptions): readon
     probe("readyz", "Check that the node is a member and reaches a quorum", checkReady, "ready"),
     probe(
       "healthz",
-      "Check that the node is ready and has caught up, as a rolling restart requires",
+      "Check that the node is ready and has caught up, and that no voter is suspended, as a rolling restart requires",
       checkWhole,
       "healthy",
     ),
@@ -149,7 +158,15 @@ export const statusRoutes: readonly Route[] = [
     method: "GET",
     path: "/v1/members",
     statuses: { 200: "The current members, and during a change the future ones as `joining`." },
-    result: v.object({ clusterId: string(), epoch, joint, members, joining: members }),
+    result: v.object({
+      clusterId: string(),
+      epoch,
+      joint,
+      members,
+      joining: members,
+      standbys: members,
+      failuresTolerated,
+    }),
     operation: clusterOperations.listMembers,
     input: () => undefined,
     output: (shown) => shown,

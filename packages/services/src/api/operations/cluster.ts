@@ -1,9 +1,16 @@
 import { type Progress, levelOf } from "@quorate/membership";
-import type { ChangeOptionsReceived, ChangeProgress, MemberChangeRequestReceived } from "@quorate/protos/codecs";
+import type {
+  ChangeOptionsReceived,
+  ChangeProgress,
+  MemberChangeRequestReceived,
+  ReconfigureRequestReceived,
+} from "@quorate/protos/codecs";
 import { administrator, anyUser } from "../../auth/required-permissions.ts";
 import { deadlineOf } from "../../base/deadline.ts";
+import { invalid } from "../../base/error.ts";
 import { type MembershipChange, changeMembers, runningChange } from "../../cluster/membership.ts";
-import { headerOf, knownMembership, wireMember } from "../../cluster/header.ts";
+import { type WireMember, headerOf, knownMembership, wireMember } from "../../cluster/header.ts";
+import { failuresToleratedBy } from "../../cluster/tolerance.ts";
 import type { Operation, Service, StreamOperation } from "../operation.ts";
 import { integer } from "./fields.ts";
 
@@ -13,19 +20,29 @@ const changeMsMax = 24 * 60 * 60 * 1000;
 /** Progress messages are dropped while this many wait for a slow client. */
 const unsentMax = 64;
 
-type Members = readonly ReturnType<typeof wireMember>[];
+interface MemberList extends Readonly<Record<"members" | "joining" | "standbys", readonly WireMember[]>> {
+  readonly clusterId: string;
+  readonly epoch: number;
+  readonly joint: boolean;
+  readonly failuresTolerated: number | null;
+}
 
-export const listMembers: Operation<
-  unknown,
-  { clusterId: string; epoch: number; joint: boolean; members: Members; joining: Members }
-> = {
+export const listMembers: Operation<unknown, MemberList> = {
   // Every client uses it to discover the other nodes.
   permission: () => anyUser,
   isLocal: () => true,
   async run(context) {
     const { epoch, joint, members, joining } = knownMembership(context);
     const { clusterId } = headerOf(context);
-    return { clusterId, epoch, joint, members: members.map(wireMember), joining: joining.map(wireMember) };
+    return {
+      clusterId,
+      epoch,
+      joint,
+      members: members.map(wireMember),
+      joining: joining.map(wireMember),
+      standbys: [],
+      failuresTolerated: failuresToleratedBy(context.replica().status(), context.host.unreached()) ?? null,
+    };
   },
 };
 
@@ -39,7 +56,7 @@ export const Cluster: Service<"Cluster"> = {
     isLocal: ({ set }) => set !== undefined && set !== null,
   },
   Reconfigure: {
-    ...change(({ members }) => ({ kind: "set", members })),
+    ...change(({ members }) => ({ kind: "set", members }), rejectWitness),
     // Members whose addresses have all changed regain their quorum only through this call.
     isLocal: () => true,
   },
@@ -76,11 +93,13 @@ export const Cluster: Service<"Cluster"> = {
 /** Declares a membership change, which streams its progress. Cancelling the call ends the stream, not the change. */
 function change<Request extends { readonly options: ChangeOptionsReceived | null }>(
   decode: (request: Request) => MembershipChange,
+  validate?: (request: Request) => void,
 ): StreamOperation<Request, never, ChangeProgress> {
   return {
     permission: () => administrator,
     auditSubject: (request) => subjectOf(decode(request)),
     async serve(context, request, stream) {
+      validate?.(request);
       const { expectedEpoch: epoch, dryRun = false, allowDegraded = false } = request.options ?? {};
       const expectedEpoch = epoch === undefined ? undefined : integer("expected_epoch", epoch);
       let last: Progress | undefined;
@@ -97,6 +116,16 @@ function change<Request extends { readonly options: ChangeOptionsReceived | null
       stream.write({ phase: "DONE", keysDone, keysTotal, bytesDone, ...reached });
     },
   };
+}
+
+/** A program that relied on this role in Reconfigure would add a voter whenever it reached an older node. */
+function rejectWitness({ members }: ReconfigureRequestReceived): void {
+  const witness = members.find(({ role }) => role === "witness");
+  if (witness === undefined) return;
+  throw invalid(
+    "role",
+    `Reconfigure does not accept the role "witness", got it for ${witness.name}; use MemberChange, or omit the role of an existing witness`,
+  );
 }
 
 function changeWithRoles({ add, replace, set }: MemberChangeRequestReceived): MembershipChange {

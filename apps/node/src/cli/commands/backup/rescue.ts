@@ -89,13 +89,16 @@ function nextFor(code: string): string {
 }
 
 function storesOf({ survey, isWhole }: Rescued): string {
-  const { members, strangers } = survey;
+  const { members, strangers, configuration } = survey;
+  const all = configuration.kind === "stable" ? configuration.members : configuration.old;
+  const quorum = all.some(({ role }) => role !== undefined) ? "a majority of the voters" : "a majority";
   const lines = [
     ...members.map(({ member, store }) => {
-      return `${member.node}: ${store.directory}, last written ${store.writtenAt.toISOString()}`;
+      const role = member.role === undefined ? "" : ` (${member.role})`;
+      return `${member.node}${role}: ${store.directory}, last written ${store.writtenAt.toISOString()}`;
     }),
     ...strangers.map(({ directory }) => `left out: ${directory}, which does not belong to a current member`),
-    ...(isWhole ? ["these directories are a majority, so no acknowledged write is missing"] : []),
+    ...(isWhole ? [`these directories are ${quorum}, so no acknowledged write is missing`] : []),
   ];
   return lines.map((line) => `${line}\n`).join("");
 }
