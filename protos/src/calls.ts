@@ -11,6 +11,7 @@ export {
   type ListPart,
   type SessionOperation,
   type TxnStep,
+  hasWriteOptions,
   writeRequest,
 } from "./session/request.ts";
 export { TxnError, type TxnOutcome, readTxnDocument, txnOutcomes } from "./txn-document.ts";

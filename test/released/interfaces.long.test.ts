@@ -44,6 +44,8 @@ const grown: Readonly<Record<string, Grown>> = {
       "TxnStep",
       "TxnOperation",
       "TxnOperation__Output",
+      // A session gained the operations `txn_once` and `write`.
+      "SessionRequest__Output",
       "PeerMessage__Output",
     ],
     "@quorate/simulator": ["Playback", "Stage", "Situation"],

@@ -246,7 +246,7 @@ export function connect(options: ConnectOptions): Client {
  * everything else.
  */
 export function clientOf(runner: Runner, operator: Operator, source: Source): Client {
-  const [kv, cluster, nodes] = [new KeyValue(runner, operator), new Cluster(runner), new Nodes(runner)];
+  const [kv, cluster, nodes] = [new KeyValue(operator), new Cluster(runner), new Nodes(runner)];
   const watch = watchOf(runner, source);
   const locks = new Locks(runner);
   function machine<Machine extends AnyMachine>(definition: Machine, id: string): TypedMachine<Machine>;
@@ -257,12 +257,8 @@ export function clientOf(runner: Runner, operator: Operator, source: Source): Cl
     options: unknown = {},
   ): UntypedMachine | TypedMachine<AnyMachine> {
     requireOnly(options, []);
-    return untypedMachine(
-      operator,
-      typeof machine === "string" ? machine : machine.name,
-      id,
-      runner,
-    ) as UntypedMachine & TypedMachine<AnyMachine>;
+    return untypedMachine(operator, typeof machine === "string" ? machine : machine.name, id) as UntypedMachine &
+      TypedMachine<AnyMachine>;
   }
   return {
     get endpoints() {
@@ -282,7 +278,7 @@ export function clientOf(runner: Runner, operator: Operator, source: Source): Cl
       alarmsOf(runner, typeof definition === "string" ? definition : definition.name, id, options),
     transaction: (act, options) => transaction(runner, operator, act, options),
     update: (key, act, options) => update(runner, operator, key, act, options),
-    txn: (request, options) => transact(runner, operator, request, options),
+    txn: (request, options) => transact(operator, request, options),
     lock: (name, options) => locks.acquire(name, options),
     election: (name) => electionOf(runner, locks, name),
     lease: (options) => beginLease(runner, options),

@@ -59,15 +59,18 @@ const unknownOperation: ReadonlySet<string> = new Set([
   "the transaction has an operation that this node does not know",
 ]);
 
+/** Whether an older node rejected an operation that it does not support. */
+export function isUnknownOperation({ reason, message }: SessionFailure): boolean {
+  return reason === "INVALID_ARGUMENT" && unknownOperation.has(message);
+}
+
 /**
  * Classifies a call that was sent and failed. A write is retried only if it is known not to have been applied (R16).
  */
 export function judge(error: SessionFailure, kind: Kind, url: string): Judgement {
   const { reason, message, metadata } = error;
   if (reason === "") return judgeForeign(error, kind, url);
-  if (reason === "INVALID_ARGUMENT" && unknownOperation.has(message)) {
-    return judgeForeign({ ...error, code: status.UNIMPLEMENTED, reason: "" }, kind, url);
-  }
+  if (isUnknownOperation(error)) return judgeForeign({ ...error, code: status.UNIMPLEMENTED, reason: "" }, kind, url);
   // A read changes nothing, even if the outcome of its consensus round is unknown.
   const certain: Outcome = kind === "read" ? "not-applied" : outcomeOf(error.outcome);
   const transient = retryableReasons.has(reason) || (kind === "read" && reason === "OUTCOME_UNKNOWN");

@@ -10,6 +10,7 @@ import type {
   UntypedServiceImplementation,
   sendUnaryData,
 } from "@grpc/grpc-js";
+import { hasWriteOptions } from "@quorate/protos/calls";
 import {
   WireWriter,
   decodeErrorDetails,
@@ -89,6 +90,8 @@ export class FakeNode {
   ownerUrl = "";
   /** What it says when it is asked for its health. */
   isServing = true;
+  /** While true, sessions reject operations with write options, as release 0.2.0 does. */
+  isOutdated = false;
   /** Replacements by method, such as `Put`. */
   readonly on: Record<string, Handler> = {};
   readonly onStream: Record<string, StreamHandler> = {};
@@ -220,7 +223,7 @@ export class FakeNode {
       this.messages.push({ requests: requests.length, bytes: message.length });
       for (const { id, timeoutMs, operation } of requests) {
         if (operation === undefined) throw new Error("a request has no operation");
-        const method = methodOf[operation.kind];
+        const method = hasWriteOptions(operation) ? this.methodWithOptions(operation) : methodOf[operation.kind];
         this.calls.push(method);
         if (this.paused) continue;
         const handler = this.on[method] ?? this.usual[method];
@@ -246,6 +249,11 @@ export class FakeNode {
     });
   }
 
+  private methodWithOptions({ kind }: SessionOperation): string {
+    if (this.isOutdated) return "Unknown";
+    return kind === "txn" ? "TxnOnce" : "Write";
+  }
+
   private streaming(method: string) {
     return (call: ServerWritableStream<never, ChangeProgress>): void => {
       this.calls.push(method);
@@ -259,6 +267,10 @@ export class FakeNode {
   }
 
   private readonly usual: Record<string, Handler> = {
+    Unknown: () => {
+      const message = "the request has no operation that this node knows";
+      throw Object.assign(new Refusal(status.INVALID_ARGUMENT, "INVALID_ARGUMENT", "not-applied"), { message });
+    },
     Get: ({ key }: { key: string }) => {
       const value = this.values.get(key);
       return value === undefined ? {} : { value, revision: `r-${key}`, version: 1 };

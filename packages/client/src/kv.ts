@@ -1,8 +1,7 @@
-import { type ExpectedContent, type WriteRequest, services } from "@quorate/protos/calls";
-import { integer } from "./input/integer.ts";
+import type { ExpectedContent } from "@quorate/protos/calls";
 import { type Life, requireExpiry } from "./leases/leases.ts";
-import type { CallOptions, Operator, Runner } from "./operations/runner.ts";
-import { type OnceOptions, deleteOnce, stepIf } from "./operations/idempotency.ts";
+import type { CallOptions, Operator } from "./operations/runner.ts";
+import { type OnceOptions, deleteOnce, stepIf, withIdempotencyKey } from "./operations/idempotency.ts";
 import { invalid, requireFlags, requireText, requireValue, requireOptions } from "./input/validate.ts";
 
 /** The value of a key, with its revision and version. */
@@ -45,12 +44,9 @@ export interface DeleteOptions extends CallOptions, OnceOptions {
 
 /** The key-value operations of a client. All of them reject with a QuorateError. */
 export class KeyValue {
-  private readonly runner: Runner;
   private readonly operator: Operator;
 
-  /** Writes with an idempotency key go through the runner, everything else through the operator. */
-  constructor(runner: Runner, operator: Operator) {
-    this.runner = runner;
+  constructor(operator: Operator) {
     this.operator = operator;
   }
 
@@ -88,7 +84,7 @@ export class KeyValue {
     const { deleted } =
       options.idempotencyKey === undefined
         ? await this.operator.operate("delete", "write", operation, options)
-        : await deleteOnce(this.runner, this.operator, operation, options);
+        : await deleteOnce(this.operator, operation, options);
     return { deleted };
   }
 
@@ -105,7 +101,7 @@ export class KeyValue {
     return { revision, version };
   }
 
-  /** Uses the RPCs of release 0.2.0 wherever they can express the options, so that a rolling upgrade does not interrupt writes. */
+  /** Uses the operations of release 0.2.0 wherever they can express the options, so that a rolling upgrade does not interrupt writes. */
   private write(
     name: string,
     put: { readonly kind: "put"; readonly key: string; readonly value: Buffer },
@@ -113,28 +109,14 @@ export class KeyValue {
     options: CallOptions & Life & OnceOptions,
   ): Promise<Written & { readonly created: boolean }> {
     const expiry = requireExpiry(options);
-    if (expiry !== undefined) return this.writeExpiring(name, { ...put, ...expiry }, expected, options);
-    if (options.idempotencyKey !== undefined) return stepIf(this.runner, this.operator, name, put, options, expected);
+    if (expiry !== undefined) {
+      const expiring = withIdempotencyKey({ ...put, expiry, condition: expected }, options);
+      return this.operator.operate(name, "write", expiring, options);
+    }
+    if (options.idempotencyKey !== undefined) return stepIf(this.operator, name, put, options, expected);
     if (expected === undefined) return this.operator.operate(name, "write", put, options);
     const setting = this.operator.operate(name, "write", { ...put, kind: "compareAndSet", expected }, options);
     return setting.then((written) => ({ ...written, created: expected.kind === "absent" }));
-  }
-
-  private async writeExpiring(
-    name: string,
-    put: WriteRequest,
-    expected: ExpectedContent | undefined,
-    { idempotencyKey, ...options }: CallOptions & OnceOptions,
-  ): Promise<Written & { readonly created: boolean }> {
-    const request: WriteRequest = {
-      ...put,
-      ...(expected && (expected.kind === "absent" ? { absent: {} } : { revision: expected.revision })),
-      ...(idempotencyKey !== undefined && { idempotencyKey: requireText("idempotencyKey", idempotencyKey) }),
-    };
-    const method = expected === undefined && idempotencyKey === undefined ? services.Lease.Put : services.KV.Write;
-    const kind = idempotencyKey === undefined ? "write" : "idempotent";
-    const { revision, version, created } = await this.runner.unary({ name, kind, method, request }, options);
-    return { revision, version: integer(version), created };
   }
 }
 

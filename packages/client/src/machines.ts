@@ -96,7 +96,7 @@ export async function alarmsOf(
 }
 
 /** The instance `id` of the machine with this name. */
-export function untypedMachine(operator: Operator, name: string, id: string, runner: Runner): UntypedMachine {
+export function untypedMachine(operator: Operator, name: string, id: string): UntypedMachine {
   return {
     async execute(transition, input, options = {}) {
       requireOptions(options, "ifRevision", "idempotencyKey");
@@ -111,7 +111,7 @@ export function untypedMachine(operator: Operator, name: string, id: string, run
       const { outputJson, revision, version } =
         options.idempotencyKey === undefined && expected === undefined
           ? await operator.operate("execute", "write", operation, options)
-          : await stepIf(runner, operator, "execute", operation, options, expected);
+          : await stepIf(operator, "execute", operation, options, expected);
       return { output: decodeJson(outputJson, "applied") as Json, revision, version };
     },
     async get(options = {}) {
@@ -137,7 +137,7 @@ export function untypedMachine(operator: Operator, name: string, id: string, run
       const { deleted } =
         options.idempotencyKey === undefined
           ? await operator.operate("delete", "write", operation, options)
-          : await deleteOnce(runner, operator, operation, options);
+          : await deleteOnce(operator, operation, options);
       return { deleted };
     },
   };

@@ -1633,7 +1633,7 @@ export const schema: Namespace = {
             },
             "SessionRequest": {
               "oneofs": {
-                "operation": { "oneof": [ "get", "put", "delete", "compareAndSet", "execute", "readState", "deleteState", "list", "listStates", "txn" ] }
+                "operation": { "oneof": [ "get", "put", "delete", "compareAndSet", "execute", "readState", "deleteState", "list", "listStates", "txn", "txnOnce", "write" ] }
               },
               "fields": {
                 "id": { "type": "uint64", "id": 1 },
@@ -1648,6 +1648,8 @@ export const schema: Namespace = {
                 "list": { "type": "ListRequest", "id": 10 },
                 "listStates": { "type": "ListStatesRequest", "id": 11 },
                 "txn": { "type": "TxnRequest", "id": 12 },
+                "txnOnce": { "type": "TxnOnceRequest", "id": 15 },
+                "write": { "type": "WriteRequest", "id": 16 },
                 "traceparent": { "type": "string", "id": 13 },
                 "tracestate": { "type": "string", "id": 14 }
               }

@@ -762,12 +762,118 @@ export function toWireTxnRequest(m: TxnRequest): any {
   return wire;
 }
 
+export interface TxnOnceRequest {
+  /** 1 to 255 bytes of UTF-8, unique to this transaction. Reusing the key for a different transaction is rejected. */
+  readonly idempotencyKey: string;
+  readonly txn: TxnRequest | undefined;
+}
+
+export function readTxnOnceRequest(reader: WireReader, m: any = { idempotencyKey: "", txn: undefined }, isNested = true): TxnOnceRequest {
+  const outer = isNested ? reader.enter() : 0;
+  for (let field = reader.next(); field !== 0; field = reader.next()) {
+    switch (field) {
+      case 1: m.idempotencyKey = reader.text(); break;
+      case 2: m.txn = readTxnRequest(reader, m.txn ?? { compare: [], success: [], failure: [], preview: false }); break;
+      default: reader.skip();
+    }
+  }
+  if (isNested) reader.leave(outer);
+  return m;
+}
+
+let sizeTxnOnceRequest2 = 0;
+export function writeTxnOnceRequest(writer: WireWriter, m: TxnOnceRequest): void {
+  if (m.idempotencyKey !== undefined && m.idempotencyKey !== "") writer.text(1, m.idempotencyKey);
+  if (m.txn !== undefined) { writer.begin(2, sizeTxnOnceRequest2); writeTxnRequest(writer, m.txn); sizeTxnOnceRequest2 = writer.end(); }
+}
+
+export function fromWireTxnOnceRequest(wire: any): TxnOnceRequest {
+  const m: any = { idempotencyKey: "", txn: undefined };
+  if (wire.idempotencyKey != null) m.idempotencyKey = wire.idempotencyKey;
+  if (wire.txn != null) m.txn = fromWireTxnRequest(wire.txn);
+  return m;
+}
+
+export function toWireTxnOnceRequest(m: TxnOnceRequest): any {
+  const wire: any = {};
+  if (m.idempotencyKey !== undefined) wire.idempotencyKey = m.idempotencyKey;
+  if (m.txn !== undefined) wire.txn = toWireTxnRequest(m.txn);
+  return wire;
+}
+
+export interface WriteRequest {
+  readonly key: string;
+  readonly value: Uint8Array;
+  /** If the condition does not hold, the write fails with REVISION_MISMATCH or KEY_EXISTS. */
+  readonly expected: { readonly kind: "revision"; readonly revision: string } | ({ readonly kind: "absent" } & Absent) | undefined;
+  readonly expiry: { readonly kind: "lease"; readonly lease: string } | { readonly kind: "ttlMs"; readonly ttlMs: number } | undefined;
+  /** Applies the write at most once; see TxnOnce. A retry does not restart the TTL. The response has no revision. */
+  readonly idempotencyKey: string | undefined;
+}
+
+export function readWriteRequest(reader: WireReader, m: any = { key: "", value: noBytes, expected: undefined, expiry: undefined, idempotencyKey: undefined }, isNested = true): WriteRequest {
+  const outer = isNested ? reader.enter() : 0;
+  for (let field = reader.next(); field !== 0; field = reader.next()) {
+    switch (field) {
+      case 1: m.key = reader.text(); break;
+      case 2: m.value = reader.bytes(); break;
+      case 3: m.expected = { kind: "revision", revision: reader.text() }; break;
+      case 4: m.expected = readAbsent(reader, m.expected?.kind === "absent" ? m.expected : { kind: "absent" }); break;
+      case 5: m.expiry = { kind: "lease", lease: reader.text() }; break;
+      case 6: m.expiry = { kind: "ttlMs", ttlMs: reader.varint() }; break;
+      case 7: m.idempotencyKey = reader.text(); break;
+      default: reader.skip();
+    }
+  }
+  if (isNested) reader.leave(outer);
+  return m;
+}
+
+let sizeWriteRequest4 = 0;
+export function writeWriteRequest(writer: WireWriter, m: WriteRequest): void {
+  if (m.key !== undefined && m.key !== "") writer.text(1, m.key);
+  if (m.value !== undefined && m.value.length !== 0) writer.bytes(2, m.value);
+  switch (m.expected?.kind) {
+    case "revision": writer.text(3, m.expected.revision); break;
+    case "absent": { writer.begin(4, sizeWriteRequest4); writeAbsent(writer, m.expected); sizeWriteRequest4 = writer.end(); } break;
+  }
+  switch (m.expiry?.kind) {
+    case "lease": writer.text(5, m.expiry.lease); break;
+    case "ttlMs": writer.varint(6, m.expiry.ttlMs); break;
+  }
+  if (m.idempotencyKey !== undefined) writer.text(7, m.idempotencyKey);
+}
+
+export function fromWireWriteRequest(wire: any): WriteRequest {
+  const m: any = { key: "", value: noBytes, expected: undefined, expiry: undefined, idempotencyKey: undefined };
+  if (wire.key != null) m.key = wire.key;
+  if (wire.value != null) m.value = wire.value;
+  if (wire.expected === "revision") m.expected = { kind: "revision", revision: wire.revision };
+  if (wire.expected === "absent") m.expected = { kind: "absent", ...fromWireAbsent(wire.absent ?? {}) };
+  if (wire.expiry === "lease") m.expiry = { kind: "lease", lease: wire.lease };
+  if (wire.expiry === "ttlMs") m.expiry = { kind: "ttlMs", ttlMs: Number(wire.ttlMs) };
+  if (wire.idempotencyKey != null) m.idempotencyKey = wire.idempotencyKey;
+  return m;
+}
+
+export function toWireWriteRequest(m: WriteRequest): any {
+  const wire: any = {};
+  if (m.key !== undefined) wire.key = m.key;
+  if (m.value !== undefined) wire.value = m.value;
+  if (m.expected?.kind === "revision") wire.revision = m.expected.revision;
+  if (m.expected?.kind === "absent") wire.absent = toWireAbsent(m.expected);
+  if (m.expiry?.kind === "lease") wire.lease = m.expiry.lease;
+  if (m.expiry?.kind === "ttlMs") wire.ttlMs = m.expiry.ttlMs;
+  if (m.idempotencyKey !== undefined) wire.idempotencyKey = m.idempotencyKey;
+  return wire;
+}
+
 export interface SessionRequest {
   /** Chosen by the client and echoed in the response. Must be less than 2^53. */
   readonly id: number;
   /** The operation's timeout. 0 selects the longest timeout that the node allows. */
   readonly timeoutMs: number;
-  readonly operation: ({ readonly kind: "get" } & GetRequest) | ({ readonly kind: "put" } & PutRequest) | ({ readonly kind: "delete" } & DeleteRequest) | ({ readonly kind: "compareAndSet" } & CompareAndSetRequest) | ({ readonly kind: "execute" } & ExecuteRequest) | ({ readonly kind: "readState" } & GetStateRequest) | ({ readonly kind: "deleteState" } & DeleteStateRequest) | ({ readonly kind: "list" } & ListRequest) | ({ readonly kind: "listStates" } & ListStatesRequest) | ({ readonly kind: "txn" } & TxnRequest) | undefined;
+  readonly operation: ({ readonly kind: "get" } & GetRequest) | ({ readonly kind: "put" } & PutRequest) | ({ readonly kind: "delete" } & DeleteRequest) | ({ readonly kind: "compareAndSet" } & CompareAndSetRequest) | ({ readonly kind: "execute" } & ExecuteRequest) | ({ readonly kind: "readState" } & GetStateRequest) | ({ readonly kind: "deleteState" } & DeleteStateRequest) | ({ readonly kind: "list" } & ListRequest) | ({ readonly kind: "listStates" } & ListStatesRequest) | ({ readonly kind: "txn" } & TxnRequest) | ({ readonly kind: "txnOnce" } & TxnOnceRequest) | ({ readonly kind: "write" } & WriteRequest) | undefined;
   /** The W3C Trace Context `traceparent` header of the operation's parent span. */
   readonly traceparent?: string | undefined;
   /** The W3C Trace Context `tracestate` header. Ignored without a valid `traceparent`. */
@@ -790,6 +896,8 @@ export function readSessionRequest(reader: WireReader, m: any = { id: 0, timeout
       case 10: m.operation = readListRequest(reader, m.operation?.kind === "list" ? m.operation : { kind: "list", prefix: "", after: "", limit: 0, keysOnly: false, reverse: false, snapshot: false, mark: "", keys: [] }); break;
       case 11: m.operation = readListStatesRequest(reader, m.operation?.kind === "listStates" ? m.operation : { kind: "listStates", machine: "", after: "", limit: 0, prefix: "", reverse: false, snapshot: false, mark: "" }); break;
       case 12: m.operation = readTxnRequest(reader, m.operation?.kind === "txn" ? m.operation : { kind: "txn", compare: [], success: [], failure: [], preview: false }); break;
+      case 15: m.operation = readTxnOnceRequest(reader, m.operation?.kind === "txnOnce" ? m.operation : { kind: "txnOnce", idempotencyKey: "", txn: undefined }); break;
+      case 16: m.operation = readWriteRequest(reader, m.operation?.kind === "write" ? m.operation : { kind: "write", key: "", value: noBytes, expected: undefined, expiry: undefined, idempotencyKey: undefined }); break;
       case 13: { const value = reader.text(); if (value !== "") m.traceparent = value; else delete m.traceparent; } break;
       case 14: { const value = reader.text(); if (value !== "") m.tracestate = value; else delete m.tracestate; } break;
       default: reader.skip();
@@ -809,6 +917,8 @@ let sizeSessionRequest9 = 0;
 let sizeSessionRequest10 = 0;
 let sizeSessionRequest11 = 0;
 let sizeSessionRequest12 = 0;
+let sizeSessionRequest15 = 0;
+let sizeSessionRequest16 = 0;
 export function writeSessionRequest(writer: WireWriter, m: SessionRequest): void {
   if (m.id !== undefined && m.id !== 0) writer.varint(1, m.id);
   if (m.timeoutMs !== undefined && m.timeoutMs !== 0) writer.varint(2, m.timeoutMs);
@@ -823,6 +933,8 @@ export function writeSessionRequest(writer: WireWriter, m: SessionRequest): void
     case "list": { writer.begin(10, sizeSessionRequest10); writeListRequest(writer, m.operation); sizeSessionRequest10 = writer.end(); } break;
     case "listStates": { writer.begin(11, sizeSessionRequest11); writeListStatesRequest(writer, m.operation); sizeSessionRequest11 = writer.end(); } break;
     case "txn": { writer.begin(12, sizeSessionRequest12); writeTxnRequest(writer, m.operation); sizeSessionRequest12 = writer.end(); } break;
+    case "txnOnce": { writer.begin(15, sizeSessionRequest15); writeTxnOnceRequest(writer, m.operation); sizeSessionRequest15 = writer.end(); } break;
+    case "write": { writer.begin(16, sizeSessionRequest16); writeWriteRequest(writer, m.operation); sizeSessionRequest16 = writer.end(); } break;
   }
   if (m.traceparent !== undefined && m.traceparent !== "") writer.text(13, m.traceparent);
   if (m.tracestate !== undefined && m.tracestate !== "") writer.text(14, m.tracestate);
@@ -842,6 +954,8 @@ export function fromWireSessionRequest(wire: any): SessionRequest {
   if (wire.operation === "list") m.operation = { kind: "list", ...fromWireListRequest(wire.list ?? {}) };
   if (wire.operation === "listStates") m.operation = { kind: "listStates", ...fromWireListStatesRequest(wire.listStates ?? {}) };
   if (wire.operation === "txn") m.operation = { kind: "txn", ...fromWireTxnRequest(wire.txn ?? {}) };
+  if (wire.operation === "txnOnce") m.operation = { kind: "txnOnce", ...fromWireTxnOnceRequest(wire.txnOnce ?? {}) };
+  if (wire.operation === "write") m.operation = { kind: "write", ...fromWireWriteRequest(wire.write ?? {}) };
   if (wire.traceparent != null && wire.traceparent !== "") m.traceparent = wire.traceparent;
   if (wire.tracestate != null && wire.tracestate !== "") m.tracestate = wire.tracestate;
   return m;
@@ -861,6 +975,8 @@ export function toWireSessionRequest(m: SessionRequest): any {
   if (m.operation?.kind === "list") wire.list = toWireListRequest(m.operation);
   if (m.operation?.kind === "listStates") wire.listStates = toWireListStatesRequest(m.operation);
   if (m.operation?.kind === "txn") wire.txn = toWireTxnRequest(m.operation);
+  if (m.operation?.kind === "txnOnce") wire.txnOnce = toWireTxnOnceRequest(m.operation);
+  if (m.operation?.kind === "write") wire.write = toWireWriteRequest(m.operation);
   if (m.traceparent !== undefined && m.traceparent !== "") wire.traceparent = m.traceparent;
   if (m.tracestate !== undefined && m.tracestate !== "") wire.tracestate = m.tracestate;
   return wire;

@@ -12,8 +12,19 @@ export interface ListPart
 
 /** One operation of a session: the fields of the corresponding unary request, tagged with `kind`. */
 export type SessionOperation =
-  | Exclude<codec.SessionRequest["operation"], { readonly kind: "txn" } | undefined>
-  | Txn<TxnStep>;
+  | Exclude<WireOperation, { readonly kind: "put" | "write" | "txn" | "txnOnce" } | undefined>
+  | SessionPut
+  | (Txn<TxnStep> & Pick<SessionPut, "idempotencyKey">);
+
+type WireOperation = codec.SessionRequest["operation"];
+
+/** A put. With any option it is encoded as a `WriteRequest`. */
+interface SessionPut extends codec.PutRequest {
+  readonly kind: "put";
+  readonly condition?: ExpectedContent | undefined;
+  readonly expiry?: codec.WriteRequest["expiry"];
+  readonly idempotencyKey?: string | undefined;
+}
 
 /** An operation that a transaction can contain. */
 export type TxnStep = NonNullable<codec.TxnOperation>;
@@ -50,8 +61,35 @@ export function writeRequest(
   tracestate?: string,
 ): void {
   writer.begin(requestsField, lastBytes);
-  codec.writeSessionRequest(writer, { id, timeoutMs, operation, traceparent, tracestate });
+  codec.writeSessionRequest(writer, { id, timeoutMs, operation: toWire(operation), traceparent, tracestate });
   lastBytes = writer.end();
+}
+
+/**
+ * Whether the operation has an option that the sessions of release 0.2.0 do not support. Such an operation has its own
+ * `oneof` case, so an older node rejects it instead of ignoring the option.
+ */
+export function hasWriteOptions(operation: SessionOperation): boolean {
+  if (operation.kind === "txn") return operation.idempotencyKey !== undefined;
+  return (
+    operation.kind === "put" && (operation.condition ?? operation.expiry ?? operation.idempotencyKey) !== undefined
+  );
+}
+
+function toWire(operation: SessionOperation): WireOperation {
+  if (!hasWriteOptions(operation)) return operation;
+  if (operation.kind === "txn")
+    return { kind: "txnOnce", idempotencyKey: operation.idempotencyKey ?? "", txn: operation };
+  const { key, value, condition, expiry, idempotencyKey } = operation as SessionPut;
+  return { kind: "write", key, value, expected: condition, expiry, idempotencyKey };
+}
+
+/** Undefined for a `TxnOnceRequest` without a transaction. */
+function fromWire(wire: WireOperation): SessionOperation | undefined {
+  if (wire?.kind === "txnOnce") return wire.txn && { kind: "txn", ...wire.txn, idempotencyKey: wire.idempotencyKey };
+  if (wire?.kind !== "write") return wire;
+  const { key, value, expected, expiry, idempotencyKey } = wire;
+  return { kind: "put", key, value, condition: expected, expiry, idempotencyKey };
 }
 
 /** Decodes a `SessionRequests` message. Throws a DecodeError if any part of it is malformed. */
@@ -64,8 +102,10 @@ export function readRequests(message: Buffer): readonly ReceivedRequest[] {
       reader.skip();
       continue;
     }
-    const request = codec.readSessionRequest(reader) as ReceivedRequest;
-    const { id, timeoutMs, operation, traceparent, tracestate } = request;
+    const wire = codec.readSessionRequest(reader);
+    const { id, timeoutMs, traceparent, tracestate } = wire;
+    const operation = fromWire(wire.operation);
+    const request = (operation === wire.operation ? wire : { ...wire, operation }) as ReceivedRequest;
     requests.push(traceparent === undefined && tracestate !== undefined ? { id, timeoutMs, operation } : request);
     count++;
     if (operation?.kind === "txn")

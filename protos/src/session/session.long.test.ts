@@ -269,8 +269,8 @@ describe("the codec of a session", () => {
   });
 
   it("knows an operation of a later version as none", () => {
-    // Field 15 of the request holds it.
-    expect(readRequests(Buffer.of(0x0a, 0x05, 0x08, 0x09, 0x7a, 0x01, 0xff))).toEqual([
+    // Field 100 of the request and field 15 of the response hold it.
+    expect(readRequests(Buffer.of(0x0a, 0x06, 0x08, 0x09, 0xa2, 0x06, 0x01, 0xff))).toEqual([
       { id: 9, timeoutMs: 0, operation: undefined },
     ]);
     expect(readResponses(Buffer.of(0x12, 0x05, 0x08, 0x09, 0x7a, 0x01, 0xff)).responses).toEqual([
@@ -315,5 +315,25 @@ describe("the codec of a session", () => {
   it("names the method of session.proto", () => {
     expect(operateMethod.path).toBe("/quorate.v1.Session/Operate");
     expect(operateMethod).toMatchObject({ requestStream: true, responseStream: true });
+  });
+});
+
+describe("write options in a session", () => {
+  const put = { kind: "put", key: "k", value: Buffer.from("v") } as const;
+  const txn = { kind: "txn", compare: [], success: [put], failure: [], preview: false } as const;
+
+  it.each<[string, SessionOperation]>([
+    ["txnOnce", { ...txn, idempotencyKey: "a" }],
+    ["txnOnce", { ...txn, idempotencyKey: "" }],
+    ["write", { ...put, idempotencyKey: "" }],
+    ["write", { ...put, condition: { kind: "absent" } }],
+    ["write", { ...put, condition: { kind: "revision", revision: "r" }, expiry: { kind: "lease", lease: "l" } }],
+    ["write", { ...put, expiry: { kind: "ttlMs", ttlMs: 0 } }],
+  ])("use the operation %s, which an older node cannot mistake for a plain write: %j", (name, operation) => {
+    const writer = new WireWriter();
+    writeRequest(writer, 1, 0, operation);
+    const message = writer.finish();
+    expect(services.Session.Operate.requestDeserialize(message).requests[0]?.operation).toBe(name);
+    expect(readRequests(message)[0]?.operation).toEqual(operation);
   });
 });

@@ -1,3 +1,4 @@
+import { hasWriteOptions } from "@quorate/protos/calls";
 import type { SessionAnswer, SessionHeader, SessionOperation } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
 import type { Kind } from "../failure.ts";
@@ -35,6 +36,7 @@ export class Endpoint {
   /** The node is draining, so a successful response does not make it preferable again. */
   private leaving = false;
   private hasSessions = true;
+  private isOutdated = false;
 
   constructor(url: string, transport: Transport) {
     this.url = url;
@@ -90,6 +92,11 @@ export class Endpoint {
     return this.session?.isOpen === true ? this.session : undefined;
   }
 
+  /** False if the node is known to support the operation only as a unary call. */
+  sessionSupports(operation: SessionOperation): boolean {
+    return this.hasSessions && !(this.isOutdated && hasWriteOptions(operation));
+  }
+
   /** Opens the session ahead of the first operation, if there is a connection. */
   openSession(): void {
     if (this.connection?.isOpen === true && this.hasSessions && !this.retired) this.opened(this.connection);
@@ -104,7 +111,8 @@ export class Endpoint {
   ): Promise<Answer<Answered>> {
     const { connection } = this;
     if (connection === undefined || this.retired || signal.aborted) return { kind: "unsent" };
-    if (this.hasSessions) {
+    const endBy = now() + limitMs;
+    if (this.sessionSupports(operation)) {
       const session = this.opened(connection);
       const answer = await waitFor(
         operation,
@@ -115,7 +123,7 @@ export class Endpoint {
       );
       if (answer.kind !== "unsupported") return answer;
     }
-    return callUnary(this, operation, limitMs, signal);
+    return callUnary(this, operation, endBy - now(), signal);
   }
 
   /** Makes a unary call, which is cancelled when `limitMs` expires or the signal aborts. */
@@ -250,6 +258,7 @@ export class Endpoint {
     this.familiar = false;
     this.leaving = false;
     this.hasSessions = true;
+    this.isOutdated = false;
   }
 
   private opened(connection: Connection): Session {
@@ -261,6 +270,9 @@ export class Endpoint {
       hinted: (url) => (this.ownerUrl = url),
       silent: () => {
         if (isCurrent()) this.failed();
+      },
+      outdated: () => {
+        if (isCurrent()) this.isOutdated = true;
       },
       doubted: () => this.doubt(connection),
       draining: () => {

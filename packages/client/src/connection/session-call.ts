@@ -10,7 +10,7 @@ export type Unanswered =
   | { readonly kind: "late" }
   /** The call was cancelled; `sent` is true if the request may have been sent. */
   | { readonly kind: "stopped"; readonly sent: boolean }
-  /** The node does not support sessions. */
+  /** The node does not support sessions, or this operation in a session. Nothing was applied. */
   | { readonly kind: "unsupported" };
 
 /** One pending operation of a session, with the session's bookkeeping. It ends with `answered` or `failed`. */
@@ -34,6 +34,11 @@ export abstract class SessionCall {
 
   abstract answered(answer: SessionAnswer, header: SessionHeader | null): void;
   abstract failed(why: Unanswered): void;
+}
+
+/** Whether the operation is a write that is safe to retry. */
+export function isIdempotent(operation: SessionOperation): boolean {
+  return (operation.kind === "txn" || operation.kind === "put") && operation.idempotencyKey !== undefined;
 }
 
 /** Returns the size in bytes of the potentially large fields of an operation. */

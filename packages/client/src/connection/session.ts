@@ -1,8 +1,9 @@
-import { WireWriter, operatePath, readResponses, writeRequest } from "@quorate/protos/calls";
+import { WireWriter, hasWriteOptions, operatePath, readResponses, writeRequest } from "@quorate/protos/calls";
 import type { ReceivedResponse, SessionAnswer, SessionHeader } from "@quorate/protos/contract";
 import { failure } from "./call.ts";
 import type { Call, Ended } from "./call.ts";
 import type { Connection } from "./transport.ts";
+import { isUnknownOperation } from "../failure.ts";
 import {
   answerReserveMs,
   doubtMs,
@@ -35,6 +36,8 @@ export interface SessionEvents {
   doubted(): void;
   /** The node forwards most of its writes to the member with this URL. */
   hinted(ownerUrl: string): void;
+  /** The node runs an older release, whose sessions do not support write options. */
+  outdated(): void;
   /** The node is about to stop. */
   draining(): void;
   /** The session accepts no more calls, but pending calls may still complete. */
@@ -214,8 +217,11 @@ export class Session {
     this.calls.delete(id);
     if (result === undefined)
       call.failed({ kind: "refused", error: failure(status.INTERNAL, "the node sent an empty response") });
-    else if (result.kind === "error") call.failed({ kind: "refused", error: result });
-    else call.answered(result, header);
+    else if (result.kind !== "error") call.answered(result, header);
+    else if (isUnknownOperation(result) && hasWriteOptions(call.operation)) {
+      this.events.outdated();
+      call.failed({ kind: "unsupported" });
+    } else call.failed({ kind: "refused", error: result });
   }
 
   /** Handles a draining node: queued calls are retried elsewhere, and sent calls still get their responses. */

@@ -44,6 +44,12 @@ export async function traced<Result>(name: string, sent: object, run: () => Prom
   }
 }
 
+/** Gives a unary request the trace context of the operation that it was built from. */
+export function inheritTrace(request: object, operation: object): void {
+  const headers = parents?.get(operation);
+  if (headers !== undefined) parents?.set(request, headers);
+}
+
 /** Returns the headers to send with an operation or request; undefined if it is not traced. */
 export function traceHeadersOf(sent: unknown): TraceHeaders | undefined {
   return parents?.get(sent as object);

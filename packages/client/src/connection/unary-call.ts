@@ -1,7 +1,8 @@
 import type { ResponseHeaderReceived, SessionAnswer, SessionHeader, SessionOperation } from "@quorate/protos/contract";
-import { safeInteger, services, txnAnswerOf, txnRequestOf } from "@quorate/protos/calls";
+import { type WriteRequest, safeInteger, services, txnAnswerOf, txnRequestOf } from "@quorate/protos/calls";
 import { integer } from "../input/integer.ts";
 import type { Answer, Callee, Method } from "./method.ts";
+import { inheritTrace } from "./tracing.ts";
 
 /** The response to an operation, with the header that identifies the responding node. */
 export interface Answered {
@@ -16,7 +17,7 @@ export function headerOf(received: ResponseHeaderReceived | null): SessionHeader
   return { clusterId, member, epoch: safeInteger(epoch) ?? -1 };
 }
 
-/** Runs an operation as a unary call, for nodes that do not support sessions. */
+/** Runs an operation as a unary call, for nodes that do not support it in a session. */
 export function callUnary(
   endpoint: Callee,
   operation: SessionOperation,
@@ -24,11 +25,12 @@ export function callUnary(
   signal: AbortSignal,
 ): Promise<Answer<Answered>> {
   const { KV, Machine } = services;
-  const ask = async <Request, Response extends { readonly header: ResponseHeaderReceived | null }>(
+  const ask = async <Request extends object, Response extends { readonly header: ResponseHeaderReceived | null }>(
     method: Method<Request, Response>,
     request: Request,
     answerOf: (response: Response) => SessionAnswer,
   ): Promise<Answer<Answered>> => {
+    inheritTrace(request, operation);
     const answer = await endpoint.unary(method, request, limitMs, signal);
     if (answer.kind !== "answered") return answer;
     const { response } = answer;
@@ -40,7 +42,7 @@ export function callUnary(
         return { kind: "get", value, revision, version: integer(version) };
       });
     case "put":
-      return ask(KV.Put, { key: operation.key, value: bufferOf(operation.value) }, ({ revision, version, created }) => {
+      return ask(putMethod(operation), putRequest(operation), ({ revision, version, created }) => {
         return { kind: "put", revision, version: integer(version), created };
       });
     case "delete":
@@ -75,9 +77,31 @@ export function callUnary(
       return ask(Machine.List, operation, ({ states, next, mark }) => {
         return { kind: "listStates", states: states.map(numbered), next, mark };
       });
-    case "txn":
-      return ask(KV.Txn, txnRequestOf(operation), txnAnswerOf);
+    case "txn": {
+      const [txn, { idempotencyKey }] = [txnRequestOf(operation), operation];
+      return idempotencyKey === undefined
+        ? ask(KV.Txn, txn, txnAnswerOf)
+        : ask(KV.TxnOnce, { idempotencyKey, txn }, txnAnswerOf);
+    }
   }
+}
+
+type Put = SessionOperation & { readonly kind: "put" };
+
+/** Prefers the RPCs of release 0.2.0, so that a rolling upgrade does not interrupt writes. */
+function putMethod(put: Put): typeof services.KV.Write {
+  if (put.condition !== undefined || put.idempotencyKey !== undefined) return services.KV.Write;
+  return put.expiry === undefined ? services.KV.Put : services.Lease.Put;
+}
+
+function putRequest({ key, value, condition, expiry, idempotencyKey }: Put): WriteRequest {
+  return {
+    key,
+    value: bufferOf(value),
+    ...(condition && (condition.kind === "absent" ? { absent: {} } : { revision: condition.revision })),
+    ...(expiry && (expiry.kind === "lease" ? { lease: expiry.lease } : { ttlMs: expiry.ttlMs })),
+    ...(idempotencyKey !== undefined && { idempotencyKey }),
+  };
 }
 
 function numbered<Listed extends { readonly version: string }>(

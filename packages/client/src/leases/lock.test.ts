@@ -186,7 +186,7 @@ it("rejects unknown and contradictory options before any call", async () => {
     leases.status("a", ttl),
     leases.list({ prefix: "a" } as never).next(),
     ...[{ lease: "a", ttlMs: 5_000 }, { lease: "" }, { lease: null }, { lease: {} }].map((life) =>
-      new KeyValue(runner, runner).put("k", "v", life as never),
+      new KeyValue(runner).put("k", "v", life as never),
     ),
   ];
   const reasons = await Promise.all(attempts.map((attempt) => within(0, attempt)));

@@ -68,3 +68,44 @@ describe("R16: the outcome of a write with an idempotency key", () => {
     expect(node.count("TxnOnce")).toBe(0);
   });
 });
+
+describe("a write with an idempotency key", () => {
+  const applied = { succeeded: true, results: [{ kind: "put", revision: "", version: 1, created: true }] };
+
+  it("shares a session message with concurrent writes", async () => {
+    const [node] = await nodes(1);
+    node.on["TxnOnce"] = () => applied;
+    node.on["Write"] = () => ({ version: 1 });
+    const client = clientOf([node]);
+    await client.put("k", "v");
+    await Promise.all([client.put("k", "v", once), client.put("k", "v", { idempotencyKey: "b", ttlMs: 1_000 })]);
+    expect(node.messages.map(({ requests }) => requests)).toEqual([1, 2]);
+  });
+
+  it("has an unknown outcome if its first attempt on an open session is lost and the retry is denied", async () => {
+    const [node] = await nodes(1);
+    const denied = new Refusal(status.PERMISSION_DENIED, "PERMISSION_DENIED", "not-applied");
+    node.on["TxnOnce"] = () => Promise.reject(node.count("TxnOnce") === 1 ? new Refusal(status.UNAVAILABLE) : denied);
+    const client = clientOf([node]);
+    await client.put("k", "v");
+    const error = await failureOf(client.put("k", "v", once));
+    expect(error).toMatchObject({ reason: "PERMISSION_DENIED", outcome: "unknown" });
+  });
+
+  it.each(["a new", "an open"])(
+    "falls back to unary calls after an older node rejects it on %s session",
+    async (age) => {
+      const [node] = await nodes(1);
+      node.isOutdated = true;
+      const keys: string[] = [];
+      node.on["TxnOnce"] = ({ idempotencyKey }: { idempotencyKey: string }) => {
+        keys.push(idempotencyKey);
+        return { succeeded: true, results: [{ put: { version: 1 } }] };
+      };
+      const client = clientOf([node]);
+      if (age === "an open") await client.put("k", "v");
+      for (const idempotencyKey of ["a", "b"]) await client.put("k", "v", { idempotencyKey });
+      expect([keys, node.count("Unknown")]).toEqual([["a", "b"], 1]);
+    },
+  );
+});

@@ -1,8 +1,8 @@
-import { type Txn, type TxnStep, type TxnStepAnswer, services, txnAnswerOf, txnRequestOf } from "@quorate/protos/calls";
-import type { ExpectedContent, TxnAnswer, TxnComparison } from "@quorate/protos/contract";
+import type { Txn, TxnStep, TxnStepAnswer } from "@quorate/protos/calls";
+import type { ExpectedContent, TxnComparison } from "@quorate/protos/contract";
 import { QuorateError } from "../error.ts";
 import { requireText } from "../input/validate.ts";
-import type { CallOptions, Operator, Runner } from "./runner.ts";
+import type { CallOptions, Operator } from "./runner.ts";
 import { status } from "../status.ts";
 
 /** The option that makes a write safe to retry. */
@@ -19,20 +19,17 @@ export interface OnceOptions {
 /** A write of one key or one machine instance. */
 type Write = TxnStep & { readonly kind: "put" | "delete" | "execute" | "deleteState" };
 
-/** Runs a transaction at most once for its idempotency key. */
-export async function transactOnce(
-  runner: Runner,
-  name: string,
-  txn: Txn<TxnStep>,
-  { idempotencyKey, ...options }: CallOptions & OnceOptions,
-): Promise<TxnAnswer<TxnStepAnswer>> {
-  const request = { idempotencyKey: requireText("idempotencyKey", idempotencyKey), txn: txnRequestOf(txn) };
-  return txnAnswerOf(await runner.unary({ name, kind: "idempotent", method: services.KV.TxnOnce, request }, options));
+/** Adds the caller's idempotency key, if there is one, to a put or a transaction. */
+export function withIdempotencyKey<Operation extends { readonly kind: "put" | "txn" }>(
+  operation: Operation,
+  { idempotencyKey }: OnceOptions,
+): Operation {
+  if (idempotencyKey === undefined) return operation;
+  return { ...operation, idempotencyKey: requireText("idempotencyKey", idempotencyKey) };
 }
 
 /** Runs one write as a transaction, at most once if it has an idempotency key. Rejects if `expected` does not hold. */
 export async function stepIf<Kind extends Write["kind"]>(
-  runner: Runner,
   operator: Operator,
   name: string,
   step: Write & { readonly kind: Kind },
@@ -42,23 +39,19 @@ export async function stepIf<Kind extends Write["kind"]>(
   const compare: readonly TxnComparison[] =
     expected === undefined ? [] : [{ ...subjectOf(step), result: "EQUAL", target: expected }];
   const txn: Txn<TxnStep> = { kind: "txn", compare, success: [step], failure: [], preview: false };
-  const { succeeded, results } =
-    options.idempotencyKey === undefined
-      ? await operator.operate(name, "write", txn, options)
-      : await transactOnce(runner, name, txn, options);
+  const { succeeded, results } = await operator.operate(name, "write", withIdempotencyKey(txn, options), options);
   if (expected !== undefined && !succeeded) throw mismatch(step, expected);
   return results[0] as Extract<TxnStepAnswer, { readonly kind: Kind }>;
 }
 
 /** Runs a delete at most once. In a transaction its condition has to be a comparison. */
 export function deleteOnce(
-  runner: Runner,
   operator: Operator,
   { ifRevision, ...step }: Write & { readonly kind: "delete" | "deleteState" },
   options: CallOptions & OnceOptions,
 ): Promise<{ readonly deleted: number }> {
   const expected = ifRevision === undefined ? undefined : ({ kind: "revision", revision: ifRevision } as const);
-  return stepIf(runner, operator, "delete", { ...step, ifRevision: undefined }, options, expected);
+  return stepIf(operator, "delete", { ...step, ifRevision: undefined }, options, expected);
 }
 
 function subjectOf(step: Write): Pick<TxnComparison, "key" | "machine" | "id"> {

@@ -1,5 +1,7 @@
 import type { SessionAnswer, SessionOperation, SessionResult } from "@quorate/protos/contract";
 import { offAbort, onAbort } from "../abort.ts";
+import { isIdempotent } from "../connection/session-call.ts";
+import { QuorateError } from "../error.ts";
 import { type Kind, judge } from "../failure.ts";
 import { now } from "../wait.ts";
 import { reserveMs, rest } from "./operation.ts";
@@ -11,6 +13,7 @@ import {
   type Runner,
   misanswered,
 } from "./runner.ts";
+import { SentAttempts } from "./sent-attempts.ts";
 
 /** The interface through which a client calls an embedded node. */
 export interface LocalNode {
@@ -37,32 +40,38 @@ export class LocalOperator implements Operator {
     options: CallOptions,
   ): Promise<AnswerTo<Operation>> {
     this.runner.admit(operation);
+    const sent = isIdempotent(operation) ? new SentAttempts() : undefined;
     try {
       const answer = await this.runner.stoppable(name, options, (timeoutMs, stop, interruption) =>
-        this.attempts(operation, kind, timeoutMs, stop, interruption),
+        this.attempts(operation, sent === undefined ? kind : "read", timeoutMs, stop, interruption, sent),
       );
       if (answer.kind !== operation.kind) throw misanswered(operation, kind, answer);
       return answer as AnswerTo<Operation>;
+    } catch (error) {
+      throw sent !== undefined && error instanceof QuorateError ? sent.conclude(name, error) : error;
     } finally {
       this.runner.release(operation);
     }
   }
 
-  /** Retries only when it is certain that nothing was applied (R16). */
+  /** Retries only when it is certain that nothing was applied (R16). An idempotent write is retried like a read. */
   private async attempts(
     operation: SessionOperation,
     kind: Kind,
     timeoutMs: number,
     stop: AbortSignal,
     interruption: Interruption,
+    sent: SentAttempts | undefined,
   ): Promise<SessionAnswer> {
     const endBy = now() + timeoutMs;
     const startBy = endBy - reserveMs({ kind, startMs: timeoutMs });
     for (let round = 0; ; round++) {
       if (stop.aborted) throw interruption("not-applied");
       const result = await unlessStopped(this.node.operate(operation, endBy - now()), stop);
+      if (result === undefined) sent?.add({ kind: "stopped", sent: true });
       if (result === undefined) throw interruption(kind === "read" ? "not-applied" : "unknown");
       if (result.kind !== "error") return result;
+      sent?.add({ kind: "refused", error: result });
       const { error, again } = judge(result, kind, this.node.url);
       if (!again || now() >= startBy) throw error;
       await rest(round, startBy, stop);

@@ -9,7 +9,7 @@ import { offAbort, onAbort } from "../abort.ts";
 import { isTraced, traced } from "../connection/tracing.ts";
 import type { Endpoint } from "../connection/endpoint.ts";
 import type { Answer, Method } from "../connection/method.ts";
-import { sizeOf } from "../connection/session-call.ts";
+import { isIdempotent, sizeOf } from "../connection/session-call.ts";
 import type { Transport } from "../connection/transport.ts";
 import { type Answered, headerOf } from "../connection/unary-call.ts";
 import { QuorateError, badResponseError } from "../error.ts";
@@ -155,13 +155,14 @@ export class Runner implements DirectCallOwner, Operator {
     this.admit(operation);
     const time = now();
     const endpoint = this.route?.endpointFor(operation, time) ?? this.network.pool.first(time);
-    const session = endpoint?.ready(kind, time);
+    const session = endpoint?.sessionSupports(operation) === true ? endpoint.ready(kind, time) : undefined;
     if (endpoint === undefined || session === undefined || asked.signal?.aborted === true) {
       return this.attempts(operation, kind, asked) as Promise<AnswerTo<Operation>>;
     }
     return new Promise<SessionAnswer>((resolve, reject) => {
       const call = new DirectCall(this, operation, kind, asked, endpoint, resolve, reject);
-      call.begin(session, kind === "read" ? Math.min(asked.timeoutMs, readAttemptMs) : asked.timeoutMs);
+      const mayRetry = kind === "read" || isIdempotent(operation);
+      call.begin(session, mayRetry ? Math.min(asked.timeoutMs, readAttemptMs) : asked.timeoutMs);
     }) as Promise<AnswerTo<Operation>>;
   }
 
@@ -207,21 +208,19 @@ export class Runner implements DirectCallOwner, Operator {
     begun?: Begun<Answered>,
   ): Promise<SessionAnswer> {
     try {
-      const { answer } = await this.stoppable(name, { timeoutMs, signal }, (timeoutMs, stop, interruption) =>
-        perform(
-          this.network,
-          {
-            kind,
-            timeoutMs,
-            startMs: timeoutMs,
-            call: (endpoint, limitMs) => endpoint.operate(operation, kind, limitMs, stop),
-            header: (response) => response.header,
-          },
-          stop,
-          interruption,
-          begun,
-        ),
-      );
+      const { answer } = await this.stoppable(name, { timeoutMs, signal }, (timeoutMs, stop, interruption) => {
+        const attempts: Performed<Answered> = {
+          kind,
+          timeoutMs,
+          startMs: timeoutMs,
+          // A session treats an idempotent write as a write: it must not send duplicates that the retry loop cannot count.
+          call: (endpoint, limitMs) => endpoint.operate(operation, kind, limitMs, stop),
+          header: (response) => response.header,
+        };
+        return isIdempotent(operation)
+          ? this.performIdempotent(name, attempts, stop, interruption, begun)
+          : perform(this.network, attempts, stop, interruption, begun);
+      });
       if (answer.kind !== operation.kind) throw misanswered(operation, kind, answer);
       return answer;
     } finally {
@@ -241,27 +240,42 @@ export class Runner implements DirectCallOwner, Operator {
   ): Promise<Response> {
     const { name, kind, method, request } = operation;
     const run = (): Promise<Response> =>
-      this.stoppable(name, options, async (timeoutMs, stop, interruption) => {
-        const sent = kind === "idempotent" ? new SentAttempts() : undefined;
+      this.stoppable(name, options, (timeoutMs, stop, interruption) => {
         const attempts: Performed<Response> = {
-          kind: kind === "idempotent" ? "read" : kind,
-          isIdempotentWrite: sent !== undefined,
+          kind: kind === "idempotent" ? "write" : kind,
           timeoutMs,
           startMs: timeoutMs,
-          async call(endpoint, limitMs) {
-            const answer = await endpoint.unary(method, request, limitMs, stop);
-            sent?.add(answer);
-            return answer;
-          },
+          call: (endpoint, limitMs) => endpoint.unary(method, request, limitMs, stop),
           header: (response) => headerOf(response.header),
         };
-        try {
-          return await perform(this.network, attempts, stop, interruption);
-        } catch (error) {
-          throw sent !== undefined && error instanceof QuorateError ? sent.conclude(name, error) : error;
-        }
+        return kind === "idempotent"
+          ? this.performIdempotent(name, attempts, stop, interruption)
+          : perform(this.network, attempts, stop, interruption);
       });
     return isTraced() ? traced(name, request as object, run) : run();
+  }
+
+  /** Retries a write like a read, and derives its outcome from all its attempts (R16). */
+  private async performIdempotent<Response>(
+    name: string,
+    write: Performed<Response>,
+    stop: AbortSignal,
+    interruption: Interruption,
+    begun?: Begun<Response>,
+  ): Promise<Response> {
+    const sent = new SentAttempts();
+    if (begun?.answer !== undefined) sent.add(begun.answer);
+    const call: Performed<Response>["call"] = async (endpoint, limitMs) => {
+      const answer = await write.call(endpoint, limitMs);
+      sent.add(answer);
+      return answer;
+    };
+    const attempts = { ...write, kind: "read", isIdempotentWrite: true, call } as const;
+    try {
+      return await perform(this.network, attempts, stop, interruption, begun);
+    } catch (error) {
+      throw error instanceof QuorateError ? sent.conclude(name, error) : error;
+    }
   }
 
   /** Opens a long-lived stream, with failover. The stream counts as open when its first message arrives. */

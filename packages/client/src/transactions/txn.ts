@@ -4,8 +4,8 @@ import type { Txn, TxnStep } from "@quorate/protos/contract";
 import type { Kind } from "../failure.ts";
 import { decodeJson, encodeInput } from "../input/json.ts";
 import { invalid, requireOptions, requireSize } from "../input/validate.ts";
-import type { CallOptions, Operator, Runner } from "../operations/runner.ts";
-import { type OnceOptions, transactOnce } from "../operations/idempotency.ts";
+import type { CallOptions, Operator } from "../operations/runner.ts";
+import { type OnceOptions, withIdempotencyKey } from "../operations/idempotency.ts";
 
 /** A key or a state machine instance. */
 export type TxnSubject = { readonly key: string } | { readonly machine: string; readonly id: string };
@@ -85,17 +85,15 @@ export interface TxnResponse {
 
 /** Runs a {@link TxnRequest}. */
 export async function transact(
-  runner: Runner,
   operator: Operator,
   request: TxnRequest,
   options: CallOptions & OnceOptions = {},
 ): Promise<TxnResponse> {
   requireOptions(options, "idempotencyKey");
   const txn = txnOf(request);
-  const answer =
-    options.idempotencyKey === undefined
-      ? await operator.operate("transaction", kindOf(txn), txn, options)
-      : await transactOnce(runner, "transaction", txn, options);
+  // Even a transaction that only reads writes its idempotency record.
+  const kind = options.idempotencyKey === undefined ? kindOf(txn) : "write";
+  const answer = await operator.operate("transaction", kind, withIdempotencyKey(txn, options), options);
   return { succeeded: answer.succeeded, results: txnOutcomes(txn, answer).map(resultOf) };
 }
 

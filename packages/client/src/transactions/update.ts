@@ -30,7 +30,7 @@ export async function update<Value>(
   requireOptions(options, "ttlMs", "lease", "idempotencyKey");
   requireExpiry(options);
   const { ttlMs, lease, ...call } = options;
-  const kv = new KeyValue(runner, operator);
+  const kv = new KeyValue(operator);
   return await repeat({ runner, operator, name: "update" }, call, async (attempt) => {
     const entry = await attempt.ask((within) => kv.get(key, within));
     const old = entry && jsonIn(key, entry);

@@ -26,6 +26,18 @@ export const put: Operation<writes.Put, AnswerOf<"put">> = {
   run: (context, input, { deadline }) => writes.put(context, input, deadline).then(putAnswerOf),
 };
 
+/** A put whose condition comes from a `WriteRequest`. */
+export const write: Operation<writes.Put & { readonly condition?: ExpectedContent | undefined }, AnswerOf<"put">> = {
+  permission: put.permission,
+  run(context, input, call) {
+    const { condition } = input;
+    if (condition?.kind === "revision" && condition.revision === "") {
+      throw invalid("revision", "revision must not be empty");
+    }
+    return put.run(context, input, call);
+  },
+};
+
 function putAnswerOf({ revision, version, created }: Written): AnswerOf<"put"> {
   return { kind: "put", revision, version, created };
 }
@@ -61,7 +73,7 @@ export const list: Operation<InputOf<"list">, AnswerOf<"list">> = {
 
 const steps = { get, put, expiringPut: put, delete: remove, execute, readState, deleteState };
 
-export const txn: Operation<InputOf<"txn"> & { idempotencyKey?: string }, AnswerOf<"txn">> = {
+export const txn: Operation<InputOf<"txn">, AnswerOf<"txn">> = {
   // Both branches count, and a comparison is a read because its result is observable.
   permission: ({ compare, success, failure }) =>
     all([
@@ -91,8 +103,7 @@ export const KV: Service<"KV"> = {
     permission: ({ key, value }) => put.permission({ key, value }),
     run(context, { key, value, idempotencyKey, ...request }, call) {
       const [condition, expiry] = [conditionOf(request), expiryOf(request)];
-      if (request.revision === "") throw invalid("revision", "revision must not be empty");
-      return put.run(context, { key, value, condition, expiry, idempotencyKey }, call);
+      return write.run(context, { key, value, condition, expiry, idempotencyKey }, call);
     },
   },
   Txn: {

@@ -1,12 +1,12 @@
 import type { SessionAnswer, SessionOperation, TxnStep } from "@quorate/protos/codecs";
 import type { Operation } from "../operation.ts";
 import type { AnswerOf, InputOf } from "./fields.ts";
-import { compareAndSet, get, list, put, remove, txn } from "./kv.ts";
+import { compareAndSet, get, list, remove, txn, write } from "./kv.ts";
 import { deleteState, execute, listStates, readState } from "./machines.ts";
 
 const operations: { readonly [Kind in SessionOperation["kind"]]: Operation<InputOf<Kind>, AnswerOf<Kind>> } = {
   get,
-  put,
+  put: write,
   delete: remove,
   compareAndSet,
   list,

@@ -10,6 +10,8 @@ import type { DeleteStateRequest as _quorate_v1_DeleteStateRequest, DeleteStateR
 import type { ListRequest as _quorate_v1_ListRequest, ListRequest__Output as _quorate_v1_ListRequest__Output } from '../../quorate/v1/ListRequest.ts';
 import type { ListStatesRequest as _quorate_v1_ListStatesRequest, ListStatesRequest__Output as _quorate_v1_ListStatesRequest__Output } from '../../quorate/v1/ListStatesRequest.ts';
 import type { TxnRequest as _quorate_v1_TxnRequest, TxnRequest__Output as _quorate_v1_TxnRequest__Output } from '../../quorate/v1/TxnRequest.ts';
+import type { TxnOnceRequest as _quorate_v1_TxnOnceRequest, TxnOnceRequest__Output as _quorate_v1_TxnOnceRequest__Output } from '../../quorate/v1/TxnOnceRequest.ts';
+import type { WriteRequest as _quorate_v1_WriteRequest, WriteRequest__Output as _quorate_v1_WriteRequest__Output } from '../../quorate/v1/WriteRequest.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface SessionRequest {
@@ -27,7 +29,9 @@ export interface SessionRequest {
   'txn'?: (_quorate_v1_TxnRequest | null);
   'traceparent'?: (string);
   'tracestate'?: (string);
-  'operation'?: "get"|"put"|"delete"|"compareAndSet"|"execute"|"readState"|"deleteState"|"list"|"listStates"|"txn";
+  'txnOnce'?: (_quorate_v1_TxnOnceRequest | null);
+  'write'?: (_quorate_v1_WriteRequest | null);
+  'operation'?: "get"|"put"|"delete"|"compareAndSet"|"execute"|"readState"|"deleteState"|"list"|"listStates"|"txn"|"txnOnce"|"write";
 }
 
 export interface SessionRequest__Output {
@@ -45,5 +49,7 @@ export interface SessionRequest__Output {
   'txn'?: (_quorate_v1_TxnRequest__Output | null);
   'traceparent': (string);
   'tracestate': (string);
-  'operation'?: "get"|"put"|"delete"|"compareAndSet"|"execute"|"readState"|"deleteState"|"list"|"listStates"|"txn";
+  'txnOnce'?: (_quorate_v1_TxnOnceRequest__Output | null);
+  'write'?: (_quorate_v1_WriteRequest__Output | null);
+  'operation'?: "get"|"put"|"delete"|"compareAndSet"|"execute"|"readState"|"deleteState"|"list"|"listStates"|"txn"|"txnOnce"|"write";
 }
