@@ -26,6 +26,7 @@ describe("the service definitions", () => {
   it("are those of quorate.v1, with reflection's view of them", () => {
     expect(Object.keys(services).toSorted()).toEqual([
       "Auth",
+      "Autopilot",
       "Cluster",
       "KV",
       "Lease",

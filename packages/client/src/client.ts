@@ -1,4 +1,5 @@
 import type { AnyMachine, Json, StateOf } from "@quorate/machine";
+import { type Autopilot, autopilotOf } from "./autopilot.ts";
 import { type Backup, type BackupEntry, backup, putState } from "./backup/backup.ts";
 import { type Auth, authOf } from "./users/auth.ts";
 import {
@@ -183,6 +184,8 @@ export interface Client {
   readonly leases: Leases;
   /** Manages users, roles and tokens. */
   readonly auth: Auth;
+  /** Configures the automatic replacement of voters. */
+  readonly autopilot: Autopilot;
   /** Returns the current members of the cluster. */
   members(options?: CallOptions): Promise<Members>;
   /** Adds the running node at `peerUrl` as a member. Resolves when the membership change is complete. */
@@ -284,6 +287,7 @@ export function clientOf(runner: Runner, operator: Operator, source: Source): Cl
     lease: (options) => beginLease(runner, options),
     leases: leasesOf(runner),
     auth: authOf(runner),
+    autopilot: autopilotOf(runner),
     members: (options) => cluster.members(options),
     addMember: (name, peerUrl, options) => cluster.addMember(name, peerUrl, options),
     removeMember: (name, options) => cluster.removeMember(name, options),

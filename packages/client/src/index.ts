@@ -1,3 +1,11 @@
+export type {
+  Autopilot,
+  AutopilotAction,
+  AutopilotAttempt,
+  AutopilotNode,
+  AutopilotSettings,
+  AutopilotStatus,
+} from "./autopilot.ts";
 export type { Backup, BackupEntry } from "./backup/backup.ts";
 export type { Auth, AuthChange, Identity, Permission, Role, User } from "./users/auth.ts";
 export { type Client, connect, type ConnectOptions } from "./client.ts";

@@ -17,6 +17,16 @@ export type { AuthListRequest, AuthListRequest__Output as AuthListRequestReceive
 export type { AuthListResponse, AuthListResponse__Output as AuthListResponseReceived } from "./quorate/v1/AuthListResponse.ts";
 export type { AuthStatusRequest, AuthStatusRequest__Output as AuthStatusRequestReceived } from "./quorate/v1/AuthStatusRequest.ts";
 export type { AuthStatusResponse, AuthStatusResponse__Output as AuthStatusResponseReceived } from "./quorate/v1/AuthStatusResponse.ts";
+export type { AutopilotAction, AutopilotAction__Output as AutopilotActionReceived } from "./quorate/v1/AutopilotAction.ts";
+export type { AutopilotAttempt, AutopilotAttempt__Output as AutopilotAttemptReceived } from "./quorate/v1/AutopilotAttempt.ts";
+export type { AutopilotClient, AutopilotDefinition, AutopilotHandlers } from "./quorate/v1/Autopilot.ts";
+export type { AutopilotDisableRequest, AutopilotDisableRequest__Output as AutopilotDisableRequestReceived } from "./quorate/v1/AutopilotDisableRequest.ts";
+export type { AutopilotNode, AutopilotNode__Output as AutopilotNodeReceived } from "./quorate/v1/AutopilotNode.ts";
+export type { AutopilotPauseRequest, AutopilotPauseRequest__Output as AutopilotPauseRequestReceived } from "./quorate/v1/AutopilotPauseRequest.ts";
+export type { AutopilotResumeRequest, AutopilotResumeRequest__Output as AutopilotResumeRequestReceived } from "./quorate/v1/AutopilotResumeRequest.ts";
+export type { AutopilotSetRequest, AutopilotSetRequest__Output as AutopilotSetRequestReceived } from "./quorate/v1/AutopilotSetRequest.ts";
+export type { AutopilotStatusRequest, AutopilotStatusRequest__Output as AutopilotStatusRequestReceived } from "./quorate/v1/AutopilotStatusRequest.ts";
+export type { AutopilotStatusResponse, AutopilotStatusResponse__Output as AutopilotStatusResponseReceived } from "./quorate/v1/AutopilotStatusResponse.ts";
 export type { BackupBegin, BackupBegin__Output as BackupBeginReceived } from "./quorate/v1/BackupBegin.ts";
 export type { BackupEntry, BackupEntry__Output as BackupEntryReceived } from "./quorate/v1/BackupEntry.ts";
 export type { BackupPart, BackupPart__Output as BackupPartReceived } from "./quorate/v1/BackupPart.ts";

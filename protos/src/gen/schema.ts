@@ -1,4 +1,4 @@
-// Original files: quorate/v1/auth.proto, quorate/v1/cluster.proto, quorate/v1/kv.proto, quorate/v1/lease.proto, quorate/v1/lock.proto, quorate/v1/machine.proto, quorate/v1/maintenance.proto, quorate/v1/peer.proto, quorate/v1/session.proto, quorate/v1/watch.proto, google/rpc/error_details.proto, google/rpc/status.proto
+// Original files: quorate/v1/auth.proto, quorate/v1/autopilot.proto, quorate/v1/cluster.proto, quorate/v1/kv.proto, quorate/v1/lease.proto, quorate/v1/lock.proto, quorate/v1/machine.proto, quorate/v1/maintenance.proto, quorate/v1/peer.proto, quorate/v1/session.proto, quorate/v1/watch.proto, google/rpc/error_details.proto, google/rpc/status.proto
 
 import type { Namespace } from "../schema.ts";
 
@@ -117,6 +117,92 @@ export const schema: Namespace = {
                 "clusterId": { "type": "string", "id": 1 },
                 "member": { "type": "string", "id": 2 },
                 "epoch": { "type": "uint64", "id": 3 }
+              }
+            },
+            "Autopilot": {
+              "methods": {
+                "Status": { "requestType": "AutopilotStatusRequest", "responseType": "AutopilotStatusResponse" },
+                "Set": { "requestType": "AutopilotSetRequest", "responseType": "AutopilotStatusResponse" },
+                "Pause": { "requestType": "AutopilotPauseRequest", "responseType": "AutopilotStatusResponse" },
+                "Resume": { "requestType": "AutopilotResumeRequest", "responseType": "AutopilotStatusResponse" },
+                "Disable": { "requestType": "AutopilotDisableRequest", "responseType": "AutopilotStatusResponse" }
+              }
+            },
+            "AutopilotStatusRequest": {
+              "fields": {}
+            },
+            "AutopilotSetRequest": {
+              "oneofs": {
+                "_voters": { "oneof": [ "voters" ] },
+                "_replaceAfterMs": { "oneof": [ "replaceAfterMs" ] }
+              },
+              "fields": {
+                "voters": {
+                  "type": "uint32",
+                  "id": 1,
+                  "options": { "proto3_optional": true }
+                },
+                "replaceAfterMs": {
+                  "type": "uint64",
+                  "id": 2,
+                  "options": { "proto3_optional": true }
+                }
+              }
+            },
+            "AutopilotPauseRequest": {
+              "fields": {}
+            },
+            "AutopilotResumeRequest": {
+              "fields": {}
+            },
+            "AutopilotDisableRequest": {
+              "fields": {}
+            },
+            "AutopilotStatusResponse": {
+              "oneofs": {
+                "_waitMs": { "oneof": [ "waitMs" ] }
+              },
+              "fields": {
+                "header": { "type": "ResponseHeader", "id": 1 },
+                "state": { "type": "string", "id": 2 },
+                "reason": { "type": "string", "id": 3 },
+                "explanation": { "type": "string", "id": 4 },
+                "voters": { "type": "uint32", "id": 5 },
+                "replaceAfterMs": { "type": "uint64", "id": 6 },
+                "next": { "type": "AutopilotAction", "id": 7 },
+                "waitMs": {
+                  "type": "uint64",
+                  "id": 8,
+                  "options": { "proto3_optional": true }
+                },
+                "nodes": { "rule": "repeated", "type": "AutopilotNode", "id": 9 },
+                "history": { "rule": "repeated", "type": "AutopilotAttempt", "id": 10 }
+              }
+            },
+            "AutopilotAction": {
+              "fields": {
+                "cause": { "type": "string", "id": 1 },
+                "add": { "type": "string", "id": 2 },
+                "remove": { "type": "string", "id": 3 }
+              }
+            },
+            "AutopilotNode": {
+              "fields": {
+                "name": { "type": "string", "id": 1 },
+                "role": { "type": "string", "id": 2 },
+                "zone": { "type": "string", "id": 3 },
+                "health": { "type": "string", "id": 4 },
+                "silentMs": { "type": "uint64", "id": 5 },
+                "note": { "type": "string", "id": 6 }
+              }
+            },
+            "AutopilotAttempt": {
+              "fields": {
+                "action": { "type": "AutopilotAction", "id": 1 },
+                "outcome": { "type": "string", "id": 2 },
+                "coordinator": { "type": "string", "id": 3 },
+                "startedMs": { "type": "uint64", "id": 4 },
+                "error": { "type": "string", "id": 5 }
               }
             },
             "Cluster": {

@@ -4,6 +4,7 @@ import type * as types from "./messages.ts";
 
 export interface Definitions {
   readonly Auth: types.AuthDefinition;
+  readonly Autopilot: types.AutopilotDefinition;
   readonly Cluster: types.ClusterDefinition;
   readonly KV: types.KVDefinition;
   readonly Machine: types.MachineDefinition;
@@ -17,6 +18,7 @@ export interface Definitions {
 
 export interface ClientInstances {
   readonly Auth: types.AuthClient;
+  readonly Autopilot: types.AutopilotClient;
   readonly Cluster: types.ClusterClient;
   readonly KV: types.KVClient;
   readonly Machine: types.MachineClient;
@@ -28,4 +30,4 @@ export interface ClientInstances {
   readonly Watch: types.WatchClient;
 }
 
-export const serviceNames: readonly (keyof Definitions)[] = ["Auth","Cluster","KV","Machine","Lease","Lock","Maintenance","Peer","Session","Watch"];
+export const serviceNames: readonly (keyof Definitions)[] = ["Auth","Autopilot","Cluster","KV","Machine","Lease","Lock","Maintenance","Peer","Session","Watch"];
