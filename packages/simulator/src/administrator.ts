@@ -1,6 +1,7 @@
-import { levelOf, membersOf } from "@quorate/membership";
+import { type Stable, levelOf, membersOf } from "@quorate/membership";
 import { type Configuration, OperationError, type Replica } from "@quorate/replica";
 import type { ActorOptions } from "./cluster.ts";
+import type { Stream } from "./random.ts";
 import type { SimNode } from "./world/node.ts";
 
 export interface AdministratorOptions extends ActorOptions {
@@ -20,9 +21,21 @@ const shapes = [
 ] as const;
 type Shape = (typeof shapes)[number];
 
+/** The changes that result in a layout with a witness: how many voters stay, and how many are added. */
+const witnessShapes = [
+  { kept: 2, added: 0 },
+  { kept: 2, added: 0 },
+  { kept: 1, added: 1 },
+  { kept: 1, added: 1 },
+  { kept: 0, added: 2 },
+  { kept: 1, added: 0 },
+] as const;
+
 interface Wish {
   readonly target: readonly SimNode[];
   readonly replace: readonly SimNode[];
+  /** The node in `target` that is to be the witness. */
+  readonly witness?: SimNode | undefined;
 }
 
 /** The maximum number of members and of nodes in a run. */
@@ -44,6 +57,7 @@ export class Administrator {
     const { plan, stream, time } = this.#options;
     // A separate random stream keeps runs without upgrades unchanged.
     const upgrades = stream.fork("upgrades");
+    const roles = stream.fork("roles");
     for (let left = plan.changes; left > 0 && !isOver(); left--) {
       await time.sleep(stream.between(plan.changeMs / 2, 2 * plan.changeMs));
       if (isOver()) return;
@@ -51,7 +65,7 @@ export class Administrator {
       const configuration = by?.replica?.status().configuration;
       if (by === undefined || configuration?.kind !== "stable") continue;
       if (plan.upgrades > 0 && upgrades.chance(plan.upgrades)) await this.#upgrade(by, configuration);
-      const wish = await this.#wish(configuration);
+      const wish = await this.#wish(configuration, roles);
       if (wish !== undefined && by.isUp) await this.#ask(by, wish, configuration.epoch);
     }
   }
@@ -75,15 +89,16 @@ export class Administrator {
     trace.note("change-ended", name, target.length, () => end);
   }
 
-  async #ask(by: SimNode, { target, replace }: Wish, epoch: number): Promise<void> {
+  async #ask(by: SimNode, { target, replace, witness }: Wish, epoch: number): Promise<void> {
     const { cluster, trace, watch, stream, plan, name } = this.#options;
-    trace.note("ask-change", name, target.length, () => `${by.name}: to ${target.map((node) => node.name).join(",")}`);
+    const nameOf = (node: SimNode) => (node === witness ? `${node.name} (witness)` : node.name);
+    trace.note("ask-change", name, target.length, () => `${by.name}: to ${target.map(nameOf).join(",")}`);
     this.asked = [...this.asked, target];
     if (stream.chance(plan.aborts)) this.#abortLater(stream.between(1, 400));
     const allowDegraded = stream.chance(0.2);
     if (allowDegraded) watch.witness.allowDegraded(target.map((node) => node.target));
     const request = {
-      target: target.map((node) => node.target),
+      target: target.map((node) => node.targetWith(witness)),
       replace: replace.map((node) => node.name),
       expectedEpoch: stream.chance(0.3) ? epoch : undefined,
       dryRun: false,
@@ -120,20 +135,47 @@ export class Administrator {
   }
 
   /** Picks a target member set that excludes every member whose disk was lost. */
-  async #wish(configuration: Extract<Configuration, { readonly kind: "stable" }>): Promise<Wish | undefined> {
-    const { cluster, stream } = this.#options;
-    const present = membersOf(configuration).map(({ node, store }) => ({ node: cluster.node(node), store }));
+  async #wish(configuration: Stable, roles: Stream): Promise<Wish | undefined> {
+    const { cluster, stream, plan } = this.#options;
+    const present = membersOf(configuration).map(({ node, store, role }) => ({
+      node: cluster.node(node),
+      store,
+      role,
+    }));
+    const witness = present.find(({ role }) => role === "witness")?.node;
     const lost = present.filter(({ store }) => cluster.isLost(store));
     const sound = present.filter((each) => !lost.includes(each)).map(({ node }) => node);
     const repaired = lost.map(({ node }) => node).filter((node) => node.isUp);
     // A member whose disk was replaced rejoins under the same name.
-    if (repaired.length > 0 && stream.chance(0.7)) return { target: [...sound, ...repaired], replace: repaired };
-    const mixed = stream.shuffled(sound);
-    if (lost.length > 0) return { target: [...mixed, ...(await this.#newcomers(lost.length))], replace: [] };
+    if (repaired.length > 0 && stream.chance(0.7))
+      return { target: [...sound, ...repaired], replace: repaired, witness };
+    const mixed = stream.shuffled(sound.filter((node) => node !== witness));
+    const soundWitness = sound.find((node) => node === witness);
+    if (roles.chance(plan.witnessChanges)) return this.#withWitness(mixed, soundWitness, roles);
+    const vacancies = present.length - mixed.length;
+    if (lost.length > 0 || (vacancies > 0 && roles.chance(0.7))) {
+      return { target: [...mixed, ...(await this.#newcomers(vacancies))], replace: [] };
+    }
     const size = mixed.length;
     const shape = stream.pick(shapes.filter((each) => fits(each, size)));
     const target = await this.#shaped(shape, mixed);
     return target.length === 0 ? undefined : { target, replace: [] };
+  }
+
+  /** Picks a target with a witness. `voters` may include a suspended voter, which the change then restores. */
+  async #withWitness(
+    voters: readonly SimNode[],
+    present: SimNode | undefined,
+    roles: Stream,
+  ): Promise<Wish | undefined> {
+    const { kept, added } = roles.pick(witnessShapes);
+    const staying = voters.slice(0, kept);
+    const keptWitness = roles.chance(0.6) ? present : undefined;
+    const count = kept - staying.length + added + (keptWitness === undefined ? 1 : 0);
+    const newcomers = await this.#newcomers(count);
+    if (newcomers.length < count) return undefined;
+    const target = [...staying, ...newcomers, ...(keptWitness === undefined ? [] : [keptWitness])];
+    return { target, replace: [], witness: target.at(-1) };
   }
 
   async #shaped(shape: Shape, members: readonly SimNode[]): Promise<readonly SimNode[]> {
@@ -185,7 +227,7 @@ export class Administrator {
 
   #someMember(): SimNode | undefined {
     const { cluster, stream } = this.#options;
-    const members = cluster.nodes.filter((node) => node.isUp && node.replica?.status().stage.kind === "member");
+    const members = cluster.nodes.filter((node) => node.isUp && node.isVoter);
     return members.length === 0 ? undefined : stream.pick(members);
   }
 }

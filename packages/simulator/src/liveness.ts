@@ -1,4 +1,4 @@
-import { levelOf, membersOf, transactionsLevel } from "@quorate/membership";
+import { canFailOver, levelOf, membersOf, transactionsLevel } from "@quorate/membership";
 import { type Configuration, isReserved } from "@quorate/replica";
 import { hasMarks, isTombstone } from "@quorate/replica/steps";
 import { type Register, compareBallots, formatBallot, sameBallot } from "@quorate/synod";
@@ -60,7 +60,7 @@ export async function checkCleanup(options: ClusterUnderTest): Promise<void> {
   while (pendingIn(await rested(options)) > 0) await options.time.sleep(lookMs);
 }
 
-/** The members with a disk, once one stable configuration is in force on all of them. */
+/** Resolves with the voters that have a disk, once the cluster has settled on one stable configuration. */
 export async function rested({ cluster, time }: ClusterUnderTest): Promise<readonly SimNode[]> {
   for (;;) {
     // Keeps the promise chain between two waits from being mistaken for an idle queue.
@@ -205,10 +205,11 @@ async function untraced(options: ClusterUnderTest): Promise<void> {
   }
 }
 
-/** Whether a configuration has all its members, so that deleted keys can be collected. */
+/** Whether all members other than the witness are voters with a disk, so that deleted keys can be collected (R14, W6). */
 function isComplete(members: readonly SimNode[]): boolean {
   const configuration = members[0]?.replica?.status().configuration;
-  return configuration !== undefined && membersOf(configuration).length === members.length;
+  if (configuration === undefined) return false;
+  return membersOf(configuration).filter(({ role }) => role !== "witness").length === members.length;
 }
 
 /**
@@ -242,14 +243,20 @@ function checkAtRest(nodes: readonly SimNode[], watch: Watch): void {
   }
 }
 
-/** The members with a disk of the latest configuration, if it is stable and in force on every one of them. */
+/**
+ * Returns the voters that have a disk, if the latest configuration is stable, every member with a disk has adopted it, and
+ * neither a failover nor a return is due.
+ */
 function settled(cluster: Cluster): readonly SimNode[] | undefined {
   const latest = cluster.nodes
     .flatMap((node) => node.replica?.status().configuration ?? [])
     .reduce<Configuration | undefined>((a, b) => (a === undefined || b.epoch > a.epoch ? b : a), undefined);
   if (latest?.kind !== "stable") return undefined;
   const living = membersOf(latest).filter(({ store }) => !cluster.isLost(store));
+  if (living.some(({ role }) => role === "suspended")) return undefined;
+  const voters = living.filter(({ role }) => role === undefined);
+  if (canFailOver(latest.members) && voters.length < 2) return undefined;
   const nodes = living.map(({ node }) => cluster.node(node));
   const agree = nodes.every((node) => node.isUp && node.replica?.status().configuration?.id === latest.id);
-  return agree ? nodes : undefined;
+  return agree ? voters.map(({ node }) => cluster.node(node)) : undefined;
 }

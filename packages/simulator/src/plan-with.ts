@@ -24,6 +24,8 @@ const kinds: Readonly<Record<string, Kind>> = {
   cuts: "count",
   firstLevel: "level",
   retainedLinks: "at least one",
+  witnessChanges: "probability",
+  drills: "count",
   pageEntries: "at least one",
   cachedRegisters: "count",
   cachedPromises: "count",
@@ -48,7 +50,13 @@ export function planWith(drawn: Plan, difference: Readonly<Record<string, unknow
       `plan.seed cannot be overridden because the plan is generated from it, got ${textOf(difference["seed"])}`,
     );
   }
-  return changed(drawn, difference, "plan") as WholePlan;
+  const plan = changed(drawn, difference, "plan") as WholePlan;
+  if (plan.witness && (plan.nodes < 2 || plan.nodes > 3 || plan.upgrades > 0)) {
+    throw new TypeError(
+      `plan.witness requires 2 or 3 nodes and no upgrades, got nodes ${plan.nodes} and upgrades ${plan.upgrades}; set witness to false`,
+    );
+  }
+  return plan;
 }
 
 /** Fields that plans of release 0.1.0 do not have. */
@@ -62,6 +70,9 @@ const later: ReadonlySet<string> = new Set([
   "cuts",
   "firstLevel",
   "retainedLinks",
+  "witness",
+  "witnessChanges",
+  "drills",
 ] satisfies (keyof Plan)[]);
 
 /**
@@ -75,7 +86,8 @@ export function checkedPlan(drawn: WholePlan, plan: Plan): WholePlan {
   if (seed !== drawn.seed) {
     throw new TypeError(`plan.seed must match the seed being run, ${drawn.seed}, got ${textOf(seed)}`);
   }
-  return planWith(drawn, parts);
+  // A plan that was written without these fields describes a cluster without a witness.
+  return planWith(drawn, { witness: false, witnessChanges: 0, drills: 0, ...parts });
 }
 
 function checkWhole(drawn: object, plan: unknown, what: string): void {

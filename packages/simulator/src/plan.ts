@@ -127,6 +127,14 @@ export interface Plan {
   readonly firstLevel?: number;
   /** How many links of the configuration chain each store retains (T4); drawn from the seed unless given. */
   readonly retainedLinks?: number;
+  /** Whether the last node of the initial cluster is a witness. Requires two or three nodes, and no `upgrades`. */
+  readonly witness?: boolean;
+  /** The probability that a membership change asks for a layout with a witness. */
+  readonly witnessChanges?: number;
+  /**
+   * The number of single failures that are injected, one at a time, into a recovered cluster of two voters and a witness.
+   */
+  readonly drills?: number;
   readonly pageEntries: number;
   readonly cachedRegisters: number;
   readonly cachedPromises: number;
@@ -187,6 +195,9 @@ export function planOf(seed: number, stream: Stream): WholePlan {
     cuts: stream.fork("cuts").pick([0, 0, 0, 3]),
     firstLevel: stream.fork("first level").pick([1, 3]),
     retainedLinks: stream.fork("retained links").pick([1, 1, 2, defaultRetainedLinks]),
+    witness: false,
+    witnessChanges: 0,
+    drills: 0,
     pageEntries: shape.pick([1, 2, 3, 100]),
     cachedRegisters: shape.pick([1, 2, 1000]),
     cachedPromises: shape.pick([0, 1, 1000]),
@@ -199,6 +210,27 @@ export function planOf(seed: number, stream: Stream): WholePlan {
     aborts: shape.pick([0, 0, 0.2, 0.5]),
     administrators: shape.pick([1, 1, 1, 2]),
     catchUp: stream.fork("catch-up").chance(0.5) ? "copy" : "identity",
+  };
+}
+
+/** Changes a plan so that the cluster starts with a witness, or gets one from a membership change. */
+export function withWitness(plan: WholePlan, stream: Stream): WholePlan {
+  const witness = stream.chance(0.75);
+  return {
+    ...plan,
+    witness,
+    witnessChanges: stream.pick([0.6, 1]),
+    drills: stream.pick([0, 1, 2]),
+    nodes: 3,
+    earlier: 0,
+    upgrades: witness ? 0 : plan.upgrades,
+    changes: witness ? plan.changes : plan.changes + 1,
+    lists: stream.pick([0, 0.1]),
+    watches: stream.pick([0, 1, 2]),
+    transfers: stream.pick([0, 60]),
+    cuts: stream.pick([0, 3]),
+    // Only a silent voter causes a failover.
+    storm: { ...plan.storm, [stream.pick(["crash", "pause", "cut", "partition"])]: 3 },
   };
 }
 

@@ -7,6 +7,7 @@ const seeds = Array.from({ length: 60 }, (_, index) => firstSeed + index);
 const long = { timeout: 120_000 };
 
 const calm = {
+  drills: 0,
   faults: Object.fromEntries(Object.keys(planOfSeed(0).faults).map((kind) => [kind, 0])),
   storm: Object.fromEntries(Object.keys(planOfSeed(0).storm).map((kind) => [kind, 0])),
   stormMs: 60,

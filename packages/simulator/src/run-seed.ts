@@ -5,6 +5,7 @@ import { Archivist } from "./archivist.ts";
 import { Bank } from "./bank.ts";
 import { born } from "./bootstrap.ts";
 import { type ActorOptions, Cluster } from "./cluster.ts";
+import { Drill } from "./drill.ts";
 import { judge, judgeBank } from "./watching/judge.ts";
 import { finish } from "./liveness.ts";
 import { runPhase } from "./phase.ts";
@@ -51,8 +52,17 @@ export interface RunOptions {
 const calmMsMax = 30_000;
 export const birthMsMax = 30_000;
 
-/** Generates the plan for a seed. Throws a TypeError unless the seed is an integer in [0, 2^53). */
+/**
+ * Generates the plan for a seed. Throws a TypeError unless the seed is an integer
+ * in [0, 2^53).
+ */
 export function planOfSeed(seed: number): WholePlan {
+  const plan = votersOnlyPlanOf(seed);
+  return plan;
+}
+
+/** Generates the plan for a seed, without a witness. */
+export function votersOnlyPlanOf(seed: number): WholePlan {
   if (!Number.isSafeInteger(seed) || seed < 0) {
     throw new TypeError(`seed must be an integer from 0 to ${Number.MAX_SAFE_INTEGER}, got ${String(seed)}`);
   }
@@ -81,6 +91,7 @@ class Run {
   readonly #administrators: readonly Administrator[];
   readonly #spectators: readonly Spectator[];
   readonly #storm: Storm;
+  readonly #drill: Drill;
   readonly #birth: ActorOptions;
   readonly #isShown: boolean;
   #timeline: string | undefined;
@@ -114,14 +125,18 @@ class Run {
     const asked = () => this.#administrators.flatMap((each) => each.asked);
     this.#birth = { ...shared, cluster, stream: stream.fork("birth") };
     this.#storm = new Storm({ ...shared, cluster, asked, stream: stream.fork("storm") });
+    this.#drill = new Drill({ ...shared, cluster, workload: this.#workload, stream: stream.fork("drill") });
   }
 
   async play(): Promise<SeedResult> {
     const phases = { time: this.#time, watch: this.#watch };
     const isBorn = await runPhase(phases, "birth", birthMsMax, () => born(this.#birth));
     if (isBorn) {
-      const isWritten = await runPhase(phases, "safety", this.#plan.calmAtMs + 2 * calmMsMax, () => this.#safety());
-      if (isWritten) this.#check();
+      const { calmAtMs, drills } = this.#plan;
+      const isDone =
+        (await runPhase(phases, "safety", calmAtMs + 2 * calmMsMax, () => this.#safety())) &&
+        (drills === 0 || (await runPhase(phases, "drill", (drills + 2) * calmMsMax, () => this.#drills())));
+      if (isDone) this.#check();
     }
     return this.#result();
   }
@@ -153,9 +168,17 @@ class Run {
       watch.accuse("everything pending ends", "liveness", `${calmMsMax} ms after the last fault: ${waiting}`);
     });
     await done;
-    const actors = { workload: this.#workload, bank: this.#bank, spectators: this.#spectators };
-    await finish({ cluster: this.#cluster, ...actors, time, watch });
+    await this.#finish();
     late();
+  }
+
+  async #drills(): Promise<void> {
+    if (await this.#drill.run()) await this.#finish();
+  }
+
+  #finish(): Promise<void> {
+    const actors = { workload: this.#workload, bank: this.#bank, spectators: this.#spectators };
+    return finish({ cluster: this.#cluster, ...actors, time: this.#time, watch: this.#watch });
   }
 
   #check(): void {

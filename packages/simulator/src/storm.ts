@@ -1,5 +1,6 @@
 import { membersOf } from "@quorate/membership";
 import type { ActorOptions } from "./cluster.ts";
+import { listsOf, survivorOf, voterStores } from "./invariants/layout.ts";
 import type { SimNode } from "./world/node.ts";
 import { type Loss, copyOf } from "./world/disk.ts";
 import type { Storm as Weights } from "./plan.ts";
@@ -38,7 +39,7 @@ export class Storm {
   /** Keeps restarting nodes, because a fault that was already in progress can still crash one. */
   #bringBack(): void {
     const { cluster, time } = this.#options;
-    for (const node of cluster.nodes) if (node.disk.loss === undefined) cluster.start(node);
+    for (const node of cluster.nodes) if (node.disk.loss === undefined && !node.staysDown) cluster.start(node);
     time.after(bringBackMs, () => this.#bringBack());
   }
 
@@ -152,8 +153,10 @@ export class Storm {
 
   /** Loses a disk if every possibly active member set keeps a quorum. The disk is replaced after a delay. */
   #lose(node: SimNode, loss: Loss, isRecord: boolean = false): void {
-    const { cluster, stream, time } = this.#options;
+    const { cluster, stream, time, plan } = this.#options;
     if (node.disk.loss !== undefined || !this.#mayBeLost(node)) return;
+    // A node serves until it reads a damaged record. It could become the sole voter first, whose loss is not tolerated.
+    if (isRecord && (plan.witness || plan.witnessChanges > 0)) return;
     const keys = [...node.disk.image.registers.keys()];
     if (isRecord && keys.length === 0) return;
     cluster.lose(node, loss, isRecord ? stream.pick(keys) : undefined);
@@ -165,13 +168,15 @@ export class Storm {
 
   #mayBeLost(node: SimNode): boolean {
     const { cluster, watch, asked } = this.#options;
-    const { links } = watch.witness;
+    const { latest, proposals } = watch.witness;
     const store = watch.witness.storeOn(node.disk);
-    const latest = links.get(Math.max(0, ...links.keys()))?.configuration;
     if (store === undefined || latest === undefined) return false;
-    const sets = latest.kind === "stable" ? [latest.members] : [latest.old, latest.new];
-    const inForce = sets.every((members) => {
+    // A failover that this node has proposed may still be chosen, and would make it the sole voter.
+    const pending = [...proposals.values()].filter(({ configuration }) => configuration.epoch > latest.epoch);
+    if (pending.some(({ configuration }) => survivorOf(configuration) === store.id)) return false;
+    const inForce = listsOf(latest).every((members) => {
       if (!members.some((member) => member.store === store.id)) return true;
+      if (voterStores(members).every((voter) => voter === store.id)) return false;
       return members.length >= 3 && !members.some((member) => cluster.isLost(member.store));
     });
     if (!inForce || !membersOf(latest).some((member) => member.store === store.id)) return false;

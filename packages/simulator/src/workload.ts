@@ -72,6 +72,11 @@ export class Workload {
     return this.#operate(client, node, key, { kind: "read" }, undefined, 10_000);
   }
 
+  /** Runs an operation through a node, and adds it to the history. Resolves with undefined if it fails. */
+  operate(client: string, node: SimNode, key: string, input: Input, timeoutMs: number): Promise<Known | undefined> {
+    return this.#operate(client, node, key, input, undefined, timeoutMs);
+  }
+
   async #client(index: number, stream: Stream): Promise<void> {
     const { plan, time } = this.#options;
     const client = `client ${index}`;
@@ -114,12 +119,12 @@ export class Workload {
     return { kind: "read" };
   }
 
-  /** Picks a running node, usually a member, with a bias towards the key's preferred node. */
+  /** Picks a running node, usually one that considers itself a voter, with a bias towards the key's preferred node. */
   async #someNode(stream: Stream, key: string): Promise<SimNode> {
     const { cluster, plan, time } = this.#options;
     for (;;) {
       const up = cluster.nodes.filter((node) => node.isUp);
-      const members = up.filter((node) => node.replica?.status().stage.kind === "member");
+      const members = up.filter((node) => node.isVoter);
       const choice = stream.chance(0.97) && members.length > 0 ? members : up;
       const preferred = choice[this.keys.indexOf(key) % choice.length];
       if (preferred !== undefined && stream.chance(plan.affinity)) return preferred;

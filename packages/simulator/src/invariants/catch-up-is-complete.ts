@@ -1,11 +1,11 @@
 import { isQuorum, quorumOf, formatBallot } from "@quorate/synod";
-import { storesIn } from "@quorate/membership";
 import { type DurableStep, type Witness, configurationKey } from "./witness.ts";
 import { hasReached } from "./has-reached.ts";
 import type { Invariant } from "./invariant.ts";
+import { voterStores } from "./layout.ts";
 
 /**
- * R5, R6, R9: once a majority of a stable configuration's members has adopted it, a majority holds, for every key, at
+ * R5, R6, R9, W7: once a majority of a stable configuration's voters has adopted it, a majority holds, for every key, at
  * least the highest chosen ballot or a floor that covers it. Keys that were collected meanwhile (R14) are exempt.
  */
 export function catchUpIsComplete(): Invariant {
@@ -16,7 +16,7 @@ export function catchUpIsComplete(): Invariant {
     onDurable: ({ links }: DurableStep, witness: Witness) => {
       const configuration = links.at(-1)?.configuration;
       if (configuration?.kind !== "stable" || checked.has(configuration.epoch)) return undefined;
-      const members = storesIn(configuration.members);
+      const members = voterStores(configuration.members);
       const quorum = quorumOf(members);
       const adopted = members.filter((id) => hasReached(witness, id, configuration.epoch));
       if (!isQuorum(quorum, adopted)) return undefined;

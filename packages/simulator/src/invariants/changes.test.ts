@@ -9,6 +9,7 @@ import { Bench, ballot, chainTo, recordOf, register, tombstone } from "./observa
 
 describe("only chosen configurations are adopted", () => {
   const [first, joint, stable] = chainTo("a", "b", "c");
+  const accepted = register(stable.ballot, stable.ballot, JSON.stringify(stable.configuration));
 
   it("takes one that the deciding majority accepted", () => {
     const bench = new Bench(configurationsAreChosen());
@@ -28,15 +29,14 @@ describe("only chosen configurations are adopted", () => {
   it("refuses one whose own members do not hold it, though those who decide do", () => {
     const bench = new Bench(configurationsAreChosen());
     bench.adopt("a", [first, joint]);
-    bench.write("a", { [configurationKey]: register(stable.ballot, stable.ballot, "stable") });
+    bench.write("a", { [configurationKey]: accepted });
     bench.adopt("a", [stable]);
     expect(bench.problems).toEqual(["a adopts configuration c3 of epoch 3, which too few of its members hold"]);
   });
 
   it("refuses the report of one that too few of its members adopted, or of a joint one", () => {
     const bench = new Bench(configurationsAreChosen());
-    for (const node of ["a", "b", "c"])
-      bench.write(node, { [configurationKey]: register(stable.ballot, stable.ballot, "s") });
+    for (const node of ["a", "b", "c"]) bench.write(node, { [configurationKey]: accepted });
     bench.adopt("b", [first, joint, stable]);
     bench.reconfigured(stable.configuration);
     bench.reconfigured(joint.configuration);

@@ -1,17 +1,17 @@
-import { storesIn } from "@quorate/membership";
 import { isTombstone } from "@quorate/replica/steps";
 import { formatBallot } from "@quorate/synod";
 import type { DurableStep, Witness } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
+import { survivorOf, voterStores } from "./layout.ts";
 
 /**
- * R14: a register is removed only if it is a tombstone that every member holds at that ballot, or has replaced with a
- * floor or a later value. It is never removed in a joint configuration.
+ * R14, W6: a register is removed only if it is a tombstone that every voter holds at that ballot, or has replaced with a
+ * floor or a later value. It is never removed in a joint configuration, or while a voter is suspended.
  */
 export function collectedEverywhere(): Invariant {
   return {
     name: "only what every member knows to be deleted is collected",
-    rule: "R14",
+    rule: "R14, W6",
     onDurable: ({ store, writes, before }: DurableStep, witness: Witness) => {
       const { configuration } = store;
       // Within one batch, a removal may precede the adoption of the next configuration.
@@ -21,7 +21,8 @@ export function collectedEverywhere(): Invariant {
         const what = `${store.node} collects ${formatBallot(was.accepted)} of ${key}`;
         if (!isTombstone(was.value)) return `${what}, which is not deleted`;
         if (configuration.kind === "joint") return `${what} in a joint configuration`;
-        const lacking = storesIn(configuration.members).find((id) => {
+        if (survivorOf(configuration) !== undefined) return `${what} while a voter is suspended`;
+        const lacking = voterStores(configuration.members).find((id) => {
           const member = witness.stores.get(id);
           return member === undefined || !witness.holds(member, key, was.accepted);
         });

@@ -1,13 +1,14 @@
-import { type Link, registerQuorum, storesIn } from "@quorate/membership";
+import { type Link, storesIn } from "@quorate/membership";
 import { type StoreId, compareBallots, isQuorum, quorumOf, zeroBallot } from "@quorate/synod";
 import { type DurableStep, type Witness, configurationKey } from "./witness.ts";
 import { hasReached } from "./has-reached.ts";
 import type { Invariant } from "./invariant.ts";
+import { expectedDataQuorum, expectedRegisterQuorum } from "./layout.ts";
 
 /**
- * R3, R10, R11: a configuration is adopted only after a majority of the deciding members accepted it or a later one.
+ * R3, R10, R11, W2: a configuration is adopted only after a majority of the deciding members accepted it or a later one.
  * One that ends a joint phase must also be stored on a majority of its own members, and is reported as active only
- * after a majority of them adopted it.
+ * after a majority of them, and of its voters, adopted it.
  */
 export function configurationsAreChosen(): Invariant {
   return {
@@ -27,7 +28,8 @@ export function configurationsAreChosen(): Invariant {
         return `epoch ${configuration.epoch} was reported as the result of a change, but it is joint`;
       const members = storesIn(configuration.members);
       const adopted = members.filter((id) => hasReached(witness, id, configuration.epoch));
-      if (isQuorum(quorumOf(members), adopted)) return undefined;
+      if (isQuorum(quorumOf(members), adopted) && isQuorum(expectedDataQuorum(configuration), adopted))
+        return undefined;
       return `epoch ${configuration.epoch} was reported as active, but only ${adopted.length} of ${members.length} members adopted it`;
     },
   };
@@ -42,7 +44,7 @@ function whatIsMissing({ configuration, ballot }: Link, witness: Witness): strin
     return compareBallots(accepted, ballot) >= 0;
   };
   const deciding = storesIn(before.kind === "stable" ? before.members : before.old);
-  if (!isQuorum(registerQuorum(before), deciding.filter(holds))) return "which is not chosen yet";
+  if (!isQuorum(expectedRegisterQuorum(before), deciding.filter(holds))) return "which is not chosen yet";
   if (configuration.kind === "joint") return undefined;
   // If it was chosen again at a higher ballot, stores that already adopted it need not install it.
   const knows = (id: StoreId) => holds(id) || hasReached(witness, id, configuration.epoch);

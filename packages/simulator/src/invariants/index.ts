@@ -13,6 +13,7 @@ import { oneValuePerBallot } from "./one-value-per-ballot.ts";
 import { onlyMembersVote } from "./only-members-vote.ts";
 import { promisesNeverFall } from "./promises-never-fall.ts";
 import { revisionsGrow } from "./revisions-grow.ts";
+import { onlyVotersHandleData, rolesChangeLegally, survivorProposesFailover, witnessStoresNoData } from "./roles.ts";
 import {
   chainsAreBounded,
   lineageMatchesHistory,
@@ -42,5 +43,9 @@ export function allInvariants(retainedLinks: number = defaultRetainedLinks): rea
     retirementMatchesHistory(),
     chainsAreBounded(retainedLinks),
     linksAreKeptBelowLevel(),
+    onlyVotersHandleData(),
+    witnessStoresNoData(),
+    rolesChangeLegally(),
+    survivorProposesFailover(),
   ];
 }

@@ -1,11 +1,12 @@
-import { type Joint, newcomersIn } from "@quorate/membership";
+import type { Joint, Member } from "@quorate/membership";
 import { isTombstone } from "@quorate/replica/steps";
 import { type Ballot, compareBallots, formatBallot } from "@quorate/synod";
 import { type DurableStep, type StoreView, type Witness, configurationKey } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
+import { voterStores } from "./layout.ts";
 
 /**
- * R31: once any store adopts the new set, every added member has, for every key, at least the value that was chosen
+ * R31: once any store adopts the new set, every added or returning voter has, for every key, at least the value that was chosen
  * when the joint phase began, unless the change set `allowDegraded`. Keys deleted or collected meanwhile are exempt.
  */
 export function newcomersAreWhole(): Invariant {
@@ -28,7 +29,7 @@ export function newcomersAreWhole(): Invariant {
         const joint = witness.links.get(epoch - 1)?.configuration;
         const chosen = owed.get(epoch - 1);
         if (joint?.kind !== "joint" || chosen === undefined) continue;
-        const isCommit = configuration.members.some(({ store }) => isNewcomer(joint, store));
+        const isCommit = newcomersIn(joint).some(({ store }) => voterStores(configuration.members).includes(store));
         if (!isCommit || witness.mayDegrade(joint.new)) continue;
         const problem = lackOf(joint, chosen, witness);
         if (problem !== undefined) return `at epoch ${epoch} ${problem}`;
@@ -38,8 +39,8 @@ export function newcomersAreWhole(): Invariant {
   };
 }
 
-function isNewcomer(joint: Joint, store: string): boolean {
-  return newcomersIn(joint).some((newcomer) => newcomer.store === store);
+function newcomersIn({ old, new: members }: Joint): readonly Member[] {
+  return members.filter(({ store, role }) => role === undefined && !voterStores(old).includes(store));
 }
 
 function lackOf(joint: Joint, chosen: ReadonlyMap<string, Ballot>, witness: Witness): string | undefined {

@@ -5,6 +5,7 @@ import {
   type Member,
   type NodeId,
   enterJoint,
+  failOver,
   formed,
   leaveJoint,
 } from "@quorate/membership";
@@ -53,6 +54,18 @@ export function chainTo(...nodes: readonly string[]): readonly [Link, Link, Link
   );
   const stable = leaveJoint(joint, "c3" as ConfigurationId);
   return [linkOf(first, ballot(0, 1)), linkOf(joint, ballot(1, 2)), linkOf(stable, ballot(2, 3))];
+}
+
+/** Returns the chain to two voters `a` and `b` and the witness `w` at epoch 3, and the failover to `a` at epoch 4. */
+export function witnessChain(): { readonly pair: readonly Link[]; readonly failover: Link } {
+  const first = formed(member("a"), "c1" as ConfigurationId);
+  const members = [member("a"), member("b"), { ...member("w"), role: "witness" } as const];
+  const joint = enterJoint(first, members, "c2" as ConfigurationId);
+  const stable = leaveJoint(joint, "c3" as ConfigurationId);
+  return {
+    pair: [linkOf(first, ballot(0, 1)), linkOf(joint, ballot(1, 2)), linkOf(stable, ballot(2, 3))],
+    failover: linkOf(failOver(stable, member("a").store, "c4" as ConfigurationId), ballot(3, 4)),
+  };
 }
 
 function linkOf(configuration: Configuration, at: Ballot): Link {

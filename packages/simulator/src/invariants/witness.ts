@@ -1,12 +1,5 @@
-import { isTombstone } from "@quorate/replica/steps";
-import {
-  type Configuration,
-  type Link,
-  dataQuorum,
-  memberWith,
-  registerQuorum,
-  unchangedSince,
-} from "@quorate/membership";
+import { decodeConfiguration, isTombstone } from "@quorate/replica/steps";
+import { type Configuration, type Link, memberWith, unchangedSince } from "@quorate/membership";
 import type { Frame, QuestionBody } from "@quorate/replica";
 import {
   type Ballot,
@@ -20,6 +13,7 @@ import {
 } from "@quorate/synod";
 import type { Disk, DurableBatch, Image, Write } from "../world/disk.ts";
 import { textOf } from "../text.ts";
+import { expectedDataQuorum, expectedRegisterQuorum, survivorOf } from "./layout.ts";
 
 /** The register that holds the configuration. */
 export const configurationKey = "\u0000configuration";
@@ -47,6 +41,13 @@ export interface DurableStep {
   readonly before: { readonly floor: Ballot; readonly epoch: number };
 }
 
+/** A value of the configuration register that some store was asked to accept. */
+export interface Proposal {
+  readonly configuration: Configuration;
+  /** The store that first sent or accepted it. */
+  readonly by: StoreId;
+}
+
 /** The stores that accepted each ballot of a key. `last` caches the most recent lookup, which usually repeats. */
 interface Acceptances {
   readonly byBallot: Map<string, Set<StoreId>>;
@@ -66,6 +67,8 @@ export class Witness {
   readonly stores: Map<StoreId, StoreView> = new Map();
   /** The first configuration that any store adopted of each epoch. */
   readonly links: Map<number, Link> = new Map();
+  /** The proposed configurations by id, whether or not they were chosen. */
+  readonly proposals: Map<string, Proposal> = new Map();
   /** The highest ballot that was certainly chosen, by key. See also {@link possiblyChosen}. */
   readonly chosen: Map<string, Ballot> = new Map();
   readonly #byDisk = new Map<Disk, StoreView>();
@@ -79,6 +82,11 @@ export class Witness {
   readonly #degradable = new Set<string>();
   /** The requests of each process, by attempt. */
   readonly #questions = new Map<string, (QuestionBody | undefined)[]>();
+
+  /** The newest configuration that any store has adopted. */
+  get latest(): Configuration | undefined {
+    return this.links.get(Math.max(0, ...this.links.keys()))?.configuration;
+  }
 
   /** The store on a disk. */
   storeOn(disk: Disk): StoreView | undefined {
@@ -107,7 +115,9 @@ export class Witness {
     for (const [key, was, is] of writes) {
       if (is?.value !== undefined) this.#stored(store, key, is.accepted, before.epoch);
       else if (was?.value !== undefined && isTombstone(was.value)) this.#collect(key, was.accepted);
+      if (key === configurationKey && is?.value !== undefined && links.length === 0) this.#proposed(is.value, store.id);
     }
+    if (links.some(({ configuration }) => survivorOf(configuration) === store.id)) this.#survived(store);
     return { store, writes, links, before };
   }
 
@@ -125,6 +135,8 @@ export class Witness {
   asked({ from, messages }: Frame): void {
     for (const message of messages) {
       if (message.kind !== "question") continue;
+      const { body } = message;
+      if (body.kind === "accept" && body.key === configurationKey) this.#proposed(body.value, from.store);
       const asked = this.#questions.get(from.process);
       if (asked === undefined) {
         const first: QuestionBody[] = [];
@@ -185,6 +197,20 @@ export class Witness {
     return compareBallots(accepted, ballot) >= 0 || compareBallots(floor, ballot) >= 0;
   }
 
+  #proposed(value: Uint8Array, by: StoreId): void {
+    const configuration = decodeConfiguration(value);
+    if (!this.proposals.has(configuration.id)) this.proposals.set(configuration.id, { configuration, by });
+  }
+
+  /** A failover chooses every value that the survivor has accepted since the last membership change (W5). */
+  #survived(store: StoreView): void {
+    const since = sinceIn(store, store.configuration?.epoch ?? 0);
+    for (const [key, { accepted, value }] of store.image.registers) {
+      if (key === configurationKey || value === undefined || accepted.epoch < since) continue;
+      if (compareBallots(accepted, this.chosen.get(key) ?? zeroBallot) > 0) this.chosen.set(key, accepted);
+    }
+  }
+
   /** Classifies a value that became durable as a vote, a catch-up copy, which is no vote (R7), or ambiguous. */
   #stored(store: StoreView, key: string, ballot: Ballot, epochBefore: number): void {
     const { configuration } = store;
@@ -200,7 +226,8 @@ export class Witness {
   #isQuorum(key: string, ballot: Ballot, stores: ReadonlySet<StoreId>): boolean {
     const configuration = this.links.get(ballot.epoch)?.configuration;
     if (configuration === undefined) return false;
-    return isQuorum(key === configurationKey ? registerQuorum(configuration) : dataQuorum(configuration), [...stores]);
+    const quorumIn = key === configurationKey ? expectedRegisterQuorum : expectedDataQuorum;
+    return isQuorum(quorumIn(configuration), [...stores]);
   }
 
   #collect(key: string, ballot: Ballot): void {

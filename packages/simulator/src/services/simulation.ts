@@ -4,7 +4,7 @@ import { runPhase } from "../phase.ts";
 import { planWith } from "../plan-with.ts";
 import type { WholePlan } from "../plan.ts";
 import { type Stream, streamOf } from "../random.ts";
-import { birthMsMax, planOfSeed } from "../run-seed.ts";
+import { birthMsMax, votersOnlyPlanOf } from "../run-seed.ts";
 import { Storm } from "../storm.ts";
 import { Trace } from "../trace.ts";
 import { checkCleanup, rested } from "../liveness.ts";
@@ -16,7 +16,7 @@ import { type Settle, VirtualTime } from "../world/virtual-time.ts";
 
 /** The options of a {@link Simulation}. */
 export interface SimulationOptions {
-  /** Overrides for the plan that the seed generates. */
+  /** Overrides for the plan that the seed generates, which has no witness. */
   readonly plan: Readonly<Record<string, unknown>>;
   /** Creates the services of each node process. */
   readonly guestOf: GuestOf;
@@ -42,7 +42,7 @@ export class Simulation {
   #areFaultsOver = false;
 
   constructor(seed: number, { plan: overrides, guestOf, addressOf, settle, traceEvents = 0 }: SimulationOptions) {
-    const plan = planWith(planOfSeed(seed), overrides);
+    const plan = planWith(votersOnlyPlanOf(seed), overrides);
     const time = new VirtualTime(settle);
     const trace = new Trace(() => time.nowMs, traceEvents);
     const watch = new Watch(trace, () => time.nowMs, plan.retainedLinks);
@@ -83,7 +83,7 @@ export class Simulation {
     return this.#administrator.run(() => this.#areFaultsOver);
   }
 
-  /** Resolves with the members once all of them have adopted the same stable configuration. */
+  /** Resolves with the voters once all members have adopted the same stable configuration. */
   stableMembers(): Promise<readonly SimNode[]> {
     return rested(this);
   }

@@ -1,4 +1,12 @@
-import { type Configuration, isAbort, storesIn } from "@quorate/membership";
+import {
+  type Configuration,
+  type Joint,
+  type Member,
+  isAbort,
+  isFailover,
+  storesIn,
+  suspendedIn,
+} from "@quorate/membership";
 import type { Frame, QuestionBody, Reply } from "@quorate/replica";
 import { decodeEnvelope, isTombstone } from "@quorate/replica/steps";
 import { type Ballot, type Register, type StoreId, compareBallots, formatBallot, isZeroBallot } from "@quorate/synod";
@@ -61,11 +69,14 @@ export class Spotter {
     for (const { configuration } of links) {
       const parent = this.#witness.links.get(configuration.epoch - 1)?.configuration;
       this.reach(`a ${configuration.kind} configuration was adopted`);
+      if (parent !== undefined && isFailover(parent, configuration)) this.reach("a voter was suspended by a failover");
       if (parent === undefined || configuration.kind !== "stable" || parent.kind !== "joint") continue;
       if (isAbort(parent, configuration)) {
         this.reach("a joint phase was aborted");
+        if (suspendedIn(parent) !== undefined) this.reach("a return was aborted");
         continue;
       }
+      this.#roles(parent);
       const old = new Set(parent.old.map((member) => member.store));
       this.#shape(parent.new.filter(({ store }) => !old.has(store)).length, parent);
       if (parent.new.every((member) => !old.has(member.store))) this.reach("a set was replaced by a disjoint one");
@@ -83,6 +94,22 @@ export class Spotter {
     if (configuration?.kind === "joint" && storesIn(configuration.old).includes(id)) {
       this.reach("a copy was for a member of both sets");
     }
+  }
+
+  /** Recognizes the changes of roles in a committed membership change. */
+  #roles(joint: Joint): void {
+    const suspended = suspendedIn(joint);
+    if (suspended !== undefined) {
+      const stays = storesIn(joint.new).includes(suspended.store);
+      this.reach(stays ? "a suspended voter returned" : "a suspended voter was removed");
+    }
+    const witnessIn = (members: readonly Member[]) => members.find(({ role }) => role === "witness")?.store;
+    const [before, after] = [witnessIn(joint.old), witnessIn(joint.new)];
+    if (before === after) return;
+    if (before === undefined) {
+      if (joint.old.length === 3) this.reach("a witness was added to three voters");
+    } else if (after !== undefined) this.reach("a witness was replaced by a witness");
+    else if (joint.new.length === 3) this.reach("a witness was replaced by a voter");
   }
 
   #shape(added: number, { old, new: members }: Extract<Configuration, { readonly kind: "joint" }>): void {

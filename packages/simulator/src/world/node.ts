@@ -23,6 +23,8 @@ export class SimNode {
   owner: Owner;
   /** Whether its process behaves like release 0.1.0. */
   isEarlier = false;
+  /** Whether its supervisor must not restart it. */
+  staysDown = false;
   /** Set while its process is serving. */
   replica: Replica | undefined;
   /** The rejection callbacks of pending calls to this process. */
@@ -40,6 +42,12 @@ export class SimNode {
     return this.replica !== undefined && this.owner.alive;
   }
 
+  /** Whether its process considers itself a voter. A deposed voter does until it learns of the failover. */
+  get isVoter(): boolean {
+    const status = this.replica?.status();
+    return status?.stage.kind === "member" && status.role === "voter";
+  }
+
   /** Whether a frame reveals that this process's disk was rolled back. */
   isBetrayedBy({ seen }: Frame): boolean {
     return seen.some(({ process, durable }) => process !== this.process && durable > this.openedAt);
@@ -47,5 +55,10 @@ export class SimNode {
 
   get target(): Target {
     return { node: this.name, address: this.address };
+  }
+
+  /** Returns this node's entry in a member list with the given witness. Other entries keep their default role. */
+  targetWith(witness: SimNode | undefined): Target {
+    return witness === this ? { ...this.target, role: "witness" } : this.target;
   }
 }

@@ -1,0 +1,139 @@
+import type { Configuration, Member } from "@quorate/membership";
+import type { QuestionBody } from "@quorate/replica";
+import type { StoreId } from "@quorate/synod";
+import type { Invariant } from "./invariant.ts";
+import { listsOf, survivorOf, voterStores } from "./layout.ts";
+import { isOfRegisters } from "./of-registers.ts";
+import { configurationKey } from "./witness.ts";
+
+/** The requests without a key that carry user data or ask for it. */
+const bulkKinds: ReadonlySet<QuestionBody["kind"]> = new Set<QuestionBody["kind"]>([
+  "list",
+  "scan",
+  "fill",
+  "compare",
+  "fetch",
+  "follow",
+  "relay",
+]);
+
+/** W1, R21, R22, R29: a witness or suspended voter is neither sent a request about user data nor answers one. */
+export function onlyVotersHandleData(): Invariant {
+  return {
+    name: "only voters handle user data",
+    rule: "W1, R21, R22, R29",
+    onSent: ({ from, to, epoch, messages }, witness) => {
+      const configuration = witness.links.get(epoch)?.configuration;
+      if (configuration === undefined) return undefined;
+      const [sender, receiver] = [nonVoter(configuration, from.store), nonVoter(configuration, to)];
+      if (sender === undefined && receiver === undefined) return undefined;
+      for (const message of messages) {
+        if (message.kind === "question" && receiver !== undefined && isAboutData(message.body)) {
+          return `${from.node} sent ${message.body.kind} to ${receiver.node}, which is ${receiver.role} at epoch ${epoch}`;
+        }
+        if (sender === undefined || !isOfRegisters(message)) continue;
+        const question = witness.questionOf(message.process, message.attempt);
+        if (question !== undefined && isAboutData(question)) {
+          return `${from.node} answered ${question.kind} although it is ${sender.role} at epoch ${epoch}`;
+        }
+      }
+      return undefined;
+    },
+  };
+}
+
+/** W1: a witness's disk holds no register other than the configuration. */
+export function witnessStoresNoData(): Invariant {
+  return {
+    name: "a witness stores no user data",
+    rule: "W1",
+    onDurable: ({ store: { id, node, image, configuration } }) => {
+      if (configuration === undefined || nonVoter(configuration, id)?.role !== "witness") return undefined;
+      const key = [...image.registers.keys()].find((each) => each !== configurationKey);
+      return key === undefined ? undefined : `the witness ${node} stores ${key}`;
+    },
+  };
+}
+
+/**
+ * W3, R12: without a joint configuration, the only change of roles is a failover from exactly two voters. A membership
+ * change restores or removes a suspended voter, and no store changes between witness and voter.
+ */
+export function rolesChangeLegally(): Invariant {
+  return {
+    name: "roles change only by a failover or a return",
+    rule: "W3, R12",
+    onDurable: ({ links }, witness) => {
+      for (const { configuration } of links) {
+        const parent = witness.links.get(configuration.epoch - 1)?.configuration;
+        const problem = parent && transitionProblem(parent, configuration);
+        if (problem !== undefined) return `epoch ${configuration.epoch} ${problem}`;
+      }
+      return undefined;
+    },
+  };
+}
+
+/** W8: a failover is first proposed by the voter that it keeps. */
+export function survivorProposesFailover(): Invariant {
+  return {
+    name: "a voter proposes only itself as the survivor",
+    rule: "W8",
+    onDurable: ({ links }, witness) => {
+      for (const { configuration } of links) {
+        const parent = witness.links.get(configuration.epoch - 1)?.configuration;
+        const survivor = survivorOf(configuration);
+        if (survivor === undefined || parent?.kind !== "stable" || survivorOf(parent) !== undefined) continue;
+        const by = witness.proposals.get(configuration.id)?.by;
+        if (by === undefined || by === survivor) continue;
+        const [proposer, kept] = [witness.stores.get(by)?.node, witness.stores.get(survivor)?.node];
+        return `${proposer} proposed the failover of epoch ${configuration.epoch}, which keeps ${kept}`;
+      }
+      return undefined;
+    },
+  };
+}
+
+function transitionProblem(parent: Configuration, child: Configuration): string | undefined {
+  if (child.kind === "joint") {
+    for (const { node, store, role } of child.new) {
+      if (role === "suspended") return `neither restores nor removes the suspended voter ${node}`;
+      const before = child.old.find((member) => member.store === store);
+      if (before !== undefined && (before.role === "witness") !== (role === "witness")) {
+        return `changes ${node} between witness and voter without a new store`;
+      }
+    }
+  }
+  const members = child.kind === "stable" ? child.members : child.old;
+  if (listsOf(parent).some((before) => rolesOf(before) === rolesOf(members))) return undefined;
+  const survivor = survivorOf(child);
+  if (parent.kind === "stable" && survivor !== undefined) {
+    const voters = voterStores(parent.members);
+    const suspend = (member: Member): Member =>
+      member.role === undefined && member.store !== survivor ? { ...member, role: "suspended" } : member;
+    const isFailover = voters.length === 2 && rolesOf(parent.members.map(suspend)) === rolesOf(members);
+    if (isFailover) return undefined;
+  }
+  return `has the members ${rolesOf(members)}, after ${listsOf(parent).map(rolesOf).join(" / ")}`;
+}
+
+function rolesOf(members: readonly Member[]): string {
+  return members
+    .map(({ node, store, role = "voter" }) => `${node} (${role}, ${store})`)
+    .toSorted()
+    .join(", ");
+}
+
+/** Returns the member with this store if it is a voter in none of the configuration's lists. */
+function nonVoter(configuration: Configuration, store: StoreId | ""): Member | undefined {
+  const isStore = (member: Member): boolean => member.store === store;
+  const member =
+    configuration.kind === "stable"
+      ? configuration.members.find(isStore)
+      : (configuration.new.find(isStore) ?? configuration.old.find(isStore));
+  return member?.role === undefined ? undefined : member;
+}
+
+function isAboutData(body: QuestionBody): boolean {
+  return "key" in body ? body.key !== configurationKey : bulkKinds.has(body.kind);
+}
