@@ -42,14 +42,14 @@ export class ForwardReceiver {
     if (batch === undefined || !proposer.join(body.key, batch)) reply({ kind: "declined" });
   }
 
-  /** Whether the frame addresses this store, in its cluster and current configuration (R2, R12). */
+  /** Whether the frame addresses this store, in its cluster and current configuration (R2, R12), and it is a voter. */
   #isForUs({ cluster, to, epoch, configuration }: FrameHeader): boolean {
     const { self, host, inForce, commands } = this.#options;
     if (commands === undefined) return false;
     const context = inForce.context();
     const isOurs = to === self && cluster === context.cluster && context.epoch > 0;
     if (!isOurs || epoch !== context.epoch || configuration !== context.configuration) return false;
-    return stageOf(host.state).kind === "member";
+    return stageOf(host.state).kind === "member" && inForce.role === "voter";
   }
 
   #isSound({ epoch }: FrameHeader, { key, birth, operations }: ForwardBody): boolean {

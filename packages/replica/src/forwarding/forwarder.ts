@@ -1,4 +1,4 @@
-import { type Configuration, type Member, dataQuorum, membersOf, memberWith } from "@quorate/membership";
+import { type Configuration, type Member, dataQuorum, memberWith, votersOf } from "@quorate/membership";
 import {
   type Ballot,
   type ProposerId,
@@ -119,7 +119,8 @@ export class Forwarder {
     if (promised.epoch !== configuration?.epoch) return undefined;
     const store = peers.storeOf(promised.proposer);
     const member = store === undefined ? undefined : memberWith(configuration, store);
-    if (member === undefined || peers.isGone(member.store)) return undefined;
+    // A suspended voter can hold a promise from an operation that it began before the failover.
+    if (member === undefined || member.role !== undefined || peers.isGone(member.store)) return undefined;
     // Only this node has changed the key recently, so it takes over the key.
     const streakMax = this.#sharing.streakMax(member.store);
     if ((this.#streaks.get(key) ?? 0) >= streakMax && this.#streaks.delete(key)) return undefined;
@@ -133,7 +134,7 @@ export class Forwarder {
   get gathers(): boolean {
     const { isOn, inForce } = this.#options;
     return (
-      isOn && inForce.configuration !== undefined && this.#sharing.mayGather(membersOf(inForce.configuration).length)
+      isOn && inForce.configuration !== undefined && this.#sharing.mayGather(votersOf(inForce.configuration).length)
     );
   }
 
@@ -286,7 +287,7 @@ export class Forwarder {
     const distanceOf = (store: StoreId): number =>
       store === self.store ? 0 : (peers.distanceOf(store) ?? Number.POSITIVE_INFINITY);
     const { groups } = dataQuorum(configuration);
-    const others = membersOf(configuration).flatMap(({ store }) => (store === self.store ? [] : [distanceOf(store)]));
+    const others = votersOf(configuration).flatMap(({ store }) => (store === self.store ? [] : [distanceOf(store)]));
     return isWorthForwarding({
       owner: distance,
       forwarded: peers.forwardingTo(owner).leastMs,

@@ -1,4 +1,4 @@
-import { levelOf, memberWith, membersOf } from "@quorate/membership";
+import { levelOf, memberWith, votersOf } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { Clock } from "../api/ports.ts";
 import type { Relay } from "../api/relay.ts";
@@ -40,7 +40,7 @@ const avoidMs = 1_000;
 /** All waits share one timer with this period. */
 const checkMs = 20;
 
-/** The sending side of {@link Relay}. The coordinator is the responsive member with the lowest store id. */
+/** The sending side of {@link Relay}. The coordinator is the responsive voter with the lowest store id. */
 export class RelaySender implements Relay {
   readonly #options: RelaySenderOptions;
   readonly #waiting = new Set<Wait>();
@@ -67,7 +67,7 @@ export class RelaySender implements Relay {
     const { configuration } = inForce;
     if (this.#isClosed || configuration === undefined || levelOf(configuration) < relayLevel) return undefined;
     let lowest = self;
-    for (const { store } of membersOf(configuration)) if (store < lowest && this.#isEligible(store)) lowest = store;
+    for (const { store } of votersOf(configuration)) if (store < lowest && this.#isEligible(store)) lowest = store;
     return lowest === self ? undefined : lowest;
   }
 
@@ -76,7 +76,8 @@ export class RelaySender implements Relay {
     const member = inForce.configuration && memberWith(inForce.configuration, store);
     const process = peers.processOf(store);
     const sentAtMs = clock.now();
-    if (this.#isClosed || member === undefined || process === undefined || !peers.understands(store, "relay")) {
+    const isVoter = member !== undefined && member.role === undefined;
+    if (this.#isClosed || !isVoter || process === undefined || !peers.understands(store, "relay")) {
       return Promise.resolve(undefined);
     }
     const timeoutMs = Math.max(0, deadline - sentAtMs);

@@ -1,4 +1,4 @@
-import { type Configuration, type Member, membersOf } from "@quorate/membership";
+import { type Configuration, type Member, votersOf } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { Clock } from "../api/ports.ts";
 import type { Peers } from "../rounds/peers.ts";
@@ -68,7 +68,7 @@ export class Sharing {
    */
   gathererFor(owner: Member, configuration: Configuration): Member | undefined {
     if (!this.isShared || !this.#isClose(owner.store)) return undefined;
-    const members = membersOf(configuration);
+    const members = votersOf(configuration);
     let first = owner;
     for (const member of members) {
       if (member.store < first.store && this.#isWilling(member.store, members.length)) first = member;
