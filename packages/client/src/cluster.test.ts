@@ -51,6 +51,58 @@ describe("a change of the members", () => {
     expect(asked[0]).not.toHaveProperty("options.expectedEpoch");
   });
 
+  it("requests a witness with an RPC that an older node rejects, instead of a field that it would ignore", async () => {
+    const [node] = await nodes(1);
+    const asked: object[] = [];
+    for (const method of ["MemberAdd", "MemberChange", "Reconfigure"]) {
+      node.onStream[method] = (request: object, send) => {
+        asked.push({ method, ...request });
+        send({ phase: "DONE" });
+      };
+    }
+    const client = clientOf([node]);
+    const [w1, n1] = [
+      { name: "w1", peerUrl: "http://w:1" },
+      { name: "n1", peerUrl: "http://h:1" },
+    ];
+    await client.addMember("w1", w1.peerUrl, { role: "witness" });
+    await client.replaceMember("w1", "w1", w1.peerUrl, { role: "voter", dryRun: true });
+    await client.reconfigure([
+      { ...n1, role: "suspended" },
+      { ...w1, role: "witness" },
+    ]);
+    await client.addMember("n1", n1.peerUrl, { role: "voter" });
+    await client.reconfigure([{ ...n1, role: "voter" }]);
+    expect(asked).toMatchObject([
+      { method: "MemberChange", add: { ...w1, role: "witness" } },
+      {
+        method: "MemberChange",
+        replace: { oldName: "w1", member: { ...w1, role: "voter" } },
+        options: { dryRun: true },
+      },
+      {
+        method: "MemberChange",
+        set: {
+          members: [
+            { ...n1, role: "voter" },
+            { ...w1, role: "witness" },
+          ],
+        },
+      },
+      { method: "MemberAdd", ...n1 },
+      { method: "Reconfigure", members: [n1] },
+    ]);
+  });
+
+  it("rejects a role that a member cannot be given", async () => {
+    const client = clientOf([await unusedUrl()]);
+    const refusal = { reason: "INVALID_ARGUMENT", message: expect.stringContaining('must be "voter" or "witness"') };
+    await expect(client.addMember("n2", "http://h:1", { role: "learner" as "voter" })).rejects.toMatchObject(refusal);
+    await expect(client.reconfigure([{ name: "n2", peerUrl: "http://h:1", role: "standby" }])).rejects.toMatchObject(
+      refusal,
+    );
+  });
+
   it("goes to the first endpoint that works", async () => {
     const [first, second] = await nodes(2);
     first.onStream["MemberRemove"] = () => {

@@ -299,8 +299,10 @@ describe("the operator's pages", () => {
       clusterId: initialStatus.cluster,
       epoch: 1,
       joint: false,
-      members: [{ name: "n1", storeId: initialStatus.store, peerUrl: "http://127.0.0.1:4049" }],
+      members: [{ name: "n1", storeId: initialStatus.store, peerUrl: "http://127.0.0.1:4049", role: "voter" }],
       joining: [],
+      standbys: [],
+      failuresTolerated: 0,
     });
     expect(JSON.parse((await ask("GET", "/v1/status")).text)).toMatchObject({
       name: "n1",

@@ -1,6 +1,14 @@
 import { type Configuration, type Member, type Role, roleOf } from "@quorate/membership";
 import { ServiceError } from "../base/error.ts";
 import type { BaseContext } from "../base/context.ts";
+import type { Directory } from "../directory/directory.ts";
+import type { LocalRole } from "../directory/local-role.ts";
+
+/** What a node knows about its cluster. A standby has no configuration, only what a voter last told it. */
+export interface ClusterContext extends BaseContext {
+  readonly role?: Pick<LocalRole, "current" | "zone" | "relays" | "view">;
+  readonly directory?: Pick<Directory, "zoneOf">;
+}
 
 /** The cluster id, member name and epoch that every response carries. */
 export interface Header {
@@ -10,9 +18,10 @@ export interface Header {
   readonly epoch: number;
 }
 
-export function headerOf(node: BaseContext): Header {
+export function headerOf(node: ClusterContext): Header {
   const { cluster, configuration } = node.replica().status();
-  return { clusterId: cluster ?? "", member: node.name, epoch: configuration?.epoch ?? 0 };
+  const view = node.role?.view;
+  return { clusterId: cluster ?? view?.cluster ?? "", member: node.name, epoch: (configuration ?? view)?.epoch ?? 0 };
 }
 
 /** The current members and, during a membership change, the target members in `joining`. */
@@ -26,10 +35,19 @@ export interface Membership {
 /**
  * The members according to this node. Throws NOT_READY, instead of returning an empty list, if it has no cluster yet.
  */
-export function knownMembership(node: BaseContext): Membership {
+export function knownMembership(node: ClusterContext): Membership {
+  const membership = currentMembership(node);
+  if (membership.epoch === 0) throw new ServiceError("NOT_READY", `${node.name} has not joined a cluster yet`);
+  return membership;
+}
+
+/** The members according to this node; none, in epoch 0, if it has no cluster yet. */
+export function currentMembership(node: ClusterContext): Membership {
   const { configuration } = node.replica().status();
-  if (configuration === undefined) throw new ServiceError("NOT_READY", `${node.name} has not joined a cluster yet`);
-  return membershipOf(configuration);
+  const view = node.role?.view;
+  if (configuration !== undefined || view === undefined) return membershipOf(configuration);
+  const { epoch, members, joining } = view;
+  return { epoch, joint: joining.length > 0, members, joining };
 }
 
 export function membershipOf(configuration: Configuration | undefined): Membership {
@@ -49,6 +67,10 @@ export interface WireMember {
   readonly zone?: string;
 }
 
-export function wireMember(member: Member): WireMember {
-  return { name: member.node, storeId: member.store, peerUrl: member.address, role: roleOf(member) };
+export function wireMembers({ directory }: ClusterContext, members: readonly Member[]): WireMember[] {
+  return members.map((member) => {
+    const { node: name, store: storeId, address: peerUrl } = member;
+    const zone = directory?.zoneOf(storeId);
+    return { name, storeId, peerUrl, role: roleOf(member), ...(zone === undefined ? {} : { zone }) };
+  });
 }

@@ -3,7 +3,7 @@ import type { ReplicaStatus, StoredRegister } from "@quorate/replica";
 import { formatBallot, isZeroBallot } from "@quorate/synod";
 import type { Caller } from "../auth/caller.ts";
 import { alarmsIn } from "../transitions/tag.ts";
-import { wireMember, knownMembership } from "./header.ts";
+import { wireMembers, knownMembership } from "./header.ts";
 import { invalid } from "../base/error.ts";
 import { checkText, registerOfKey } from "../kv/kv.ts";
 import { keyBytesMax, type BaseContext } from "../base/context.ts";
@@ -44,8 +44,8 @@ export async function inspectStored(
     storeId: store,
     stage: stage.kind,
     process,
-    members: members.map(wireMember),
-    joining: joining.map(wireMember),
+    members: wireMembers(node, members),
+    joining: wireMembers(node, joining),
     joint,
     // If the register does not exist, the query may return another one with this prefix.
     register: first?.key === name ? registerShown(seenBy(node.caller, first), subject.machine !== "", withValue) : null,

@@ -1,24 +1,17 @@
-import {
-  type Configuration,
-  type Progress,
-  type Role,
-  levelOf,
-  membersOf,
-  suspendedIn,
-  votersOf,
-} from "@quorate/membership";
+import { type Configuration, type Progress, levelOf, votersOf } from "@quorate/membership";
 import { type CollectionStatus, type MemberStanding, OperationError } from "@quorate/replica";
+import type { NodeRole } from "../directory/local-role.ts";
+import { type ClusterContext, currentMembership } from "./header.ts";
 import { runningChange } from "./membership.ts";
 import type { HostDiagnostics } from "./host.ts";
 import { failuresToleratedBy } from "./tolerance.ts";
 import { ServiceError } from "../base/error.ts";
-import type { BaseContext } from "../base/context.ts";
 import type { Machines } from "../transitions/hosted-machine.ts";
 import type { AlarmScheduler } from "../alarms/alarm-scheduler.ts";
 import type { AuthContext } from "../auth/context.ts";
 
 /** The dependencies of the node's status. */
-export interface StatusContext extends BaseContext {
+export interface StatusContext extends ClusterContext {
   readonly version: string;
   /** Whether the node listens beyond loopback without TLS. */
   readonly insecure: boolean;
@@ -28,7 +21,7 @@ export interface StatusContext extends BaseContext {
 }
 
 /** The dependencies of health checks. */
-export type HealthContext = BaseContext & Pick<AuthContext, "access">;
+export type HealthContext = ClusterContext & Pick<AuthContext, "access">;
 
 /** The status of a node, from local information only. */
 export interface NodeStatus {
@@ -61,7 +54,7 @@ export interface NodeStatus {
   readonly insecure: boolean;
   readonly machines: readonly string[];
   /** Null if the node is neither a member nor a registered standby. */
-  readonly role: Role | "standby" | null;
+  readonly role: NodeRole | null;
   /** The node's failure domain. */
   readonly zone: string | null;
   /** How many more members can fail before the cluster stops serving; null if this node does not know. */
@@ -93,16 +86,18 @@ export function statusOf(node: StatusContext): NodeStatus {
   const replica = node.replica();
   const status = replica.status();
   const { configuration } = status;
+  const view = node.role?.view;
+  const { epoch, joint, members, joining } = currentMembership(node);
   return {
     name: node.name,
     version: node.version,
-    clusterId: status.cluster ?? null,
+    clusterId: status.cluster ?? view?.cluster ?? null,
     storeId: status.store,
     stage: status.stage.kind,
-    epoch: configuration?.epoch ?? 0,
-    joint: configuration?.kind === "joint",
-    members: configuration === undefined ? 0 : membersOf(configuration).length,
-    level: configuration === undefined ? 0 : levelOf(configuration),
+    epoch,
+    joint,
+    members: new Set([...members, ...joining].map(({ store }) => store)).size,
+    level: configuration === undefined ? (view?.level ?? 0) : levelOf(configuration),
     storeLevel: status.level ?? 1,
     change: runningChange(replica)?.progress ?? null,
     lastChange: status.lastChange ?? null,
@@ -115,10 +110,10 @@ export function statusOf(node: StatusContext): NodeStatus {
     standings: status.standings.map(standingOf),
     insecure: node.insecure,
     machines: [...node.machines.keys()],
-    role: status.role ?? null,
-    zone: null,
+    role: node.role?.current === "standby" ? "standby" : (status.role ?? null),
+    zone: node.role?.zone ?? null,
     failuresTolerated: failuresToleratedBy(status, node.host.unreached()) ?? null,
-    degraded: configuration !== undefined && suspendedIn(configuration) !== undefined,
+    degraded: members.some(({ role }) => role === "suspended"),
   };
 }
 
@@ -131,7 +126,8 @@ export const readyMsMax = 1_000;
 export async function checkReady(node: HealthContext, deadline: number): Promise<void> {
   const replica = node.replica();
   const { stage, configuration } = replica.status();
-  if (stage.kind === "joining") {
+  // A standby keeps relaying while it is promoted.
+  if (stage.kind === "joining" && node.role?.relays !== true) {
     throw new ServiceError(
       "NOT_READY",
       `${node.name} is not a member yet: the membership change that adds it is not committed`,
@@ -155,8 +151,8 @@ export async function checkReady(node: HealthContext, deadline: number): Promise
  */
 export async function checkWhole(node: HealthContext, deadline: number): Promise<void> {
   await checkReady(node, deadline);
-  const { standings, store, configuration } = node.replica().status();
-  const suspended = configuration && suspendedIn(configuration);
+  const { standings, store } = node.replica().status();
+  const suspended = currentMembership(node).members.find(({ role }) => role === "suspended");
   if (suspended !== undefined) {
     throw new ServiceError(
       "NOT_READY",

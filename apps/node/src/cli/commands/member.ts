@@ -78,7 +78,10 @@ function removeCommand(shell: Shell): Command {
   ]);
   return withChangeFlags(command.argument("<name>", "the name of the member or standby")).action(
     async (name: string, flags: ChangeFlags) => {
-      const change = { subject: `member "${name}"`, done: `member ${name} removed` };
+      // Unregistering a standby is not a membership change, so it reports no other phase.
+      const done = (_: unknown, phases: ReadonlySet<string>): string =>
+        phases.size === 1 && phases.has("DONE") ? `standby ${name} unregistered` : `member ${name} removed`;
+      const change = { subject: `member "${name}"`, done };
       await runChange(command, shell, flags, change, ({ client }, options) => client.removeMember(name, options));
     },
   );

@@ -3,13 +3,15 @@ import type {
   ChangeOptionsReceived,
   ChangeProgress,
   MemberChangeRequestReceived,
-  ReconfigureRequestReceived,
+  MemberReceived,
 } from "@quorate/protos/codecs";
+import type { RequestContext } from "../../assembly/services.ts";
 import { administrator, anyUser } from "../../auth/required-permissions.ts";
 import { deadlineOf } from "../../base/deadline.ts";
 import { invalid } from "../../base/error.ts";
 import { type MembershipChange, changeMembers, runningChange } from "../../cluster/membership.ts";
-import { type WireMember, headerOf, knownMembership, wireMember } from "../../cluster/header.ts";
+import { type WireMember, headerOf, knownMembership, wireMembers } from "../../cluster/header.ts";
+import { unregisterStandby, wireStandbys } from "../../cluster/standbys.ts";
 import { failuresToleratedBy } from "../../cluster/tolerance.ts";
 import type { Operation, Service, StreamOperation } from "../operation.ts";
 import { integer } from "./fields.ts";
@@ -38,9 +40,9 @@ export const listMembers: Operation<unknown, MemberList> = {
       clusterId,
       epoch,
       joint,
-      members: members.map(wireMember),
-      joining: joining.map(wireMember),
-      standbys: [],
+      members: wireMembers(context, members),
+      joining: wireMembers(context, joining),
+      standbys: wireStandbys(context.directory),
       failuresTolerated: failuresToleratedBy(context.replica().status(), context.host.unreached()) ?? null,
     };
   },
@@ -52,11 +54,19 @@ export const Cluster: Service<"Cluster"> = {
   MemberRemove: change(({ name }) => ({ kind: "remove", name })),
   MemberReplace: change(({ oldName, newName, peerUrl }) => ({ kind: "replace", oldName, newName, peerUrl })),
   MemberChange: {
-    ...change(changeWithRoles),
+    ...change(changeWithRoles, (context, { add, replace, set }) =>
+      rejectNewZones(context, set?.members ?? [add ?? replace?.member]),
+    ),
     isLocal: ({ set }) => set !== undefined && set !== null,
   },
   Reconfigure: {
-    ...change(({ members }) => ({ kind: "set", members }), rejectWitness),
+    ...change(
+      ({ members }) => ({ kind: "set", members }),
+      (context, { members }) => {
+        rejectWitness(members);
+        rejectNewZones(context, members);
+      },
+    ),
     // Members whose addresses have all changed regain their quorum only through this call.
     isLocal: () => true,
   },
@@ -72,8 +82,8 @@ export const Cluster: Service<"Cluster"> = {
       return {
         inProgress: true,
         progress: progress && wireProgress(progress),
-        old: membership.members.map(wireMember),
-        new: membership.joining.map(wireMember),
+        old: wireMembers(context, membership.members),
+        new: wireMembers(context, membership.joining),
         lastEnd,
       };
     },
@@ -85,7 +95,7 @@ export const Cluster: Service<"Cluster"> = {
       const { configuration } = await context.replica().abort(deadline);
       const members = configuration.kind === "stable" ? configuration.members : configuration.old;
       // This node may not have adopted the epoch yet: a joining node that is left out learns of it last.
-      return { header: { ...headerOf(context), epoch: configuration.epoch }, members: members.map(wireMember) };
+      return { header: { ...headerOf(context), epoch: configuration.epoch }, members: wireMembers(context, members) };
     },
   },
 };
@@ -93,13 +103,13 @@ export const Cluster: Service<"Cluster"> = {
 /** Declares a membership change, which streams its progress. Cancelling the call ends the stream, not the change. */
 function change<Request extends { readonly options: ChangeOptionsReceived | null }>(
   decode: (request: Request) => MembershipChange,
-  validate?: (request: Request) => void,
+  validate?: (context: RequestContext, request: Request) => void,
 ): StreamOperation<Request, never, ChangeProgress> {
   return {
     permission: () => administrator,
     auditSubject: (request) => subjectOf(decode(request)),
     async serve(context, request, stream) {
-      validate?.(request);
+      validate?.(context, request);
       const { expectedEpoch: epoch, dryRun = false, allowDegraded = false } = request.options ?? {};
       const expectedEpoch = epoch === undefined ? undefined : integer("expected_epoch", epoch);
       let last: Progress | undefined;
@@ -110,7 +120,12 @@ function change<Request extends { readonly options: ChangeOptionsReceived | null
       };
       const deadline = deadlineOf(context.clock, changeMsMax, stream.timeoutMs);
       const options = { expectedEpoch, dryRun, allowDegraded };
-      const { configuration } = await changeMembers(context, decode(request), options, onProgress, deadline);
+      const wanted = decode(request);
+      const requestDeadline = deadlineOf(context.clock, context.requestTimeoutMs, stream.timeoutMs);
+      const configuration =
+        (wanted.kind === "remove"
+          ? await unregisterStandby(context, wanted.name, options, requestDeadline)
+          : undefined) ?? (await changeMembers(context, wanted, options, onProgress, deadline)).configuration;
       const { keysDone = 0, keysTotal = 0, bytesDone = 0, silent = [] } = last ?? {};
       const reached = { epoch: configuration.epoch, level: levelOf(configuration), silent: [...silent] };
       stream.write({ phase: "DONE", keysDone, keysTotal, bytesDone, ...reached });
@@ -119,13 +134,24 @@ function change<Request extends { readonly options: ChangeOptionsReceived | null
 }
 
 /** A program that relied on this role in Reconfigure would add a voter whenever it reached an older node. */
-function rejectWitness({ members }: ReconfigureRequestReceived): void {
+function rejectWitness(members: readonly MemberReceived[]): void {
   const witness = members.find(({ role }) => role === "witness");
   if (witness === undefined) return;
   throw invalid(
     "role",
     `Reconfigure does not accept the role "witness", got it for ${witness.name}; use MemberChange, or omit the role of an existing witness`,
   );
+}
+
+/** A request may repeat the zones that MemberList reported, but cannot set one. */
+function rejectNewZones({ directory }: RequestContext, members: readonly (MemberReceived | null | undefined)[]): void {
+  for (const { name, zone } of members.flatMap((member) => member ?? [])) {
+    if (zone === "" || directory.entries.some((entry) => entry.name === name && entry.zone === zone)) continue;
+    throw invalid(
+      "zone",
+      `a request cannot set the zone of ${name}, got ${JSON.stringify(zone)}; start the node with --zone`,
+    );
+  }
 }
 
 function changeWithRoles({ add, replace, set }: MemberChangeRequestReceived): MembershipChange {

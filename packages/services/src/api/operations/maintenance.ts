@@ -1,6 +1,6 @@
 import { administrator, anyUser, keyPermission, machinePermission } from "../../auth/required-permissions.ts";
 import { inspectStored } from "../../cluster/inspect.ts";
-import { knownMembership, wireMember } from "../../cluster/header.ts";
+import { knownMembership, wireMembers } from "../../cluster/header.ts";
 import { type RegistersRequest, type RegistersShown, listRegisters } from "../../cluster/registers.ts";
 import { type NodeStatus, statusOf } from "../../cluster/status.ts";
 import { putState } from "../../machines/put-state.ts";
@@ -45,8 +45,8 @@ export const Maintenance: Service<"Maintenance"> = {
       return {
         storeId: store,
         stage: stage.kind,
-        members: members.map(wireMember),
-        joining: joining.map(wireMember),
+        members: wireMembers(context, members),
+        joining: wireMembers(context, joining),
         joint,
         nodeVersion: host.nodeVersion,
         wallMs: Math.round(clock.wall?.() ?? 0),

@@ -1,0 +1,93 @@
+import { describe, expect, it } from "vitest";
+import { quorate } from "../fake-cluster.test-support.ts";
+
+const node = (name: string, role: string, zone?: string) => ({
+  name,
+  storeId: `s-${name}`,
+  peerUrl: `http://${name}:1`,
+  role,
+  ...(zone === undefined ? {} : { zone }),
+});
+const cluster = { clusterId: "c", epoch: 4, joint: false, joining: [] };
+const degraded = {
+  ...cluster,
+  members: [node("n1", "voter", "a"), node("n2", "suspended", "b"), node("w1", "witness")],
+  standbys: [node("s1", "standby", "c")],
+  failuresTolerated: 0,
+};
+const done = { phase: "DONE", epoch: 5, keysDone: 0, keysTotal: 0, bytesDone: 0 };
+
+describe("member list", () => {
+  it("prints five fields and no summary for a cluster without roles or zones", async () => {
+    const members = { ...cluster, members: [node("n1", "voter")], failuresTolerated: 0 };
+    expect(await quorate(["member", "list"], { answers: { members } })).toMatchObject({
+      stdout: "n1, member, http://n1:1, s-n1, 4\n",
+      stderr: "",
+    });
+  });
+
+  it("shows the fault tolerance of any cluster on a terminal", async () => {
+    const members = {
+      ...cluster,
+      members: ["n1", "n2", "n3"].map((name) => node(name, "voter")),
+      failuresTolerated: 1,
+    };
+    const { stderr } = await quorate(["member", "list"], { answers: { members }, isTTY: true });
+    expect(stderr).toBe("the cluster tolerates 1 more failure\n");
+  });
+
+  it("appends the role and zone, lists standbys last, and prints the summary on standard error", async () => {
+    const { stdout, stderr } = await quorate(["member", "list"], { answers: { members: degraded } });
+    expect(stdout.split("\n")).toEqual([
+      "n1, member, http://n1:1, s-n1, 4, voter, a",
+      "n2, member, http://n2:1, s-n2, 4, suspended, b",
+      "w1, member, http://w1:1, s-w1, 4, witness, -",
+      "s1, standby, http://s1:1, s-s1, 4, standby, c",
+      "",
+    ]);
+    expect(stderr).toMatch(/^degraded: n2 is suspended.*\nthe cluster tolerates 0 more failures\n$/);
+  });
+
+  it("keeps standbys out of `members` in JSON", async () => {
+    const answers = { members: degraded, status: { standings: [{ storeId: "s-n1", state: "whole" }] } };
+    const { stdout, stderr } = await quorate(["member", "list", "-w", "json"], { answers });
+    expect(JSON.parse(stdout)).toMatchObject({
+      members: [{ role: "voter", zone: "a", data: "whole" }, { data: "stale" }, { data: "none" }],
+      standbys: [{ name: "s1" }],
+      failuresTolerated: 0,
+    });
+    expect(stderr).toBe("");
+  });
+});
+
+describe("a membership change", () => {
+  const url = ["--peer-urls", "http://w1:1"];
+  const set = ["reconfig", "--members", "n1=http://n1:1,w1=http://w1:1"];
+  const answers = { addMember: done, replaceMember: done, reconfigure: done };
+
+  it.each([
+    [
+      ["member", "add", "w1", ...url, "--role", "witness"],
+      ["w1", "http://w1:1", { role: "witness" }],
+    ],
+    [
+      ["member", "replace", "w1", "w1", ...url, "--role", "voter"],
+      ["w1", "w1", "http://w1:1", { role: "voter" }],
+    ],
+    [
+      [...set, "--witness", "w1"],
+      [[{ name: "n1" }, { name: "w1", role: "witness" }], {}],
+    ],
+  ])("%j passes the role on", async (argv, args) => {
+    expect(await quorate(argv, { answers })).toMatchObject({ code: 0, calls: [{ args }] });
+  });
+
+  it.each([
+    [["member", "add", "w1", ...url, "--role", "standby"], "voter, witness"],
+    [[...set, "--witness", "w2"], '--witness must name one of the --members (n1, w1), got "w2"'],
+    [["reconfig", "--witness", "w1", "status"], "--witness starts a membership change"],
+  ])("%j is a usage error", async (argv, message) => {
+    const stderr = expect.stringContaining(message);
+    expect(await quorate(argv, { answers })).toMatchObject({ code: 64, calls: [], stderr });
+  });
+});

@@ -1,0 +1,47 @@
+import type { Configuration } from "@quorate/membership";
+import type { BaseContext } from "../base/context.ts";
+import { ServiceError } from "../base/error.ts";
+import type { Directory } from "../directory/directory.ts";
+import { type WireMember, membershipOf } from "./header.ts";
+import type { ChangeOptions } from "./membership.ts";
+
+/** The registered standbys, as this node last heard of them. */
+export function wireStandbys(directory: Pick<Directory, "standbys">): readonly WireMember[] {
+  return directory.standbys().map(({ name, store, url, zone }) => ({
+    name,
+    storeId: store,
+    peerUrl: url,
+    role: "standby",
+    ...(zone === undefined ? {} : { zone }),
+  }));
+}
+
+/**
+ * Unregisters a standby, including one that has stopped and may still return. This takes no epoch (G1). Resolves with
+ * the current configuration, or with undefined if the name is a member's or is unknown.
+ */
+export async function unregisterStandby(
+  node: BaseContext & { readonly directory: Directory },
+  name: string,
+  { expectedEpoch, dryRun }: ChangeOptions,
+  deadline: number,
+): Promise<Configuration | undefined> {
+  const { directory, replica } = node;
+  const isMember = (): boolean => {
+    const { members, joining } = membershipOf(replica().status().configuration);
+    return [...members, ...joining].some((member) => member.node === name);
+  };
+  if (isMember()) return undefined;
+  // The read also brings this node's configuration up to date: the standby may have been promoted.
+  await directory.refresh();
+  const { configuration } = replica().status();
+  if (configuration === undefined || isMember() || !directory.entries.some((entry) => entry.name === name)) {
+    return undefined;
+  }
+  const { epoch } = configuration;
+  if (expectedEpoch !== undefined && expectedEpoch !== epoch) {
+    const message = `expected epoch ${expectedEpoch}, but the current epoch is ${epoch}`;
+    throw new ServiceError("EPOCH_MISMATCH", message, { epoch: String(epoch) });
+  }
+  return dryRun || (await directory.remove(name, deadline)) ? configuration : undefined;
+}
