@@ -189,3 +189,38 @@ describe("what is said of a cluster", () => {
     expect(problems(survey)).toEqual([expect.stringMatching(/^must n1 address: .*127\.0\.0\.1:4270/)]);
   });
 });
+
+describe("the findings about witnesses and standbys", () => {
+  const standby: Member = { ...member("n4"), role: "standby" };
+  const standbyReport = (more: Partial<NodeReport> = {}, status: Partial<NodeStatus> = {}): NodeReport =>
+    report("n4", { stage: "blank", ...more }, { role: "standby", ...status });
+
+  it("do not expect state machines on a witness, and show each node's role and zone", () => {
+    const members = three.map((each): Member => ({ ...each, role: each.name === "n3" ? "witness" : "voter" }));
+    const survey = surveyOf([
+      report("n1", { members }, { role: "voter", zone: "a" }),
+      report("n2", { members }, { role: "voter" }),
+      report("n3", { members }, { role: "witness", machines: [], registers: 0 }),
+    ]);
+    expect(problems(survey)).toEqual([]);
+    const roles = clusterFindings(survey).filter(({ check }) => check === "role");
+    expect(roles.map(({ found }) => found)).toEqual(["voter in zone a", "voter", "witness"]);
+  });
+
+  it("require no action for a standby that is down or lacks a state machine", () => {
+    expect(problems({ ...surveyOf([...healthy, standbyReport()]), standbys: [standby] })).toEqual([]);
+    expect(problems({ ...surveyOf(healthy, { n4: "UNREACHABLE" }), standbys: [standby] })).toEqual([
+      expect.stringMatching(/^note cluster standbys: standby n4 did not respond/),
+    ]);
+    expect(problems(surveyOf([...healthy, standbyReport({}, { machines: [] })]))).toEqual([
+      expect.stringMatching(/^note cluster machines: .*n4, which autopilot therefore cannot promote/),
+    ]);
+  });
+
+  it("do not take a standby's word that the members are running", () => {
+    const silent = { n1: "UNREACHABLE", n2: "UNREACHABLE", n3: "UNREACHABLE" };
+    expect(problems(surveyOf([standbyReport({ isServing: false })], silent))).toContain(
+      "must cluster quorum: 0 of 3 members responded, but a quorum is 2: reads and writes fail",
+    );
+  });
+});

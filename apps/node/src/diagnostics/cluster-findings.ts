@@ -1,7 +1,7 @@
-import type { Examined, Member, NodeStatus } from "@quorate/client";
-import { majority } from "@quorate/synod";
+import type { AutopilotStatus, Examined, Member, NodeStatus } from "@quorate/client";
 import { isLoopback, parseListenUrl } from "@quorate/services/values";
 import { type Finding, Findings, certificateFindings, hostFindings } from "./finding.ts";
+import { autopilotFindings, isVoter, quorumFindings, standbyFindings, zoneFindings } from "./layout-findings.ts";
 import { mutualTrustFindings, securityFindings } from "./security.ts";
 import type { Survey } from "./survey.ts";
 
@@ -15,6 +15,13 @@ export interface NodeReport extends Examined {
   readonly unsureMs: number;
 }
 
+/** The nodes' reports, and the state that only a cluster with a quorum can report. */
+export interface ClusterReport extends Survey<NodeReport> {
+  readonly standbys?: readonly Member[];
+  /** Autopilot's status, or the error of the request for it. */
+  readonly autopilot?: AutopilotStatus | Error;
+}
+
 /** Matches the client's messages for a certificate from an unknown CA or outside its validity period. */
 const badCertificate = /was issued by|has an issuer|expired on|is not valid until/;
 
@@ -26,19 +33,45 @@ const aheadMsNoted = 200;
  * Derives findings from the nodes' reports, most urgent first. Pure. `here` names a node that will be started on this
  * host, so that the local clock is compared too.
  */
-export function clusterFindings(survey: Survey<NodeReport>, here?: string): readonly Finding[] {
+export function clusterFindings(survey: ClusterReport, here?: string): readonly Finding[] {
   const reports = survey.answers.map(({ answer }) => answer).toSorted((a, b) => (a.member < b.member ? -1 : 1));
   const own = reports.filter(({ clusterId }) => clusterId === survey.newest.clusterId);
   const alive = aliveIn(survey, own);
+  const { newest, standbys = [], autopilot } = survey;
+  // The clock of a standby does not vote (R24), but it will after a promotion.
+  const otherClocks = [
+    ...own.filter(isStandby),
+    ...(here === undefined ? [] : [{ member: here, aheadMs: 0, unsureMs: 0 }]),
+  ];
   const all = [
     ...memberFindings(survey, own, alive),
-    ...changeFindings(survey.newest, own, alive),
-    ...clockFindings(own, here === undefined ? [] : [{ member: here, aheadMs: 0, unsureMs: 0 }]),
+    ...quorumFindings(newest, alive),
+    ...zoneFindings(newest.joint ? newest.joining : newest.members),
+    ...standbyFindings(standbys, alive),
+    ...(autopilot === undefined
+      ? []
+      : autopilot instanceof Error
+        ? [unknownAutopilot(autopilot)]
+        : autopilotFindings(autopilot)),
+    ...changeFindings(newest, own, alive),
+    ...clockFindings(
+      own.filter((report) => !isStandby(report)),
+      otherClocks,
+    ),
     ...uniformityFindings(own),
-    ...reports.flatMap((report) => nodeFindings(report, survey.newest, own)),
+    ...reports.flatMap((report) => nodeFindings(report, newest, own)),
   ];
   const order = ["must", "note", "ok"];
   return all.toSorted((a, b) => order.indexOf(a.urgency) - order.indexOf(b.urgency));
+}
+
+function isStandby({ status }: NodeReport): boolean {
+  return status.role === "standby";
+}
+
+function unknownAutopilot({ message }: Error): Finding {
+  const found = `the status of autopilot is unavailable: ${message}`;
+  return { urgency: "note", about: "cluster", check: "autopilot", found, todo: "run `quorate autopilot status`" };
 }
 
 /**
@@ -46,23 +79,26 @@ export function clusterFindings(survey: Survey<NodeReport>, here?: string): read
  * release.
  */
 function aliveIn({ newest, silent }: Survey<NodeReport>, own: readonly NodeReport[]): ReadonlySet<string> {
+  // A standby has no peer connections, so it cannot vouch for a member.
+  const members = own.filter((report) => !isStandby(report));
   const unheard = everyone(newest).filter(({ peerUrl }) => {
     const reason = silent.find(({ endpoint }) => endpoint === peerUrl)?.error.reason;
-    const isReached = own.every(({ unreached }) => !unreached.includes(peerUrl));
+    const isReached = members.length > 0 && members.every(({ unreached }) => !unreached.includes(peerUrl));
     return reason === "UNIMPLEMENTED" || (reason === "UNREACHABLE" && isReached);
   });
   return new Set([...own, ...unheard].map(({ storeId }) => storeId));
 }
 
 function memberFindings(
-  { newest, answers, silent }: Survey<NodeReport>,
+  { newest, answers, silent, standbys = [] }: ClusterReport,
   own: readonly NodeReport[],
   alive: ReadonlySet<string>,
 ): readonly Finding[] {
   const findings = new Findings("cluster");
   const members = everyone(newest);
   const heard = new Set(own.map(({ storeId }) => storeId));
-  for (const { name, peerUrl, storeId } of members.filter((member) => !heard.has(member.storeId))) {
+  for (const member of members.filter(({ storeId }) => !heard.has(storeId))) {
+    const { name, peerUrl, storeId } = member;
     const error = silent.find(({ endpoint }) => endpoint === peerUrl)?.error;
     const other = answers.find(({ endpoint }) => endpoint === peerUrl)?.answer;
     const why =
@@ -70,8 +106,7 @@ function memberFindings(
         ? `a different store responds at ${peerUrl}`
         : (error?.message ?? `${peerUrl} was not contacted`);
     if (!alive.has(storeId)) {
-      const todo = `restart it; if its host or disk is lost, run \`quorate member replace ${name} NEW --peer-urls URL\``;
-      findings.must("members", `${name} did not respond: ${why}`, todo);
+      findings.must("members", `${name} did not respond: ${why}`, recoveryAdvice(member, newest.members));
     } else if (error?.reason === "UNIMPLEMENTED") {
       findings.note("members", `${name} runs an older release that does not support diagnostics`, "upgrade that node");
     } else if (error !== undefined && badCertificate.test(error.message)) {
@@ -85,38 +120,17 @@ function memberFindings(
     }
   }
   for (const { endpoint, error } of silent) {
-    if (members.some(({ peerUrl }) => peerUrl === endpoint)) continue;
+    if ([...members, ...standbys].some(({ peerUrl }) => peerUrl === endpoint)) continue;
     findings.must("endpoints", `${endpoint}: ${error.message}`, "fix --endpoints, or start the node");
   }
-  majorityFindings(findings, newest.members, alive, "");
-  if (newest.joint) majorityFindings(findings, newest.joining, alive, " of the new configuration");
   return findings.all;
 }
 
-/** Checks whether the running members form a quorum, and whether the cluster tolerates a failure. */
-function majorityFindings(
-  findings: Findings,
-  members: readonly Member[],
-  alive: ReadonlySet<string>,
-  which: string,
-): void {
-  const count = members.length;
-  const needed = majority(count);
-  const answering = members.filter(({ storeId }) => alive.has(storeId)).length;
-  const said = `${answering} of ${count} ${count === 1 ? "member" : "members"}${which} responded`;
-  if (answering < needed) {
-    findings.must(
-      "quorum",
-      `${said}, but a quorum is ${needed}: reads and writes fail`,
-      "restart the other members; if their data is permanently lost, see `quorate rescue --help`",
-    );
-  } else if (needed === count) {
-    findings.note(
-      "spare",
-      `${said}; the cluster cannot tolerate the failure of any member`,
-      "grow the cluster to three members with `quorate member add`",
-    );
-  } else findings.ok("spare", `${said}; a quorum is ${needed}`);
+function recoveryAdvice({ name, role }: Member, members: readonly Member[]): string {
+  const isSoleCopy = role === "voter" && members.some((member) => member.role === "suspended");
+  if (isSoleCopy) return "restart it; it has the only current copy of the data, so it cannot be replaced";
+  const start = role === "witness" ? "start a new node with --role witness and " : "";
+  return `restart it; if its host or disk is lost, ${start}run \`quorate member replace ${name} NEW --peer-urls URL\``;
 }
 
 function changeFindings(
@@ -178,10 +192,13 @@ function uniformityFindings(own: readonly NodeReport[]): readonly Finding[] {
   } else findings.ok("versions", `all members run ${[...versions.keys()].join()}`);
   const machines = new Set(own.flatMap(({ status }) => status.machines));
   for (const machine of machines) {
-    const without = own.filter(({ status }) => !status.machines.includes(machine)).map(({ member }) => member);
+    // A witness runs no transitions, and a standby runs none until it is promoted (G2).
+    const without = own.filter(({ status }) => status.role !== "witness" && !status.machines.includes(machine));
     if (without.length === 0) continue;
+    const found = `state machine ${machine} is not loaded on ${without.map(({ member }) => member).join(", ")}`;
     const todo = "start every node with the same --machines";
-    findings.must("machines", `state machine ${machine} is not loaded on ${without.join(", ")}`, todo);
+    if (without.every(isStandby)) findings.note("machines", `${found}, which autopilot therefore cannot promote`, todo);
+    else findings.must("machines", found, todo);
   }
   return findings.all;
 }
@@ -206,7 +223,10 @@ function nodeFindings(report: NodeReport, newest: NodeReport, own: readonly Node
       "start any stopped members so that a majority is running, and check the network between them",
     );
   } else findings.ok("quorum", "the node can reach a quorum");
-  reachFindings(findings, report, everyone(newest), own);
+  if (!isStandby(report)) reachFindings(findings, report, everyone(newest), own);
+  if (status.role !== undefined && (status.zone !== undefined || !own.every((each) => isVoter(each.status)))) {
+    findings.ok("role", `${status.role}${status.zone === undefined ? "" : ` in zone ${status.zone}`}`);
+  }
   const standing = status.standings.find(({ storeId }) => storeId === status.storeId);
   if (standing?.state === "catching up") {
     const todo =
@@ -218,7 +238,13 @@ function nodeFindings(report: NodeReport, newest: NodeReport, own: readonly Node
     );
   }
   const { waiting, blockedBy } = status.collection;
-  if (blockedBy.length > 0) {
+  const suspended = newest.members.find(({ role }) => role === "suspended");
+  if (blockedBy.length > 0 && suspended !== undefined) {
+    findings.note(
+      "deleted keys",
+      `${waiting} tombstones cannot be garbage-collected while ${suspended.name} is suspended`,
+    );
+  } else if (blockedBy.length > 0) {
     findings.note(
       "deleted keys",
       `${waiting} tombstones cannot be garbage-collected without a response from ${blockedBy.join(", ")}`,

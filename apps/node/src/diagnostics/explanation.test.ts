@@ -48,6 +48,21 @@ const silent = (name: string): MemberResponse => ({ member: member(name), answer
 const three = of("n1", "n2", "n3");
 
 describe("what the stores of a cluster come to", () => {
+  it("counts neither a suspended voter nor a witness", () => {
+    const members: Member[] = [
+      member("n1"),
+      { ...member("n2"), role: "suspended" },
+      { ...member("n3"), role: "witness" },
+    ];
+    const { chosen, standings } = explainRegister({ ...three, members }, [
+      says("n1", "3.2.p1"),
+      says("n2", "3.9.p2"),
+      nothing("n3"),
+    ]);
+    expect(chosen).toEqual({ ballot: "3.2.p1", members: ["n1"] });
+    expect(standings).toEqual(["chosen", "nonvoting", "nonvoting"]);
+  });
+
   it("names the ballot that a quorum accepted, who lacks it, and whose write is the fastest", () => {
     const all = [says("n1", "3.7.p1", "3.8.p1"), says("n2", "3.7.p1", "3.8.p1"), says("n3", "3.5.p2", "3.5.p2")];
     expect(explainRegister(three, all)).toMatchObject({

@@ -14,6 +14,7 @@ import {
   sameBallot,
   zeroBallot,
 } from "@quorate/synod";
+import { isVoter } from "./layout-findings.ts";
 
 /** A member with its response, or with the reason why it gave none. */
 export interface MemberResponse {
@@ -25,9 +26,9 @@ export interface MemberResponse {
 /**
  * A member's state for one register. `chosen`: it has the value that a quorum accepted. `unconfirmed`: it has a value
  * that no visible quorum accepted. `behind`: it lacks the latest value. `empty`: no member has a value. `silent`: it
- * did not respond.
+ * did not respond. `nonvoting`: it is a witness or a suspended voter, whose copy does not count (W1).
  */
-export type Standing = "chosen" | "unconfirmed" | "behind" | "empty" | "silent";
+export type Standing = "chosen" | "unconfirmed" | "behind" | "empty" | "silent" | "nonvoting";
 
 /** The analysis of all members' copies of one register. */
 export interface Explanation {
@@ -57,9 +58,11 @@ export function explainRegister(
   { epoch, joint, members, joining }: Pick<Inspected, "epoch" | "joint" | "members" | "joining">,
   responses: readonly MemberResponse[],
 ): Explanation {
-  const sets = joint ? [members, joining] : [members];
+  const sets = (joint ? [members, joining] : [members]).map((set) => set.filter(isVoter));
+  const isCounted = ({ member }: MemberResponse): boolean =>
+    sets.flat().some(({ storeId }) => storeId === member.storeId);
   const quorum = quorumOf(...sets.map((set) => set.map(({ storeId }) => storeId as StoreId)));
-  const votes = responses.flatMap(voteOf);
+  const votes = responses.filter(isCounted).flatMap(voteOf);
   const highest = votes.reduce((found, { accepted }) => maxBallot(found, accepted), zeroBallot);
   const chosen = chosenIn(quorum, votes);
   const newest = votes.find(({ accepted }) => sameBallot(accepted, highest))?.register;
@@ -68,7 +71,9 @@ export function explainRegister(
       ballot: votes.find(({ accepted }) => sameBallot(accepted, chosen))?.register?.accepted ?? "",
       members: namesOf(votes, chosen),
     },
-    standings: responses.map((response) => standingOf(voteOf(response)[0], highest, chosen)),
+    standings: responses.map((response) =>
+      isCounted(response) ? standingOf(voteOf(response)[0], highest, chosen) : "nonvoting",
+    ),
     newest,
     next: nextStep({ quorum, epoch, sets, votes, highest, chosen, newest }),
   };

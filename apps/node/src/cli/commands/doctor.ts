@@ -1,6 +1,6 @@
-import type { Client, TlsOptions } from "@quorate/client";
+import type { CallOptions, Client, TlsOptions } from "@quorate/client";
 import type { Command } from "commander";
-import type { NodeReport } from "../../diagnostics/cluster-findings.ts";
+import type { ClusterReport, NodeReport } from "../../diagnostics/cluster-findings.ts";
 import type { Finding } from "../../diagnostics/finding.ts";
 import { survey } from "../../diagnostics/survey.ts";
 import { byFlag, optionOf } from "./start.ts";
@@ -59,12 +59,43 @@ async function examineCluster(
     return { ...examined, status, isServing: health === "serving", aheadMs, unsureMs: onTheWayMs / 2 };
   };
   try {
-    return clusterFindings(await survey(endpoints, permitted(endpoints, discovery, ask)), here);
+    return clusterFindings(await reportOf(client, endpoints, permitted(endpoints, discovery, ask), options), here);
   } catch (error) {
     // An authentication failure is not a problem of the cluster, so it is reported as in any other command.
     if (!isQuorateError(error) || authFailures.has(error.reason)) throw error;
     const found = `no cluster member responded: ${error.message}`;
     return [{ urgency: "must", about: "cluster", check: "endpoints", found, todo: connectionHint(error.message) }];
+  }
+}
+
+/** Standbys and autopilot exist from this format level on. */
+const rolesLevel = 4;
+
+/** Queries the members and then, if the cluster has a quorum, its standbys and autopilot. */
+async function reportOf(
+  client: Client,
+  endpoints: readonly string[],
+  ask: (endpoint: string) => Promise<NodeReport>,
+  options: CallOptions,
+): Promise<ClusterReport> {
+  const asked = new Map<string, Promise<NodeReport>>();
+  const askOnce = (endpoint: string): Promise<NodeReport> => {
+    const answer = asked.get(endpoint) ?? ask(endpoint);
+    asked.set(endpoint, answer);
+    return answer;
+  };
+  const found = await survey(endpoints, askOnce);
+  if (!found.answers.some(({ answer }) => answer.isServing && answer.status.level >= rolesLevel)) return found;
+  try {
+    const [{ standbys = [] }, autopilot] = await Promise.all([
+      client.members(options),
+      client.autopilot.status(options),
+    ]);
+    const all = await survey([...endpoints, ...standbys.map(({ peerUrl }) => peerUrl)], askOnce);
+    return { ...all, standbys, autopilot };
+  } catch (error) {
+    if (!isQuorateError(error)) throw error;
+    return { ...found, autopilot: error };
   }
 }
 

@@ -34,6 +34,13 @@ const STATUS_COLUMNS = [
   "LEVEL",
 ] as const;
 
+/** Only tables have these columns, because scripts parse the fields of the simple format. */
+const ROLE_COLUMNS = ["ROLE", "ZONE", "FAILURES TOLERATED"] as const;
+
+const NO_VOTER = "the node is not a voter and cannot reach one that has a quorum, or is shutting down [NO_QUORUM]";
+/** A rolling restart must not go on to the only voter (R31). */
+const DEGRADED = "the node is serving, but a voter is suspended, so the data has only one current copy [DEGRADED]";
+
 /** `quorate endpoint health|status`: queries each endpoint individually. */
 export function endpointCommand(shell: Shell): Command {
   const command = defineCommand("endpoint", "show the health or status of each endpoint", [
@@ -76,6 +83,7 @@ function statusCommand(shell: Shell): Command {
     await run(command, shell, READ, "", async (session) => {
       const answers = await Promise.all(session.endpoints.map((endpoint) => statusOf(session, endpoint)));
       const found = answers.flatMap((answer) => (answer === undefined ? [] : [answer]));
+      const isTable = session.writeOut === undefined ? shell.stdout.isTTY === true : session.writeOut === "table";
       const rows = found.map(({ endpoint, status }) => [
         endpoint,
         status.member,
@@ -95,9 +103,10 @@ function statusCommand(shell: Shell): Command {
           .map(({ name, missing }) => `${name}:${missing}`)
           .join(" ") || "-",
         formatLevel(status),
+        ...(isTable ? [status.role ?? "-", status.zone ?? "-", String(status.failuresTolerated ?? "-")] : []),
       ]);
       const documents = found.map(({ endpoint, status }) => ({ endpoint, ...status }));
-      writeRows(shell.stdout, session.writeOut, { columns: STATUS_COLUMNS, rows }, documents);
+      writeRows(shell.stdout, session.writeOut, { columns: [...STATUS_COLUMNS, ...ROLE_COLUMNS], rows }, documents);
     });
   });
 }
@@ -119,8 +128,9 @@ async function healthOf({ client, shell }: Session, endpoint: string): Promise<H
   });
   try {
     const isServing = (await client.health(endpoint)) === "serving";
-    const { stage, members, storeId, standings } = await client.status(endpoint);
-    if (!isServing) return health(whyNotServing(stage, members));
+    const { stage, members, storeId, standings, role, degraded } = await client.status(endpoint);
+    if (!isServing) return health(role === undefined || role === "voter" ? whyNotServing(stage, members) : NO_VOTER);
+    if (degraded === true) return health(DEGRADED);
     const own = standings.find((standing) => standing.storeId === storeId);
     return health(own !== undefined && isBehind(own) ? whyBehind(own) : "");
   } catch (error) {

@@ -1,0 +1,49 @@
+import { describe, expect, it } from "vitest";
+import { quorate } from "../fake-cluster.test-support.ts";
+
+const status = {
+  member: "n1",
+  version: "1",
+  stage: "member",
+  epoch: 3,
+  joint: false,
+  members: 3,
+  registers: 1,
+  collection: { waiting: 0, blockedBy: [] },
+  pendingOperations: 0,
+  insecure: false,
+  storeId: "s1",
+  standings: [],
+  level: 4,
+  storeLevel: 4,
+  role: "witness",
+  zone: "east",
+  failuresTolerated: 0,
+};
+
+describe("endpoint status", () => {
+  it("shows the role, zone and failures tolerated in a table", async () => {
+    const { stdout } = await quorate(["endpoint", "status", "-w", "table"], { answers: { status } });
+    expect(stdout).toMatch(/\| ROLE +\| ZONE \| FAILURES TOLERATED \|\n.*\n.*\| witness \| east \| 0 +\|\n/);
+  });
+
+  it("keeps the fields of the simple format", async () => {
+    const { stdout } = await quorate(["endpoint", "status"], { answers: { status } });
+    expect(stdout).toMatch(/, s1, -, 4\n$/);
+  });
+});
+
+describe("endpoint health", () => {
+  it("fails while a voter is suspended", async () => {
+    const answers = { health: "serving", status: { ...status, role: "voter", degraded: true } };
+    expect(await quorate(["endpoint", "health"], { answers })).toMatchObject({
+      code: 5,
+      stdout: expect.stringContaining("[DEGRADED]"),
+    });
+  });
+
+  it("does not say that a standby without a voter has yet to join", async () => {
+    const answers = { health: "not serving", status: { ...status, stage: "blank", role: "standby" } };
+    expect((await quorate(["endpoint", "health"], { answers })).stdout).toMatch(/is not a voter .*\[NO_QUORUM\]/);
+  });
+});

@@ -1,0 +1,126 @@
+import type { AutopilotStatus, Member, MemberRole } from "@quorate/client";
+import { describe, expect, it } from "vitest";
+import type { Finding } from "./finding.ts";
+import { autopilotFindings, quorumFindings, standbyFindings, zoneFindings } from "./layout-findings.ts";
+
+const member = (name: string, role: MemberRole = "voter"): Member => ({
+  name,
+  storeId: name,
+  peerUrl: `http://${name}`,
+  role,
+});
+const lines = (findings: readonly Finding[]): readonly string[] =>
+  findings.map(({ urgency, check, found }) => `${urgency} ${check}: ${found}`);
+
+function quorum(members: readonly Member[], alive: string, joining: readonly Member[] = []): readonly Finding[] {
+  const view = { clusterId: "c", epoch: 3, storeId: "a", joint: joining.length > 0, members, joining };
+  return quorumFindings(view, new Set(alive));
+}
+
+const [a, b, w] = [member("a"), member("b"), member("w", "witness")];
+const degraded = [a, member("b", "suspended"), w];
+
+describe("the quorum findings", () => {
+  it("count the failures that the running members tolerate", () => {
+    const five = ["a", "b", "c", "d", "e"].map((name) => member(name));
+    expect(lines(quorum(five, "abcde"))).toEqual([expect.stringMatching(/^ok spare: .*tolerates 2 more failures$/)]);
+    expect(lines(quorum(five, "abcd"))).toEqual([expect.stringMatching(/^ok spare: .*tolerates 1 more failure$/)]);
+  });
+
+  it("accept two voters and a witness, of which any two can serve", () => {
+    expect(lines(quorum([a, b, w], "abw"))).toEqual([expect.stringMatching(/^ok spare: .*1 more failure$/)]);
+    expect(lines(quorum([a, b, w], "aw"))).toEqual([expect.stringMatching(/^ok spare: .*0 more failures$/)]);
+    expect(lines(quorum([a, b, w], "a"))).toEqual([expect.stringMatching(/^must quorum/)]);
+  });
+
+  it("require action while a voter is suspended, even if it responds", () => {
+    expect(quorum(degraded, "abw")).toMatchObject([
+      { urgency: "must", check: "suspended", todo: expect.stringMatching(/^do not stop a; b returns automatically/) },
+    ]);
+    expect(quorum(degraded, "aw")).toMatchObject([{ todo: "do not stop a; restart b or replace it" }]);
+  });
+
+  it("do not count a suspended voter and a witness as a quorum", () => {
+    expect(lines(quorum(degraded, "bw"))).toEqual([expect.stringMatching(/^must quorum: the only voter, a, /)]);
+  });
+
+  it("do not count the witness during a membership change", () => {
+    expect(lines(quorum([a, b, w], "acw", [a, b, member("c")]))).toContain(
+      "must quorum: 1 of 2 voters responded, but a quorum is 2: reads and writes fail",
+    );
+  });
+
+  it("advise a second voter for one voter and a witness", () => {
+    expect(quorum([a, w], "aw")).toMatchObject([{ urgency: "note", todo: expect.stringContaining("second voter") }]);
+  });
+});
+
+describe("the zone findings", () => {
+  const placed = (...zones: readonly string[]): readonly string[] =>
+    lines(zoneFindings(zones.map((zone, index) => ({ ...member(`n${index + 1}`), ...(zone !== "" && { zone }) }))));
+
+  it("are absent without zones", () => expect(placed("", "", "")).toEqual([]));
+
+  it("accept a layout that survives the loss of any zone", () => {
+    expect(placed("x", "y", "z")).toEqual([expect.stringMatching(/^ok zones: .*3 zones/)]);
+    expect(placed("x", "x", "y", "y", "z")).toEqual([expect.stringMatching(/^ok zones/)]);
+  });
+
+  it("name each zone whose loss leaves no majority", () => {
+    expect(placed("x", "x", "x")).toEqual([expect.stringMatching(/^note zones: all members .* zone x/)]);
+    expect(placed("x", "y", "x")).toEqual([expect.stringMatching(/^note zones: 2 of 3 members \(n1, n3\) .* zone x/)]);
+    expect(placed("x", "x", "y", "z")).toEqual([expect.stringMatching(/^note zones: 2 of 4 members/)]);
+  });
+
+  it("do not vouch for members without a zone", () => {
+    expect(placed("x", "y", "")).toEqual(["note zones: no zone is set for n3"]);
+  });
+});
+
+describe("the standby findings", () => {
+  it("require no action for a standby that is down", () => {
+    expect(lines(standbyFindings([member("s", "standby"), member("t", "standby")], new Set("s")))).toEqual([
+      "note standbys: standby t did not respond at http://t",
+      "ok standbys: 1 standby responded: s",
+    ]);
+  });
+});
+
+describe("the autopilot findings", () => {
+  const standby = { name: "s", role: "standby", health: "reachable", silentMs: 0 } as const;
+  const idle: AutopilotStatus = { state: "idle", reason: "healthy", explanation: "why", nodes: [standby], history: [] };
+  const findingsOf = (changes: Partial<AutopilotStatus>) => autopilotFindings({ ...idle, ...changes });
+
+  it("are absent while autopilot is off, and ok while it has a standby", () => {
+    expect(findingsOf({ state: "off", nodes: [] })).toEqual([]);
+    expect(lines(findingsOf({}))).toEqual(["ok autopilot: autopilot is idle: why"]);
+  });
+
+  it("give the next step for a paused or blocked autopilot", () => {
+    expect(findingsOf({ state: "paused" })).toMatchObject([
+      { urgency: "note", todo: expect.stringContaining("resume") },
+    ]);
+    expect(findingsOf({ state: "blocked", reason: "no-standby", nodes: [] })).toMatchObject([
+      { urgency: "must", todo: expect.stringContaining("--role standby") },
+    ]);
+    expect(findingsOf({ state: "blocked", reason: "witness-unreachable" })).toMatchObject([
+      { urgency: "must", todo: "restart or replace the witness" },
+    ]);
+  });
+
+  it("warn before a failure that no standby can be promoted, and say why", () => {
+    expect(lines(findingsOf({ nodes: [] }))[1]).toMatch(/^note autopilot: autopilot has no standby/);
+    expect(lines(findingsOf({ nodes: [{ ...standby, note: "lacks a machine" }] }))[1]).toMatch(/; s: lacks a machine$/);
+    expect(findingsOf({ nodes: [{ ...standby, health: "unknown", note: "not probed yet" }] })).toHaveLength(1);
+  });
+
+  it("report a failed change with its coordinator", () => {
+    const history = [
+      { action: { cause: "dead" }, outcome: "failed", coordinator: "a", startedMs: 0, error: "full" },
+    ] as const;
+    expect(findingsOf({ history })[1]).toMatchObject({
+      found: expect.stringMatching(/: full$/),
+      todo: expect.stringMatching(/log of a$/),
+    });
+  });
+});

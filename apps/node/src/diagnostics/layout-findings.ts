@@ -1,0 +1,162 @@
+import type { AutopilotStatus, Member } from "@quorate/client";
+import { majority } from "@quorate/synod";
+import { type Finding, Findings } from "./finding.ts";
+import type { ConfigurationView } from "./survey.ts";
+
+/** Whether a member votes on data. Releases up to 0.2.0 have only voters, and report no role. */
+export function isVoter({ role = "voter" }: Pick<Member, "role">): boolean {
+  return role === "voter";
+}
+
+/** Checks whether the running members form a quorum, and how many more failures the cluster tolerates. */
+export function quorumFindings(
+  { members, joining, joint }: ConfigurationView,
+  alive: ReadonlySet<string>,
+): readonly Finding[] {
+  const findings = new Findings("cluster");
+  const voters = members.filter(isVoter);
+  const suspended = members.find(({ role }) => role === "suspended");
+  const [survivor] = voters;
+  if (suspended !== undefined && survivor !== undefined) {
+    suspensionFindings(findings, survivor, suspended, alive);
+  } else if (!joint && voters.length === 2 && members.length === 3) {
+    // Any two of the three can serve: both voters, or one voter that fails over with the witness (W2).
+    majorityFindings(findings, members, alive, { noun: "member", suffix: "" });
+  } else majorityFindings(findings, voters, alive, { noun: nounFor(members), suffix: "" });
+  if (joint) {
+    const suffix = " of the new configuration";
+    majorityFindings(findings, joining.filter(isVoter), alive, { noun: nounFor(joining), suffix });
+  }
+  return findings.all;
+}
+
+function nounFor(members: readonly Member[]): "member" | "voter" {
+  return members.every(isVoter) ? "member" : "voter";
+}
+
+function majorityFindings(
+  findings: Findings,
+  members: readonly Member[],
+  alive: ReadonlySet<string>,
+  { noun, suffix }: { readonly noun: "member" | "voter"; readonly suffix: string },
+): void {
+  const count = members.length;
+  const needed = majority(count);
+  const answering = members.filter(({ storeId }) => alive.has(storeId)).length;
+  const said = `${answering} of ${counted(count, noun)}${suffix} responded`;
+  if (answering < needed) {
+    findings.must(
+      "quorum",
+      `${said}, but a quorum is ${needed}: reads and writes fail`,
+      "restart the other members; if their data is permanently lost, see `quorate rescue --help`",
+    );
+  } else if (needed < count) {
+    const tolerated = counted(answering - needed, "more failure");
+    findings.ok("spare", `${said}; a quorum is ${needed}, so the cluster tolerates ${tolerated}`);
+  } else {
+    const withWitness =
+      count === 1 ? "add a second voter with `quorate member add`" : "let the membership change finish";
+    findings.note(
+      "spare",
+      `${said}; the cluster cannot tolerate the failure of any ${noun}`,
+      noun === "voter" ? withWitness : "grow the cluster to three members with `quorate member add`",
+    );
+  }
+}
+
+/** After a failover, only the survivor has the current data (W3). */
+function suspensionFindings(findings: Findings, survivor: Member, suspended: Member, alive: ReadonlySet<string>): void {
+  if (!alive.has(survivor.storeId)) {
+    findings.must(
+      "quorum",
+      `the only voter, ${survivor.name}, did not respond, and the data of ${suspended.name} is stale: reads and writes fail`,
+      `restart ${survivor.name}; if its data is permanently lost, see \`quorate rescue --help\``,
+    );
+    return;
+  }
+  const next = alive.has(suspended.storeId)
+    ? `${suspended.name} returns automatically; if \`quorate reconfig status\` shows no progress, check its disk and network`
+    : `restart ${suspended.name} or replace it`;
+  findings.must(
+    "suspended",
+    `${suspended.name} is suspended: ${survivor.name} has the only current copy of the data, so the cluster tolerates 0 more failures`,
+    `do not stop ${survivor.name}; ${next}`,
+  );
+}
+
+/** Checks whether the cluster survives the loss of any one zone. Reports nothing if no member has a zone. */
+export function zoneFindings(members: readonly Member[]): readonly Finding[] {
+  const findings = new Findings("cluster");
+  const zones = Map.groupBy(members, ({ zone }) => zone);
+  const unplaced = zones.get(undefined);
+  zones.delete(undefined);
+  // A smaller cluster tolerates no failure, wherever its members are.
+  if (zones.size === 0 || members.length < 3) return [];
+  for (const [zone, inZone] of zones) {
+    if (members.length - inZone.length >= majority(members.length)) continue;
+    const share = inZone.length === members.length ? "all" : `${inZone.length} of ${members.length}`;
+    findings.note(
+      "zones",
+      `${share} members (${namesOf(inZone)}) are in zone ${zone}: the loss of that zone stops the cluster`,
+      "spread the members over three zones with `quorate member replace`, or start standbys in other zones for autopilot",
+    );
+  }
+  if (unplaced !== undefined) {
+    findings.note("zones", `no zone is set for ${namesOf(unplaced)}`, "restart each of these members with --zone");
+  }
+  if (findings.all.length === 0) {
+    findings.ok("zones", `the members are in ${zones.size} zones; the cluster tolerates the loss of any one`);
+  }
+  return findings.all;
+}
+
+/** Reports the registered standbys. A standby that is down affects only its own clients, so it requires no action. */
+export function standbyFindings(standbys: readonly Member[], answered: ReadonlySet<string>): readonly Finding[] {
+  const findings = new Findings("cluster");
+  const running = standbys.filter(({ storeId }) => answered.has(storeId));
+  for (const { name, peerUrl } of standbys.filter((standby) => !running.includes(standby))) {
+    const todo = `check that it is running and reachable from here, or unregister it with \`quorate member remove ${name}\``;
+    findings.note("standbys", `standby ${name} did not respond at ${peerUrl}`, todo);
+  }
+  if (running.length > 0)
+    findings.ok("standbys", `${counted(running.length, "standby")} responded: ${namesOf(running)}`);
+  return findings.all;
+}
+
+const startStandby = "start a standby with `quorate start --join URL --role standby` and the members' --machines";
+
+/** Checks whether autopilot could replace a voter now. Reports nothing if it is off. */
+export function autopilotFindings({ state, reason, explanation, nodes, history }: AutopilotStatus): readonly Finding[] {
+  const findings = new Findings("cluster");
+  if (state === "off") return [];
+  if (state === "blocked") {
+    const todo = reason === "witness-unreachable" ? "restart or replace the witness" : startStandby;
+    findings.must("autopilot", `autopilot is blocked: ${explanation}`, todo);
+    return findings.all;
+  }
+  if (state === "paused") {
+    findings.note("autopilot", "autopilot is paused, and replaces no failed voter", "run `quorate autopilot resume`");
+  } else findings.ok("autopilot", `autopilot is ${state}: ${explanation}`);
+  const standbys = nodes.filter(({ role }) => role === "standby");
+  const isUsable = standbys.some(
+    ({ health, note }) => health === "unknown" || (health === "reachable" && note === undefined),
+  );
+  if (!isUsable) {
+    const causes = standbys.map(({ name, health, note }) => `; ${name}: ${note ?? health}`).join("");
+    findings.note("autopilot", `autopilot has no standby that could replace a failed voter${causes}`, startStandby);
+  }
+  const latest = history.at(-1);
+  if (latest?.outcome === "failed") {
+    const found = `the latest change by autopilot failed${latest.error === undefined ? "" : `: ${latest.error}`}`;
+    findings.note("autopilot", found, `check \`quorate autopilot status\` and the log of ${latest.coordinator}`);
+  }
+  return findings.all;
+}
+
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+function namesOf(members: readonly Member[]): string {
+  return members.map(({ name }) => name).join(", ");
+}
