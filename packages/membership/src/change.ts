@@ -251,7 +251,8 @@ export type Effect =
  */
 export type ChangeEvent =
   | { readonly kind: "tick" }
-  | { readonly kind: "abort" }
+  /** `reason` completes the sentence "the change was aborted". Default: "on request". */
+  | { readonly kind: "abort"; readonly reason?: string | undefined }
   | { readonly kind: "probed"; readonly address: string; readonly answer: ProbeAnswer }
   | { readonly kind: "unreachable"; readonly address: string; readonly detail: string }
   /** A store answered a heartbeat. `phase` is that heartbeat's phase, and defaults to the latest one. */

@@ -10,9 +10,9 @@ export interface RollCall {
   readonly isOver: boolean;
 }
 
-/** Returns the members that a change adds. Their stores start out empty. */
+/** Returns the members that a change adds, whose stores start out empty, and a suspended voter that it restores (R31). */
 export function newcomersIn({ old, new: members }: Sets): readonly Member[] {
-  const present = new Set(storesIn(old));
+  const present = new Set(storesIn(old.filter(({ role }) => role !== "suspended")));
   return members.filter(({ store }) => !present.has(store));
 }
 

@@ -229,6 +229,17 @@ export function registerQuorum(configuration: Configuration): Quorum {
   return majorityOfDeciders(decidersOf(configuration));
 }
 
+/**
+ * Returns whether the other members can replace a store that has lost its data. They must form a majority of the
+ * deciders, and have a data quorum either now or after a failover. A sole voter is never replaceable (R29).
+ */
+export function isReplaceable(configuration: Configuration, store: StoreId): boolean {
+  const deciders = decidersOf(configuration);
+  const others = storesIn(deciders).filter((other) => other !== store);
+  if (!isQuorum(majorityOfDeciders(deciders), others)) return false;
+  return canFailOver(deciders) || isQuorum(majorityOfVoters(votersIn(deciders)), others);
+}
+
 /** Returns the members' store ids, in the same order. */
 export function storesIn(members: readonly Member[]): readonly StoreId[] {
   return members.map(({ store }) => store);

@@ -30,7 +30,7 @@ describe("a cut (R25)", () => {
         id(),
       );
     expect(taken([a, c])).not.toThrow();
-    expect(taken([a])).toThrow("a majority of the members");
+    expect(taken([a])).toThrow("a majority of the voters");
     expect(taken([a, a])).toThrow("without duplicates");
     expect(() => withCut({ ...grown, level: 2 }, [a.store, b.store], id())).toThrow("requires format level 3");
   });

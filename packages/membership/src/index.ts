@@ -53,6 +53,7 @@ export {
   enterJoint,
   failOver,
   formed,
+  isReplaceable,
   joinedIn,
   leaveJoint,
   levelOf,
@@ -73,6 +74,21 @@ export {
   resumeChange,
   stepChange,
 } from "./coordinator/coordinator.ts";
+export {
+  type Condition,
+  type FailoverAction,
+  type FailoverInput,
+  type FailoverLimits,
+  type FailoverState,
+  type FailoverStep,
+  type Outage,
+  awaitsHandover,
+  failoverLimits,
+  heartbeatMs,
+  initialFailoverState,
+  stepFailover,
+  unreachableIn,
+} from "./failover.ts";
 export { cutLevel, levelFields, newestLevel, rolesLevel, transactionsLevel, truncationLevel } from "./level.ts";
 export { type Plan, type PlanEntry, planChange } from "./plan.ts";
 export { compareByCodePoint } from "./keys.ts";

@@ -1,9 +1,11 @@
 import type { ChangeRequest, ProbeAnswer, Refusal, Target } from "./change.ts";
-import { type Configuration, type Member, type NodeId, levelOf, memberWith } from "./configuration.ts";
+import { type Configuration, type Member, type NodeId, type Stable, levelOf, memberWith } from "./configuration.ts";
+import { rolesLevel } from "./level.ts";
+import { layoutProblem, roleFields, roleOf } from "./roles.ts";
 
 /** The plan for one requested member. */
 export type PlanEntry =
-  /** An existing member is unchanged. */
+  /** An existing member keeps its store and address. A suspended voter appears as a voter, because it is restored. */
   | { readonly kind: "keep"; readonly member: Member }
   /**
    * The node must be probed. `present` is the existing member with the same name, if any. If `replaced` is true, that
@@ -38,9 +40,43 @@ export function planChange(current: Configuration, request: ChangeRequest): Plan
   }
   const problem = targetProblem(request);
   if (problem !== undefined) return refused("INVALID_ARGUMENT", problem);
-  const entries = request.target.map((target) => planEntry(current.members, target, request.replace));
-  const unchanged = entries.length === current.members.length && entries.every(({ kind }) => kind === "keep");
-  return { kind: unchanged ? "unchanged" : "change", entries };
+  const targets = request.target.map((target) => withRole(current.members, target));
+  const refusal = rolesRefusal(current, targets, request.replace);
+  if (refusal !== undefined) return { kind: "refused", refusal };
+  const entries = targets.map((target) => planEntry(current.members, target, request.replace));
+  return { kind: keepsAll(current.members, entries) ? "unchanged" : "change", entries };
+}
+
+/** Returns whether a plan leaves all members as they are. It never does while a voter is suspended (R12). */
+export function keepsAll(members: readonly Member[], entries: readonly PlanEntry[]): boolean {
+  if (members.some(({ role }) => role === "suspended")) return false;
+  return entries.length === members.length && entries.every(({ kind }) => kind === "keep");
+}
+
+/** Returns the target with the role that it will have. The role is omitted for a voter. */
+function withRole(members: readonly Member[], { node, address, role }: Target): Target {
+  const wanted = role ?? members.find((member) => member.node === node)?.role;
+  return { node, address, ...roleFields(wanted === "suspended" ? "voter" : wanted) };
+}
+
+/** Checks the requested roles against the format level, the supported layouts and the existing stores (R12, W3). */
+function rolesRefusal(current: Stable, targets: readonly Target[], replace: readonly NodeId[]): Refusal | undefined {
+  const problem = layoutProblem(targets);
+  if (problem !== undefined) return { reason: "INVALID_ARGUMENT", detail: problem };
+  const level = levelOf(current);
+  if (level < rolesLevel && targets.some(({ role }) => role !== undefined)) {
+    const detail = `a witness requires format level ${rolesLevel}, but the cluster is at level ${level}; run \`quorate upgrade\` first`;
+    return { reason: "MEMBER_OUTDATED", detail };
+  }
+  for (const { node, role } of targets) {
+    const present = current.members.find((member) => member.node === node);
+    if (present === undefined || replace.includes(node) || (present.role === "witness") === (role === "witness"))
+      continue;
+    const [from, to] = [roleOf(present), role ?? "voter"];
+    const detail = `${node} needs a new store to change its role from ${from} to ${to}; restart it with an empty data directory, and replace it with the role ${to}`;
+    return { reason: "INVALID_ARGUMENT", detail };
+  }
+  return undefined;
 }
 
 /** Validates a probe response (R10, R12). Returns the resulting member, or the reason why the node cannot join. */
@@ -71,7 +107,12 @@ export function judgeProbe(
   if (known < levelOf(current)) {
     return refused("MEMBER_OUTDATED", `${who} ${outdated(known, levelOf(current))}`);
   }
-  const member: Member = { node: target.node, store: answer.store, address: target.address };
+  const member: Member = {
+    node: target.node,
+    store: answer.store,
+    address: target.address,
+    ...roleFields(target.role),
+  };
   const owner = memberWith(current, answer.store);
   if (owner !== undefined) {
     if (present?.store === owner.store && !replaced && answer.node === target.node) return { kind: "member", member };
@@ -85,6 +126,10 @@ export function judgeProbe(
       "STORE_MISMATCH",
       `${who} must have a blank (empty) store to join, but the stage of its store ${answer.store} is "${answer.stage}"`,
     );
+  }
+  if (answer.role === "witness" && target.role !== "witness") {
+    const detail = `${who} was started as a witness and cannot join as a voter; request the role witness, or restart it as a voter`;
+    return refused("INVALID_ARGUMENT", detail);
   }
   if (present !== undefined && !replaced) {
     const detail =
@@ -109,7 +154,8 @@ function planEntry(members: readonly Member[], target: Target, replace: readonly
   const present = members.find(({ node }) => node === target.node);
   const replaced = replace.includes(target.node);
   if (present !== undefined && !replaced && present.address === target.address) {
-    return { kind: "keep", member: present };
+    const { node, store, address } = present;
+    return { kind: "keep", member: { node, store, address, ...roleFields(target.role) } };
   }
   return { kind: "probe", target, present, replaced };
 }

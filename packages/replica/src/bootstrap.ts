@@ -1,6 +1,7 @@
 import { type ConfigurationId, type Link, type NodeId, type Stable, type Target, formed } from "@quorate/membership";
 import type { StoreId } from "@quorate/synod";
 import type { AcceptorHost } from "./acceptor/acceptor-host.ts";
+import { noWitnessAtBootstrap } from "./acceptor/fence.ts";
 import type { Ballots } from "./acceptor/ballots.ts";
 import type { Core } from "./core.ts";
 import { stageOf } from "./content/durable-state.ts";
@@ -15,7 +16,7 @@ import type { InitialCluster, ReconfigureRequest, ReplicaOptions } from "./api/r
 const retryMs = 500;
 
 export interface BootstrapOptions
-  extends Pick<ReplicaOptions, "node" | "address" | "clock" | "random" | "observe" | "firstLevel"> {
+  extends Pick<ReplicaOptions, "node" | "address" | "clock" | "random" | "observe" | "firstLevel" | "role"> {
   readonly core: () => Core;
   readonly change: (request: ReconfigureRequest) => Promise<Link>;
   readonly isStopped: () => boolean;
@@ -31,13 +32,15 @@ export class Bootstrap {
   }
 
   /** See `Replica.form`. */
-  form(): Promise<string> {
-    return this.#form(undefined);
+  async form(): Promise<string> {
+    this.#checkRoles([]);
+    return await this.#form(undefined);
   }
 
   /** See `Replica.formWith`. */
   async formWith(initial: InitialCluster): Promise<string> {
     const { node, address, clock, core, isStopped } = this.#options;
+    this.#checkRoles(initial.members);
     const problem = listProblem(initial.members, { node, address });
     if (problem !== undefined) throw new OperationError("INVALID_ARGUMENT", "not-applied", problem);
     const { exchange, self, host } = core();
@@ -69,6 +72,11 @@ export class Bootstrap {
     const configuration = formed({ node, store: self, address }, id, firstLevel);
     await form({ host, ballots, configuration, cluster, initial });
     return cluster;
+  }
+
+  #checkRoles(members: readonly Target[]): void {
+    if (![this.#options, ...members].some(({ role }) => role === "witness")) return;
+    throw new OperationError("INVALID_ARGUMENT", "not-applied", noWitnessAtBootstrap);
   }
 
   /** Allows only the resumption of the same bootstrap. An existing cluster must not be reset to its initial members. */

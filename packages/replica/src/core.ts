@@ -3,6 +3,7 @@ import {
   type ConfigurationId,
   type Member,
   type Progress,
+  failoverLimits,
   levelOf,
   transactionsLevel,
 } from "@quorate/membership";
@@ -53,6 +54,7 @@ import { subscribeToLocalWrites } from "./learning/local-write-subscription.ts";
 import { hasQuorumWithRoom } from "./acceptor/disk-space.ts";
 import { Rounds } from "./rounds/rounds.ts";
 import { WallClocks } from "./rounds/wall-clocks.ts";
+import { FailoverMonitor } from "./membership/failover-monitor.ts";
 import { Watcher } from "./membership/watcher.ts";
 import { RestartCheck } from "./membership/restart-check.ts";
 import { checkServing, notReady } from "./serving.ts";
@@ -94,6 +96,7 @@ interface DrivingParts extends ServingParts {
   readonly register: ConfigurationRegister;
   readonly reconfigurations: Reconfigurations;
   readonly watcher: Watcher;
+  readonly failover: FailoverMonitor;
   readonly collection: Collection;
   readonly repair: Repair;
   readonly relay: RelaySender;
@@ -159,6 +162,7 @@ export function createCore(options: ReplicaOptions, opened: OpenedStore, onFatal
       driving.collection.stop();
       driving.repair.stop();
       driving.watcher.stop();
+      driving.failover.stop();
       driving.gatekeeper.stop();
       driving.relay.stop();
       driving.transactions.stop();
@@ -187,6 +191,7 @@ function createVoting(
   const host: AcceptorHost = new AcceptorHost({
     ...limits,
     node,
+    role: options.role,
     store,
     head,
     state,
@@ -222,6 +227,7 @@ function createVoting(
     options,
     { self, ballots, host },
     () => inForce.configuration,
+    () => driving().failover.isLeaving,
   );
   const inForce: ConfigurationInForce = new ConfigurationInForce({
     host,
@@ -248,12 +254,14 @@ function createExchange(
   { clock, transport, limits, observe, node }: ReplicaOptions,
   { self, ballots, host }: Pick<VotingParts, "self" | "ballots" | "host">,
   configuration: () => Configuration | undefined,
+  isLeaving: () => boolean,
 ): Pick<VotingParts, "exchange" | "peers" | "walls"> & { readonly outbox: Outbox } {
   const from = { node, store: self, process: ballots.proposer };
   const complete = (header: FrameHeader): Omit<Frame, "messages"> => {
     const seen = header.to === "" ? [] : host.seenOf(header.to);
     const told = { ...header, from, durable: host.durable, seen };
-    const full = host.isFull ? { ...told, isFull: true as const } : told;
+    const leaving = isLeaving() ? { ...told, isLeaving: true as const } : told;
+    const full = host.isFull ? { ...leaving, isFull: true as const } : leaving;
     const { wallMs, agreedMs } = walls.toTell(header.to);
     if (wallMs === undefined) return full;
     return agreedMs === undefined ? { ...full, wallMs } : { ...full, wallMs, agreedMs };
@@ -301,6 +309,13 @@ function createDriving(
   const gatekeeper = new Gatekeeper({ ...gating, phaseMs: () => rounds.phaseMs });
   const cutter = new Cutter({ ...gating, failpoint, registers: () => host.registers });
   const watcher: Watcher = new Watcher({ ...shared, reconfigurations, random, watchMs: limits.watchMs });
+  const failover = new FailoverMonitor({
+    ...gating,
+    reconfigurations,
+    peers,
+    isFull: () => host.isFull,
+    limits: limits.failover ?? failoverLimits(roundMs),
+  });
   const background = { self, host, inForce, proposer, clock, store: options.store, onFatal };
   const { onLocalWrite } = voting;
   const onFound = (key: string, register: Register) => {
@@ -312,7 +327,18 @@ function createDriving(
   const knowsDigests = ({ store }: Member) => peers.understands(store, "compare");
   const repair = new Repair({ ...background, isNew, exchange, knowsDigests, tempo, pageBytesMax, roundMs, failpoint });
   const relaying = createRelay(options, voting, serving.transactions);
-  return { ...serving, ...relaying, register, reconfigurations, gatekeeper, cutter, watcher, collection, repair };
+  return {
+    ...serving,
+    ...relaying,
+    register,
+    reconfigurations,
+    gatekeeper,
+    cutter,
+    watcher,
+    failover,
+    collection,
+    repair,
+  };
 }
 
 /** Builds both ends of the channel to the transaction coordinator. */
@@ -372,7 +398,7 @@ function createServing(options: ReplicaOptions, voting: VotingParts): ServingPar
     failpoint,
     heldOf: (key) => host.heldOf(key),
     registerOf: (key) => host.registerOf(key),
-    isMember: () => stageOf(host.state).kind === "member",
+    isMember: () => stageOf(host.state).kind === "member" && inForce.role === "voter",
     phaseMs: () => rounds.phaseMs,
     process: ballots.proposer,
     frameBytesMax: limits.frameBytesMax,

@@ -55,6 +55,7 @@ export function receive(parts: ReceivingParts, frame: Frame, link: Link): void {
   inForce.hears(frame);
   parts.walls.heard(frame.from.store, frame.from.process, frame);
   parts.peers.hasRoom(frame.from.store, frame.isFull !== true);
+  parts.peers.setLeaving(frame.from.store, frame.isLeaving === true);
   host.sees(frame.from.store, { process: frame.from.process, durable: frame.durable });
   collection.hears(frame.from.store);
   repair.hears(frame);

@@ -84,6 +84,7 @@ export type {
 export {
   type Configuration,
   type Copies,
+  type FailoverLimits,
   type Link as ConfigurationLink,
   type Member,
   type NodeId,

@@ -107,6 +107,7 @@ class OpenReplica implements Replica {
   status(): ReplicaStatus {
     const { host, inForce, proposer, reader, reconfigurations, collection, repair, self } = this.#core;
     const { transactions, ballots, relay } = this.#core;
+    const { unreachable } = this.#core.failover;
     return {
       node: this.#options.node,
       store: self,
@@ -114,6 +115,7 @@ class OpenReplica implements Replica {
       cluster: host.state.identity.cluster,
       stage: stageOf(host.state),
       role: inForce.role,
+      ...(unreachable && { unreachable }),
       configuration: inForce.configuration,
       progress: progressKnown(this.#core),
       lastChange: reconfigurations.lastEnd,
@@ -334,6 +336,7 @@ class OpenReplica implements Replica {
 
   async drain(deadline: number): Promise<void> {
     this.#draining = true;
+    this.#core.failover.drain();
     this.#core.proposer.close();
     this.#core.relay.close();
     this.#core.learner.stop(draining());
@@ -343,6 +346,7 @@ class OpenReplica implements Replica {
         clock.after(drainPollMs, resolve);
       });
     }
+    await this.#core.failover.handOver(deadline);
   }
 
   close(): Promise<void> {

@@ -1126,7 +1126,8 @@ export const schema: Namespace = {
             },
             "Frame": {
               "oneofs": {
-                "_wallMs": { "oneof": [ "wallMs" ] }
+                "_wallMs": { "oneof": [ "wallMs" ] },
+                "_agreedMs": { "oneof": [ "agreedMs" ] }
               },
               "fields": {
                 "cluster": { "type": "string", "id": 1 },
@@ -1145,7 +1146,13 @@ export const schema: Namespace = {
                   "type": "double",
                   "id": 13,
                   "options": { "proto3_optional": true }
-                }
+                },
+                "agreedMs": {
+                  "type": "double",
+                  "id": 14,
+                  "options": { "proto3_optional": true }
+                },
+                "leaving": { "type": "bool", "id": 15 }
               }
             },
             "Sighting": {

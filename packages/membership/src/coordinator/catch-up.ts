@@ -1,8 +1,9 @@
 import { isQuorum } from "@quorate/synod";
 import type { ChangeEvent, Effect, Page } from "../change.ts";
 import { type ChangeState, type InJoint, type JointTask, beginCommitting } from "./change-state.ts";
-import { type Joint, type Member, memberWith, registerQuorum, storesIn } from "../configuration.ts";
+import { type Joint, type Member, memberWith, storesIn } from "../configuration.ts";
 import { compareByCodePoint } from "../keys.ts";
+import { majorityOfVoters, votersIn } from "../roles.ts";
 
 /** The maximum number of keys in one `copy` effect. */
 export const copyKeysMax = 256;
@@ -20,7 +21,7 @@ export function stepCatchUp(stage: InJoint, event: ChangeEvent & { readonly kind
   const { task } = stage;
   if (event.kind === "paged") {
     if (task.kind !== "list" || event.after !== task.cursor || task.pages.has(event.store)) return stage;
-    if (!storesIn(stage.link.configuration.old).includes(event.store)) return stage;
+    if (!storesIn(votersIn(stage.link.configuration.old)).includes(event.store)) return stage;
     if (!isSoundPage(event.page, task.cursor)) return stage;
     const keysTotal = Math.max(stage.keysTotal, event.page.total);
     return { ...stage, keysTotal, task: { ...task, pages: new Map(task.pages).set(event.store, event.page) } };
@@ -31,11 +32,11 @@ export function stepCatchUp(stage: InJoint, event: ChangeEvent & { readonly kind
   return { ...stage, task: { ...task, copying } };
 }
 
-/** Advances once a majority of the old set has returned its page, or every key of a batch has been copied. */
+/** Advances once a majority of the old voters has returned its page (W7), or every key of a batch has been copied. */
 export function advanceCatchUp(state: ChangeState, stage: InJoint): InJoint {
   const { task } = stage;
   if (task.kind === "list") {
-    const listed = isQuorum(registerQuorum(stage.link.configuration), [...task.pages.keys()]);
+    const listed = isQuorum(majorityOfVoters(votersIn(stage.link.configuration.old)), [...task.pages.keys()]);
     return listed ? { ...stage, task: merged(task) } : stage;
   }
   if (task.kind !== "copy" || task.copying.size > 0) return stage;
@@ -44,7 +45,7 @@ export function advanceCatchUp(state: ChangeState, stage: InJoint): InJoint {
   return { ...stage, keysDone, keysTotal, task: afterBatch(state, task) };
 }
 
-/** Returns the page requests to the old set, or the identity rounds for the listed keys. */
+/** Returns the page requests to the old voters, or the identity rounds for the listed keys. */
 export function catchUpEffects(
   configuration: Joint,
   task: Listing | Copying,
@@ -52,7 +53,7 @@ export function catchUpEffects(
 ): readonly Effect[] {
   const { epoch } = configuration;
   if (task.kind === "copy") return [{ kind: "copy", epoch, keys: [...task.copying], holders }];
-  return configuration.old
+  return votersIn(configuration.old)
     .filter(({ store }) => !task.pages.has(store))
     .map(
       (member): Effect => ({

@@ -13,6 +13,7 @@ import type {
 import { newcomersIn } from "../commit-rule.ts";
 import { type Joint, type Link, type Member, type NodeId, type Stable, storesIn } from "../configuration.ts";
 import { type PlanEntry, namesOf } from "../plan.ts";
+import { votersIn } from "../roles.ts";
 
 /** A chosen joint configuration. */
 export type JointLink = Link & { readonly configuration: Joint };
@@ -342,9 +343,9 @@ export function beginCommitting({ nowMs }: Pick<ChangeState, "nowMs">): Committi
   return { kind: "commit", answered: new Set(), sinceMs: nowMs };
 }
 
-/** Returns the added members that must have all data before the new set is committed (R31). */
+/** Returns the added or returning voters that must have all data before the new set is committed (R31). */
 export function owedIn({ allowDegraded }: ChangeState, { link }: InJoint): readonly Member[] {
-  return allowDegraded ? [] : newcomersIn(link.configuration);
+  return allowDegraded ? [] : votersIn(newcomersIn(link.configuration));
 }
 
 /** Returns the final stage of a change. */

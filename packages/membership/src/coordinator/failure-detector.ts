@@ -1,7 +1,8 @@
 import { type StoreId, majority } from "@quorate/synod";
 import { type ChangeStage, type ChangeState, type InJoint, owedIn } from "./change-state.ts";
-import { awaitedForCommit } from "../commit-rule.ts";
+import { awaitedForCommit, newcomersIn } from "../commit-rule.ts";
 import { type Member, memberWith, storesIn } from "../configuration.ts";
+import { votersIn } from "../roles.ts";
 
 /** A new member that responds but stores no copies for this many times `reachMs` is considered stuck. */
 const stalledPeriods = 6;
@@ -30,15 +31,15 @@ export function awaited(state: ChangeState, { link, task }: InJoint): readonly M
 export function reasonToAbandon(state: ChangeState, stage: InJoint): string | undefined {
   const { reachMs } = state.limits;
   const members = stage.link.configuration.new;
-  const silentMs = state.nowMs - majorityHeardMs(stage);
+  const silentMs = state.nowMs - Math.min(majorityHeardMs(stage, members), majorityHeardMs(stage, votersIn(members)));
   const silent = members.filter(({ store }) => state.nowMs - heardAtMs(stage, store) >= reachMs);
   if (silentMs >= reachMs) {
     return `because no majority of the new members answered for ${silentMs} ms; unreachable: ${named(silent)}`;
   }
-  const owed = owedIn(state, stage);
-  const lost = owed.filter((member) => silent.includes(member));
+  const required = state.allowDegraded ? [] : newcomersIn(stage.link.configuration);
+  const lost = required.filter((member) => silent.includes(member));
   if (lost.length > 0) return `because ${named(lost)} did not answer for ${reachMs} ms`;
-  return stalled(state, stage, owed) ?? thinned(state, stage);
+  return stalled(state, stage, owedIn(state, stage)) ?? thinned(state, stage);
 }
 
 /** Returns the reason to abort if a new member responds but stores no copies, for example because its disk is full. */
@@ -67,9 +68,9 @@ function named(members: readonly Member[]): string {
   return members.map(({ node, address }) => `${node} at ${address}`).join(", ");
 }
 
-/** Returns the latest time since which a majority of the new members has responded. */
-function majorityHeardMs(stage: InJoint): number {
-  const stores = storesIn(stage.link.configuration.new);
+/** Returns the latest time since which a majority of `members` has responded. */
+function majorityHeardMs(stage: InJoint, members: readonly Member[]): number {
+  const stores = storesIn(members);
   const times = stores.map((store) => heardAtMs(stage, store)).toSorted((a, b) => b - a);
   return times[majority(stores.length) - 1] ?? stage.sinceMs;
 }

@@ -1,8 +1,9 @@
-import { type StoreId, isQuorum, quorumOf } from "@quorate/synod";
+import { type StoreId, isQuorum } from "@quorate/synod";
 import { copyKeysMax } from "./catch-up.ts";
 import type { ChangeEvent, Copies, Effect } from "../change.ts";
 import { type Batch, type ChangeState, type Filling, type InJoint, beginCommitting, owedIn } from "./change-state.ts";
-import { type Joint, type Member, memberWith, registerQuorum, storesIn } from "../configuration.ts";
+import { type Joint, type Member, memberWith, storesIn } from "../configuration.ts";
+import { majorityOfVoters, votersIn } from "../roles.ts";
 import { isSoundScan, merge } from "./merge.ts";
 
 /** The maximum number of batches in flight. Those that arrive during a sync are committed together. */
@@ -12,8 +13,9 @@ const batchesMax = 4;
 const roundsMax = 4 * copyKeysMax;
 
 /**
- * Starts a catch-up by copying, from the first key (R9). Values from a majority of the old members are merged (R6) and
- * written to the new members (R7). Keys that cannot be copied get an identity round.
+ * Starts a catch-up by copying, from the first key (R9). Values from a majority of the old voters are merged (R6) and
+ * written to the new voters (R7). Keys that cannot be copied get an identity round. A witness takes no part, and a
+ * suspended voter supplies no values (W7).
  */
 export function beginFilling({ nowMs }: ChangeState, stage: InJoint): InJoint {
   const task: Filling = {
@@ -79,7 +81,7 @@ export function fillingEffects(state: ChangeState, stage: InJoint, task: Filling
 function scanned(stage: InJoint, task: Filling, event: ChangeEvent & { readonly kind: "scanned" }): InJoint {
   const { store, after, page } = event;
   const { old, epoch } = stage.link.configuration;
-  if (task.pages === undefined || after !== task.cursor || !storesIn(old).includes(store)) return stage;
+  if (task.pages === undefined || after !== task.cursor || !storesIn(votersIn(old)).includes(store)) return stage;
   const before = task.pages.get(store);
   if (before !== undefined && (before.values !== undefined || page.values === undefined)) return stage;
   if (!isSoundScan(page, after, epoch)) return stage;
@@ -112,11 +114,11 @@ function withRounds(task: Filling, keys: readonly string[]): Filling {
   return { ...task, rounds: new Set([...task.rounds, ...keys]), roundsTotal: task.roundsTotal + keys.length };
 }
 
-/** Whether a majority of the old members has returned the range (R5), at least one of them with values. */
+/** Whether a majority of the old voters has returned the range (R5), at least one of them with values. */
 function isListed({ link }: InJoint, task: Filling): boolean {
   const pages = task.pages ?? new Map();
   const hasValues = [...pages.values()].some(({ values }) => values !== undefined);
-  return hasValues && isQuorum(registerQuorum(link.configuration), [...pages.keys()]);
+  return hasValues && isQuorum(majorityOfVoters(votersIn(link.configuration.old)), [...pages.keys()]);
 }
 
 function merged(state: ChangeState, stage: InJoint, task: Filling): InJoint {
@@ -152,7 +154,7 @@ function batchOf(
 ): Batch {
   const lacking = new Map<StoreId, Copies>();
   const holders = new Set<StoreId>();
-  for (const { store } of members) {
+  for (const { store } of votersIn(members)) {
     const lacks = shown.get(store);
     if (lacks === undefined) lacking.set(store, batch.copies);
     else if (lacks.keys.length === 0) holders.add(store);
@@ -162,12 +164,12 @@ function batchOf(
 }
 
 /**
- * A batch is done once a majority of the new set (R6) and every added member (R31) have it. Other stores that it was
+ * A batch is done once a majority of the new voters (R6) and every added member (R31) have it. Other stores that it was
  * sent to are awaited while they respond.
  */
 function isDone(state: ChangeState, stage: InJoint, batch: Batch): boolean {
   const { configuration } = stage.link;
-  if (!isQuorum(quorumOf(storesIn(configuration.new)), [...batch.holders])) return false;
+  if (!isQuorum(majorityOfVoters(votersIn(configuration.new)), [...batch.holders])) return false;
   return whomToFill(state, stage, batch).every(({ store }) => batch.holders.has(store));
 }
 
@@ -186,9 +188,9 @@ function fills(state: ChangeState, stage: InJoint, batch: Batch): readonly Effec
  */
 function whomToFill(state: ChangeState, stage: InJoint, batch: Batch): readonly Member[] {
   const { nowMs, limits } = state;
-  const { old, new: members } = stage.link.configuration;
-  const quorum = quorumOf(storesIn(members));
-  const kept = new Set(storesIn(old));
+  const members = votersIn(stage.link.configuration.new);
+  const quorum = majorityOfVoters(members);
+  const kept = new Set(storesIn(votersIn(stage.link.configuration.old)));
   const ageMs = nowMs - batch.sinceMs;
   const isSpare = (store: StoreId) => kept.has(store) && batch.lacking.get(store) === batch.copies;
   const isAlive = (store: StoreId) => nowMs - (stage.heardMs.get(store) ?? stage.sinceMs) < limits.graceMs;
@@ -210,7 +212,7 @@ function scans(state: ChangeState, stage: InJoint, task: Filling): readonly Effe
   const asked = whomToScan(state, stage, task);
   const hasValues = [...pages.values()].some(({ values }) => values !== undefined);
   const isLate = state.nowMs - task.pagesSinceMs >= state.limits.retryMs;
-  const whom = isLate ? storesIn(configuration.old) : asked;
+  const whom = isLate ? storesIn(votersIn(configuration.old)) : asked;
   return whom.flatMap((store): Effect[] => {
     // One page with values is enough. If its store does not answer, ask the others.
     const values = !hasValues && (isLate || store === asked[0]);
@@ -225,16 +227,16 @@ function scans(state: ChangeState, stage: InJoint, task: Filling): readonly Effe
 }
 
 /**
- * Selects a minimal majority of the old members to scan, preferring the local store, then those that stay. Slow stores
+ * Selects a minimal majority of the old voters to scan, preferring the local store, then those that stay. Slow stores
  * come last.
  */
 function whomToScan({ self }: ChangeState, { link }: InJoint, task: Filling): readonly StoreId[] {
-  const { old, new: members } = link.configuration;
-  const staying = new Set(storesIn(members));
+  const old = votersIn(link.configuration.old);
+  const staying = new Set(storesIn(link.configuration.new));
   const rank = (store: StoreId): number =>
     (task.slow.has(store) ? 4 : 0) + (store === self ? 0 : staying.has(store) ? 1 : 2);
   const stores = storesIn(old).toSorted((a, b) => rank(a) - rank(b));
-  const quorum = registerQuorum(link.configuration);
+  const quorum = majorityOfVoters(old);
   const count = stores.findIndex((_, index) => isQuorum(quorum, stores.slice(0, index + 1))) + 1;
   return stores.slice(0, count);
 }

@@ -36,7 +36,7 @@ export function beginJoint(nowMs: number, link: JointLink, task: JointTask): InJ
 export function stepJoint(state: ChangeState, stage: InJoint, event: ChangeEvent): ChangeStage {
   switch (event.kind) {
     case "abort":
-      return { ...stage, task: abandoned(stage.task, "on request") };
+      return { ...stage, task: abandoned(stage.task, event.reason ?? "on request") };
     case "decided":
       return decided(state, stage, event.link);
     case "adopted":

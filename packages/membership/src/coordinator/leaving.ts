@@ -13,6 +13,7 @@ import {
   progressOf,
 } from "./change-state.ts";
 import { type Joint, type Link, memberWith, membersOf, storesIn } from "../configuration.ts";
+import { canFailOver, majorityOfVoters, votersIn } from "../roles.ts";
 
 /** Returns the link if it commits or aborts this joint configuration. */
 export function successorOf(joint: Joint, { configuration, ballot }: Link): StableLink | undefined {
@@ -70,6 +71,7 @@ export function advanceLeaving(state: ChangeState, stage: Leaving): ChangeStage 
       return isMajority(stores, stage.installed) ? { ...stage, step: "adopt" } : stage;
     case "adopt": {
       if (!isMajority(stores, stage.adopted)) return stage;
+      if (!canServe(stage)) return stage;
       if (stage.sinceMs === undefined) return { ...stage, sinceMs: state.nowMs };
       const waited = stores.every((store) => stage.adopted.has(store)) || isOver(state, stage.sinceMs);
       return waited ? { ...stage, step: "retire", sinceMs: state.nowMs } : stage;
@@ -119,6 +121,15 @@ function end(state: ChangeState, stage: Leaving): ChangeStage {
   }
   const detail = `the membership change was aborted ${aborted}; the cluster keeps its previous members`;
   return finished({ kind: "aborted", link, detail }, { ...progress, phase: "ABORTED" }, farewell);
+}
+
+/**
+ * Whether the stores that adopted the successor can serve data (R11). Of two voters with a witness one is enough, because
+ * it fails over if the other is down. Waiting for both would then never end.
+ */
+function canServe({ link, adopted }: Leaving): boolean {
+  const { members } = link.configuration;
+  return canFailOver(members) || isQuorum(majorityOfVoters(votersIn(members)), [...adopted]);
 }
 
 function isMajority(stores: readonly StoreId[], of: ReadonlySet<StoreId>): boolean {

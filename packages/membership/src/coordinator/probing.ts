@@ -1,16 +1,24 @@
 import { type StoreId, isQuorum, quorumOf } from "@quorate/synod";
 import type { ChangeEvent, ChangeResult, Effect, Refusal } from "../change.ts";
 import { type ChangeStage, type ChangeState, type Probing, finished, progressOf } from "./change-state.ts";
-import { missedIn } from "../commit-rule.ts";
+import { missedIn, newcomersIn } from "../commit-rule.ts";
 import { type Member, enterJoint, membersProblem, storesIn } from "../configuration.ts";
 import { lastSpare } from "./failure-detector.ts";
-import { judgeProbe } from "../plan.ts";
+import { judgeProbe, keepsAll } from "../plan.ts";
+import { majorityOfVoters, suspendedIn, votersIn } from "../roles.ts";
+import { lostTo } from "./entering.ts";
 
 /** Handles one event in the probing stage. */
 export function stepProbing(state: ChangeState, stage: Probing, event: ChangeEvent): ChangeStage {
   switch (event.kind) {
     case "abort":
       return end(state, { kind: "aborted", link: stage.current, detail: "aborted on request; nothing was changed" });
+    case "decided": {
+      // A failover invalidates the plan. The host plans the request again.
+      const { configuration } = event.link;
+      const isLater = configuration.epoch > stage.current.configuration.epoch;
+      return isLater && suspendedIn(configuration) !== undefined ? refuse(state, lostTo(configuration)) : stage;
+    }
     case "probed":
       return probed(state, stage, event);
     case "unreachable":
@@ -69,7 +77,7 @@ function probed(
 function whoIsMissing(stage: Probing): Refusal | undefined {
   const old = stage.current.configuration.members;
   const reached = [...stage.reached];
-  if (!isQuorum(quorumOf(storesIn(old)), reached)) {
+  if (!isQuorum(quorumOf(storesIn(old)), reached) || !isQuorum(majorityOfVoters(votersIn(old)), reached)) {
     const silent = old.filter(({ store }) => !stage.reached.has(store));
     const detail = `no majority of the current members answered; unreachable: ${named(stage, silent)}`;
     return { reason: "NO_QUORUM", detail: isInForce(stage) ? `${unconfirmed(stage)}: ${detail}` : detail };
@@ -82,8 +90,15 @@ function whoIsMissing(stage: Probing): Refusal | undefined {
   const present = new Set<StoreId>(storesIn(old));
   // A new member is alive if it answered the probe. A current member must answer as a voter.
   const alive = members.filter(({ store }) => stage.reached.has(store) || !present.has(store));
+  const returning = newcomersIn({ old, new: members }).filter((member) => !alive.includes(member));
+  if (returning.length > 0) {
+    const detail = `a membership change must restore or remove the suspended voter, but ${named(stage, returning)} does not answer; start it, or remove or replace it in the same change`;
+    return { reason: "MEMBER_UNREACHABLE", detail };
+  }
   const needed = storesIn(members);
-  if (new Set(needed).size === needed.length && !isQuorum(quorumOf(needed), storesIn(alive))) {
+  const hasQuorum = (): boolean =>
+    isQuorum(quorumOf(needed), storesIn(alive)) && isQuorum(majorityOfVoters(votersIn(members)), storesIn(alive));
+  if (new Set(needed).size === needed.length && !hasQuorum()) {
     const absent = members.filter((member) => !alive.includes(member));
     const detail = `the new member list would have no quorum: no answer from ${named(stage, absent)}`;
     return { reason: "UNSAFE_RECONFIG", detail };
@@ -106,7 +121,7 @@ function whoIsMissed(stage: Probing, isOver: boolean): Refusal | undefined {
 
 /** Whether the members are already as requested. */
 function isInForce({ entries, current }: Probing): boolean {
-  return entries.length === current.configuration.members.length && entries.every(({ kind }) => kind === "keep");
+  return keepsAll(current.configuration.members, entries);
 }
 
 /** Success may not be reported before a majority has adopted the target (R11). */

@@ -24,6 +24,8 @@ import { type Asked, type Entry, answerAll, load, Waiting } from "./request-queu
 
 export interface AcceptorHostOptions extends Pick<KeptCutsOptions, "mayBegin"> {
   readonly node: string;
+  /** The role with which the node was started. */
+  readonly role?: "witness" | undefined;
   readonly store: AcceptorStore;
   readonly head: StoreHead;
   readonly state: DurableState;
@@ -106,7 +108,7 @@ export class AcceptorHost {
     const epoch = () => adoptedIn(this.#state)?.epoch ?? 0;
     const onFailure = (error: unknown) => this.#fail(error);
     this.#cuts = new KeptCuts({ ...options, isFull: () => this.isFull, epoch, onFailure });
-    this.#fence = new Fence(() => this.#state, options.mayVote);
+    this.#fence = new Fence(() => this.#state, options.mayVote, options.role);
   }
 
   /** The state after all steps so far. Parts that are not durable yet have not been sent to anyone. */
@@ -177,7 +179,11 @@ export class AcceptorHost {
 
   /** Records the durable batch that a store reported in a frame (R19). */
   sees(store: StoreId, sighting: Sighting): void {
-    this.#seen.note(store, sighting, adoptedIn(this.#state));
+    const configuration = adoptedIn(this.#state);
+    this.#seen.note(store, sighting, configuration);
+    if (!this.#seen.needsOwnBatch(this.#state.identity.store, configuration) || this.isFull) return;
+    const record = (transaction: Transaction) => transaction.putMeta(this.#seen.take());
+    this.#enqueue({ kind: "local", keys: [], step: record, bytes: 0, abandon: () => {}, isPassing: false });
   }
 
   /**
@@ -308,7 +314,7 @@ export class AcceptorHost {
       return transaction.tell();
     }
     const startedAt = clock.now();
-    // These two records are only written along with other changes, never in a batch of their own (R19).
+    // On a voter, these two records are only written along with other changes, never in a batch of their own (R19).
     for (const due of [this.#seen.takeDue(), startHistory.takeDue()]) if (due !== undefined) transaction.putMeta(due);
     this.#registers += transaction.growth;
     if (transaction.floor !== this.#state.floor) this.#state = { ...this.#state, floor: transaction.floor };

@@ -1,9 +1,14 @@
-import { type Configuration, type Link, linksFrom, newestLevel } from "@quorate/membership";
+import { type Configuration, type Link, type Member, linksFrom, memberWith, newestLevel } from "@quorate/membership";
 import { type DurableState, adoptedIn, stageOf } from "../content/durable-state.ts";
 import type { AnswerBody, ControlBody, FencedBody, FrameHeader, Refusal } from "../api/frame.ts";
+import { configurationKey } from "../content/keys.ts";
 
 /** The base version of frames and records. Nodes with different versions cannot be in one cluster. */
 export const formatVersion = 2;
+
+/** The reason why a bootstrap that involves a witness is rejected. */
+export const noWitnessAtBootstrap =
+  "a witness cannot be an initial member; create the cluster with its voters, then add the witness";
 
 /** The maximum number of links in one reply. A node that needs more asks again. */
 const linksMax = 64;
@@ -16,9 +21,16 @@ const linksMax = 64;
 export class Fence {
   readonly #state: () => DurableState;
   readonly #mayVote: (configuration: Configuration) => boolean;
+  readonly #declaredRole: "witness" | undefined;
+  /** This store's role in the last configuration that was checked. Cached, because every request needs it. */
+  #role: { readonly configuration: Configuration; readonly role: Member["role"] } | undefined;
 
-  /** Creates a fence. `state` returns the current durable state, and `mayVote` tells whether the store may vote yet. */
-  constructor(state: () => DurableState, mayVote: (configuration: Configuration) => boolean) {
+  /**
+   * Creates a fence. `state` returns the current durable state, and `mayVote` tells whether the store may vote yet.
+   * `declaredRole` is the role with which the node was started.
+   */
+  constructor(state: () => DurableState, mayVote: (configuration: Configuration) => boolean, declaredRole?: "witness") {
+    this.#declaredRole = declaredRole;
     this.#state = state;
     this.#mayVote = mayVote;
   }
@@ -47,7 +59,7 @@ export class Fence {
     // A backup snapshot outlives its epoch (R25).
     if (body.kind === "cut" || body.kind === "release") return undefined;
     if (body.kind === "reserve") return this.#reservable(state);
-    return this.#fenced(state, header);
+    return this.#fenced(state, header) ?? this.#barredByRole(state, body);
   }
 
   /** Returns this store's reply to a probe (R10). */
@@ -63,11 +75,28 @@ export class Fence {
         cluster: state.identity.cluster,
         version: formatVersion,
         level: newestLevel,
+        ...(this.#declaredRole && { role: this.#declaredRole }),
       },
     };
   }
 
+  /**
+   * A witness has no data and a suspended voter's is stale, so they refuse every request for data (W1). A returning voter
+   * is a voter of the new set, and serves them.
+   */
+  #barredByRole(state: DurableState, body: FencedBody): Refusal | undefined {
+    const configuration = adoptedIn(state);
+    if (configuration === undefined) return undefined;
+    if (this.#role?.configuration !== configuration) {
+      this.#role = { configuration, role: memberWith(configuration, state.identity.store)?.role };
+    }
+    const { role } = this.#role;
+    if (role === undefined || !isAboutData(body)) return undefined;
+    return refused("not-voting", `this store does not vote on data: its role is ${role}`);
+  }
+
   #reservable(state: DurableState): Refusal | undefined {
+    if (this.#declaredRole === "witness") return refused("reserved", noWitnessAtBootstrap);
     return stageOf(state).kind === "blank"
       ? undefined
       : refused("reserved", `store ${state.identity.store} is already in use and cannot be reserved for a new cluster`);
@@ -94,6 +123,12 @@ export class Fence {
       );
     return undefined;
   }
+}
+
+/** A kind of request that is not listed here counts as data, so that a new kind is refused by default. */
+function isAboutData(body: FencedBody): boolean {
+  if ("key" in body) return body.key !== configurationKey;
+  return body.kind !== "install" && body.kind !== "announce" && body.kind !== "note" && body.kind !== "meet";
 }
 
 /** Returns the links for a sender that is still at `epoch`, starting with that epoch's (R2). */

@@ -23,6 +23,8 @@ export class SeenBatches {
   readonly #seen: Map<StoreId, readonly Sighting[]>;
   readonly #clock: Clock;
   #persistedAt: number;
+  /** Whether a voter has reported a batch that is not in the persisted record. */
+  #hasNews = false;
 
   constructor(seen: ReadonlyMap<StoreId, readonly Sighting[]>, clock: Clock) {
     this.#seen = new Map(seen);
@@ -48,6 +50,21 @@ export class SeenBatches {
         ? [sighting]
         : [sighting, ...others].toSorted((a, b) => b.durable - a.durable).slice(0, sightingsMax);
     this.#seen.set(store, highest);
+    this.#hasNews ||= memberWith(configuration, store)?.role === undefined;
+  }
+
+  /**
+   * Whether the record must be written now. A witness or suspended voter writes no data that the record could be written
+   * along with, and may be the only member that can tell that the surviving voter's disk was rolled back (R19). Returns
+   * true at most once per interval.
+   */
+  needsOwnBatch(self: StoreId, configuration: Configuration | undefined): boolean {
+    if (!this.#hasNews || configuration === undefined || memberWith(configuration, self)?.role === undefined)
+      return false;
+    const now = this.#clock.now();
+    if (now - this.#persistedAt < persistMs) return false;
+    this.#persistedAt = now;
+    return true;
   }
 
   /** Forgets the stores that a new configuration leaves out. */
@@ -59,9 +76,13 @@ export class SeenBatches {
 
   /** The record to write along, if it is time for it. */
   takeDue(): MetaEntry | undefined {
-    const now = this.#clock.now();
-    if (now - this.#persistedAt < persistMs) return undefined;
-    this.#persistedAt = now;
+    return this.#clock.now() - this.#persistedAt < persistMs ? undefined : this.take();
+  }
+
+  /** Returns the record, which the caller must write. */
+  take(): MetaEntry {
+    this.#persistedAt = this.#clock.now();
+    this.#hasNews = false;
     return seenMeta(this.#seen);
   }
 }

@@ -36,6 +36,8 @@ export interface Frame {
   readonly seen: readonly Sighting[];
   /** Present while the sender's disk is too full to accept new data. */
   readonly isFull?: true;
+  /** Present while the sender is shutting down and asks the other voter to continue alone (W8). */
+  readonly isLeaving?: true;
   /** The sender's wall-clock time, included periodically (R24). */
   readonly wallMs?: number;
   /** Sent with `wallMs` if the sender knows all members' clocks: the time that a majority of them has reached. */

@@ -1,4 +1,14 @@
-import type { ChangeLimits, Configuration, Link, Member, NodeId, Progress, Role, Target } from "@quorate/membership";
+import type {
+  ChangeLimits,
+  Configuration,
+  FailoverLimits,
+  Link,
+  Member,
+  NodeId,
+  Progress,
+  Role,
+  Target,
+} from "@quorate/membership";
 import type { Ballot, ProposerId, StoreId } from "@quorate/synod";
 import type { Applied, Change, Current } from "./change.ts";
 import type { Command, Commands } from "./command.ts";
@@ -56,6 +66,11 @@ export interface ReplicaLimits {
    * to the latest configuration. Default: 256.
    */
   readonly retainedLinks?: number;
+  /**
+   * The timing of failovers and returns, used only with a witness (W8, W9). Default: a timeout of `roundMs`, and a delay
+   * of 2 to 60 timeouts before a return.
+   */
+  readonly failover?: FailoverLimits;
 }
 
 /** Options for {@link openReplica}. */
@@ -145,6 +160,8 @@ export interface ReplicaStatus {
   readonly stage: Stage;
   /** This node's role in its configuration. Undefined if the store is blank or retired. */
   readonly role?: Role | undefined;
+  /** The members that have not answered this node's heartbeats for the failover timeout. Present only with a witness. */
+  readonly unreachable?: readonly StoreId[] | undefined;
   /** The latest configuration that this node has adopted. */
   readonly configuration: Configuration | undefined;
   /** The progress of the membership change that this node is coordinating or last heard of, while one is running. */
@@ -376,7 +393,10 @@ export interface Replica {
    * Erases a retired store and gives it a new id, so that the node can join again (R12). Rejects in any other stage.
    */
   reformat(): Promise<void>;
-  /** Stops accepting operations, and resolves when the pending ones have finished or the deadline is reached. */
+  /**
+   * Stops accepting operations, and resolves when the pending ones have finished or the deadline is reached. One of two
+   * voters with a witness then hands over to the other, so that writes do not pause when it stops (W8).
+   */
   drain(deadline: number): Promise<void>;
   /** Stops the replica immediately. Pending operations reject with their outcome. */
   close(): Promise<void>;

@@ -43,8 +43,8 @@ export class Reconfigurations {
   }
 
   /**
-   * Starts a change. Retries if a cut or a format upgrade was chosen first, because neither changes the members (R25,
-   * R26).
+   * Starts a change. Retries if a cut, a format upgrade or a failover was chosen first, because none of them adds or
+   * removes a member (R25, R26, W3).
    */
   async begin(
     request: ReconfigureRequest,
@@ -64,6 +64,8 @@ export class Reconfigurations {
     const { adopted } = inForce;
     const { epoch } = current.configuration;
     const isOvertaken = adopted !== undefined && adopted.configuration.epoch > epoch;
+    // A voter that was suspended meanwhile must not coordinate: only the survivor decides when it returns (W9).
+    if (inForce.role !== "voter") return result;
     if (!isOvertaken || inForce.dataElectorate().since > epoch) return result;
     // An expectation of the previous epoch carries over to this one. Any other expectation is still rejected.
     const expectedEpoch = request.expectedEpoch === epoch ? adopted.configuration.epoch : request.expectedEpoch;
@@ -78,9 +80,9 @@ export class Reconfigurations {
   }
 
   /** Aborts the change that this node coordinates, and resolves with its result. Undefined if there is none. */
-  abort(): Promise<ChangeResult> | undefined {
+  abort(reason?: string): Promise<ChangeResult> | undefined {
     const running = this.#running;
-    running?.tell({ kind: "abort" });
+    running?.tell({ kind: "abort", reason });
     return running?.result;
   }
 

@@ -1,11 +1,21 @@
-import { type Configuration, type Member, membersOf } from "@quorate/membership";
-import type { StoreId } from "@quorate/synod";
+import {
+  type Configuration,
+  type Member,
+  dataQuorum,
+  hasWitness,
+  membersOf,
+  registerQuorum,
+} from "@quorate/membership";
+import { type StoreId, isQuorum } from "@quorate/synod";
 import type { Context, Exchange } from "../rounds/exchange.ts";
 import { configurationKey } from "../content/keys.ts";
 import type { Clock } from "../api/ports.ts";
 
 /** The retry interval for members that have not answered. */
 const askEveryMs = 100;
+
+/** The number of attempts whose late replies still count. It bounds a wait that never times out. */
+const attemptsMax = 64;
 
 /** The wait for a member, in round timeouts: enough to connect and get one reply. */
 const timeoutRounds = 2;
@@ -30,6 +40,9 @@ export interface RestartCheckOptions {
  *
  * The configuration on disk may be older than the last one that the store adopted. So a member in a later epoch counts
  * only after this store has caught up, and each adoption adds its new members to the wait until all have answered.
+ *
+ * The sole voter of a cluster with a witness needs no other store for its reads and writes, so an old copy of its disk
+ * could serve alone. It waits for a majority of the deciders, without a timeout.
  */
 export class RestartCheck {
   readonly #options: RestartCheckOptions;
@@ -54,6 +67,7 @@ export class RestartCheck {
     if (this.#isSettled || configuration === this.#cleared) return true;
     const now = this.#options.clock.now();
     if (!this.#silentIn(configuration).every(({ store }) => this.#isWaitedOut(store, now))) return false;
+    if (this.#lacksDeciders(configuration)) return false;
     this.#cleared = configuration;
     return true;
   }
@@ -92,10 +106,17 @@ export class RestartCheck {
       this.#heard.add(store);
       this.#settle();
     });
-    this.#attempts.push(forget);
+    if (this.#attempts.push(forget) > attemptsMax) this.#attempts.shift()?.();
     const now = clock.now();
-    if (silent.every(({ store }) => this.#isWaitedOut(store, now))) return;
+    if (silent.every(({ store }) => this.#isWaitedOut(store, now)) && !this.#lacksDeciders(configuration)) return;
     this.#cancel = clock.after(askEveryMs, () => this.#ask(configuration, context));
+  }
+
+  /** Whether this store is a sole voter that a majority of the deciders has not answered yet. */
+  #lacksDeciders(configuration: Configuration): boolean {
+    const { self } = this.#options;
+    if (!hasWitness(configuration) || !isQuorum(dataQuorum(configuration), [self])) return false;
+    return !isQuorum(registerQuorum(configuration), [self, ...this.#heard]);
   }
 
   #settle(): void {

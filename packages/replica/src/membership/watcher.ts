@@ -89,8 +89,9 @@ export class Watcher {
     const rank = membersOf(configuration).findIndex(({ store }) => store === this.#options.self);
     // A store that is not a member has nothing to monitor.
     if (rank < 0) return;
-    if (configuration.kind === "joint") await this.#watchJoint(adopted, rank);
-    else await this.look();
+    if (configuration.kind === "stable") await this.look();
+    // A coordinator reads all data, so only a voter takes over (W7).
+    else if (inForce.role === "voter") await this.#watchJoint(adopted, rank);
   }
 
   async #watchJoint(joint: Link, rank: number): Promise<void> {

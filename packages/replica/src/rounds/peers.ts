@@ -49,6 +49,7 @@ const weight = 0.2;
 export class Peers {
   readonly #peers = new Map<StoreId, Peer>();
   readonly #full = new Set<StoreId>();
+  readonly #leaving = new Set<StoreId>();
   readonly #self: StoreId | undefined;
 
   /** `self` is this node's own store. */
@@ -75,6 +76,17 @@ export class Peers {
   hasRoom(store: StoreId, hasRoom: boolean): void {
     if (!hasRoom) this.#full.add(store);
     else if (this.#full.size > 0) this.#full.delete(store);
+  }
+
+  /** Records whether the store's last frame announced a shutdown (W8). */
+  setLeaving(store: StoreId, isLeaving: boolean): void {
+    if (isLeaving && this.#leaving.size >= peersMax) this.#leaving.clear();
+    if (isLeaving) this.#leaving.add(store);
+    else if (this.#leaving.size > 0) this.#leaving.delete(store);
+  }
+
+  isLeaving(store: StoreId): boolean {
+    return this.#leaving.has(store);
   }
 
   get isAnyFull(): boolean {

@@ -26,13 +26,14 @@ export function decodeFrame(bytes: Uint8Array): Frame {
   const unread: number[] = [];
   const texts = ["", "", "", "", "", "", "", ""];
   let [epoch, durable] = [0, 0];
-  let isFull = false;
+  let [isFull, isLeaving] = [false, false];
   let [wallMs, agreedMs] = [Number.NaN, Number.NaN];
   for (let field = reader.next(); field !== 0; field = reader.next()) {
     if (field === 11) readMessages(reader, processes, messages, unread);
     else if (field === 12) isFull = reader.varint() !== 0;
     else if (field === 13) wallMs = reader.double();
     else if (field === 14) agreedMs = reader.double();
+    else if (field === 15) isLeaving = reader.varint() !== 0;
     else if (field === 10) processes.push(interned(reader.text()));
     else if (field === 9) seen.push(readSighting(reader));
     else if (field === 8) durable = reader.double();
@@ -49,7 +50,8 @@ export function decodeFrame(bytes: Uint8Array): Frame {
     durable: told,
   }));
   const frame: Frame = { cluster, from, to: to as StoreId | "", configuration, ...counts, seen: sightings, messages };
-  const roomy = isFull ? { ...frame, isFull } : frame;
+  const staying = isLeaving ? { ...frame, isLeaving } : frame;
+  const roomy = isFull ? { ...staying, isFull } : staying;
   // Ignore a timestamp that is not a number.
   const timed = Number.isFinite(wallMs) ? { ...roomy, wallMs } : roomy;
   const whole = Number.isFinite(agreedMs) ? { ...timed, agreedMs } : timed;

@@ -59,6 +59,7 @@ function encoded(frame: Frame): Buffer {
   if (frame.isFull === true) frames.varint(12, 1);
   if (frame.wallMs !== undefined) frames.double(13, frame.wallMs);
   if (frame.agreedMs !== undefined) frames.double(14, frame.agreedMs);
+  if (frame.isLeaving === true) frames.varint(15, 1);
   return frames.finish();
 }
 

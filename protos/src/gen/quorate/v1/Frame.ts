@@ -17,7 +17,10 @@ export interface Frame {
   'messages'?: (_quorate_v1_PeerMessage)[];
   'full'?: (boolean);
   'wallMs'?: (number | string);
+  'agreedMs'?: (number | string);
+  'leaving'?: (boolean);
   '_wallMs'?: "wallMs";
+  '_agreedMs'?: "agreedMs";
 }
 
 export interface Frame__Output {
@@ -34,5 +37,8 @@ export interface Frame__Output {
   'messages': (_quorate_v1_PeerMessage__Output)[];
   'full': (boolean);
   'wallMs'?: (number);
+  'agreedMs'?: (number);
+  'leaving': (boolean);
   '_wallMs'?: "wallMs";
+  '_agreedMs'?: "agreedMs";
 }

@@ -1,0 +1,170 @@
+import { type StoreId, isQuorum } from "@quorate/synod";
+import {
+  type Configuration,
+  type Member,
+  dataQuorum,
+  membersOf,
+  registerQuorum,
+  storesIn,
+  votersOf,
+} from "./configuration.ts";
+import { canFailOver, decidersOf, hasWitness, suspendedIn, votersIn } from "./roles.ts";
+
+/** The timing of failovers and returns in a cluster with a witness, in milliseconds. Safety does not depend on it. */
+export interface FailoverLimits {
+  /** A member that answers no heartbeat for this long is unreachable (W8). */
+  readonly timeoutMs: number;
+  /** How long a suspended voter must answer without interruption before its first return starts (W9). */
+  readonly returnAfterMs: number;
+  /**
+   * The upper bound of that delay, which doubles with each return. The delay is reset once both voters have been healthy
+   * for this long.
+   */
+  readonly returnAfterMaxMs: number;
+}
+
+/** Returns the default limits for a failover timeout. */
+export function failoverLimits(timeoutMs: number): FailoverLimits {
+  return { timeoutMs, returnAfterMs: 2 * timeoutMs, returnAfterMaxMs: 60 * timeoutMs };
+}
+
+/** Returns the interval between two heartbeats, and between two calls of {@link stepFailover}. */
+export function heartbeatMs({ timeoutMs }: FailoverLimits): number {
+  return timeoutMs / 10;
+}
+
+/** What a member reports about itself: it can take writes, its disk is full, or it is shutting down. */
+export type Condition = "ready" | "full" | "leaving";
+
+/** The reason why a voter cannot take part in writes. */
+export type Outage = "unreachable" | "full" | "leaving";
+
+/** The state of the failover policy on one node. It is not stored. */
+export interface FailoverState {
+  /** The time of the last step. */
+  readonly atMs: number;
+  /** For each other member, how long it has not answered. */
+  readonly silentMs: ReadonlyMap<StoreId, number>;
+  /** How long the suspended voter has been healthy while its return could have started. */
+  readonly contactMs: number;
+  /** How long both voters have been healthy. */
+  readonly healthyMs: number;
+  /** The number of returns that this node has started since the delay was last reset. */
+  readonly returns: number;
+}
+
+/** What a node has observed since the last step. */
+export interface FailoverInput {
+  /** The current time, from a monotonic clock. */
+  readonly nowMs: number;
+  /** This node's store. */
+  readonly self: StoreId;
+  /** The configuration that this node has adopted. */
+  readonly configuration: Configuration;
+  /** The members that answered a heartbeat, as members of the heartbeat's epoch. */
+  readonly answered: ReadonlySet<StoreId>;
+  /** Returns the last reported condition of a member, including this one. */
+  readonly conditionOf: (store: StoreId) => Condition;
+  /** Whether this node is coordinating a membership change. */
+  readonly isCoordinating: boolean;
+}
+
+/** The action that a node must take. It is returned again at each step for as long as it is needed. */
+export type FailoverAction =
+  /** Propose this node as the only voter (W8). */
+  | { readonly kind: "fail-over"; readonly peer: Member; readonly outage: Outage }
+  /** Abort the membership change, because writes cannot continue in its joint configuration (W3, W9). */
+  | { readonly kind: "abort"; readonly peer: Member; readonly outage: Outage }
+  /** Start the membership change that restores the suspended voter (W7, W9). Returned once per attempt. */
+  | { readonly kind: "return"; readonly peer: Member };
+
+/** The result of {@link stepFailover}. */
+export interface FailoverStep {
+  /** The state for the next step. */
+  readonly state: FailoverState;
+  /** Undefined if there is nothing to do. */
+  readonly action: FailoverAction | undefined;
+}
+
+/** Returns the state of a node that has not missed any heartbeat. */
+export function initialFailoverState(nowMs: number): FailoverState {
+  return { atMs: nowMs, silentMs: new Map(), contactMs: 0, healthyMs: 0, returns: 0 };
+}
+
+/** Returns the members that have not answered for the failover timeout. */
+export function unreachableIn({ silentMs }: FailoverState, { timeoutMs }: FailoverLimits): readonly StoreId[] {
+  return [...silentMs].flatMap(([store, ms]) => (ms >= timeoutMs ? [store] : []));
+}
+
+/** Advances the failover policy by one heartbeat interval, and decides whether this node must act (W8, W9). */
+export function stepFailover(before: FailoverState, input: FailoverInput, limits: FailoverLimits): FailoverStep {
+  const { nowMs, self, configuration, answered } = input;
+  // A node that was paused sent no heartbeats, so its pause is not the silence of its peers.
+  const elapsedMs = Math.min(Math.max(0, nowMs - before.atMs), 2 * heartbeatMs(limits));
+  const others = storesIn(membersOf(configuration)).filter((store) => store !== self);
+  const silentMs = new Map(
+    others.map((store) => [store, answered.has(store) ? 0 : (before.silentMs.get(store) ?? 0) + elapsedMs]),
+  );
+  // A stricter bound than the timeout, so that a link that barely works does not qualify for a return.
+  const isHealthy = ({ store }: Member): boolean =>
+    store === self || ((silentMs.get(store) ?? 0) < limits.timeoutMs / 2 && input.conditionOf(store) === "ready");
+  const returning = mayStartReturn(input) ? suspendedIn(configuration) : undefined;
+  const contactMs = returning !== undefined && isHealthy(returning) ? before.contactMs + elapsedMs : 0;
+  const isPaired = configuration.kind === "stable" && canFailOver(configuration.members);
+  const healthyMs = isPaired && votersOf(configuration).every(isHealthy) ? before.healthyMs + elapsedMs : 0;
+  const returns = healthyMs >= limits.returnAfterMaxMs ? 0 : before.returns;
+  const state = { atMs: nowMs, silentMs, contactMs, healthyMs, returns };
+  const delayMs = Math.min(limits.returnAfterMs * 2 ** returns, limits.returnAfterMaxMs);
+  if (returning !== undefined && contactMs > 0 && contactMs >= delayMs) {
+    return { state: { ...state, contactMs: 0, returns: returns + 1 }, action: { kind: "return", peer: returning } };
+  }
+  return { state, action: recovery(input, unreachableIn(state, limits)) };
+}
+
+/**
+ * Returns whether writes would stop when this node shuts down, and another voter can prevent that by a failover or an
+ * abort. A node that is shutting down waits while this is true (W8).
+ */
+export function awaitsHandover(
+  { self, configuration, conditionOf }: Pick<FailoverInput, "self" | "configuration" | "conditionOf">,
+  unreachable: readonly StoreId[],
+): boolean {
+  const isAvailable = (store: StoreId): boolean =>
+    store !== self && !unreachable.includes(store) && conditionOf(store) !== "leaving";
+  const voters = storesIn(votersOf(configuration));
+  if (!voters.includes(self) || isQuorum(dataQuorum(configuration), voters.filter(isAvailable))) return false;
+  return hasWitness(configuration) && storesIn(votersIn(decidersOf(configuration))).some(isAvailable);
+}
+
+/** Whether this node is the sole voter of a stable configuration, and is free to coordinate a change. */
+function mayStartReturn({ self, configuration, conditionOf, isCoordinating }: FailoverInput): boolean {
+  if (configuration.kind !== "stable" || isCoordinating || conditionOf(self) === "leaving") return false;
+  return storesIn(votersOf(configuration)).includes(self);
+}
+
+/** Returns the action that lets writes resume, if they are blocked and this node can take it. */
+function recovery(input: FailoverInput, unreachable: readonly StoreId[]): FailoverAction | undefined {
+  const { self, configuration, conditionOf } = input;
+  const deciders = decidersOf(configuration);
+  const own = conditionOf(self);
+  // Only a voter with all data that is staying may act: otherwise the only voter could be dead or stale (W8).
+  if (!hasWitness(configuration) || own === "leaving" || !storesIn(votersIn(deciders)).includes(self)) return undefined;
+  const outageOf = ({ store }: Member): Outage | undefined => {
+    if (store === self) return undefined;
+    const condition = conditionOf(store);
+    if (condition === "leaving") return condition;
+    if (unreachable.includes(store)) return "unreachable";
+    // A failover gains nothing if both disks are full.
+    return condition === "full" && own === "ready" ? condition : undefined;
+  };
+  const voters = votersOf(configuration);
+  const peer = voters.find((voter) => outageOf(voter) !== undefined);
+  const outage = peer && outageOf(peer);
+  if (peer === undefined || outage === undefined) return undefined;
+  const available = voters.filter((voter) => outageOf(voter) === undefined);
+  if (isQuorum(dataQuorum(configuration), storesIn(available))) return undefined;
+  // An isolated node proposes nothing: its round could only fail.
+  const reachable = storesIn(deciders).filter((store) => !unreachable.includes(store));
+  if (!isQuorum(registerQuorum(configuration), reachable)) return undefined;
+  return { kind: configuration.kind === "joint" ? "abort" : "fail-over", peer, outage };
+}

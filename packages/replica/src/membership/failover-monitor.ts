@@ -1,0 +1,228 @@
+import {
+  type Condition,
+  type Configuration,
+  type ConfigurationId,
+  type FailoverAction,
+  type FailoverLimits,
+  type FailoverState,
+  type Link,
+  type Member,
+  type Outage,
+  awaitsHandover,
+  failOver,
+  hasWitness,
+  heartbeatMs,
+  initialFailoverState,
+  membersOf,
+  stepFailover,
+  unreachableIn,
+} from "@quorate/membership";
+import type { StoreId } from "@quorate/synod";
+import type { Clock, Random } from "../api/ports.ts";
+import { configurationKey } from "../content/keys.ts";
+import type { Exchange, OpenAttempt } from "../rounds/exchange.ts";
+import type { Peers } from "../rounds/peers.ts";
+import type { ConfigurationInForce } from "./configuration-in-force.ts";
+import { endInWords } from "./reconfiguration-failures.ts";
+import type { Reconfigurations } from "./reconfigurations.ts";
+import type { ConfigurationRegister } from "./register.ts";
+
+export interface FailoverMonitorOptions {
+  readonly self: StoreId;
+  readonly inForce: ConfigurationInForce;
+  readonly register: Pick<ConfigurationRegister, "decide">;
+  readonly reconfigurations: Reconfigurations;
+  readonly exchange: Pick<Exchange, "open">;
+  readonly peers: Pick<Peers, "isFull" | "isLeaving">;
+  /** Whether this node's own disk is full. */
+  readonly isFull: () => boolean;
+  readonly limits: FailoverLimits;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly newId: () => ConfigurationId;
+  readonly narrate: (detail: string) => void;
+  readonly onFatal: (error: Error) => void;
+}
+
+/** The heartbeat. It passes through the acceptor's queue and fence, so a stalled disk or a wrong epoch is no answer. */
+const heartbeat = { kind: "read", key: configurationKey } as const;
+
+const outageInWords: Readonly<Record<Outage, string>> = {
+  unreachable: "is unreachable",
+  full: "has a full disk",
+  leaving: "is shutting down",
+};
+
+/**
+ * Sends heartbeats to the other members, and performs the failovers, aborts and returns that `stepFailover` decides on
+ * (W8, W9). It is idle unless the configuration has a witness. The heartbeats also give the witness the voters' batch
+ * numbers (R19), and give every member the others' wall clocks (R24).
+ */
+export class FailoverMonitor {
+  readonly #options: FailoverMonitorOptions;
+  #state: FailoverState;
+  #heartbeats: readonly OpenAttempt[] = [];
+  #answered = new Set<StoreId>();
+  /** The kinds of action that are in progress. */
+  readonly #running = new Set<FailoverAction["kind"]>();
+  #lastReport: string | undefined;
+  #cancelTick: (() => void) | undefined;
+  #shutdown: "none" | "draining" | "announced" = "none";
+  #isStopped = false;
+
+  constructor(options: FailoverMonitorOptions) {
+    this.#options = options;
+    this.#state = initialFailoverState(options.clock.now());
+    options.inForce.onAdopted(() => this.#restart());
+    // The first heartbeat waits until all parts of the replica exist, because its frame is built from them.
+    if (this.#monitored !== undefined) this.#cancelTick = options.clock.after(0, () => this.#restart());
+  }
+
+  /** The members that do not answer heartbeats. Undefined unless the configuration has a witness. */
+  get unreachable(): readonly StoreId[] | undefined {
+    return this.#monitored && unreachableIn(this.#state, this.#options.limits);
+  }
+
+  /** Whether this node's frames ask the other voter to take over. */
+  get isLeaving(): boolean {
+    return this.#shutdown === "announced";
+  }
+
+  /** Keeps this node from becoming the sole voter, because it is about to stop. */
+  drain(): void {
+    if (this.#shutdown === "none") this.#shutdown = "draining";
+  }
+
+  /**
+   * Asks the other voter to continue alone, so that writes need not wait for the failover timeout (W8). Resolves when it
+   * has, when it cannot, or at the deadline. Waiting longer than the failover timeout would gain nothing.
+   */
+  async handOver(deadline: number): Promise<void> {
+    const { self, clock, limits } = this.#options;
+    if (this.#monitored === undefined) return;
+    this.#shutdown = "announced";
+    for (const { ask } of this.#heartbeats) ask(heartbeat);
+    const untilMs = Math.min(deadline, clock.now() + limits.timeoutMs);
+    while (clock.now() < untilMs) {
+      const configuration = this.#monitored;
+      if (configuration === undefined) return;
+      if (!awaitsHandover({ self, configuration, conditionOf: this.#conditionOf }, this.unreachable ?? [])) return;
+      await new Promise<void>((resolve) => {
+        clock.after(heartbeatMs(limits) / 4, resolve);
+      });
+    }
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#restart();
+  }
+
+  /** The current configuration, if it has a witness and this node is a member. */
+  get #monitored(): Configuration | undefined {
+    const { configuration, role } = this.#options.inForce;
+    if (this.#isStopped || configuration === undefined || role === undefined) return undefined;
+    return hasWitness(configuration) ? configuration : undefined;
+  }
+
+  readonly #conditionOf = (store: StoreId): Condition => {
+    const { self, peers, isFull } = this.#options;
+    if (store === self ? this.#shutdown !== "none" : peers.isLeaving(store)) return "leaving";
+    return (store === self ? isFull() : peers.isFull(store)) ? "full" : "ready";
+  };
+
+  /** Opens the heartbeats of the current epoch. Silence that began in an earlier epoch keeps counting. */
+  #restart(): void {
+    const { self, inForce, exchange, clock } = this.#options;
+    this.#cancelTick?.();
+    for (const { forget } of this.#heartbeats) forget();
+    const configuration = this.#monitored;
+    if (configuration === undefined || this.#heartbeats.length === 0) this.#state = initialFailoverState(clock.now());
+    this.#heartbeats = [];
+    if (configuration === undefined) return;
+    const onAnswer: Parameters<Exchange["open"]>[2] = (store, { kind }) => {
+      if (kind === "observed") this.#answered.add(store);
+    };
+    const others = membersOf(configuration).filter(({ store }) => store !== self);
+    this.#heartbeats = others.map((member) => exchange.open(member, inForce.context(), onAnswer));
+    // The other listeners of this adoption run first.
+    this.#cancelTick = clock.after(0, () => this.#tick(configuration));
+  }
+
+  #tick(configuration: Configuration): void {
+    const { self, reconfigurations, limits, clock, random } = this.#options;
+    // Jitter keeps two voters that cannot reach each other from competing for the register in lockstep.
+    const delayMs = heartbeatMs(limits) * (0.75 + random.uint32() / 2 ** 33);
+    this.#cancelTick = clock.after(delayMs, () => this.#tick(configuration));
+    const input = {
+      nowMs: clock.now(),
+      self,
+      configuration,
+      answered: this.#answered,
+      conditionOf: this.#conditionOf,
+      isCoordinating: reconfigurations.progress !== undefined || this.#running.has("return"),
+    };
+    const { state, action } = stepFailover(this.#state, input, limits);
+    this.#state = state;
+    this.#answered = new Set();
+    for (const { ask } of this.#heartbeats) ask(heartbeat);
+    if (action !== undefined) this.#start(action);
+  }
+
+  #start(action: FailoverAction): void {
+    const { inForce, onFatal } = this.#options;
+    const { adopted } = inForce;
+    // A repeated abort is passed on, because the change that it ends may have started after the last one.
+    if (adopted === undefined || (action.kind !== "abort" && this.#running.has(action.kind))) return;
+    this.#running.add(action.kind);
+    this.#perform(action, adopted).then(
+      () => this.#running.delete(action.kind),
+      (error: unknown) => onFatal(error instanceof Error ? error : new Error(String(error))),
+    );
+  }
+
+  async #perform(action: FailoverAction, current: Link): Promise<void> {
+    const { self, inForce, register, reconfigurations, newId } = this.#options;
+    const { configuration } = current;
+    if (action.kind === "return") return this.#restore(action.peer, current);
+    const cause = `${action.peer.node} ${outageInWords[action.outage]}`;
+    if (action.kind === "abort") {
+      this.#report(`aborting the membership change of epoch ${configuration.epoch}: ${cause}`);
+      const reason = `because ${cause}, and writes need it during the change`;
+      if (reconfigurations.abort(reason) === undefined) await reconfigurations.resume(current, true);
+      return;
+    }
+    this.#report(`proposing a failover from epoch ${configuration.epoch}: ${cause}`);
+    const next = failOver(configuration, self, newId());
+    const result = await register.decide(configuration.id, next);
+    if (result.kind !== "chosen") return;
+    // Whichever successor was chosen, the next step starts from it. The heartbeats bring it to the other members.
+    await inForce.adopt([result.link]);
+    if (result.link.configuration.id !== next.id) return;
+    this.#report(
+      `failover complete: ${action.peer.node} is suspended, and this node is the only voter as of epoch ${next.epoch}`,
+    );
+  }
+
+  async #restore(peer: Member, current: Link): Promise<void> {
+    const { inForce, reconfigurations, narrate } = this.#options;
+    const { configuration } = current;
+    narrate(`restoring the suspended voter ${peer.node}: it answers again`);
+    const request = {
+      target: membersOf(configuration),
+      replace: [],
+      expectedEpoch: configuration.epoch,
+      dryRun: false,
+    };
+    const result = await reconfigurations.begin(request, current, inForce.context().cluster, () => {});
+    narrate(
+      result.kind === "done" ? `${peer.node} is a voter again` : `${peer.node} was not restored: ${endInWords(result)}`,
+    );
+  }
+
+  /** Logs a message once, although its action is retried at every heartbeat. */
+  #report(message: string): void {
+    if (message !== this.#lastReport) this.#options.narrate(message);
+    this.#lastReport = message;
+  }
+}

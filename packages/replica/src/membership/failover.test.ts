@@ -1,0 +1,204 @@
+import type { Role } from "@quorate/membership";
+import { describe, expect, it } from "vitest";
+import type { Room } from "../api/ports.ts";
+import { decodeText, encodeText } from "../content/text.ts";
+import type { TestNode } from "../test-support/cluster.test-support.ts";
+import {
+  type WitnessCluster,
+  carries,
+  epochOf,
+  failoverMs,
+  layoutOf,
+  startWitnessCluster,
+} from "../test-support/witness.test-support.ts";
+
+const healthy = "a b w:witness";
+const withoutB = "a b:suspended w:witness";
+
+function append(cluster: WitnessCluster, node: TestNode, key: string, suffix: string): Promise<unknown> {
+  return cluster.change(node, key, (current) => ({
+    kind: "write",
+    payload: encodeText(`${current === undefined ? "" : decodeText(current.payload)}${suffix}`),
+    output: undefined,
+  }));
+}
+
+describe("failover", () => {
+  it("resumes writes shortly after the timeout, and applies a write in flight exactly once", async () => {
+    const cluster = await startWitnessCluster(1);
+    const { a, b, w } = cluster;
+    await append(cluster, b, "k", "1");
+    const [epoch, crashedAtMs] = [epochOf(a), cluster.now()];
+    b.crash();
+    await Promise.all([append(cluster, a, "k", "2"), append(cluster, a, "new", "x")]);
+    expect(cluster.now() - crashedAtMs).toBeLessThan(1.5 * failoverMs);
+    expect([await cluster.get(a, "k"), await cluster.get(a, "new")]).toEqual(["12", "x"]);
+    await cluster.untilLayout(withoutB, a, w);
+    expect(epochOf(a)).toBe(epoch + 1);
+    expect(w.replica.status().unreachable).toEqual([b.replica.status().store]);
+  });
+
+  it("completes the writes in flight on a voter that is suspended but still reaches the survivor", async () => {
+    const cluster = await startWitnessCluster(2);
+    const { a, b, w } = cluster;
+    await append(cluster, a, "k", "1");
+    cluster.network.cut(b.address, w.address);
+    cluster.network.filter((frame, from) => (from === b.address && carries(frame, "accept") ? "drop" : "deliver"));
+    const writes = Promise.all([append(cluster, b, "k", "2"), append(cluster, b, "new", "x")]);
+    await cluster.pause(20);
+    cluster.isolate(b);
+    await cluster.untilLayout(withoutB, a);
+    cluster.network.filter(undefined);
+    cluster.network.heal();
+    await writes;
+    expect([await cluster.get(a, "k"), await cluster.get(a, "new")]).toEqual(["12", "x"]);
+  });
+
+  it("does not rewrite a key on its first read", async () => {
+    const cluster = await startWitnessCluster(3);
+    const { a, b } = cluster;
+    await cluster.put(b, "k", "1");
+    b.crash();
+    await cluster.untilLayout(withoutB, a);
+    const before = a.replica.status().durableSequence;
+    expect(await cluster.get(a, "k")).toBe("1");
+    expect(a.replica.status().durableSequence).toBe(before);
+  });
+
+  it("changes nothing when the witness fails", async () => {
+    const cluster = await startWitnessCluster(4);
+    const { a, b, w } = cluster;
+    const epoch = epochOf(a);
+    w.crash();
+    await cluster.pause(3 * failoverMs);
+    await cluster.put(a, "k", "1");
+    expect([await cluster.get(b, "k"), epochOf(a)]).toEqual(["1", epoch]);
+  });
+
+  it("never lets an isolated voter serve a stale read", async () => {
+    const cluster = await startWitnessCluster(5);
+    const { a, b } = cluster;
+    await cluster.put(b, "k", "old");
+    cluster.isolate(b);
+    await cluster.put(a, "k", "new");
+    await expect(b.replica.read("k", cluster.now() + 3 * failoverMs)).rejects.toMatchObject({ reason: "NO_QUORUM" });
+    expect(layoutOf(b)).toBe(healthy);
+  });
+
+  it("chooses one survivor when the voters lose only each other, and keeps it", async () => {
+    const cluster = await startWitnessCluster(6);
+    const { a, b, w } = cluster;
+    const epoch = epochOf(a);
+    cluster.network.cut(a.address, b.address);
+    await cluster.pause(6 * failoverMs);
+    expect([a, b, w].map(epochOf)).toEqual([epoch + 1, epoch + 1, epoch + 1]);
+    const [survivor, deposed] = a.replica.role?.() === "voter" ? [a, b] : [b, a];
+    await cluster.put(survivor, "k", "1");
+    await expect(cluster.get(deposed, "k")).rejects.toMatchObject({
+      reason: "NOT_READY",
+      outcome: "not-applied",
+      metadata: { role: "suspended", members: survivor.address },
+    });
+  });
+
+  it("suspends a voter whose disk is full, and restores it when it has space", async () => {
+    const rooms: Room[] = [];
+    const cluster = await startWitnessCluster(7, {
+      store: (store) => {
+        const index = rooms.push("ample") - 1;
+        return Object.assign(store, { room: () => rooms[index] ?? "ample" });
+      },
+    });
+    rooms[1] = "low";
+    await cluster.untilLayout(withoutB, cluster.a);
+    await cluster.put(cluster.a, "k", "1");
+    const epoch = epochOf(cluster.a);
+    await cluster.pause(4 * failoverMs);
+    expect(epochOf(cluster.a)).toBe(epoch);
+    rooms[1] = "ample";
+    await cluster.untilLayout(healthy, cluster.a, cluster.b);
+  });
+
+  it("hands over during a drain, without waiting for the timeout", async () => {
+    const cluster = await startWitnessCluster(8);
+    const { a, b } = cluster;
+    const startedAtMs = cluster.now();
+    await b.replica.drain(Number.POSITIVE_INFINITY);
+    b.crash();
+    expect(layoutOf(a)).toBe(withoutB);
+    await cluster.put(a, "k", "1");
+    expect(cluster.now() - startedAtMs).toBeLessThan(failoverMs / 2);
+  });
+
+  it("does not fail over when both voters drain", async () => {
+    const cluster = await startWitnessCluster(9);
+    const { a, b } = cluster;
+    await Promise.all([a, b].map(({ replica }) => replica.drain(Number.POSITIVE_INFINITY)));
+    await cluster.pause(failoverMs);
+    expect([a, b].map(layoutOf)).toEqual([healthy, healthy]);
+  });
+});
+
+describe("return of a suspended voter", () => {
+  it("copies the writes and deletions that it missed, so that it can be the next survivor", async () => {
+    const cluster = await startWitnessCluster(10);
+    const { a, b, w } = cluster;
+    const roles: (Role | undefined)[] = [];
+    b.replica.onRoleChange?.((role) => roles.push(role));
+    await Promise.all([cluster.put(a, "kept", "old"), cluster.put(a, "deleted", "old")]);
+    cluster.isolate(b);
+    await Promise.all([cluster.put(a, "kept", "new"), cluster.put(a, "added", "new"), cluster.remove(a, "deleted")]);
+    cluster.network.heal();
+    await cluster.untilLayout(withoutB, b);
+    await cluster.untilLayout(healthy, a, b, w);
+    expect(roles).toEqual(["suspended", "voter"]);
+    a.crash();
+    const values = await Promise.all(["kept", "added", "deleted"].map((key) => cluster.get(b, key)));
+    expect(values).toEqual(["new", "new", undefined]);
+  });
+
+  it("is aborted within the failover timeout if the voter fails again", async () => {
+    const cluster = await startWitnessCluster(11);
+    const { a, b } = cluster;
+    cluster.isolate(b);
+    await cluster.put(a, "k", "1");
+    cluster.network.filter((frame) => (carries(frame, "fill") ? "drop" : "deliver"));
+    cluster.network.heal();
+    await cluster.untilLayout("joint", a, b);
+    const crashedAtMs = cluster.now();
+    b.crash();
+    await cluster.put(a, "k", "2");
+    expect(cluster.now() - crashedAtMs).toBeLessThan(1.5 * failoverMs);
+    expect(layoutOf(a)).toBe(withoutB);
+  });
+
+  it("backs off until a flapping voter no longer qualifies", async () => {
+    const cluster = await startWitnessCluster(12);
+    const { a, b } = cluster;
+    const epoch = epochOf(a);
+    for (let flap = 0; flap < 5; flap++) {
+      cluster.isolate(b);
+      await cluster.pause(2 * failoverMs);
+      cluster.network.heal();
+      await cluster.pause(3.5 * failoverMs);
+    }
+    // One failover, one return of two epochs, and a second failover.
+    expect([epochOf(a) - epoch, layoutOf(a)]).toEqual([4, withoutB]);
+    await cluster.untilLayout(healthy, a, b);
+  });
+});
+
+describe("restart with a witness", () => {
+  it("keeps a sole voter from serving until a majority of the deciders has answered", async () => {
+    const cluster = await startWitnessCluster(13);
+    const { a, b } = cluster;
+    b.crash();
+    await cluster.put(a, "k", "1");
+    a.crash();
+    cluster.isolate(a);
+    await a.restart();
+    await expect(a.replica.read("k", cluster.now() + 6 * failoverMs)).rejects.toMatchObject({ reason: "NO_QUORUM" });
+    cluster.network.heal();
+    expect(await cluster.get(a, "k")).toBe("1");
+  });
+});
