@@ -21,3 +21,10 @@ it(`loses nothing while nodes crash and hang, links fail and members change (SEE
   expect([...report.faults.keys()].filter((kind) => /^(links: |nodes isolated)/.test(kind))).not.toEqual([]);
   for (const kind of ["put applied", "get applied"]) expect(report.operations.get(kind), kind).toBeGreaterThan(0);
 });
+
+it(`loses nothing with two voters and a witness, in any service (SEED=${seed})`, { timeout: TEST_MS }, async () => {
+  const report = await runChaos({ seed, durationMs: DURATION_MS, witness: true, echo: () => undefined }, keepEvidence);
+  console.log(reportInWords(report));
+  expect(report.violations).toEqual([]);
+  for (const kind of ["put applied", "get applied"]) expect(report.operations.get(kind), kind).toBeGreaterThan(0);
+});

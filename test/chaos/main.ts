@@ -15,7 +15,10 @@ async function main(): Promise<number> {
       return 0;
     case "chaos": {
       console.log(`seed ${seed}, ${what.minutes} minutes`);
-      const report = await runChaos({ seed, durationMs: what.minutes * 60_000, echo }, keepEvidence);
+      const report = await runChaos(
+        { seed, durationMs: what.minutes * 60_000, witness: what.witness === true, echo },
+        keepEvidence,
+      );
       console.log(reportInWords(report));
       return report.violations.length === 0 ? 0 : 1;
     }

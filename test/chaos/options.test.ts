@@ -8,6 +8,7 @@ describe("the command line of chaos", () => {
       what: { kind: "chaos", minutes: 0.5 },
       seed: 7,
     });
+    expect(readOptions(["--witness"]).what).toEqual({ kind: "chaos", minutes: 5, witness: true });
     expect(readOptions(["--disk-images"]).what).toEqual({ kind: "disk-images" });
     expect(readOptions(["--deleted-keys", "1000"]).what).toEqual({ kind: "deleted-keys", keys: 1000 });
   });
@@ -18,6 +19,7 @@ describe("the command line of chaos", () => {
     ["--seed", "-1"],
     ["--deleted-keys", "1.5"],
     ["--disk-images", "--minutes=1"],
+    ["--disk-images", "--witness"],
     ["--no-such-flag"],
   ])("refuses %s %s", (...argv) => {
     expect(() => readOptions(argv)).toThrow(UsageError);

@@ -9,12 +9,15 @@ import { accountFor } from "./load/account.ts";
 import { Bank } from "./load/bank.ts";
 import type { Finding } from "./load/history.ts";
 import { Load, type Stall } from "./load/load.ts";
+import { ServiceLoad, reminderFile } from "./load/services.ts";
 import { seeded } from "./random.ts";
 
 /** The options of a chaos run. */
 export interface ChaosOptions {
   readonly seed: number;
   readonly durationMs: number;
+  /** Runs two voters and a witness, with locks, TTLs, alarms, watches, snapshots and backups in addition. */
+  readonly witness?: boolean;
   /** Called with each event as it happens. */
   readonly echo: (line: string) => void;
 }
@@ -64,14 +67,22 @@ export async function runChaos(
   const startedAt = performance.now();
   const random = seeded(options.seed);
   const tally = new Tally(options.echo);
-  const fleet = await Fleet.create({ slots: SLOTS, random: random.fork(), note: (what) => tally.note(what) });
+  const { witness = false } = options;
+  const note = (what: string): void => tally.note(what);
+  const fleet = await Fleet.create({
+    slots: SLOTS,
+    random: random.fork(),
+    note,
+    machines: witness ? [reminderFile] : [],
+  });
   try {
     const stop = new AbortController();
-    const administrator = new Administrator({ fleet, random: random.fork(), tally, stop: stop.signal });
-    await administrator.found(3 + 2 * random.below(2));
+    const administrator = new Administrator({ fleet, random: random.fork(), tally, stop: stop.signal, witness });
+    await administrator.found(witness ? 3 : 3 + 2 * random.below(2));
     const endpoints = (): readonly string[] => administrator.members.map((name) => fleet.slot(name).url);
     const load = new Load({ random: random.fork(), workers: WORKERS, endpoints });
     const bank = new Bank({ random: random.fork(), workers: BANK_WORKERS, endpoints });
+    const services = witness ? new ServiceLoad({ random: random.fork(), endpoints }) : undefined;
     const failures = new Failures();
     const members = (): readonly string[] => administrator.members;
     const faults = { fleet, tally, members, stop: stop.signal };
@@ -82,28 +93,28 @@ export async function runChaos(
     ];
     await during(options.durationMs, work, { fleet, load, bank, failures });
     stop.abort();
-    await settle({ fleet, load, bank, administrator, work, failures, tally });
-    failures.findings.push(...(await checkAll(load)));
-    const violations = [...failures.words(fleet, load), ...bank.problems, ...tally.mistakes];
-    const evidence =
-      violations.length === 0
-        ? undefined
-        : await keep({
-            options,
-            load,
-            fleet,
-            tally,
-            violations,
-            findings: failures.findings,
-            strangeEnds: fleet.strangeEnds,
-          });
+    await settle({ fleet, load, bank, services, administrator, work, failures, tally });
+    failures.findings.push(...(await load.checkAll()));
+    const violations = [
+      ...failures.words(fleet, load),
+      ...bank.problems,
+      ...(services?.problems ?? []),
+      ...tally.mistakes,
+    ];
+    const found = { violations, findings: failures.findings, strangeEnds: fleet.strangeEnds };
+    const evidence = violations.length === 0 ? undefined : await keep({ options, load, fleet, tally, ...found });
     return {
       seed: options.seed,
       seconds: (performance.now() - startedAt) / 1_000,
       faults: tally.counts(),
       kills: tally.total("kills", "pauses"),
       changesCompleted: tally.total("changes completed"),
-      operations: new Map([...load.keys.outcomes, ...load.counters.outcomes, ...bank.outcomes]),
+      operations: new Map([
+        ...load.keys.outcomes,
+        ...load.counters.outcomes,
+        ...bank.outcomes,
+        ...(services?.outcomes ?? []),
+      ]),
       keysChecked: load.keys.size + load.counters.size,
       stalls: load.stalls,
       violations,
@@ -165,11 +176,13 @@ async function settle({
   fleet,
   load,
   bank,
+  services,
   administrator,
   work,
   failures,
   tally,
 }: Run & {
+  readonly services: ServiceLoad | undefined;
   readonly administrator: Administrator;
   readonly work: readonly Promise<unknown>[];
   readonly tally: Tally;
@@ -185,7 +198,7 @@ async function settle({
     try {
       await within("the last change", HEALED_MS, Promise.all(work));
     } finally {
-      await within("the last operations", STOPPED_MS, Promise.all([load.stop(), bank.stop()]));
+      await within("the last operations", STOPPED_MS, Promise.all([load.stop(), bank.stop(), services?.stop()]));
     }
     if (fleet.strangeEnds.length > 0) return;
     const view = await administrator.healed(HEALED_MS);
@@ -193,24 +206,10 @@ async function settle({
     const members = view.members.map(({ name }) => fleet.slot(name));
     failures.others.push(...(await accountFor(load, members)));
     for (const { url } of members) await bank.audit(url);
+    await services?.audit();
   } catch (error) {
     failures.others.push(error instanceof Error ? error.message : String(error));
   } finally {
     clearInterval(keeping);
   }
-}
-
-/** Checks every history. An operation that is still pending is itself a failure. */
-async function checkAll(load: Load): Promise<readonly Finding[]> {
-  const findings: Finding[] = [];
-  for (const histories of [load.keys, load.counters]) {
-    for (const key of histories.keys()) {
-      if (histories.pending(key) > 0) continue;
-      const finding = histories.check(key);
-      if (finding !== undefined) findings.push(finding);
-      // Yield to the event loop between histories, so that node traffic and timers are served.
-      await new Promise((resolve) => setImmediate(resolve));
-    }
-  }
-  return findings;
 }

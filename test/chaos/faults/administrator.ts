@@ -5,6 +5,7 @@ import type { View } from "../fleet/view.ts";
 import type { Random } from "../random.ts";
 import { pause } from "./processes.ts";
 import type { Tally } from "./tally.ts";
+import { type Plan, drawWitnessPlan } from "./witness-plans.ts";
 
 /** The options of an {@link Administrator}. */
 export interface AdministratorOptions {
@@ -12,6 +13,8 @@ export interface AdministratorOptions {
   readonly random: Random;
   readonly tally: Tally;
   readonly stop: AbortSignal;
+  /** Keeps the cluster at two voters and a witness, apart from conversions to three voters and back. */
+  readonly witness?: boolean;
 }
 
 const MEMBERS_LEAST = 3;
@@ -20,22 +23,15 @@ const MEMBERS_MOST = 5;
 const FOUND_MS = 90_000;
 const CHANGE_MS = 15_000;
 const SETTLED_MS = 40_000;
+const SUSPENDED_MS = 5_000;
 const POLL_MS = 150;
 const REST_MOST_MS = 800;
-
-/** One membership change. The joining nodes must be ready before `ask` requests it. */
-interface Plan {
-  readonly kind: string;
-  readonly newcomers: readonly Slot[];
-  /** Members whose store is wiped first. */
-  readonly wiped: readonly Slot[];
-  readonly ask: (client: Client) => Promise<unknown>;
-}
 
 /** Repeatedly changes the membership and tracks the current members. */
 export class Administrator {
   readonly #options: AdministratorOptions;
   #members: readonly string[] = [];
+  #witness: string | undefined;
   #epoch = 0;
   /** The nodes that changes of unknown outcome would add, and the epoch at which those changes were requested. */
   #doubtful: { readonly epoch: number; readonly names: ReadonlySet<string> } = { epoch: 0, names: new Set() };
@@ -58,7 +54,10 @@ export class Administrator {
     this.#members = [first.name];
     if (others.length > 0) {
       await Promise.all(others.map((slot) => fleet.enlist(slot, ["--standby"], FOUND_MS)));
-      await this.#with([first], (client) => client.reconfigure(this.#listed([first, ...others])));
+      const members = this.#listed([first, ...others]).map((member, index) =>
+        this.#options.witness === true && index === size - 1 ? { ...member, role: "witness" as const } : member,
+      );
+      await this.#with([first], (client) => client.reconfigure(members));
     }
     await this.settled();
   }
@@ -98,8 +97,13 @@ export class Administrator {
           return view?.epoch === latest.epoch && view.storeId === storeId;
         });
         if (agreeing.length > latest.members.length / 2) {
+          const epochBefore = this.#epoch;
           this.#epoch = latest.epoch;
           this.#members = latest.members.map(({ name }) => name);
+          this.#witness = latest.members.find(({ role }) => role === "witness")?.name;
+          if (latest.epoch > epochBefore && latest.members.some(({ role }) => role === "suspended")) {
+            this.#options.tally.count("epochs seen with a suspended voter");
+          }
           this.#noteLost(latest, views);
           return latest;
         }
@@ -119,9 +123,10 @@ export class Administrator {
       const view = await this.settled(undefined, Math.max(0, until - performance.now()));
       const views = await this.#options.fleet.views();
       // A node whose store differs from the one in the configuration is not a member: it is waiting to be replaced.
-      const behind = (view?.members ?? []).filter(({ name, storeId }) => {
+      const behind = (view?.members ?? []).filter(({ name, storeId, role }) => {
         const own = views.get(name);
-        return own === undefined || (own.storeId === storeId && (own.epoch !== view?.epoch || own.stage !== "member"));
+        if (own === undefined) return true;
+        return own.storeId === storeId && (own.epoch !== view?.epoch || own.stage !== "member" || role === "suspended");
       });
       if (view !== undefined && behind.length === 0) {
         return { ...view, members: view.members.filter(({ name, storeId }) => views.get(name)?.storeId === storeId) };
@@ -178,6 +183,10 @@ export class Administrator {
     const free = random.shuffled(fleet.slots.filter(({ name }) => !this.#members.includes(name)));
     const [member, fresh] = [random.pick(members), free[0]];
     const options = this.#fromHere();
+    if (this.#options.witness === true && fresh !== undefined) {
+      const witness = members.find(({ name }) => name === this.#witness);
+      return drawWitnessPlan({ members, witness, fresh }, random, options);
+    }
     const choice = random.unit();
     if (fresh !== undefined && members.length < MEMBERS_MOST && choice < 0.25) {
       const ask = (client: Client) => client.addMember(fresh.name, fresh.url, options);
@@ -236,15 +245,33 @@ export class Administrator {
 
   /** Wipes a member's disk and restarts it empty, ready to replace itself. */
   async #wipe(slot: Slot): Promise<void> {
-    this.#options.tally.count("disks wiped");
-    [slot.held, slot.lost] = [true, true];
+    slot.held = true;
     try {
+      if (this.#witness !== undefined && this.#witness !== slot.name) await this.#suspend(slot);
+      this.#options.tally.count("disks wiped");
+      slot.lost = true;
       await this.#options.fleet.dismiss(slot);
       await this.#options.fleet.enlist(slot);
     } finally {
       slot.enlisted = true;
       slot.held = false;
     }
+  }
+
+  /**
+   * Kills one of two voters, and resolves once the other says that it is the only voter. Until then the killed one may
+   * have the only current copy, and wiping it would lose data by design.
+   */
+  async #suspend(slot: Slot): Promise<void> {
+    await slot.kill();
+    for (const until = performance.now() + SUSPENDED_MS; performance.now() < until; ) {
+      for (const [name, { joint, members }] of await this.#options.fleet.views()) {
+        const roleOf = (node: string) => members.find((member) => member.name === node)?.role;
+        if (!joint && roleOf(name) === "voter" && roleOf(slot.name) === "suspended") return;
+      }
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    }
+    throw new Error(`${slot.name} was not suspended within ${SUSPENDED_MS} ms, so it keeps its disk`);
   }
 
   async #abort(afterMs: number, random: Random): Promise<void> {

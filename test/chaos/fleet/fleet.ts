@@ -15,6 +15,8 @@ export interface FleetOptions {
   readonly random: Random;
   /** Receives events for the schedule. */
   readonly note: (what: string) => void;
+  /** State machine files in addition to the demo's. */
+  readonly machines?: readonly string[];
 }
 
 /** The party name for connections that do not come from nodes. */
@@ -54,14 +56,14 @@ export class Fleet {
   }
 
   /** Creates slots without starting processes. If mounting is allowed, half of them get their own small file system. */
-  static async create({ slots: count, random, note }: FleetOptions): Promise<Fleet> {
+  static async create({ slots: count, random, note, machines = [] }: FleetOptions): Promise<Fleet> {
     const directory = await mkdtemp(join(tmpdir(), "quorate-chaos-"));
     const slots: Slot[] = [];
     const parties = (): ReadonlyMap<number, string> =>
       new Map(slots.flatMap(({ pid, name }) => (pid === undefined ? [] : [[pid, name] as const])));
     const network = new Network(random.fork(), parties, clients);
     const strangeEnds: StrangeEnd[] = [];
-    const flags = [...NODE_FLAGS, ...machineFiles.flatMap((file) => ["--machines", file])];
+    const flags = [...NODE_FLAGS, ...[...machineFiles, ...machines].flatMap((file) => ["--machines", file])];
     const onEnd = (slot: Slot, exit: Exit): void => ended(slot, exit, strangeEnds, note);
     const priority = getPriority();
     const by = goFirst(priority);

@@ -6,6 +6,7 @@ import { rawNode } from "../../cluster/support/raw.ts";
 export interface ViewedMember {
   readonly name: string;
   readonly storeId: string;
+  readonly role?: string;
 }
 
 /** How one node sees itself and the cluster. */
@@ -33,7 +34,7 @@ export async function viewOf(url: string): Promise<View | undefined> {
     if (status.kind !== "answered") return undefined;
     const { stage, storeId, registers } = status.response;
     const known = list.kind === "answered" ? list.response : undefined;
-    const members = (known?.members ?? []).map(({ name, storeId: store }) => ({ name, storeId: store }));
+    const members = (known?.members ?? []).map(({ name, storeId: store, role }) => ({ name, storeId: store, role }));
     const own = { stage, storeId, registers: Number(registers) };
     return { ...own, epoch: Number(known?.header?.epoch ?? 0), joint: known?.joint ?? false, members };
   } catch {

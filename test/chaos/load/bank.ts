@@ -1,4 +1,4 @@
-import { type Client, QuorateError, connect } from "@quorate/client";
+import { type Client, type ConnectOptions, QuorateError, connect } from "@quorate/client";
 import type { Random } from "../random.ts";
 
 export interface BankOptions {
@@ -6,11 +6,21 @@ export interface BankOptions {
   readonly workers: number;
   /** The URLs of the nodes that are currently serving. */
   readonly endpoints: () => readonly string[];
+  readonly credentials?: Pick<ConnectOptions, "tls" | "token">;
 }
 
-const accounts = Array.from({ length: 10 }, (_, index) => `bank/${index}`);
+/** The prefix of the accounts' keys. */
+export const bankPrefix = "bank/";
+
+const accounts = Array.from({ length: 10 }, (_, index) => `${bankPrefix}${index}`);
 const amountAtFirst = 1_000;
 const total = accounts.length * amountAtFirst;
+
+/** Describes the violation if the amounts that a reader saw do not add up to the total. */
+export function bankProblem(amounts: readonly number[], reader: string): string | undefined {
+  const found = amounts.reduce((sum, amount) => sum + amount, 0);
+  return found === total ? undefined : `the bank has ${found} instead of ${total}, as ${reader} saw: ${amounts.join()}`;
+}
 
 const clientMs = 3_000;
 const pauseMs = 20;
@@ -44,7 +54,7 @@ export class Bank {
 
   /** Reads all accounts through one node, retrying until it responds. */
   async audit(endpoint: string): Promise<void> {
-    const client = connect({ endpoints: [endpoint], timeoutMs: 30_000 });
+    const client = connect({ ...this.#options.credentials, endpoints: [endpoint], timeoutMs: 30_000 });
     try {
       await this.#sum(client, endpoint);
     } finally {
@@ -54,7 +64,7 @@ export class Bank {
 
   /** Creates all accounts atomically, so that no reader sees only some. Repeating this does not change the total. */
   async #open(): Promise<void> {
-    const client = connect({ endpoints: this.#options.endpoints(), timeoutMs: 30_000 });
+    const client = connect({ ...this.#options.credentials, endpoints: this.#options.endpoints(), timeoutMs: 30_000 });
     try {
       const open = () =>
         client.transaction(async (tx) => {
@@ -68,7 +78,7 @@ export class Bank {
 
   async #work(random: Random): Promise<void> {
     while (!this.#isStopped) {
-      const client = connect({ endpoints: random.shuffled(this.#options.endpoints()) });
+      const client = connect({ ...this.#options.credentials, endpoints: random.shuffled(this.#options.endpoints()) });
       const until = performance.now() + clientMs;
       try {
         while (!this.#isStopped && performance.now() < until) {
@@ -84,9 +94,8 @@ export class Bank {
 
   async #sum(client: Client, by: string): Promise<void> {
     const amounts = await client.transaction((tx) => Promise.all(accounts.map((account) => amountOf(tx, account))));
-    const found = amounts.reduce((sum, amount) => sum + amount, 0);
-    if (found !== total)
-      this.problems.push(`the bank has ${found} instead of ${total}, as ${by} saw: ${amounts.join()}`);
+    const problem = bankProblem(amounts, by);
+    if (problem !== undefined) this.problems.push(problem);
   }
 
   /** Whether it was applied. */

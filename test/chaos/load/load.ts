@@ -1,4 +1,4 @@
-import { type Client, connect } from "@quorate/client";
+import { type Client, type ConnectOptions, connect } from "@quorate/client";
 import type { Random } from "../random.ts";
 import {
   counterHistories,
@@ -17,6 +17,7 @@ export interface LoadOptions {
   readonly workers: number;
   /** The URLs of the nodes that are currently serving. A client connects to one of them first. */
   readonly endpoints: () => readonly string[];
+  readonly credentials?: Pick<ConnectOptions, "tls" | "token">;
 }
 
 /** The number of objects that clients contend for. */
@@ -96,6 +97,21 @@ export class Load {
     return findings;
   }
 
+  /** Checks every history. Call it after {@link stop}. */
+  async checkAll(): Promise<readonly Finding[]> {
+    const findings: Finding[] = [];
+    for (const histories of [this.keys, this.counters]) {
+      for (const key of histories.keys()) {
+        if (histories.pending(key) > 0) continue;
+        const finding = histories.check(key);
+        if (finding !== undefined) findings.push(finding);
+        // Yield to the event loop between histories, so that node traffic and timers are served.
+        await new Promise((resolve) => setImmediate(resolve));
+      }
+    }
+    return findings;
+  }
+
   /** Stops after the operations in progress. Rejects if a client failed. */
   async stop(): Promise<void> {
     this.#stopped = true;
@@ -125,7 +141,7 @@ export class Load {
   }
 
   #connect(random: Random): Client {
-    return connect({ endpoints: random.shuffled(this.#options.endpoints()) });
+    return connect({ ...this.#options.credentials, endpoints: random.shuffled(this.#options.endpoints()) });
   }
 
   async #act({ keys, counters, client, random, next }: Turn): Promise<End<unknown>> {

@@ -1,0 +1,39 @@
+import type { ChangeOptions, Client } from "@quorate/client";
+import type { Slot } from "../fleet/slot.ts";
+import type { Random } from "../random.ts";
+
+/** One membership change. The joining nodes must be ready before `ask` requests it. */
+export interface Plan {
+  readonly kind: string;
+  readonly newcomers: readonly Slot[];
+  /** Members whose store is wiped first. */
+  readonly wiped: readonly Slot[];
+  readonly ask: (client: Client) => Promise<unknown>;
+}
+
+/** The nodes that a change can use. */
+export interface Candidates {
+  readonly members: readonly Slot[];
+  /** Undefined while the cluster has three voters. */
+  readonly witness: Slot | undefined;
+  /** A node that is not a member. */
+  readonly fresh: Slot;
+}
+
+/** Draws a change that keeps three members: two voters and a witness, or briefly three voters. */
+export function drawWitnessPlan({ members, witness, fresh }: Candidates, random: Random, options: ChangeOptions): Plan {
+  const replace = (kind: string, old: Slot, role?: "voter" | "witness"): Plan => ({
+    kind,
+    newcomers: [fresh],
+    wiped: [],
+    ask: (client) => client.replaceMember(old.name, fresh.name, fresh.url, { ...options, role }),
+  });
+  const member = random.pick(members);
+  if (witness === undefined) return replace("convert to a witness", member, "witness");
+  const choice = random.unit();
+  if (choice < 0.2) return replace("convert to three voters", witness, "voter");
+  const role = member === witness ? "the witness" : "a voter";
+  if (choice < 0.7) return replace(`replace ${role}`, member);
+  const ask = (client: Client) => client.replaceMember(member.name, member.name, member.url, options);
+  return { kind: `replace ${role} after wipe`, newcomers: [], wiped: [member], ask };
+}

@@ -1,0 +1,173 @@
+import { fileURLToPath } from "node:url";
+import { type Client, type ConnectOptions, QuorateError, connect } from "@quorate/client";
+import { eventually, inParallel } from "../../cluster/support/bed.ts";
+import { pause } from "../faults/processes.ts";
+import type { Random } from "../random.ts";
+import { bankPrefix, bankProblem } from "./bank.ts";
+
+/** The `--machines` file that the alarms need. */
+export const reminderFile: string = fileURLToPath(new URL("../../cluster/leases/reminder.ts", import.meta.url));
+
+export interface ServiceLoadOptions {
+  readonly random: Random;
+  /** The URLs of the nodes that are currently serving. */
+  readonly endpoints: () => readonly string[];
+  readonly credentials?: Pick<ConnectOptions, "tls" | "token">;
+}
+
+const ttlMs = 1_000;
+const timeoutMs = 3_000;
+const clientMs = 5_000;
+const settleMs = 60_000;
+
+/**
+ * Clients of the services besides keys and transactions: locks, TTLs, alarms, watches, snapshots and backups. The last
+ * three check the total of a running `Bank`.
+ */
+export class ServiceLoad {
+  /** Counts by operation, outcome and reason. */
+  readonly outcomes: Map<string, number> = new Map();
+  readonly problems: string[] = [];
+  readonly #options: ServiceLoadOptions;
+  readonly #stop = new AbortController();
+  readonly #working: Promise<unknown>;
+  readonly #tokens = new Set<number>();
+  #highestToken = 0;
+  #expiring = 0;
+  /** The instances whose alarm was acknowledged. */
+  readonly #reminders: string[] = [];
+  #remindersSent = 0;
+
+  constructor(options: ServiceLoadOptions) {
+    this.#options = options;
+    this.#working = Promise.all([
+      this.#repeat("lock", 100, (client) => this.#lock(client)),
+      this.#repeat("lock", 100, (client) => this.#lock(client)),
+      this.#repeat("ttl", 200, (client) => this.#putWithTtl(client)),
+      this.#repeat("alarm", 200, (client) => this.#setAlarm(client)),
+      this.#repeat("watch", 100, (client) => this.#watch(client)),
+      this.#repeat("snapshot", 1_000, (client) => this.#snapshot(client)),
+      this.#repeat("backup", 6_000, (client) => this.#backup(client)),
+    ]);
+    // `stop` reports the failure.
+    this.#working.catch(() => undefined);
+  }
+
+  /** Stops after the operations in progress. Rejects if a client failed. */
+  async stop(): Promise<void> {
+    this.#stop.abort();
+    await this.#working;
+  }
+
+  /** Waits until every TTL has expired and every alarm has fired. Rejects if that does not happen. */
+  async audit(): Promise<void> {
+    const client = this.#connect(this.#options.random);
+    try {
+      await eventually("the expiry of all TTLs", settleMs, async () => {
+        const keys = await Array.fromAsync(client.listKeys({ prefix: "ttl/" }));
+        if (keys.length > 0) throw new Error(`${keys.join()} remain`);
+        return true;
+      });
+      await inParallel(this.#reminders, 16, async (id) => {
+        const rings = await eventually(`the alarm of reminder ${id}`, settleMs, async () => {
+          const { state } = await client.machine("reminder", id).get();
+          return (state as { readonly rings: number }).rings || undefined;
+        });
+        if (rings !== 1) this.problems.push(`the alarm of reminder ${id} fired ${rings} times`);
+      });
+    } finally {
+      client.close();
+    }
+  }
+
+  async #lock(client: Client): Promise<void> {
+    const highestBefore = this.#highestToken;
+    const lock = await client.lock("chaos", { ttlMs: 2 * ttlMs, timeoutMs });
+    if (lock.fence <= highestBefore || this.#tokens.has(lock.fence)) {
+      this.problems.push(`fencing token ${lock.fence} was reused, or granted after token ${highestBefore}`);
+    }
+    this.#tokens.add(lock.fence);
+    this.#highestToken = Math.max(this.#highestToken, lock.fence);
+    await lock.release();
+  }
+
+  async #putWithTtl(client: Client): Promise<void> {
+    const [key, sentAt] = [`ttl/${this.#expiring++}`, performance.now()];
+    await client.put(key, "value", { ttlMs });
+    await pause(ttlMs / 2, this.#stop.signal);
+    if ((await client.get(key)) === undefined && performance.now() - sentAt < ttlMs) {
+      this.problems.push(`${key} expired early`);
+    }
+  }
+
+  async #setAlarm(client: Client): Promise<void> {
+    const id = String(this.#remindersSent++);
+    await client.machine("reminder", id).execute("set", { afterMs: ttlMs });
+    this.#reminders.push(id);
+  }
+
+  async #watch(client: Client): Promise<void> {
+    const accounts = client.follow({ prefix: bankPrefix });
+    const values = (): Uint8Array[] => [...accounts.values()].map(({ value }) => value);
+    accounts.on("change", () => this.#checkBank("a watch", values()));
+    await pause(clientMs, this.#stop.signal);
+    accounts.close();
+    await accounts.ready;
+  }
+
+  async #snapshot(client: Client): Promise<void> {
+    const entries = await Array.fromAsync(client.list({ prefix: bankPrefix, snapshot: true }));
+    this.#checkBank(
+      "a snapshot",
+      entries.map(({ value }) => value),
+    );
+  }
+
+  async #backup(client: Client): Promise<void> {
+    const values: Uint8Array[] = [];
+    for await (const entries of (await client.backup({ signal: this.#stop.signal })).entries) {
+      for (const { key, value } of entries) if (key.startsWith(`kv/${bankPrefix}`)) values.push(value);
+    }
+    this.#checkBank("a backup", values);
+  }
+
+  /** The accounts are created in one transaction, so a reader sees none or all of them. */
+  #checkBank(reader: string, values: readonly Uint8Array[]): void {
+    const amounts = values.map((value) => Number(Buffer.from(value).toString()));
+    const problem = amounts.length === 0 ? undefined : bankProblem(amounts, reader);
+    if (problem !== undefined) this.problems.push(problem);
+  }
+
+  /** Repeats an operation until stopped, moving to another endpoint every few seconds. */
+  async #repeat(operation: string, pauseMs: number, act: (client: Client) => Promise<void>): Promise<void> {
+    const random = this.#options.random.fork();
+    const { signal } = this.#stop;
+    while (!signal.aborted) {
+      const client = this.#connect(random);
+      try {
+        for (const until = performance.now() + clientMs; !signal.aborted && performance.now() < until; ) {
+          const counted = `${operation} ${await outcomeOf(act(client))}`;
+          this.outcomes.set(counted, (this.outcomes.get(counted) ?? 0) + 1);
+          await pause(random.below(2 * pauseMs), signal);
+        }
+      } finally {
+        client.close();
+      }
+    }
+  }
+
+  #connect(random: Random): Client {
+    const { endpoints, credentials } = this.#options;
+    return connect({ ...credentials, endpoints: random.shuffled(endpoints()), timeoutMs });
+  }
+}
+
+async function outcomeOf(operation: Promise<void>): Promise<string> {
+  try {
+    await operation;
+    return "applied";
+  } catch (error) {
+    if (error instanceof QuorateError) return `${error.outcome} ${error.reason}`;
+    throw error;
+  }
+}
