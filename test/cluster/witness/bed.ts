@@ -1,0 +1,147 @@
+import { readFile, readdir } from "node:fs/promises";
+import { join } from "node:path";
+import { type Client, type ConnectOptions, connect } from "@quorate/client";
+import { type Cluster, type NodeProcess, createCluster, freePort, machineFiles, within } from "@quorate/demo";
+import { reminderFile } from "../../chaos/load/services.ts";
+import { Network } from "../../chaos/network/network.ts";
+import { type Random, readSeed, seeded } from "../../chaos/random.ts";
+import { eventually } from "../support/bed.ts";
+import { type CommandEnd, quorate } from "../support/cli.ts";
+
+/** The limit of every wait. A return copies all keys, so it grows with their number. */
+export const withinMs: number = 60_000 + Number(process.env["WITNESS_KEYS"] ?? 0);
+
+/** Real nodes with TLS and authentication. Each is behind a proxy, so that it can be isolated from its peers. */
+export class WitnessBed {
+  readonly random: Random = seeded(readSeed(process.env["SEED"]));
+  readonly cluster: Cluster;
+  readonly #network: Network;
+  readonly #processes = new Map<string, NodeProcess>();
+  readonly #addresses = new Map<string, { readonly port: number; readonly url: string }>();
+  readonly #clients: Client[] = [];
+  #proxies = 0;
+  #token: string | undefined;
+
+  private constructor(cluster: Cluster) {
+    this.cluster = cluster;
+    const parties = () =>
+      new Map([...this.#processes].flatMap(([name, { pid }]) => (pid ? [[pid, name] as const] : [])));
+    this.#network = new Network(this.random.fork(), parties);
+  }
+
+  static async create(): Promise<WitnessBed> {
+    const flags = [...machineFiles, reminderFile].flatMap((file) => ["--machines", file]);
+    return new WitnessBed(await createCluster({ flags, tls: true }));
+  }
+
+  /** The TLS files and, once authentication is enabled, the administrator's token. */
+  get credentials(): Pick<ConnectOptions, "tls" | "token"> {
+    return { tls: this.cluster.tls, token: this.#token };
+  }
+
+  /** The environment with which a node can join. */
+  get env(): Record<string, string> {
+    return this.#token === undefined ? {} : { QUORATE_TOKEN: this.#token };
+  }
+
+  url(name: string): string {
+    return this.#addresses.get(name)!.url;
+  }
+
+  process(name: string): NodeProcess {
+    return this.#processes.get(name)!;
+  }
+
+  /** Starts a node on its previous address and data, if it had any, and resolves when it is ready. */
+  async start(name: string, ...flags: readonly string[]): Promise<void> {
+    if (!this.#addresses.has(name)) await this.move(name);
+    const { port, url } = this.#addresses.get(name)!;
+    const urls = ["--listen-url", `https://127.0.0.1:${port}`, "--advertise-url", url];
+    const started = this.cluster.spawn(name, [...urls, ...flags], { env: flags.includes("--join") ? this.env : {} });
+    this.#processes.set(name, started);
+    await within(`${name} to be ready`, withinMs, started.ready);
+  }
+
+  /** Gives a stopped node a new address. */
+  async move(name: string): Promise<void> {
+    const port = await freePort();
+    const isFirst = !this.#addresses.has(name);
+    const url = await this.#network.front(isFirst ? name : `${name}.${++this.#proxies}`, port);
+    this.#addresses.set(name, { port, url: url.replace("http:", "https:") });
+  }
+
+  async enableAuthentication(via: string): Promise<void> {
+    const { auth } = this.client([via]);
+    await auth.change({ addUser: "root" });
+    await auth.change({ giveRole: { user: "root", role: "admin" } });
+    this.#token = (await auth.change({ addToken: "root" })).token;
+    await this.client([via]).auth.change({ enabled: true });
+  }
+
+  /** A client of exactly these nodes. It is closed with the bed. */
+  client(names: readonly string[], options: Partial<ConnectOptions> = {}): Client {
+    const endpoints = names.map((name) => this.url(name));
+    const client = connect({ ...this.credentials, endpoints, discovery: false, timeoutMs: withinMs, ...options });
+    this.#clients.push(client);
+    return client;
+  }
+
+  /** Runs the CLI against one node. */
+  cli(via: string, ...words: readonly string[]): Promise<CommandEnd> {
+    const { ca, cert, key } = this.cluster.tls!;
+    const tls = ["--cacert", ca, "--cert", cert, "--key", key];
+    return quorate([...words, "--endpoints", this.url(via), ...tls], { env: this.env });
+  }
+
+  /** Holds all traffic between a node and its peers. Clients still reach it. */
+  isolate(name: string): void {
+    const fault = { kind: "impair", there: { kind: "hold" }, back: { kind: "hold" } } as const;
+    for (const other of this.#addresses.keys()) {
+      if (other === name) continue;
+      this.#network.link(name, other).set(fault);
+      this.#network.link(other, name).set(fault);
+    }
+  }
+
+  heal(): void {
+    this.#network.heal();
+  }
+
+  /** Waits until each of the nodes `via` lists exactly these members and roles, with no change in progress. */
+  async untilRoles(
+    roles: Readonly<Record<string, string>>,
+    via: readonly string[] = Object.keys(roles),
+  ): Promise<void> {
+    const text = (pairs: readonly (readonly [string, unknown])[]): string =>
+      pairs
+        .map((pair) => pair.join("="))
+        .toSorted()
+        .join(" ");
+    const wanted = text(Object.entries(roles));
+    for (const name of via) {
+      const client = this.client([name], { timeoutMs: 5_000 });
+      await eventually(`the roles ${wanted} at ${name}`, withinMs, async () => {
+        const { members, joint } = await client.members();
+        const found = text(members.map((member) => [member.name, member.role]));
+        if (joint || found !== wanted) throw new Error(`it lists ${found}${joint ? ", during a change" : ""}`);
+        return true;
+      });
+      client.close();
+    }
+  }
+
+  /** Whether any file in a node's data directory contains the text. */
+  async hasOnDisk(name: string, text: string): Promise<boolean> {
+    for (const entry of await readdir(this.process(name).directory, { recursive: true, withFileTypes: true })) {
+      if (entry.isFile() && (await readFile(join(entry.parentPath, entry.name))).includes(text)) return true;
+    }
+    return false;
+  }
+
+  async close(): Promise<void> {
+    for (const client of this.#clients) client.close();
+    await Promise.all([...this.#processes.values()].map((node) => (node.running() ? node.kill() : undefined)));
+    await this.cluster.close();
+    await this.#network.close();
+  }
+}

@@ -1,0 +1,43 @@
+import { Bank } from "../../chaos/load/bank.ts";
+import { Load } from "../../chaos/load/load.ts";
+import { ServiceLoad } from "../../chaos/load/services.ts";
+import type { WitnessBed } from "./bed.ts";
+
+/** Running clients of every service. */
+export interface Workload {
+  /** Stops the clients without checking anything. May be called more than once. */
+  stop(): Promise<void>;
+  /** Stops the clients, and resolves with every violation and the number of applied operations by kind. */
+  check(): Promise<{ readonly violations: readonly string[]; readonly applied: ReadonlyMap<string, number> }>;
+}
+
+/** Starts clients that connect to the named nodes, whatever their roles. `withServices` adds backups, among others. */
+export function startWorkload(bed: WitnessBed, names: () => readonly string[], withServices: boolean): Workload {
+  const { credentials, random } = bed;
+  const endpoints = (): readonly string[] => names().map((name) => bed.url(name));
+  const load = new Load({ random: random.fork(), workers: 3, endpoints, credentials });
+  const bank = new Bank({ random: random.fork(), workers: 1, endpoints, credentials });
+  const services = withServices ? new ServiceLoad({ random: random.fork(), endpoints, credentials }) : undefined;
+  const stop = async (): Promise<void> => void (await Promise.all([load.stop(), bank.stop(), services?.stop()]));
+  return {
+    stop,
+    async check() {
+      await stop();
+      for (const endpoint of endpoints()) await bank.audit(endpoint);
+      await services?.audit();
+      const histories = (await load.checkAll()).map(({ key, verdict }) => `the history of ${key}: ${verdict.kind}`);
+      const outcomes = [
+        ...load.keys.outcomes,
+        ...load.counters.outcomes,
+        ...bank.outcomes,
+        ...(services?.outcomes ?? []),
+      ];
+      return {
+        violations: [...histories, ...load.revisions.problems, ...bank.problems, ...(services?.problems ?? [])],
+        applied: new Map(
+          outcomes.filter(([kind]) => / applied$/.test(kind)).map(([kind, count]) => [kind.split(" ")[0]!, count]),
+        ),
+      };
+    },
+  };
+}
