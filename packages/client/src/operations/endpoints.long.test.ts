@@ -252,6 +252,24 @@ describe("the endpoints a client uses", () => {
     expect(member.count("Put")).toBe(1);
   });
 
+  it("include a witness only as a last resort, because it relays every request", async () => {
+    const [seed, witness, voter] = await nodes(3);
+    const listed = [
+      { name: "w1", peerUrl: witness.url, role: "witness" },
+      { name: "n1", peerUrl: voter.url, role: "voter" },
+    ];
+    seed.on["MemberList"] = () => ({ members: listed });
+    const client = clientOf([seed]);
+    await client.get("k");
+    await vi.waitFor(() => expect(client.endpoints).toEqual([voter.url]));
+    seed.kill();
+    await client.get("k");
+    expect([voter.count("Get"), witness.count("Get")]).toEqual([1, 0]);
+    voter.kill();
+    await client.get("k");
+    expect(witness.count("Get")).toBe(1);
+  });
+
   it("still include those it was given, if nobody listens at the members' URLs", async () => {
     const [node] = await nodes(1);
     node.members = [{ name: "n1", peerUrl: await unusedUrl() }];

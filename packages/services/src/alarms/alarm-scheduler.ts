@@ -82,7 +82,11 @@ export class AlarmScheduler {
         // The timer was set from an earlier estimate of the cluster time.
         if (now === undefined || now < alarm.at) return this.#afterwards(() => this.#wait(register, alarm));
         this.#firing.add(register);
-        const retryMs = await fire(register, alarm).catch(() => failedMs);
+        const retryMs = await fire(register, alarm).catch(() => {
+          // A voter that was suspended must stop retrying the alarms that it set.
+          if (rankOf(register) === undefined) this.#own.delete(register);
+          return failedMs;
+        });
         this.#firing.delete(register);
         const next = this.#next.get(register);
         if (next === undefined || (next === alarm && retryMs === undefined)) return;

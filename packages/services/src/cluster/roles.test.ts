@@ -1,0 +1,132 @@
+import type { NodeId } from "@quorate/replica";
+import { describe, expect, it } from "vitest";
+import type { RequestContext } from "../assembly/services.ts";
+import type { StreamOperation } from "../api/operation.ts";
+import { Cluster, listMembers } from "../api/operations/cluster.ts";
+import { rankOf } from "../leases/lease.ts";
+import { VirtualCluster } from "../testing/virtual-cluster.test-support.ts";
+import { checkReady, checkWhole, statusOf } from "./status.ts";
+
+const deadlineOf = ({ clock }: RequestContext): number => clock.now() + 5_000;
+const listOf = (node: RequestContext) => listMembers.run(node, undefined, undefined as never);
+
+/** Calls a membership RPC, and resolves with the phases that it streamed. */
+async function call(node: RequestContext, rpc: keyof typeof Cluster, request: object): Promise<readonly string[]> {
+  const phases: string[] = [];
+  const stream = { timeoutMs: 60_000, unsent: 0, write: ({ phase }: { phase: string }) => void phases.push(phase) };
+  await (Cluster[rpc] as StreamOperation<object, never, never>).serve(node, request, stream as never);
+  return phases;
+}
+
+async function withWitness(): Promise<VirtualCluster> {
+  const cluster = await VirtualCluster.of(["a", "b"]);
+  await cluster.start("w");
+  const target = ["a", "b", "w"].map((name) => ({ node: name as NodeId, address: name }));
+  await cluster.reconfigure("a", ["a", "b", "w"], { target: target.with(2, { ...target[2]!, role: "witness" }) });
+  return cluster;
+}
+
+/** Isolates b, and resolves when a has failed over. */
+async function suspendB(cluster: VirtualCluster): Promise<void> {
+  for (const other of ["a", "w"]) cluster.network.cut("b", other);
+  await cluster.until(() => statusOf(cluster.node("a")).degraded);
+}
+
+describe("a cluster with a witness", () => {
+  it("ranks only voters for lease expiry and alarms", async () => {
+    const cluster = await withWitness();
+    const registers = Array.from({ length: 32 }, (_, index) => `time/lease/${index}`);
+    const ranksOf = (name: string) => new Set(registers.map((register) => rankOf(cluster.node(name), register)));
+    expect(["a", "b", "w"].map(ranksOf)).toEqual([new Set([0, 1]), new Set([0, 1]), new Set([undefined])]);
+    await suspendB(cluster);
+    expect(ranksOf("a")).toEqual(new Set([0]));
+    cluster.network.heal();
+    await cluster.until(() => statusOf(cluster.node("b")).role === "suspended");
+    expect(ranksOf("b")).toEqual(new Set([undefined]));
+  });
+
+  it("is ready but not healthy while a voter is suspended", async () => {
+    const cluster = await withWitness();
+    const a = cluster.node("a");
+    expect(statusOf(a)).toMatchObject({ role: "voter", members: 3, failuresTolerated: 1, degraded: false });
+    expect(statusOf(cluster.node("w"))).toMatchObject({ role: "witness", failuresTolerated: 1 });
+    await suspendB(cluster);
+    expect(await listOf(a)).toMatchObject({
+      members: [{ role: "voter" }, { role: "suspended" }, { role: "witness" }],
+      failuresTolerated: 0,
+    });
+    await checkReady(a, deadlineOf(a));
+    await expect(checkWhole(a, deadlineOf(a))).rejects.toThrow("degraded: b is suspended");
+    cluster.network.heal();
+    await cluster.until(() =>
+      checkWhole(a, deadlineOf(a)).then(
+        () => true,
+        () => false,
+      ),
+    );
+    expect(statusOf(a)).toMatchObject({ failuresTolerated: 1, degraded: false });
+  });
+
+  it("tolerates no failure while the witness does not answer", async () => {
+    const cluster = await withWitness();
+    await cluster.stop("w");
+    await cluster.until(() => statusOf(cluster.node("a")).failuresTolerated === 0);
+    expect(statusOf(cluster.node("a")).degraded).toBe(false);
+  });
+});
+
+describe("a request with a role or zone", () => {
+  const member = (name: string, fields: object = {}) => ({
+    name,
+    peerUrl: `http://${name}:1`,
+    role: "",
+    zone: "",
+    ...fields,
+  });
+  const witness = { role: "witness" };
+
+  it.each([
+    ["Reconfigure", { members: [member("a"), member("x", witness)] }, "use MemberChange"],
+    ["Reconfigure", { members: [member("a", { zone: "z" })] }, "start the node with --zone"],
+    ["MemberChange", { add: member("x", { zone: "z" }) }, "start the node with --zone"],
+    ["MemberChange", { add: member("x", { role: "learner" }) }, 'must be "voter" or "witness", got "learner"'],
+    ["MemberChange", { add: member("x", witness) }, "at most one witness"],
+    ["MemberChange", { add: member("x") }, "at most two voters"],
+    ["MemberChange", { replace: { oldName: "a", member: member("x", witness) } }, "at most one witness"],
+    ["MemberChange", { set: { members: [member("w", witness)] } }, "at least one voter"],
+    ["MemberChange", { set: { members: [member("a"), member("w", { role: "voter" })] } }, "needs a new store"],
+    ["MemberChange", {}, "one of `add`, `replace` and `set` is required"],
+  ] as const)("%s %j is rejected before anything changes", async (rpc, request, message) => {
+    const a = (await withWitness()).node("a");
+    const { epoch } = statusOf(a);
+    const refusal = { reason: "INVALID_ARGUMENT", message: expect.stringContaining(message) };
+    await expect(call(a, rpc, request)).rejects.toMatchObject(refusal);
+    expect(statusOf(a).epoch).toBe(epoch);
+  });
+
+  it("is rejected below format level 4", async () => {
+    const a = (await VirtualCluster.of(["a", "b"], { level: 3 })).node("a");
+    await expect(call(a, "MemberChange", { add: member("w", witness) })).rejects.toThrow("quorate upgrade");
+  });
+});
+
+describe("a standby", () => {
+  it("is listed apart from the members, and MemberRemove unregisters it without a new epoch", async () => {
+    const cluster = await VirtualCluster.of(["a", "b", "c"]);
+    const [a, b] = [cluster.node("a"), cluster.node("b")];
+    await cluster.until(() => b.role.current === "voter");
+    const { epoch, storeId } = statusOf(a);
+    await a.directory.register({ name: "a", url: "a", store: storeId, zone: "z1" }, deadlineOf(a));
+    await a.directory.register({ name: "s", url: "http://s:1", store: "store-s", zone: "z2" }, deadlineOf(a));
+    const stale = { name: "s", options: { expectedEpoch: epoch + 1 } };
+    await expect(call(b, "MemberRemove", stale)).rejects.toMatchObject({ reason: "EPOCH_MISMATCH" });
+    expect(await call(b, "MemberRemove", { name: "s", options: { dryRun: true } })).toEqual(["DONE"]);
+    expect(await listOf(b)).toMatchObject({
+      members: [{ name: "a", zone: "z1" }, { name: "b" }, { name: "c" }],
+      standbys: [{ name: "s", role: "standby", zone: "z2" }],
+    });
+    expect(await call(b, "MemberRemove", { name: "s" })).toEqual(["DONE"]);
+    expect(await listOf(b)).toMatchObject({ epoch, standbys: [] });
+    await expect(call(b, "MemberRemove", { name: "s" })).rejects.toMatchObject({ reason: "MEMBER_NOT_FOUND" });
+  });
+});
