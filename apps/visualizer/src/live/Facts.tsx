@@ -15,7 +15,10 @@ export function Facts({
   const { clusterId, storeId, stage, epoch, joint, version, machines, collection } = status;
   const facts: readonly (readonly [name: string, value: string, whole?: string])[] = [
     [words.facts.node, status.name],
-    [words.facts.stage, words.stages[stage] ?? stage],
+    [words.facts.stage, status.role === "standby" ? words.facts.standby : (words.stages[stage] ?? stage)],
+    [words.facts.role, status.role ?? words.facts.none],
+    [words.facts.zone, status.zone ?? words.facts.none],
+    [words.facts.tolerated, String(status.failuresTolerated ?? words.facts.unknown)],
     [words.facts.epoch, words.facts.epochOf(epoch, joint)],
     [words.facts.registers, quantity(status.registers)],
     [words.facts.pending, quantity(status.pendingOperations)],

@@ -1,5 +1,6 @@
 import type { JSX } from "preact";
 import { useEffect, useReducer } from "preact/hooks";
+import { AutopilotPanel } from "./AutopilotPanel.tsx";
 import { ChangePanel } from "./ChangePanel.tsx";
 import { Facts } from "./Facts.tsx";
 import { MembersPanel } from "./MembersPanel.tsx";
@@ -8,7 +9,7 @@ import { PlotsPanel } from "./PlotsPanel.tsx";
 import { browserHost, startPolling } from "./polling.ts";
 import { RegistersPanel } from "./RegistersPanel.tsx";
 import { type LiveState, afterEvent, initialState } from "./state.ts";
-import { behindSentence, lostMajorities } from "./views.ts";
+import { behindSentence, lostMajorities, suspendedSentence } from "./views.ts";
 import { words } from "./words.ts";
 import "./live.css";
 
@@ -31,6 +32,8 @@ export function LivePage({ base = "../" }: { readonly base?: string }): JSX.Elem
   }, [base]);
   const { status, failure, membership } = state;
   const isKnown = status !== undefined || membership !== undefined;
+  // A node that relays does not know whether autopilot is on, so it asks a voter.
+  const showsAutopilot = state.runsAutopilot || (status?.role !== undefined && status.role !== "voter");
   return (
     <main class="live" aria-busy={!isKnown && failure === undefined}>
       <header class="live-head">
@@ -44,6 +47,7 @@ export function LivePage({ base = "../" }: { readonly base?: string }): JSX.Elem
         <div class={failure === undefined ? "live-body" : "live-body live-stale"}>
           <div class="live-column">
             {status !== undefined && <Facts status={status} answeredAtMs={state.answeredAtMs} />}
+            {showsAutopilot && <AutopilotPanel base={base} />}
             <ChangePanel state={state} />
           </div>
           <MembersPanel state={state} />
@@ -60,6 +64,7 @@ function Notices({ state }: { readonly state: LiveState }): JSX.Element {
   const { status, failure, refusal, answeredAtMs } = state;
   const isSilent = failure?.kind === "silent";
   const behind = behindSentence(state);
+  const suspended = suspendedSentence(state);
   return (
     <div class="live-notices" role="status">
       {answeredAtMs === undefined && failure === undefined && <p>{words.waiting}</p>}
@@ -80,6 +85,7 @@ function Notices({ state }: { readonly state: LiveState }): JSX.Element {
             {sentence}
           </p>
         ))}
+      {failure === undefined && suspended !== undefined && <p class="live-bad">{suspended}</p>}
       {failure === undefined && behind !== undefined && <p class="live-warn">{behind}</p>}
       {status?.insecure === true && <p class="live-warn">{words.insecure}</p>}
     </div>

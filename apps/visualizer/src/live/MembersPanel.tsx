@@ -3,13 +3,15 @@ import { Panel } from "../ui/controls.tsx";
 import { shortId } from "./format.ts";
 import { RingsDrawing } from "./RingsDrawing.tsx";
 import type { LiveState } from "./state.ts";
-import { configurationSentence, memberRows } from "./views.ts";
+import { configurationSentence, memberRows, roleText, standbyRows } from "./views.ts";
 import { words } from "./words.ts";
 
-/** Shows the members, their reachability from this node, and the quorum sets. */
+/** Shows the members and standbys, their reachability from this node, and the quorum sets. */
 export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Element {
   const { membership } = state;
   const rows = memberRows(state);
+  const all = [...rows, ...standbyRows(state)];
+  const hasZones = all.some(({ zone }) => zone !== undefined);
   const { members: text } = words;
   return (
     <Panel label={text.title} class="live-panel">
@@ -23,7 +25,15 @@ export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Elem
           <table role="table" class="live-table" aria-label={text.title}>
             <thead role="rowgroup">
               <tr role="row">
-                {[text.node, text.part, text.reach, text.data, text.url, text.store].map((name) => (
+                {[
+                  text.node,
+                  text.part,
+                  ...(hasZones ? [text.zone] : []),
+                  text.reach,
+                  text.data,
+                  text.url,
+                  text.store,
+                ].map((name) => (
                   <th key={name} scope="col" role="columnheader">
                     {name}
                   </th>
@@ -31,14 +41,19 @@ export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Elem
               </tr>
             </thead>
             <tbody role="rowgroup">
-              {rows.map(({ name, part, reach, data, peerUrl, storeId }) => (
-                <tr role="row" key={storeId}>
+              {all.map(({ reach, data, ...member }) => (
+                <tr role="row" key={member.storeId}>
                   <th scope="row" role="rowheader">
-                    {name}
+                    {member.name}
                   </th>
                   <td role="cell" data-name={text.part}>
-                    {text.parts[part]}
+                    {roleText(member)}
                   </td>
+                  {hasZones && (
+                    <td role="cell" data-name={text.zone}>
+                      {member.zone ?? text.noZone}
+                    </td>
+                  )}
                   <td role="cell" data-name={text.reach} class={`live-reach-${reach}`}>
                     {text.reaches[reach]}
                   </td>
@@ -46,10 +61,10 @@ export function MembersPanel({ state }: { readonly state: LiveState }): JSX.Elem
                     {data}
                   </td>
                   <td role="cell" data-name={text.url} class="live-long">
-                    {peerUrl}
+                    {member.peerUrl}
                   </td>
-                  <td role="cell" data-name={text.store} title={storeId}>
-                    <span class="mono">{shortId(storeId)}</span>
+                  <td role="cell" data-name={text.store} title={member.storeId}>
+                    <span class="mono">{shortId(member.storeId)}</span>
                   </td>
                 </tr>
               ))}

@@ -13,6 +13,8 @@ export interface Fields {
   number(name: string): number;
   numberOrNull(name: string): number | null;
   flag(name: string): boolean;
+  /** Whether the field is present and not null. */
+  has(name: string): boolean;
   texts(name: string): readonly string[];
   fields(name: string): Fields;
   fieldsOrNull(name: string): Fields | null;
@@ -35,6 +37,7 @@ export function fieldsOf(value: unknown, path = "the response"): Fields {
     number: (name) => typed(name, isNumber, "number"),
     numberOrNull: (name) => typed(name, orNull(isNumber), "number"),
     flag: (name) => typed(name, (field) => typeof field === "boolean", "boolean"),
+    has: (name) => record[name] !== undefined && record[name] !== null,
     texts: (name) => typed(name, (field) => Array.isArray(field) && field.every(isText), "list of strings"),
     fields: (name) => fieldsOf(record[name], name),
     fieldsOrNull: (name) => (record[name] === null ? null : fieldsOf(record[name], name)),

@@ -7,6 +7,10 @@ export interface NodeStatus {
   readonly clusterId: string | null;
   readonly storeId: string;
   readonly stage: string;
+  readonly role: string | undefined;
+  readonly zone: string | undefined;
+  /** How many more members can fail before the cluster stops serving; undefined if the node does not know. */
+  readonly failuresTolerated: number | undefined;
   readonly epoch: number;
   readonly joint: boolean;
   readonly registers: number;
@@ -54,12 +58,32 @@ export interface Membership {
   readonly members: readonly Member[];
   /** In a joint configuration, the new set. */
   readonly joining: readonly Member[];
+  readonly standbys?: readonly Member[];
 }
 
 export interface Member {
   readonly name: string;
   readonly storeId: string;
   readonly peerUrl: string;
+  /** One of `voter` (the default), `suspended`, `witness` and `standby`. */
+  readonly role?: string | undefined;
+  readonly zone?: string | undefined;
+}
+
+/** The status of autopilot (`/v1/autopilot`). */
+export interface AutopilotStatus {
+  readonly state: string;
+  /** What autopilot will do next and why. */
+  readonly explanation: string;
+  readonly settings: { readonly voters: number; readonly replaceAfterMs: number } | undefined;
+  /** The recent membership changes, oldest first. */
+  readonly history: readonly {
+    readonly startedMs: number;
+    readonly outcome: string;
+    readonly add: string | undefined;
+    readonly remove: string | undefined;
+    readonly error: string | undefined;
+  }[];
 }
 
 /** A register of the node's store (`/v1/registers`). */
@@ -119,6 +143,11 @@ export function registersAt(base: string, query: RegistersQuery, signal: AbortSi
   return ask(`${base}v1/registers?${parameters}`, signal, async (response) => pageIn(fieldsOf(await jsonOf(response))));
 }
 
+/** Fetches the status of autopilot. Rejects as {@link lookAt} does. */
+export function autopilotAt(base: string, signal: AbortSignal): Promise<Answer<AutopilotStatus>> {
+  return ask(`${base}v1/autopilot`, signal, async (response) => autopilotIn(fieldsOf(await jsonOf(response))));
+}
+
 async function ask<Value>(
   url: string,
   signal: AbortSignal,
@@ -152,6 +181,9 @@ export function statusIn(fields: Fields): NodeStatus {
     clusterId: fields.textOrNull("clusterId"),
     storeId: fields.text("storeId"),
     stage: fields.text("stage"),
+    role: optionalText(fields, "role"),
+    zone: optionalText(fields, "zone"),
+    failuresTolerated: fields.has("failuresTolerated") ? fields.number("failuresTolerated") : undefined,
     epoch: fields.number("epoch"),
     joint: fields.flag("joint"),
     registers: fields.number("registers"),
@@ -187,11 +219,38 @@ function membershipIn(fields: Fields): Membership {
     joint: fields.flag("joint"),
     members: fields.list("members").map(memberIn),
     joining: fields.list("joining").map(memberIn),
+    standbys: fields.list("standbys").map(memberIn),
   };
 }
 
 function memberIn(fields: Fields): Member {
-  return { name: fields.text("name"), storeId: fields.text("storeId"), peerUrl: fields.text("peerUrl") };
+  return {
+    name: fields.text("name"),
+    storeId: fields.text("storeId"),
+    peerUrl: fields.text("peerUrl"),
+    role: fields.text("role"),
+    zone: optionalText(fields, "zone"),
+  };
+}
+
+function autopilotIn(fields: Fields): AutopilotStatus {
+  const settings = fields.has("settings") ? fields.fields("settings") : undefined;
+  return {
+    state: fields.text("state"),
+    explanation: fields.text("explanation"),
+    settings: settings && { voters: settings.number("voters"), replaceAfterMs: settings.number("replaceAfterMs") },
+    history: fields.list("history").map((attempt) => ({
+      startedMs: attempt.number("startedMs"),
+      outcome: attempt.text("outcome"),
+      add: optionalText(attempt.fields("action"), "add"),
+      remove: optionalText(attempt.fields("action"), "remove"),
+      error: optionalText(attempt, "error"),
+    })),
+  };
+}
+
+function optionalText(fields: Fields, name: string): string | undefined {
+  return fields.has(name) ? fields.text(name) : undefined;
 }
 
 function pageIn(fields: Fields): RegisterPage {

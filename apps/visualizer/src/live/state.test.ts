@@ -11,7 +11,9 @@ import {
   phaseRows,
   registerRow,
   ringsOf,
+  roleText,
   seenSentence,
+  suspendedSentence,
 } from "./views.ts";
 
 const ok = <Value>(value: Value): Answer<Value> => ({ kind: "ok", value });
@@ -67,6 +69,41 @@ const looked = (state: LiveState, atMs: number, parts: Partial<Look> = {}) =>
   afterEvent(state, { kind: "looked", look: look(parts), atMs });
 const failed = (state: LiveState, atMs: number, error: unknown = new TypeError("no connection")) =>
   afterEvent(state, { kind: "failed", error, atMs });
+
+describe("a cluster with a witness", () => {
+  const withRoles = (...roles: readonly string[]) => roles.map((role, index) => ({ ...member(`n${index + 1}`), role }));
+  const stateOf = (membership: Membership, n2: number, n3: number): LiveState =>
+    looked(initialState, 0, {
+      membership: ok(membership),
+      metrics: ok(
+        `quorate_network_peer_up{peer="http://n2:1"} ${n2}\nquorate_network_peer_up{peer="http://n3:1"} ${n3}`,
+      ),
+    });
+  const whole = { ...stable(3), members: withRoles("voter", "voter", "witness") };
+
+  it("has a quorum of two voters, and no warning while a failover is possible", () => {
+    expect(ringsOf(whole).map(({ label }) => label)).toEqual(["2 of 2"]);
+    expect(lostMajorities(stateOf(whole, 0, 1))).toEqual([]);
+    expect(lostMajorities(stateOf(whole, 0, 0))).toHaveLength(1);
+    expect(suspendedSentence(stateOf(whole, 1, 1))).toBeUndefined();
+  });
+
+  it("is unavailable without its only voter, although two of three members are reachable", () => {
+    const state = stateOf({ ...stable(4), members: withRoles("suspended", "voter", "witness") }, 0, 1);
+    expect(lostMajorities(state)).toEqual([expect.stringContaining("0 of 1 reachable")]);
+    expect(suspendedSentence(state)).toMatch(/^n1 is suspended, and n2 has the only current copy/);
+  });
+
+  it("shows a returning voter as suspended until the change is committed", () => {
+    const members = withRoles("voter", "suspended", "witness");
+    const rows = memberRows(stateOf({ epoch: 5, joint: true, members, joining: whole.members }, 1, 1));
+    expect(rows.map((row) => `${roleText(row)}: ${row.data}`)).toEqual([
+      "voter, staying: up to date",
+      "suspended, staying: stale",
+      "witness, staying: none",
+    ]);
+  });
+});
 
 describe("what the page warns of", () => {
   const peers = (...up: readonly number[]) =>

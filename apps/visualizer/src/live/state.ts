@@ -9,6 +9,8 @@ export interface LiveState {
   readonly membership: Membership | undefined;
   /** Whether this node's stream to each other member is up, by the member's URL. */
   readonly peers: ReadonlyMap<string, boolean>;
+  /** Whether this node runs autopilot. Only a voter does. */
+  readonly runsAutopilot: boolean;
   readonly track: Track;
   /** The configurations this page saw, latest first; bounded. */
   readonly seen: readonly SeenConfiguration[];
@@ -41,6 +43,7 @@ export const initialState: LiveState = {
   status: undefined,
   membership: undefined,
   peers: new Map(),
+  runsAutopilot: false,
   track: emptyTrack,
   seen: [],
   answeredAtMs: undefined,
@@ -73,6 +76,8 @@ function afterLook(state: LiveState, { status, membership, metrics }: Look, atMs
               value === 1,
             ]),
           ),
+    runsAutopilot:
+      samples === undefined ? state.runsAutopilot : (samples.get("quorate_autopilot_state") ?? []).length > 0,
     track: samples === undefined ? state.track : followed(state.track, readingOf(samples, atMs)),
     seen: known === undefined ? state.seen : seenWith(state.seen, known, atMs),
     answeredAtMs: atMs,
@@ -96,14 +101,18 @@ export function membersIn({ members, joining, joint }: Membership): readonly Mem
   if (!joint) return members.map((member) => ({ ...member, part: "member" }));
   const inOld = new Set(members.map(({ storeId }) => storeId));
   const inNew = new Set(joining.map(({ storeId }) => storeId));
+  // A returning voter stays suspended until the change is committed.
+  const roleBefore = ({ storeId }: Member) => members.find((member) => member.storeId === storeId)?.role;
   return [
     ...members.filter(({ storeId }) => !inNew.has(storeId)).map((member) => ({ ...member, part: "leaving" as const })),
-    ...joining.filter(({ storeId }) => inOld.has(storeId)).map((member) => ({ ...member, part: "staying" as const })),
+    ...joining
+      .filter(({ storeId }) => inOld.has(storeId))
+      .map((member) => ({ ...member, role: roleBefore(member), part: "staying" as const })),
     ...joining.filter(({ storeId }) => !inOld.has(storeId)).map((member) => ({ ...member, part: "joining" as const })),
   ];
 }
 
-/** A member and its role in the change in progress; `member` if there is no change. */
+/** A member and its part in the change in progress; `member` if there is no change. */
 export interface MemberInSets extends Member {
   readonly part: "member" | "leaving" | "staying" | "joining";
 }

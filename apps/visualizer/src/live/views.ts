@@ -1,5 +1,5 @@
 import { shortBallot, size } from "./format.ts";
-import type { ChangeProgress, Membership, NodeStatus, Register, Standing } from "./node-api.ts";
+import type { ChangeProgress, Member, Membership, NodeStatus, Register, Standing } from "./node-api.ts";
 import { type LiveState, type MemberInSets, type SeenConfiguration, membersIn } from "./state.ts";
 import { words } from "./words.ts";
 
@@ -18,8 +18,39 @@ export function memberRows({ membership, status, peers }: LiveState): readonly M
     const isSelf = member.storeId === status?.storeId;
     const reach = isSelf ? "self" : up === undefined ? "unknown" : up ? "up" : "down";
     const standing = status?.standings.find(({ storeId }) => storeId === member.storeId);
-    return { ...member, reach, data: dataSentence(standing) };
+    return { ...member, reach, data: words.members.dataOfRoles[member.role ?? ""] ?? dataSentence(standing) };
   });
+}
+
+/** The rows of the standbys. Members keep no peer connection to them, so their reachability is unknown. */
+export function standbyRows({ membership, status }: LiveState): readonly MemberRow[] {
+  return (membership?.standbys ?? []).map((standby) => ({
+    ...standby,
+    part: "member",
+    reach: standby.storeId === status?.storeId ? "self" : "unknown",
+    data: words.members.dataOfRoles["standby"] ?? "",
+  }));
+}
+
+/** A member's role and, during a change, its part in it. */
+export function roleText({ role = "voter", part }: MemberInSets): string {
+  return part === "member" ? role : `${role}, ${words.members.parts[part]}`;
+}
+
+/** Only voters count towards the quorum of a read or write. */
+function votersIn(members: readonly Member[]): readonly Member[] {
+  return members.filter(({ role = "voter" }) => role === "voter");
+}
+
+function canFailOver({ joint, members }: Membership): boolean {
+  return !joint && votersIn(members).length === 2 && members.some(({ role }) => role === "witness");
+}
+
+/** A warning that names the suspended voter; undefined if there is none. */
+export function suspendedSentence({ membership }: LiveState): string | undefined {
+  const members = membership?.members ?? [];
+  const [suspended, survivor] = [members.find(({ role }) => role === "suspended"), votersIn(members)[0]];
+  return suspended && survivor && words.suspended(suspended.name, survivor.name);
 }
 
 function dataSentence(standing: Standing | undefined): string {
@@ -35,15 +66,15 @@ export interface Ring {
   readonly stores: ReadonlySet<string>;
 }
 
-/** The sets of the configuration: one, or the old and the new one while joint. */
+/** The voter sets of the configuration: one, or the old and the new one while joint. */
 export function ringsOf({ joint, members, joining }: Membership): readonly Ring[] {
   const ring = (name: string, set: Membership["members"]): Ring => ({
     label: `${name}${words.members.majority(majorityOf(set.length), set.length)}`,
     stores: new Set(set.map(({ storeId }) => storeId)),
   });
   return joint
-    ? [ring(`${words.members.old}: `, members), ring(`${words.members.new}: `, joining)]
-    : [ring("", members)];
+    ? [ring(`${words.members.old}: `, votersIn(members)), ring(`${words.members.new}: `, votersIn(joining))]
+    : [ring("", votersIn(members))];
 }
 
 /** The majority size for `count` members. */
@@ -59,10 +90,10 @@ export function lostMajorities(state: LiveState): readonly string[] {
   const { members, joining, joint } = membership;
   const sets = joint
     ? [
-        { name: words.members.old, set: members },
-        { name: words.members.new, set: joining },
+        { name: words.members.old, set: votersIn(members) },
+        { name: words.members.new, set: votersIn(joining) },
       ]
-    : [{ name: "", set: members }];
+    : [{ name: "", set: canFailOver(membership) ? members : votersIn(members) }];
   return sets.flatMap(({ name, set }) => {
     const reaches = set.map(({ storeId }) => rows.find((row) => row.storeId === storeId)?.reach);
     const reached = reaches.filter((reach) => reach === "self" || reach === "up").length;
@@ -83,13 +114,18 @@ export function behindSentence(state: LiveState): string | undefined {
 }
 
 /** Describes the configuration in one sentence. */
-export function configurationSentence({ epoch, joint, members }: Membership): string {
-  return joint ? words.members.joint(epoch) : words.members.stable(epoch, members.length, majorityOf(members.length));
+export function configurationSentence(membership: Membership): string {
+  const { epoch, joint, members } = membership;
+  if (joint) return words.members.joint(epoch);
+  const voters = votersIn(members).length;
+  const quorum = words.members.stable(epoch, voters, majorityOf(voters));
+  return canFailOver(membership) ? `${quorum} ${words.members.failover}` : quorum;
 }
 
 /** Briefly describes an observed configuration. */
 export function seenSentence({ joint, members, joining }: SeenConfiguration): string {
-  const names = (set: Membership["members"]): string => set.map(({ name }) => name).join(", ");
+  const names = (set: Membership["members"]): string =>
+    set.map(({ name, role = "voter" }) => (role === "voter" ? name : `${name} (${role})`)).join(", ");
   return joint ? words.change.jointOf(names(members), names(joining)) : words.change.stableOf(names(members));
 }
 

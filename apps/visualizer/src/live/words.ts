@@ -18,6 +18,8 @@ export const words = {
     `No majority${set === "" ? "" : ` of the ${set} set`}: ${reached} of ${count} reachable, ${needed} needed. Reads and writes are unavailable.`,
   behind: (names: string): string =>
     `Lagging members: ${names}. One more failure may make reads and writes unavailable.`,
+  suspended: (name: string, survivor: string): string =>
+    `${name} is suspended, and ${survivor} has the only current copy of the data. Do not stop ${survivor}.`,
   insecure:
     "This node listens on a non-loopback address without TLS. Any client that can reach its ports can read and write all data.",
 
@@ -27,6 +29,11 @@ export const words = {
     epochOf: (epoch: number, joint: boolean): string => `${epoch}, ${joint ? "joint" : "stable"}`,
     node: "Node",
     stage: "State",
+    role: "Role",
+    zone: "Zone",
+    tolerated: "Failures tolerated",
+    unknown: "unknown",
+    standby: "standby: relays requests to a voter",
     cluster: "Cluster",
     store: "Store",
     epoch: "Epoch",
@@ -41,7 +48,8 @@ export const words = {
     collected: "Tombstones collected since start",
     none: "none",
   },
-  blockedBy: (names: string): string => `Tombstone collection is blocked by unreachable members: ${names}.`,
+  blockedBy: (names: string): string =>
+    `Tombstone collection is blocked by unreachable or suspended members: ${names}.`,
   stages: {
     blank: "blank: not part of a cluster yet",
     forming: "forming: the initial cluster is not committed yet",
@@ -55,16 +63,20 @@ export const words = {
     none: "This node is not part of a cluster yet.",
     node: "Node",
     part: "Role",
+    zone: "Zone",
+    noZone: "–",
     reach: "Reachable",
     data: "Data",
     states: { whole: "up to date", "catching up": "catching up", unheard: "unknown" } as Readonly<
       Record<string, string>
     >,
+    dataOfRoles: { suspended: "stale", witness: "none", standby: "none" } as Readonly<Record<string, string>>,
     missing: (count: number): string => `${count} ${count === 1 ? "register" : "registers"} missing`,
     url: "Peer URL",
     store: "Store",
     stable: (epoch: number, count: number, majority: number): string =>
       `Epoch ${epoch}, stable: quorum is ${majority} of ${count}.`,
+    failover: "Either voter can fail over with the witness.",
     joint: (epoch: number): string =>
       `Epoch ${epoch}, joint: quorum is a majority of the old set and a majority of the new set.`,
     epoch: (epoch: number, joint: boolean): string => `Epoch ${epoch}${joint ? ", joint" : ""}`,
@@ -76,7 +88,30 @@ export const words = {
       string
     >,
     reaches: { self: "this node", up: "yes", down: "no", unknown: "unknown" },
-    drawing: "Diagram of the members, with an outline around each set.",
+    drawing: "Diagram of the members, with an outline around each set of voters.",
+  },
+
+  autopilot: {
+    title: "Autopilot",
+    states: {
+      off: "Off",
+      paused: "Paused",
+      idle: "Idle",
+      waiting: "Waiting",
+      blocked: "Blocked",
+      changing: "Changing",
+    } as Readonly<Record<string, string>>,
+    settings: (voters: number, after: string): string =>
+      `Target: ${voters} ${voters === 1 ? "voter" : "voters"}. An unreachable voter is replaced after ${after}.`,
+    history: "Recent changes",
+    action: (add: string | undefined, remove: string | undefined): string =>
+      add === undefined
+        ? `remove ${remove}`
+        : remove === undefined
+          ? `promote ${add}`
+          : `replace ${remove} with ${add}`,
+    unavailable: (why: string): string => `The status of autopilot is unavailable: ${why}.`,
+    noResponse: "the node did not respond",
   },
 
   change: {

@@ -1,0 +1,73 @@
+import type { JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { Panel } from "../ui/controls.tsx";
+import { span, timeOfDay } from "./format.ts";
+import { type AutopilotStatus, autopilotAt } from "./node-api.ts";
+import { browserHost, startPolling } from "./polling.ts";
+import { words } from "./words.ts";
+
+const everyMs = 2_000;
+const deadlineMs = 10_000;
+const attemptsShown = 5;
+
+const text = words.autopilot;
+
+/** Shows autopilot's next step. The request needs a quorum, so it is polled apart from those that do not. */
+export function AutopilotPanel({ base }: { readonly base: string }): JSX.Element | null {
+  // A string is the reason why the status is unavailable.
+  const [status, setStatus] = useState<AutopilotStatus | string | undefined>(undefined);
+  useEffect(() => {
+    const polling = startPolling({
+      host: browserHost,
+      everyMs,
+      deadlineMs,
+      ask: (signal) => autopilotAt(base, signal),
+      onAnswer: (answer) => setStatus(answer.kind === "ok" ? answer.value : answer.detail),
+      onFailure: () => setStatus(text.noResponse),
+    });
+    return () => polling.stop();
+  }, [base]);
+  if (status === undefined) return null;
+  return (
+    <Panel label={text.title} class="live-panel">
+      {typeof status === "string" ? <p class="live-warn">{text.unavailable(status)}</p> : <Details status={status} />}
+    </Panel>
+  );
+}
+
+function Details({
+  status: { state, explanation, settings, history },
+}: {
+  readonly status: AutopilotStatus;
+}): JSX.Element {
+  return (
+    <>
+      <p class={state === "blocked" ? "live-bad" : state === "paused" ? "live-warn" : ""}>
+        <b>{text.states[state] ?? state}:</b> {explanation}
+      </p>
+      {settings !== undefined && (
+        <p class="live-note">{text.settings(settings.voters, span(settings.replaceAfterMs))}</p>
+      )}
+      {history.length > 0 && (
+        <>
+          <h3>{text.history}</h3>
+          <ol class="live-seen" reversed>
+            {history
+              .slice(-attemptsShown)
+              .toReversed()
+              .map(({ startedMs, outcome, add, remove, error }, index) => (
+                <li key={index}>
+                  <time>{timeOfDay(startedMs)}</time>
+                  <span>{outcome}</span>
+                  <span>
+                    {text.action(add, remove)}
+                    {error !== undefined && `: ${error}`}
+                  </span>
+                </li>
+              ))}
+          </ol>
+        </>
+      )}
+    </>
+  );
+}
