@@ -17,6 +17,14 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
     "Cluster/ReconfigurationStatus",
     "Cluster/Abort",
   ],
+  "apps/node/src/integration/autopilot.test.ts": [
+    "Autopilot/Status",
+    "Autopilot/Set",
+    "Autopilot/Pause",
+    "Autopilot/Resume",
+    "Autopilot/Disable",
+    "GET /v1/autopilot",
+  ],
   "test/released/upgrade.long.test.ts": ["Cluster/Upgrade"],
   // They stream their responses.
   "test/cluster/watches.test.ts": ["Watch/Watch"],

@@ -110,3 +110,4 @@ export {
   suspendedIn,
   votersIn,
 } from "./roles.ts";
+export * from "./autopilot/index.ts";

@@ -1,4 +1,4 @@
-import type { ChangeResult, Link, Member, Progress, Role } from "@quorate/membership";
+import type { ChangeResult, Link, Member, ProbeAnswer, Progress, Role } from "@quorate/membership";
 import { type Bounded, boundChange, unbounded } from "./operations/bounded-change.ts";
 import { HeldBy } from "./operations/operation.ts";
 import {
@@ -9,6 +9,7 @@ import {
   nothingToAbort,
   tooLate,
 } from "./membership/reconfiguration-failures.ts";
+import { probeAddress } from "./membership/probe.ts";
 import type { Applied, Change, Current } from "./api/change.ts";
 import type { Command } from "./api/command.ts";
 import type { Relay } from "./api/relay.ts";
@@ -232,6 +233,11 @@ class OpenReplica implements Replica {
 
   get relay(): Relay {
     return this.#core.relay;
+  }
+
+  async probe(address: string, deadline: number): Promise<ProbeAnswer | undefined> {
+    this.#checkRunning();
+    return await probeAddress(this.#core.exchange, this.#options.clock, address, deadline);
   }
 
   watch(query: WatchQuery): Watch {

@@ -1,6 +1,8 @@
 // What @quorate/node needs besides the public API. These exports may change in any release.
 
 export * from "./index.ts";
+export * as autopilotOperations from "./api/operations/autopilot.ts";
+export type { AutopilotStatus } from "./autopilot/status.ts";
 export * as clusterOperations from "./api/operations/cluster.ts";
 export * as kvOperations from "./api/operations/kv.ts";
 export * as leaseOperations from "./api/operations/leases.ts";

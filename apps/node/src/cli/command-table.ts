@@ -7,6 +7,7 @@ type CommandFactory = (shell: Shell, program: Command) => Command;
 const loaders: Readonly<Record<string, () => Promise<CommandFactory>>> = {
   member: async () => (await import("./commands/member.ts")).memberCommand,
   reconfig: async () => (await import("./commands/reconfig.ts")).reconfigCommand,
+  autopilot: async () => (await import("./commands/autopilot.ts")).autopilotCommand,
   upgrade: async () => (await import("./commands/upgrade.ts")).upgradeCommand,
   get: async () => (await import("./commands/keys.ts")).getCommand,
   put: async () => (await import("./commands/keys.ts")).putCommand,

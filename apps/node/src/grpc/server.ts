@@ -31,9 +31,18 @@ export interface GrpcServer {
   stop(timeoutMs: number): Promise<void>;
 }
 
-const clientServices = ["KV", "Machine", "Session", "Watch", "Lease", "Lock", "Cluster", "Maintenance", "Auth"].map(
-  (name) => `quorate.v1.${name}`,
-);
+const clientServices = [
+  "KV",
+  "Machine",
+  "Session",
+  "Watch",
+  "Lease",
+  "Lock",
+  "Cluster",
+  "Maintenance",
+  "Auth",
+  "Autopilot",
+].map((name) => `quorate.v1.${name}`);
 
 /** How long a rejected client may keep its connection. */
 const refusedMs = 1_000;

@@ -17,6 +17,8 @@ export interface Relay {
    * undefined if none arrives promptly. The handler may then have run, or may still run at any later time.
    */
   send(store: StoreId, request: Uint8Array, deadline: number): Promise<Uint8Array | undefined>;
+  /** Like {@link Relay.send}, but waits until the deadline, and draws no conclusion from a member's silence. */
+  ask?(store: StoreId, request: Uint8Array, deadline: number): Promise<Uint8Array | undefined>;
   /** Excludes a member from being the coordinator for a short time, for example because it is shutting down. */
   avoid(store: StoreId): void;
 }

@@ -5,6 +5,7 @@ import type {
   Link,
   Member,
   NodeId,
+  ProbeAnswer,
   Progress,
   Role,
   Target,
@@ -349,6 +350,8 @@ export interface Replica {
   ): Promise<Output>;
   /** Sends requests to the member that coordinates conflicting transactions. */
   readonly relay?: Relay;
+  /** Asks the node at an address, which need not be a member, to describe itself. Undefined if it has not by the deadline. */
+  probe?(address: string, deadline: number): Promise<ProbeAnswer | undefined>;
   /** Watches a key range. The watch reports the current contents, then subsequent changes (R22). */
   watch(query: WatchQuery): Watch;
   /**

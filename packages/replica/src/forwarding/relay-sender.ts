@@ -99,6 +99,28 @@ export class RelaySender implements Relay {
     });
   }
 
+  ask(store: StoreId, request: Uint8Array, deadline: number): Promise<Uint8Array | undefined> {
+    const { exchange, inForce, peers, clock } = this.#options;
+    const member = inForce.configuration && memberWith(inForce.configuration, store);
+    const process = peers.processOf(store);
+    if (this.#isClosed || member === undefined || process === undefined || !peers.understands(store, "relay")) {
+      return Promise.resolve(undefined);
+    }
+    const timeoutMs = Math.max(0, deadline - clock.now());
+    return new Promise((resolve) => {
+      const end = (response?: Uint8Array): void => {
+        cancel();
+        forget();
+        resolve(response);
+      };
+      const cancel = clock.after(timeoutMs, () => end());
+      const body = { kind: "relay", process, sequence: ++this.#lastSequence, timeoutMs, request } as const;
+      const forget = exchange.forward(member, inForce.context(), body, (_, reply) =>
+        end(reply.kind === "relayed" ? reply.response : undefined),
+      );
+    });
+  }
+
   avoid(store: StoreId): void {
     this.#avoidedUntilMs.set(store, this.#options.clock.now() + avoidMs);
   }

@@ -8,6 +8,9 @@ import { system } from "../auth/caller.ts";
 import { accessRegister } from "../auth/content.ts";
 import { withCaller } from "../auth/context.ts";
 import { peerKeysLevel } from "../auth/peer-keys.ts";
+import { Autopilot } from "../autopilot/autopilot.ts";
+import { autopilotRegister } from "../autopilot/content.ts";
+import { isSurvey, serveSurvey } from "../autopilot/survey.ts";
 import { ByteBudget } from "../base/byte-budget.ts";
 import type { Logger, BaseContext } from "../base/context.ts";
 import { DeadlineTimer } from "../base/deadline-timer.ts";
@@ -83,6 +86,7 @@ export interface Services extends Omit<TxnContext & WatchContext & StatusContext
   readonly reconfigTimeoutMs: number;
   readonly role: LocalRole;
   readonly directory: Directory;
+  readonly autopilot: Autopilot;
   readonly inFlight: InFlight;
   /** Bounds the memory of large values between their arrival and the response. */
   readonly arriving: ByteBudget;
@@ -116,6 +120,7 @@ export function createServices(options: ServicesOptions): Services {
   const directory = new Directory({ ...base, access: () => access, isVoter: () => role.current === "voter" });
   const access = accessFor(base, () => options.hasPeerCa !== true && attached !== undefined);
   const [watchers, leaseExpiry, alarms] = [new Watchers(), new LeaseExpiry(clock), new AlarmScheduler(clock)];
+  const autopilot = new Autopilot({ ...base, role, directory, machines });
   const hasLease = (id: string): boolean => leaseExpiry.tracks(leasePrefix + id);
   const locks = {
     lockWaiters: new LockWaiters(clock, hasLease),
@@ -132,6 +137,7 @@ export function createServices(options: ServicesOptions): Services {
     access,
     role,
     directory,
+    autopilot,
     machines,
     watchers,
     leaseExpiry,
@@ -153,18 +159,21 @@ export function createServices(options: ServicesOptions): Services {
     host: options.host ?? noDiagnostics,
     replicaOptions: {
       commands: commandsOf(machines),
-      attention: attentionOf({ access, directory, leaseExpiry, alarms }, locks),
-      onRelay: (request, origin, deadline) => coordinate(services, request, origin, deadline),
+      attention: attentionOf({ access, autopilot, directory, leaseExpiry, alarms }, locks),
+      onRelay: (request, origin, deadline) =>
+        isSurvey(request) ? serveSurvey(base, request) : coordinate(services, request, origin, deadline),
     },
     start(opened) {
       attached = opened;
       role.refresh();
       startSchedulers(withCaller(services, system));
       health.start();
+      autopilot.start();
     },
     stop() {
       health.stop();
       directory.stop();
+      autopilot.stop();
       leaseExpiry.stop();
       locks.lockWaiters.stop();
       locks.lockMaintenance.stop();
@@ -210,17 +219,25 @@ export function commandsOf(machines: Machines): Commands {
 
 /** Routes the writes of the local store to the services that follow them. */
 function attentionOf(
-  { access, directory, leaseExpiry, alarms }: Pick<Services, "access" | "directory" | "leaseExpiry" | "alarms">,
+  {
+    access,
+    autopilot,
+    directory,
+    leaseExpiry,
+    alarms,
+  }: Pick<Services, "access" | "autopilot" | "directory" | "leaseExpiry" | "alarms">,
   locks: LockFollowers,
 ): Attention {
   return {
     prefix: timePrefix,
     key: accessRegister,
     taggedPrefix: machinePrefix,
-    selects: (key, isTagged) => isTagged || key === directoryRegister || leaseExpiry.tracks(key),
+    selects: (key, isTagged) =>
+      isTagged || key === directoryRegister || key === autopilotRegister || leaseExpiry.tracks(key),
     stored: (key, current, isOwn) => {
       if (key === accessRegister) access.stored(current);
       else if (key === directoryRegister) directory.stored(current?.version ?? 0);
+      else if (key === autopilotRegister) autopilot.stored(current);
       else if (key.startsWith(machinePrefix)) alarms.stored(key, current, isOwn);
       else leaseExpiry.stored(key, current);
       notifyLockFollowers(locks, key, current);

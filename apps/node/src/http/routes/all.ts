@@ -2,6 +2,7 @@ import { anyUser } from "@quorate/services/internal";
 import * as v from "valibot";
 import { type Route, route } from "../route.ts";
 import { string } from "../schemas.ts";
+import { autopilotRoute } from "./autopilot.ts";
 import { kvRoutes } from "./kv.ts";
 import { leaseRoutes } from "./leases.ts";
 import { machineRoutes } from "./machines.ts";
@@ -28,6 +29,6 @@ export function allRoutes(options: OperatorOptions): readonly Route[] {
     },
   });
   const data = [...kvRoutes, watchRoute, ...machineRoutes, txnRoute, ...leaseRoutes];
-  const routes: readonly Route[] = [...monitoringRoutes(options), ...statusRoutes, ...data, openApi];
+  const routes: readonly Route[] = [...monitoringRoutes(options), ...statusRoutes, autopilotRoute, ...data, openApi];
   return routes;
 }

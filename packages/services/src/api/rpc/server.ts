@@ -7,6 +7,7 @@ import { headerOf } from "../../cluster/header.ts";
 import { malformedError } from "../failure.ts";
 import type { AccessRule, Call, Operation, Stream, StreamOperation } from "../operation.ts";
 import { Auth } from "../operations/auth.ts";
+import { Autopilot } from "../operations/autopilot.ts";
 import { Cluster } from "../operations/cluster.ts";
 import { KV } from "../operations/kv.ts";
 import { Lease } from "../operations/leases.ts";
@@ -53,7 +54,7 @@ export class RpcServer {
       permission: () => anyUser,
       serve: (context, _, stream) => new WatchStream(context, stream).ended,
     };
-    const table = { KV, Machine, Watch: { Watch }, Lease, Lock, Cluster, Maintenance, Auth };
+    const table = { KV, Machine, Watch: { Watch }, Lease, Lock, Cluster, Maintenance, Auth, Autopilot };
     const methods = Object.entries(table).flatMap(([service, operations]) =>
       Object.entries(lenient(definitions[service as keyof typeof table] as Record<string, Definition>)).map(
         ([name, definition]) => ({ ...definition, operation: (operations as Record<string, unknown>)[name] }),

@@ -1,0 +1,41 @@
+import { type Configuration, type NodeId, memberWith } from "../configuration.ts";
+import type { AutopilotAttempt, AutopilotView } from "./types.ts";
+
+const backoffMsMax = 15 * 60_000;
+
+/** An attempt that has not reached its joint configuration in this time has failed. Its probes take 5 s at most. */
+const startMsMax = 15_000;
+
+/**
+ * Derives the outcome of a running attempt from the configuration, because its coordinator may have crashed or been
+ * removed before it could record one.
+ */
+export function attemptOutcomeOf(
+  { action: { add, remove }, epoch }: AutopilotAttempt,
+  configuration: Configuration,
+  ageMs: number,
+): AutopilotAttempt["outcome"] {
+  if (configuration.kind === "joint" || configuration.epoch < epoch) return "running";
+  const isAdded = add === undefined || memberWith(configuration, add.store) !== undefined;
+  const isRemoved = remove === undefined || memberWith(configuration, remove.store) === undefined;
+  if (isAdded && isRemoved) return "done";
+  return (configuration.since ?? 0) > epoch || ageMs > startMsMax ? "failed" : "running";
+}
+
+/** Returns how long a standby must wait after failed promotions. The backoff doubles with each consecutive failure (G6). */
+export function candidateBackoffMs({ attempts, settings }: AutopilotView, node: NodeId): number {
+  const own = attempts.filter(({ action }) => action.add?.node === node);
+  return remainingMs(own, Math.min(settings.replaceAfterMs, 10_000));
+}
+
+/** Returns how long any action must wait after consecutive failures, whose cause may not be the standby. */
+export function clusterBackoffMs({ attempts }: AutopilotView): number {
+  return remainingMs(attempts, 250);
+}
+
+function remainingMs(attempts: AutopilotView["attempts"], firstMs: number): number {
+  const failures = attempts.length - 1 - attempts.findLastIndex(({ outcome }) => outcome !== "failed");
+  const last = attempts.at(-1);
+  if (last === undefined || failures === 0) return 0;
+  return Math.max(0, Math.min(backoffMsMax, firstMs * 2 ** (failures - 1)) - last.ageMs);
+}

@@ -1,0 +1,130 @@
+import type { ChangeRequest } from "../change.ts";
+import type { Configuration, Member } from "../configuration.ts";
+import { decidersOf, hasWitness, suspendedIn } from "../roles.ts";
+import { clusterBackoffMs } from "./attempts.ts";
+import { nodeHealthOf, hasReached } from "./observations.ts";
+import { betterSpread, obstacleTo, rankCandidates, rankVoters } from "./placement.ts";
+import type { AutopilotAction, AutopilotDecision, AutopilotReason, AutopilotView } from "./types.ts";
+
+/**
+ * Decides autopilot's next membership change, or why it makes none (G5 to G7). In order of priority, it replaces a dead
+ * voter, replaces a leaving voter, reaches the target number of voters, and improves their spread over zones.
+ */
+export function decideAutopilot(view: AutopilotView): AutopilotDecision {
+  const running = view.attempts.find(({ outcome }) => outcome === "running");
+  if (running !== undefined || view.configuration.kind === "joint") {
+    return { state: "changing", reason: "change-in-progress", next: running?.action };
+  }
+  const decision = plan(view, view.configuration.members);
+  if (view.settings.isPaused) return { state: "paused", reason: "paused", next: decision.next };
+  return after(clusterBackoffMs(view), "backoff", decision);
+}
+
+/**
+ * Returns the request for an action that was decided in `configuration`. It applies to that epoch only, and commits only
+ * a newcomer that has all data (G4).
+ */
+export function autopilotRequestOf({ add, remove }: AutopilotAction, configuration: Configuration): ChangeRequest {
+  const remaining = decidersOf(configuration).filter(({ store }) => store !== remove?.store);
+  return {
+    target: add === undefined ? remaining : [...remaining, { node: add.node, address: add.address, role: "voter" }],
+    // A node that lost its disk may return as a standby under its old name.
+    replace: add === undefined ? [] : [add.node],
+    expectedEpoch: configuration.epoch,
+    allowDegraded: false,
+    dryRun: false,
+  };
+}
+
+/** Returns the number of members that hold data, including a suspended voter. */
+export function voterCountOf(configuration: Configuration): number {
+  return decidersOf(configuration).filter(({ role }) => role !== "witness").length;
+}
+
+function plan(view: AutopilotView, members: readonly Member[]): AutopilotDecision {
+  const { configuration, settings } = view;
+  const voters = members.filter(({ role }) => role !== "witness");
+  // A witness fixes the layout, which only an operator converts.
+  const target = hasWitness(configuration) ? 2 : settings.voters;
+  const shrinks = settings.mayShrink && voters.length > target;
+  const removals = voters.flatMap((voter) => removalOf(view, voter, shrinks) ?? []);
+  const removal =
+    removals.find(({ state, next }) => state === "ready" && next?.cause === "dead") ??
+    removals.find(({ state }) => state === "ready") ??
+    removals[0];
+  if (removal !== undefined) return removal;
+
+  const unhealthy = whyUnhealthy(view, members);
+  if (unhealthy !== undefined) return unhealthy;
+  const [crowded] = rankVoters(view, members);
+  if (shrinks && crowded !== undefined) return { state: "ready", next: { cause: "shrink", remove: crowded } };
+  if (voters.length < target) return growth(view, members, voters.length % 2 === 1 && voters.length + 1 < target);
+
+  const swap = betterSpread(view, members);
+  if (swap === undefined) return { state: "idle", reason: voters.length > target ? "above-target" : "healthy" };
+  // A zone that has just recovered may fail again.
+  const steadyMs = Math.min(view.settledMs, nodeHealthOf(view, swap.add.store).forMs);
+  return after(settings.replaceAfterMs - steadyMs, "rate-limited", {
+    state: "ready",
+    next: { cause: "spread", ...swap },
+  });
+}
+
+/** Decides on a voter that is unreachable or leaving; undefined for any other. */
+function removalOf(view: AutopilotView, remove: Member, shrinks: boolean): AutopilotDecision | undefined {
+  const { configuration, settings } = view;
+  const health = nodeHealthOf(view, remove.store);
+  const isLeaving = view.leaving.includes(remove.store);
+  if (health.state !== "unreachable" && !isLeaving) return undefined;
+  // A sole voter has the only current copy, and any change that keeps its suspended peer must restore that peer first.
+  if (suspendedIn(configuration) !== undefined && remove.role !== "suspended") return undefined;
+
+  const cause = isLeaving ? "leaving" : "dead";
+  const remaining = decidersOf(configuration).filter((member) => member !== remove);
+  const decision: AutopilotDecision = shrinks
+    ? { state: "ready", next: { cause: "shrink", remove } }
+    : promotion(view, remaining, { cause, remove });
+  if (isLeaving) return decision;
+  const waitMs = settings.replaceAfterMs - health.forMs;
+  if (waitMs > 0) return { state: "waiting", reason: "voter-unreachable", next: decision.next, waitMs };
+  return after(settings.replaceAfterMs - view.settledMs, "rate-limited", decision);
+}
+
+/** A change that no failure or departure forces waits until all members reach each other. */
+function whyUnhealthy(view: AutopilotView, members: readonly Member[]): AutopilotDecision | undefined {
+  const states = members.map(({ store }) => nodeHealthOf(view, store).state);
+  if (members.some(({ role }, index) => role === "witness" && states[index] === "unreachable")) {
+    return { state: "blocked", reason: "witness-unreachable" };
+  }
+  if (states.every((state) => state === "unknown")) return { state: "waiting", reason: "observing" };
+  const isConnected = members.every((from) =>
+    members.every((to) => hasReached(view.observations, from.store, to.store)),
+  );
+  if (isConnected && suspendedIn(view.configuration) === undefined) return undefined;
+  return { state: "waiting", reason: "degraded" };
+}
+
+/** An even number of voters tolerates no more failures than one fewer, so a step to it needs the next step to be possible. */
+function growth(view: AutopilotView, members: readonly Member[], needsTwo: boolean): AutopilotDecision {
+  const decision = promotion(view, members, { cause: "grow" });
+  if (decision.state !== "ready" || !needsTwo || rankCandidates(view, members).length > 1) return decision;
+  return { state: "blocked", reason: "too-few-standbys", next: decision.next };
+}
+
+/** Completes an action with the best standby. Without one, the action waits: a voter is never simply removed (G5). */
+function promotion(view: AutopilotView, remaining: readonly Member[], next: AutopilotAction): AutopilotDecision {
+  const [add] = rankCandidates(view, remaining);
+  if (add !== undefined) return { state: "ready", next: { ...next, add } };
+  const obstacles = view.candidates.map((candidate) => obstacleTo(view, candidate, remaining));
+  const waitMs = Math.min(...obstacles.map((each) => (each?.kind === "backoff" ? each.waitMs : Infinity)));
+  if (waitMs < Infinity) return { state: "waiting", reason: "backoff", next, waitMs };
+  if (obstacles.some((each) => each?.kind === "unobserved")) return { state: "waiting", reason: "observing", next };
+  return { state: "blocked", reason: "no-standby", next };
+}
+
+/** Postpones a decision to act while `waitMs` is positive. */
+function after(waitMs: number, reason: AutopilotReason, decision: AutopilotDecision): AutopilotDecision {
+  return decision.state === "ready" && waitMs > 0
+    ? { state: "waiting", reason, next: decision.next, waitMs }
+    : decision;
+}

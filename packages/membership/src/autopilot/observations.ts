@@ -1,0 +1,85 @@
+import { type StoreId, majority } from "@quorate/synod";
+import type { Configuration } from "../configuration.ts";
+import { decidersOf } from "../roles.ts";
+
+/** The result of one member's probes in one survey. */
+export interface SurveyReport {
+  readonly observer: StoreId;
+  /** Identifies the observer's process, so that a restart is noticed. */
+  readonly process: string;
+  /** Whether each probed store answered within the survey's timeout. */
+  readonly reached: ReadonlyMap<StoreId, boolean>;
+}
+
+/** For how long, without interruption, an observer has reached or missed a store. */
+interface Contact {
+  readonly isReachable: boolean;
+  readonly forMs: number;
+}
+
+/** What one member has seen of the other members and the standbys. */
+export interface Observation {
+  readonly observer: StoreId;
+  readonly process: string;
+  /** The time of its latest report, on the clock of the voter that runs the surveys. */
+  readonly atMs: number;
+  readonly contacts: ReadonlyMap<StoreId, Contact>;
+}
+
+/** What a majority of the members agrees on about one store, and for how long it has. */
+export interface NodeHealth {
+  readonly state: "reachable" | "unreachable" | "unknown";
+  readonly forMs: number;
+}
+
+/** Returns the interval between surveys, which is also the timeout of their probes. */
+export function surveyIntervalMs(replaceAfterMs: number): number {
+  return Math.min(1_000, Math.ceil(replaceAfterMs / 4));
+}
+
+/**
+ * Adds the reports of one survey to the observations (G6). A missed probe counts for its timeout and no more, so time
+ * in which an observer was not probing never counts as silence. The count restarts if the observer restarts, or if
+ * several of its reports are missing: the store may have been back in the meantime.
+ */
+export function recordSurvey(
+  observations: readonly Observation[],
+  reports: readonly SurveyReport[],
+  { nowMs, timeoutMs }: { readonly nowMs: number; readonly timeoutMs: number },
+): readonly Observation[] {
+  const recent = observations.filter(({ atMs }) => nowMs - atMs <= 3 * timeoutMs + 1_000);
+  const updated = reports.map(({ observer, process, reached }): Observation => {
+    const previous = recent.find((each) => each.observer === observer && each.process === process);
+    const creditMs = Math.min(timeoutMs, nowMs - (previous?.atMs ?? nowMs));
+    const contacts = [...reached].map(([store, isReachable]): [StoreId, Contact] => {
+      const contact = previous?.contacts.get(store);
+      return [store, { isReachable, forMs: contact?.isReachable === isReachable ? contact.forMs + creditMs : 0 }];
+    });
+    return { observer, process, atMs: nowMs, contacts: new Map(contacts) };
+  });
+  return [...recent.filter(({ observer }) => !reports.some((report) => report.observer === observer)), ...updated];
+}
+
+/** Returns the health of a store according to a majority of the members (G6). */
+export function nodeHealthOf(
+  view: { readonly configuration: Configuration; readonly observations: readonly Observation[] },
+  store: StoreId,
+): NodeHealth {
+  const contacts = decidersOf(view.configuration).map((member) => contactOf(view.observations, member.store, store));
+  const needed = majority(contacts.length);
+  for (const state of ["reachable", "unreachable"] as const) {
+    const agreeing = contacts.flatMap((each) => (each?.isReachable === (state === "reachable") ? [each.forMs] : []));
+    const forMs = agreeing.toSorted((a, b) => b - a)[needed - 1];
+    if (forMs !== undefined) return { state, forMs };
+  }
+  return { state: "unknown", forMs: 0 };
+}
+
+/** Returns whether an observer reached a store in its latest report. */
+export function hasReached(observations: readonly Observation[], observer: StoreId, store: StoreId): boolean {
+  return contactOf(observations, observer, store)?.isReachable === true;
+}
+
+function contactOf(observations: readonly Observation[], observer: StoreId, store: StoreId): Contact | undefined {
+  return observations.find((each) => each.observer === observer)?.contacts.get(store);
+}

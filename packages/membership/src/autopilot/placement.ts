@@ -1,0 +1,73 @@
+import { type Member, membersOf } from "../configuration.ts";
+import { compareByCodePoint } from "../keys.ts";
+import { candidateBackoffMs } from "./attempts.ts";
+import { nodeHealthOf } from "./observations.ts";
+import type { AutopilotView, Candidate } from "./types.ts";
+
+/** Why a standby cannot be promoted now. */
+export type Obstacle =
+  | { readonly kind: "missing-machines"; readonly machines: readonly string[] }
+  /** A member has the standby's name or address. The standby can only replace that member. */
+  | { readonly kind: "conflict"; readonly member: Member }
+  | { readonly kind: "unreachable" | "unobserved" }
+  | { readonly kind: "backoff"; readonly waitMs: number };
+
+/** Returns why a standby cannot join the members that remain; undefined if it can. */
+export function obstacleTo(
+  view: AutopilotView,
+  candidate: Candidate,
+  remaining: readonly Member[],
+): Obstacle | undefined {
+  const machines = view.machines.filter((name) => !candidate.machines.includes(name));
+  if (machines.length > 0) return { kind: "missing-machines", machines };
+  const member =
+    membersOf(view.configuration).find(({ store }) => store === candidate.store) ??
+    remaining.find(({ node, address }) => node === candidate.node || address === candidate.address);
+  if (member !== undefined) return { kind: "conflict", member };
+  const { state } = nodeHealthOf(view, candidate.store);
+  if (state !== "reachable") return { kind: state === "unknown" ? "unobserved" : state };
+  const waitMs = candidateBackoffMs(view, candidate.node);
+  return waitMs > 0 ? { kind: "backoff", waitMs } : undefined;
+}
+
+/**
+ * Returns the standbys that can join the remaining members, best first: those in the zone with the fewest of them (G7).
+ * A witness counts, because the cluster must not lose it together with a voter.
+ */
+export function rankCandidates(view: AutopilotView, remaining: readonly Member[]): readonly Candidate[] {
+  // A standby without a zone may be in any zone, so it ranks behind one in an empty zone.
+  const crowding = ({ zone }: Candidate): number => countIn(view, remaining, zone) + (zone === undefined ? 0.5 : 0);
+  return view.candidates
+    .filter((candidate) => obstacleTo(view, candidate, remaining) === undefined)
+    .toSorted((a, b) => crowding(a) - crowding(b) || compareByCodePoint(a.node, b.node));
+}
+
+/** Returns the voters, those in the most crowded zone first. */
+export function rankVoters(view: AutopilotView, members: readonly Member[]): readonly Member[] {
+  const crowding = ({ node }: Member): number => countIn(view, members, view.zones.get(node));
+  return members
+    .filter(({ role }) => role === undefined)
+    .toSorted((a, b) => crowding(b) - crowding(a) || compareByCodePoint(b.node, a.node));
+}
+
+/**
+ * Returns a swap that strictly improves the spread over zones, if there is one (G7). Each such swap lowers the sum of the
+ * squared zone sizes, so voters cannot oscillate. Nodes without a zone are never moved for this reason.
+ */
+export function betterSpread(
+  view: AutopilotView,
+  members: readonly Member[],
+): { readonly add: Candidate; readonly remove: Member } | undefined {
+  for (const remove of rankVoters(view, members)) {
+    const from = view.zones.get(remove.node);
+    const remaining = members.filter((member) => member !== remove);
+    const add = rankCandidates(view, remaining).find(({ zone }) => zone !== undefined);
+    if (from === undefined || add === undefined) continue;
+    if (countIn(view, remaining, add.zone) < countIn(view, remaining, from)) return { add, remove };
+  }
+  return undefined;
+}
+
+function countIn({ zones }: AutopilotView, members: readonly Member[], zone: string | undefined): number {
+  return members.filter(({ node }) => zones.get(node) === zone).length;
+}

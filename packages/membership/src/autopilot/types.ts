@@ -1,0 +1,89 @@
+import type { StoreId } from "@quorate/synod";
+import type { Configuration, Member, NodeId } from "../configuration.ts";
+import type { Observation } from "./observations.ts";
+
+/** What the operator asked autopilot to do. */
+export interface AutopilotSettings {
+  /** The target number of voters. */
+  readonly voters: number;
+  /** How long a majority must have missed a voter before it is replaced, and the minimum time between replacements (G6). */
+  readonly replaceAfterMs: number;
+  readonly isPaused: boolean;
+  /** Whether the operator set a target below the number of voters. Nothing else lets autopilot reduce that number (G5). */
+  readonly mayShrink: boolean;
+}
+
+/** A standby that autopilot may promote. */
+export interface Candidate extends Pick<Member, "node" | "store" | "address"> {
+  readonly zone?: string | undefined;
+  /** The names of the state machines that it runs. */
+  readonly machines: readonly string[];
+}
+
+/** One membership change. It adds at most one voter and removes at most one (G5). */
+export interface AutopilotAction {
+  readonly cause: "dead" | "leaving" | "grow" | "shrink" | "spread";
+  readonly add?: Pick<Member, "node" | "store" | "address">;
+  readonly remove?: Pick<Member, "node" | "store" | "address">;
+}
+
+/** A membership change that a voter started. */
+export interface AutopilotAttempt {
+  readonly action: AutopilotAction;
+  /** The epoch in which the action was decided. */
+  readonly epoch: number;
+  readonly outcome: "running" | "done" | "failed";
+}
+
+/** The input of an autopilot decision. All durations are measured on monotonic clocks. */
+export interface AutopilotView {
+  readonly settings: AutopilotSettings;
+  readonly configuration: Configuration;
+  /** The zones of the members that have one. */
+  readonly zones: ReadonlyMap<NodeId, string>;
+  readonly candidates: readonly Candidate[];
+  /** The names of the state machines that a candidate must run (G2). */
+  readonly machines: readonly string[];
+  /** The members that are leaving for good. */
+  readonly leaving: readonly StoreId[];
+  /** The observations of the members that reported in the latest survey. */
+  readonly observations: readonly Observation[];
+  /** The recent attempts, oldest first, each with the time since it got its outcome. */
+  readonly attempts: readonly (AutopilotAttempt & { readonly ageMs: number })[];
+  /** The time since a member was last added or removed. */
+  readonly settledMs: number;
+}
+
+/** Why autopilot does not act now. */
+export type AutopilotReason =
+  /** The voters are as the settings require. */
+  | "healthy"
+  /** An operator added voters beyond the target. */
+  | "above-target"
+  | "paused"
+  | "change-in-progress"
+  /** No majority has reported yet, or not on every standby. */
+  | "observing"
+  /** A voter is unreachable, but not yet for `replaceAfterMs`. */
+  | "voter-unreachable"
+  | "witness-unreachable"
+  /** Some members cannot reach each other, or a suspended voter has yet to return. */
+  | "degraded"
+  | "rate-limited"
+  | "backoff"
+  | "no-standby"
+  /** A second standby is needed, to avoid an even number of voters. */
+  | "too-few-standbys";
+
+/** The result of an autopilot decision: the action to start now, or the reason to start none. */
+export type AutopilotDecision =
+  | { readonly state: "ready"; readonly next: AutopilotAction }
+  | {
+      /** `waiting` ends without an operator, and `blocked` does not. */
+      readonly state: "paused" | "idle" | "waiting" | "blocked" | "changing";
+      readonly reason: AutopilotReason;
+      /** The action that is running or planned. It has no `add` if it lacks a standby. */
+      readonly next?: AutopilotAction | undefined;
+      /** The remaining time, if it is known. */
+      readonly waitMs?: number;
+    };

@@ -1,0 +1,26 @@
+import type { ProbeAnswer } from "@quorate/membership";
+import type { Clock } from "../api/ports.ts";
+import type { Exchange } from "../rounds/exchange.ts";
+
+/** A probe names no cluster, so that a blank store or a store of another cluster answers it too. */
+const anyCluster = { cluster: "", epoch: 0, configuration: "" };
+
+/** Sends one probe. Resolves with the answer, or with undefined at the deadline. */
+export function probeAddress(
+  exchange: Pick<Exchange, "askAddress">,
+  clock: Clock,
+  address: string,
+  deadline: number,
+): Promise<ProbeAnswer | undefined> {
+  return new Promise((resolve) => {
+    const end = (answer?: ProbeAnswer): void => {
+      cancel();
+      forget();
+      resolve(answer);
+    };
+    const forget = exchange.askAddress(address, anyCluster, { kind: "probe" }, (_, body) => {
+      if (body.kind === "probed") end(body.answer);
+    });
+    const cancel = clock.after(Math.max(0, deadline - clock.now()), () => end());
+  });
+}

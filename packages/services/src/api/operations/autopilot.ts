@@ -1,0 +1,35 @@
+import { administrator, anyUser } from "../../auth/required-permissions.ts";
+import type { SettingsChange } from "../../autopilot/settings.ts";
+import type { AutopilotStatus } from "../../autopilot/status.ts";
+import type { Operation, Service } from "../operation.ts";
+import { integer } from "./fields.ts";
+
+export const autopilotStatus: Operation<unknown, AutopilotStatus> = {
+  permission: () => anyUser,
+  run: ({ autopilot }, _, { deadline }) => autopilot.status(deadline),
+};
+
+export const Autopilot: Service<"Autopilot"> = {
+  Status: autopilotStatus,
+  Set: {
+    ...configure(({ voters, replaceAfterMs: text }) => {
+      return {
+        kind: "set",
+        voters,
+        replaceAfterMs: text === undefined ? undefined : integer("replace_after_ms", text),
+      };
+    }),
+    auditSubject: ({ voters = "unchanged", replaceAfterMs = "unchanged" }) =>
+      `voters ${voters}, replace_after_ms ${replaceAfterMs}`,
+  },
+  Pause: configure(() => ({ kind: "pause" })),
+  Resume: configure(() => ({ kind: "resume" })),
+  Disable: configure(() => ({ kind: "disable" })),
+};
+
+function configure<Request>(decode: (request: Request) => SettingsChange): Operation<Request, AutopilotStatus> {
+  return {
+    permission: () => administrator,
+    run: async ({ autopilot }, request, { deadline }) => await autopilot.configure(decode(request), deadline),
+  };
+}

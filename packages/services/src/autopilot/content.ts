@@ -1,0 +1,97 @@
+import {
+  type AutopilotAction,
+  type AutopilotAttempt,
+  type AutopilotSettings,
+  type Configuration,
+  attemptOutcomeOf,
+  memberWith,
+  voterCountOf,
+} from "@quorate/membership";
+import type { StoreId } from "@quorate/synod";
+
+// The stored form of autopilot, and its changes. Settings and attempts share one register, so that a voter starts a
+// change only under the settings that it decided with, and only one voter does. Pure.
+
+/** Clients can reach only `kv/`, `machine/` and `time/`. The register exists only while autopilot is on. */
+export const autopilotRegister = "autopilot/state";
+
+/** Older attempts are forgotten. */
+const attemptsMax = 16;
+
+export interface StoredAttempt extends AutopilotAttempt {
+  readonly id: string;
+  /** The name of the voter that started the change. */
+  readonly coordinator: string;
+  /** A Unix time, for display only. */
+  readonly startedMs: number;
+  readonly error?: string | undefined;
+}
+
+export interface AutopilotState {
+  readonly cluster: string;
+  readonly settings: AutopilotSettings;
+  /** The members that are leaving for good. */
+  readonly leaving: readonly StoreId[];
+  /** Oldest first. */
+  readonly attempts: readonly StoredAttempt[];
+}
+
+export function encodeState(state: AutopilotState): Uint8Array {
+  return Buffer.from(JSON.stringify(state));
+}
+
+/** The state of another cluster does not count: autopilot is off after a restore. */
+export function decodeState(payload: Uint8Array | undefined, cluster: string | undefined): AutopilotState | undefined {
+  const state = payload && (JSON.parse(Buffer.from(payload).toString()) as AutopilotState);
+  return state?.cluster === cluster ? state : undefined;
+}
+
+/** Brings the state up to date with a configuration that is at least as recent. */
+export function reconciled(
+  state: AutopilotState,
+  configuration: Configuration,
+  ageOf: (attempt: StoredAttempt) => number,
+): AutopilotState {
+  const { settings } = state;
+  const hasShrunk = configuration.kind === "stable" && voterCountOf(configuration) <= settings.voters;
+  const attempts = state.attempts.map((attempt) => {
+    if (attempt.outcome !== "running") return attempt;
+    const outcome = attemptOutcomeOf(attempt, configuration, ageOf(attempt));
+    return { ...attempt, outcome, error: outcome === "failed" ? "the change was aborted or never started" : undefined };
+  });
+  return {
+    ...state,
+    settings: { ...settings, mayShrink: settings.mayShrink && !hasShrunk },
+    leaving: state.leaving.filter((store) => memberWith(configuration, store) !== undefined),
+    attempts,
+  };
+}
+
+/** Records whether a member is leaving. A restarted process withdraws the request of its predecessor. */
+export function withLeaving(state: AutopilotState, store: StoreId, isLeaving: boolean): AutopilotState {
+  if (state.leaving.includes(store) === isLeaving) return state;
+  return { ...state, leaving: isLeaving ? [...state.leaving, store] : state.leaving.filter((each) => each !== store) };
+}
+
+export function withAttempt(state: AutopilotState, attempt: StoredAttempt): AutopilotState {
+  const { cause, add, remove } = attempt.action;
+  const action = { cause, ...(add && { add: identityOf(add) }), ...(remove && { remove: identityOf(remove) }) };
+  return { ...state, attempts: [...state.attempts, { ...attempt, action }].slice(-attemptsMax) };
+}
+
+/** Records the outcome of an attempt. Without one, the attempt is forgotten and causes no backoff. */
+export function withOutcome(
+  state: AutopilotState,
+  id: string,
+  result: Pick<StoredAttempt, "outcome" | "error"> | undefined,
+): AutopilotState {
+  const attempts = state.attempts.flatMap((attempt) => {
+    if (attempt.id !== id) return [attempt];
+    return result === undefined ? [] : [{ ...attempt, outcome: result.outcome, error: result.error }];
+  });
+  return { ...state, attempts };
+}
+
+function identityOf({ node, store, address }: Required<AutopilotAction>["add"]): Required<AutopilotAction>["add"] {
+  return { node, store, address };
+}
