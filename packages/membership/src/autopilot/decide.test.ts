@@ -1,0 +1,188 @@
+import type { StoreId } from "@quorate/synod";
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { type ConfigurationId, enterJoint, membersOf } from "../configuration.ts";
+import { attemptOutcomeOf } from "./attempts.ts";
+import { autopilotRequestOf, decideAutopilot } from "./decide.ts";
+import type { AutopilotAction, AutopilotView } from "./types.ts";
+import { type TestNode, candidateOf, nodeOf, replaceAfterMs, viewOf } from "./view.test-support.ts";
+
+const seed = Number(process.env["SEED"]);
+
+const dead = (text: string, silentMs = replaceAfterMs): TestNode => ({ ...nodeOf(text), silentMs });
+const stores = (...names: readonly string[]) => names as readonly StoreId[];
+const witness: TestNode = { name: "w", role: "witness", zone: "c" };
+
+function summaryOf(view: AutopilotView): string {
+  const decision = decideAutopilot(view);
+  const { cause, add, remove } = decision.next ?? {};
+  const words = decision.state === "ready" ? [] : [decision.reason, decision.waitMs];
+  return [...words, cause, remove && `-${remove.node}`, add && `+${add.node}`].filter(Boolean).join(" ");
+}
+
+function failed(node: string, ageMs: number): AutopilotView["attempts"][number] {
+  return { action: { cause: "dead", add: candidateOf({ name: node }) }, epoch: 1, outcome: "failed", ageMs };
+}
+
+describe("autopilot", () => {
+  const three = ["n1", "n2", "n3"];
+  const broken = ["n1", "n2", dead("n3")];
+  const shrink = { settings: { mayShrink: true } };
+  it.each<[string, AutopilotView, string]>([
+    ["does nothing in a healthy cluster", viewOf(three, ["s1"]), "healthy"],
+    ["waits for reports", viewOf(three, ["s1"], { observations: [] }), "observing"],
+    ["replaces a dead voter", viewOf(broken, ["s1"]), "dead -n3 +s1"],
+    ["waits for a reboot", viewOf(["n1", "n2", dead("n3", 59_000)], ["s1"]), "voter-unreachable 1000 dead -n3 +s1"],
+    ["ignores a minority", viewOf(["n1", "n2", { ...dead("n3"), missedBy: ["n1"] }], ["s1"]), "degraded"],
+    ["needs a quorum", viewOf(["n1", dead("n2"), dead("n3")], ["s1"]), "observing"],
+    ["keeps a dead voter without a standby", viewOf(broken, []), "no-standby dead -n3"],
+    ["keeps a dead voter above the target", viewOf([...broken, "n4"], []), "no-standby dead -n3"],
+    [
+      "skips a standby that a majority does not reach",
+      viewOf(broken, [{ ...dead("s1"), missedBy: ["n2"] }, "s2"]),
+      "dead -n3 +s2",
+    ],
+    ["skips a standby without the machines", viewOf(broken, ["s1"], { machines: ["m"] }), "no-standby dead -n3"],
+    ["limits the rate", viewOf(broken, ["s1"], { settledMs: 1_000 }), "rate-limited 59000 dead -n3 +s1"],
+    ["shows its plan while paused", viewOf(broken, ["s1"], { settings: { isPaused: true } }), "paused dead -n3 +s1"],
+    ["prefers an empty zone", viewOf(["n1@a", "n2@b", dead("n3@c")], ["s1@a", "s2", "s3@d"]), "dead -n3 +s3"],
+    [
+      "doubles the backoff",
+      viewOf(broken, ["s1"], { attempts: [failed("s1", 1e6), failed("s1", 1_000)] }),
+      "backoff 19000 dead -n3",
+    ],
+    ["tries another standby", viewOf(broken, ["s1", "s2"], { attempts: [failed("s1", 1_000)] }), "dead -n3 +s2"],
+    [
+      "backs off across standbys",
+      viewOf(broken, ["s3"], { attempts: [failed("s1", 1e6), failed("s2", 100)] }),
+      "backoff 400 dead -n3 +s3",
+    ],
+    ["hands over immediately", viewOf(three, ["s1"], { leaving: stores("n2"), settledMs: 0 }), "leaving -n2 +s1"],
+    ["keeps a leaving voter without a standby", viewOf(three, [], { leaving: stores("n2") }), "no-standby leaving -n2"],
+    ["repairs before a handover", viewOf(broken, ["s1"], { leaving: stores("n1") }), "dead -n3 +s1"],
+    ["grows", viewOf(["n1@a"], ["s1@a", "s2@b"]), "grow +s2"],
+    ["does not grow to an even number", viewOf(["n1"], ["s1"]), "too-few-standbys grow +s1"],
+    ["keeps an operator's voters", viewOf([...three, "n4"], []), "above-target"],
+    ["shrinks the most crowded zone", viewOf(["n1@a", "n2@a", "n3@b", "n4@c"], [], shrink), "shrink -n2"],
+    ["shrinks by a dead voter first", viewOf([...broken, "n4"], ["s1"], shrink), "shrink -n3"],
+    ["spreads over zones", viewOf(["n1@a", "n2@a", "n3@b"], ["s1@b", "s2@c"]), "spread -n2 +s2"],
+    ["makes no move that only mirrors the spread", viewOf(["n1@a", "n2@a", "n3@b"], ["s1@b"]), "healthy"],
+    ["moves no voter without a zone", viewOf(three, ["s1@a"]), "healthy"],
+    [
+      "keeps two voters with a witness",
+      viewOf(["n1", "n2", witness], ["s1", "s2"], { settings: { voters: 5 } }),
+      "healthy",
+    ],
+    [
+      "avoids the witness's zone",
+      viewOf(["n1@a", { ...dead("n2@b"), role: "suspended" }, witness], ["s1@c", "s2@d"]),
+      "dead -n2 +s2",
+    ],
+    [
+      "never replaces a sole voter",
+      viewOf([dead("n1"), { name: "n2", role: "suspended" }, witness], ["s1"]),
+      "degraded",
+    ],
+    ["reports a dead witness", viewOf(["n1", "n2", { ...witness, silentMs: 1e6 }], ["s1"]), "witness-unreachable"],
+  ])("%s", (_, view, expected) => {
+    expect(summaryOf(view)).toBe(expected);
+  });
+
+  it("makes one change at a time", () => {
+    const view = viewOf(broken, ["s1"]);
+    const joint = enterJoint(
+      { ...view.configuration, joined: [1, 1, 1] },
+      membersOf(view.configuration).slice(1),
+      "j" as ConfigurationId,
+    );
+    expect(summaryOf({ ...view, configuration: joint })).toBe("change-in-progress");
+    expect(summaryOf({ ...view, attempts: [{ ...failed("s2", 0), outcome: "running" }] })).toBe(
+      "change-in-progress dead +s2",
+    );
+  });
+
+  it("requests an ordinary change in the epoch of its decision", () => {
+    const view = viewOf(broken, ["s1"]);
+    const request = autopilotRequestOf(decideAutopilot(view).next as AutopilotAction, view.configuration);
+    expect(request).toMatchObject({ expectedEpoch: 1, allowDegraded: false, replace: ["s1"] });
+    expect(request.target.map(({ node }) => node)).toEqual(["n1", "n2", "s1"]);
+  });
+
+  it("derives the outcome of an attempt whose coordinator is gone", () => {
+    const attempt = { ...failed("s1", 0), outcome: "running" } as const;
+    const [before, after] = [viewOf(three, []).configuration, viewOf(["n1", "s1"], []).configuration];
+    expect(attemptOutcomeOf(attempt, before, 1_000)).toBe("running");
+    expect(attemptOutcomeOf(attempt, before, 20_000)).toBe("failed");
+    expect(attemptOutcomeOf(attempt, { ...before, epoch: 3, since: 3 }, 0)).toBe("failed");
+    expect(attemptOutcomeOf(attempt, { ...after, epoch: 3, since: 3 }, 0)).toBe("done");
+  });
+});
+
+describe("in any cluster, autopilot", () => {
+  const node = fc.record({
+    zone: fc.constantFrom("a", "a", "b", "c", undefined),
+    silentMs: fc.constantFrom(undefined, undefined, undefined, undefined, 1_000, replaceAfterMs),
+  });
+  const named = (prefix: string, minLength: number, maxLength: number) =>
+    fc
+      .array(node, { minLength, maxLength })
+      .map((nodes) => nodes.map((each, at): TestNode => ({ ...each, name: prefix + at })));
+  const clusters = fc.record({
+    members: named("n", 1, 7),
+    standbys: named("s", 0, 6),
+    settings: fc.record({ voters: fc.integer({ min: 1, max: 7 }), mayShrink: fc.boolean() }),
+  });
+
+  /** Applies decisions until there is none. A removed voter becomes a standby, so that it could be promoted again. */
+  function settle({ members, standbys, settings }: typeof clusters extends fc.Arbitrary<infer Value> ? Value : never) {
+    const steps: { action: AutopilotAction; before: readonly TestNode[]; after: readonly TestNode[] }[] = [];
+    const all = [...members, ...standbys];
+    for (let voters: readonly TestNode[] = members; steps.length < 30; ) {
+      const others = all.filter((each) => !voters.includes(each));
+      const decision = decideAutopilot(viewOf(voters, others, { settings }));
+      if (decision.state !== "ready") return { steps, voters, others, reason: decision.reason };
+      const { add, remove } = decision.next;
+      const after = all.filter(
+        (each) => each.name === add?.node || (voters.includes(each) && each.name !== remove?.node),
+      );
+      steps.push({ action: decision.next, before: voters, after });
+      voters = after;
+    }
+    throw new Error(`the voters oscillate: ${JSON.stringify(steps.slice(-2))}`);
+  }
+
+  const check = (property: (cluster: Parameters<typeof settle>[0], end: ReturnType<typeof settle>) => void): void =>
+    fc.assert(
+      fc.property(clusters, (cluster) => property(cluster, settle(cluster))),
+      { seed, numRuns: 400 },
+    );
+
+  it("has fewer voters only down to a lowered target", () => {
+    check(({ settings }, { steps }) => {
+      for (const { before, after } of steps) {
+        const mayShrink = settings.mayShrink && before.length > settings.voters;
+        expect(after.length).toBeGreaterThanOrEqual(before.length - (mayShrink ? 1 : 0));
+      }
+    });
+  });
+
+  it("acts only with a quorum, adds only live nodes, and removes no voter that may be rebooting", () => {
+    check((_, { steps }) => {
+      for (const { before, after } of steps) {
+        expect(2 * before.filter(({ silentMs }) => silentMs === undefined).length).toBeGreaterThan(before.length);
+        expect(after.filter((each) => !before.includes(each) && each.silentMs !== undefined)).toEqual([]);
+        expect(before.filter((each) => !after.includes(each) && each.silentMs === 1_000)).toEqual([]);
+      }
+    });
+  });
+
+  it("comes to rest without oscillating, with no zone two voters ahead of a zone that has a standby", () => {
+    check((_, { voters, others, reason }) => {
+      if (reason !== "healthy") return;
+      const sizeOf = ({ zone }: TestNode): number => voters.filter((each) => each.zone === zone).length;
+      const largest = Math.max(0, ...voters.filter(({ zone }) => zone !== undefined).map(sizeOf));
+      const usable = others.filter(({ zone, silentMs }) => zone !== undefined && silentMs === undefined);
+      expect(usable.filter((standby) => sizeOf(standby) + 2 <= largest)).toEqual([]);
+    });
+  });
+});

@@ -1,0 +1,83 @@
+import { type Mutant, scripted } from "../mutant.ts";
+
+const folder = "packages/membership/src/autopilot";
+const [decide, observations, placement] = [
+  `${folder}/decide.ts`,
+  `${folder}/observations.ts`,
+  `${folder}/placement.ts`,
+];
+const decisions = `${folder}/decide.test.ts`;
+const onReplicas = "packages/services/src/autopilot/autopilot.long.test.ts";
+
+/** Automatic membership changes. */
+export const autopilot: readonly Mutant[] = [
+  {
+    name: "autopilot-ignores-the-epoch",
+    rule: "G4",
+    breaks: "a change is requested without the epoch of its decision, and undoes an operator's concurrent change",
+    rewrites: [{ file: decide, from: "expectedEpoch: configuration.epoch,", to: "expectedEpoch: undefined," }],
+    killer: scripted(onReplicas, "does not undo an operator's change"),
+  },
+  {
+    name: "autopilot-allows-degraded",
+    rule: "G4",
+    breaks: "a standby that fails during its promotion becomes a voter without data",
+    rewrites: [{ file: decide, from: "allowDegraded: false,", to: "allowDegraded: true," }],
+    killer: scripted(onReplicas, "if a promotion fails"),
+  },
+  {
+    name: "autopilot-shrinks-on-failure",
+    rule: "G5",
+    breaks: "a dead voter is removed although no standby replaces it",
+    rewrites: [
+      {
+        file: decide,
+        from: '{ state: "blocked", reason: "no-standby", next }',
+        to: 'next.remove ? { state: "ready", next } : { state: "blocked", reason: "no-standby", next }',
+      },
+    ],
+    killer: scripted(decisions, "has fewer voters only down to a lowered target"),
+  },
+  {
+    name: "autopilot-trusts-one-observer",
+    rule: "G6",
+    breaks: "a voter is replaced when one member misses it",
+    rewrites: [
+      { file: observations, from: "majority(contacts.length)", to: "1" },
+      {
+        file: observations,
+        from: '["reachable", "unreachable"] as const',
+        to: '["unreachable", "reachable"] as const',
+      },
+    ],
+    killer: scripted(onReplicas, "that one other voter still reaches"),
+  },
+  {
+    name: "autopilot-replaces-during-reboot",
+    rule: "G6",
+    breaks: "a voter is replaced as soon as a majority misses it",
+    rewrites: [{ file: decide, from: "settings.replaceAfterMs - health.forMs", to: "0" }],
+    killer: scripted(decisions, "removes no voter that may be rebooting"),
+  },
+  {
+    name: "autopilot-credits-across-restart",
+    rule: "G6",
+    breaks: "silence is counted across the observer's restart",
+    rewrites: [{ file: observations, from: " && each.process === process", to: "" }],
+    killer: scripted(onReplicas, "before an observer's restart"),
+  },
+  {
+    name: "autopilot-moves-without-gain",
+    rule: "G7",
+    breaks: "a healthy voter is moved although the spread over zones stays the same",
+    rewrites: [{ file: placement, from: "add.zone) < countIn(", to: "add.zone) <= countIn(" }],
+    killer: scripted(decisions, "comes to rest without oscillating"),
+  },
+  {
+    name: "autopilot-ignores-zones",
+    rule: "G7",
+    breaks: "a standby is chosen regardless of its zone",
+    rewrites: [{ file: placement, from: "crowding(a) - crowding(b) || ", to: "" }],
+    killer: scripted(decisions, "comes to rest without oscillating"),
+  },
+];
