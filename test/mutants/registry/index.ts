@@ -1,6 +1,7 @@
 import type { Mutant } from "../mutant.ts";
 import { access } from "./access.ts";
 import { archive } from "./archive.ts";
+import { autopilot } from "./autopilot.ts";
 import { ballots } from "./ballots.ts";
 import { busyReads } from "./busy-reads.ts";
 import { clients } from "./clients.ts";
@@ -42,6 +43,7 @@ export const mutants: readonly Mutant[] = [
   ...newcomers,
   ...levels,
   ...truncation,
+  ...autopilot,
   ...collection,
   ...durability,
   ...repair,
