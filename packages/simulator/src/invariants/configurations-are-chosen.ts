@@ -3,12 +3,12 @@ import { type StoreId, compareBallots, isQuorum, quorumOf, zeroBallot } from "@q
 import { type DurableStep, type Witness, configurationKey } from "./witness.ts";
 import { hasReached } from "./has-reached.ts";
 import type { Invariant } from "./invariant.ts";
-import { expectedDataQuorum, expectedRegisterQuorum } from "./layout.ts";
+import { expectedDataQuorum, expectedRegisterQuorum, voterStores } from "./layout.ts";
 
 /**
  * R3, R10, R11, W2: a configuration is adopted only after a majority of the deciding members accepted it or a later one.
  * One that ends a joint phase must also be stored on a majority of its own members, and is reported as active only
- * after a majority of them, and of its voters, adopted it.
+ * after a majority of them adopted it, including enough voters to serve.
  */
 export function configurationsAreChosen(): Invariant {
   return {
@@ -28,8 +28,10 @@ export function configurationsAreChosen(): Invariant {
         return `epoch ${configuration.epoch} was reported as the result of a change, but it is joint`;
       const members = storesIn(configuration.members);
       const adopted = members.filter((id) => hasReached(witness, id, configuration.epoch));
-      if (isQuorum(quorumOf(members), adopted) && isQuorum(expectedDataQuorum(configuration), adopted))
-        return undefined;
+      // With a witness, one of two voters can fail over.
+      const canFailOver = members.length === 3 && voterStores(configuration.members).length === 2;
+      const canServe = canFailOver || isQuorum(expectedDataQuorum(configuration), adopted);
+      if (isQuorum(quorumOf(members), adopted) && canServe) return undefined;
       return `epoch ${configuration.epoch} was reported as active, but only ${adopted.length} of ${members.length} members adopted it`;
     },
   };

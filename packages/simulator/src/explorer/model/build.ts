@@ -1,4 +1,4 @@
-import { type Chain, type ConfigurationId, type Stable, memberWith } from "@quorate/membership";
+import { type Chain, type ConfigurationId, type Stable, roleIn, rolesLevel } from "@quorate/membership";
 import { type Change, type Current, applyChain, encodeEnvelope } from "@quorate/replica/steps";
 import { type Ballot, type ProposerId, type Register, type StoreId, zeroBallot } from "@quorate/synod";
 import { type Chosen, nothingChosen } from "./chosen.ts";
@@ -13,12 +13,15 @@ const firstEpoch = 1;
 
 /** A cluster of these members that nothing has changed yet. */
 export function founded(names: string): Chain {
+  const list = members(names);
+  const hasRoles = list.some(({ role }) => role !== undefined);
   const configuration: Stable = {
     kind: "stable",
     epoch: firstEpoch,
     id: "c1" as ConfigurationId,
     parent: undefined,
-    members: members(names),
+    ...(hasRoles ? { level: rolesLevel, since: firstEpoch, joined: list.map(() => firstEpoch) } : {}),
+    members: list,
   };
   return [{ configuration, ballot: ballotOf("0", 1) }];
 }
@@ -37,7 +40,7 @@ export interface Founding {
 }
 
 /**
- * Stores in runs of interchangeable ones: `kinds` has a word for each run. Those in the chain hold the result of
+ * Stores in runs of interchangeable ones: `kinds` has a word for each run. The voters of the chain hold the result of
  * `operation`, if one is given, as a quorum of all has accepted it.
  */
 export function foundation(chain: Chain, kinds: readonly string[], operation: OperationPlan | undefined): Founding {
@@ -50,8 +53,8 @@ export function foundation(chain: Chain, kinds: readonly string[], operation: Op
   const data: Register | undefined = operation && { promised: ballot, accepted: ballot, value };
   const columns = kinds.flatMap((names, kind) =>
     members(names).map((each): Column => {
-      const isMember = memberWith(configuration, each.store) !== undefined;
-      const store = storeOf(each, chain, isMember ? data : undefined);
+      const isVoter = roleIn(configuration, each.store) === "voter";
+      const store = storeOf(each, chain, isVoter ? data : undefined);
       return { kind, durable: store, memory: store, held: [], answers: [], votes: [] };
     }),
   );

@@ -1,4 +1,4 @@
-import type { Chain } from "@quorate/membership";
+import { type Chain, suspendedIn } from "@quorate/membership";
 import { decodeEnvelope, encodeEnvelope, isTombstone } from "@quorate/replica/steps";
 import type { Ballot, ProposerId, Quorum } from "@quorate/synod";
 import {
@@ -67,7 +67,7 @@ export function stepsOfCollector(agent: Collector, view: View): readonly AgentSt
 function begin(agent: Collector, view: View): readonly AgentStep<Collector>[] {
   const { plan, chain, drawn } = agent;
   const configuration = inForce(chain);
-  if (configuration.kind !== "stable") return [];
+  if (configuration.kind !== "stable" || suspendedIn(configuration) !== undefined) return [];
   const { epoch } = configuration;
   return countersLeft(plan.counters, drawn, epoch).flatMap((counter) => {
     const ballot = { epoch: view.core.ballotEpoch(epoch), counter, proposer: plan.name as ProposerId };

@@ -1,3 +1,4 @@
+import { storesIn, votersIn } from "@quorate/membership";
 import { decodeEnvelope, encodeEnvelope } from "@quorate/replica/steps";
 import { type Ballot, type ProposerId, type StoreId, isQuorum, quorumOf } from "@quorate/synod";
 import { type AgentStep, type View, countersLeft, heard, inForce, placesOf, sending } from "./agent.ts";
@@ -16,7 +17,7 @@ function copy(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[]
   const { copy: round, record, plan } = agent;
   const joint = inForce(agent.chain);
   if (plan.catchUp === "rounds" || joint.kind !== "joint" || record?.value === undefined) return [];
-  const joining = joint.new.map(({ store }) => store);
+  const joining = storesIn(votersIn(joint.new));
   if (round.kind === "due") {
     const copies = { keys: [dataKey], ballots: [record.accepted], values: [record.value] };
     const body = { kind: "fill", copies } as const;

@@ -5,12 +5,14 @@ import {
   type ConfigurationIds,
   type Effect,
   type Link,
+  type Member,
   extendChain,
   membersOf,
   stepName,
+  storesIn,
 } from "@quorate/membership";
-import { type Ballot, type Register, type StoreId, compareBallots, zeroBallot } from "@quorate/synod";
-import { type Asking, type Counters, type Drawn, type View, asking, inForce } from "./agent.ts";
+import { type Ballot, type Register, type StoreId, compareBallots, quorumOf, zeroBallot } from "@quorate/synod";
+import { type Asking, type Counters, type Drawn, type View, asking, inForce, placesOf } from "./agent.ts";
 import { nameOfBallot, nameOfBytes, nameOfChain } from "./text.ts";
 
 /** The parameters of a membership change coordinator. */
@@ -19,6 +21,10 @@ export interface CoordinatorPlan {
   readonly name: string;
   /** The new members, one letter each. Undefined for a coordinator that only takes over a joint phase. */
   readonly target: string | undefined;
+  /** The voter to which it fails over, instead of running a membership change. */
+  readonly survivor?: string;
+  /** The epoch from which it starts, once a store has adopted it. Without it, a change starts in the initial state. */
+  readonly startEpoch?: number;
   /** For rounds of the configuration register. */
   readonly registerCounters: Counters;
   /** For identity rounds of the catch-up. */
@@ -120,6 +126,7 @@ export function askingToo(agent: Coordinator, question: number): Coordinator {
 
 /** The coordinator after its stepper took these events, with the effects carried out as far as they are sending. */
 export function told(agent: Coordinator, events: readonly ChangeEvent[], view: View): Coordinator {
+  if (agent.plan.survivor !== undefined) return failoverDecided(agent, events, view);
   let after = agent;
   for (const event of events) {
     if (after.change === undefined) return after;
@@ -130,6 +137,25 @@ export function told(agent: Coordinator, events: readonly ChangeEvent[], view: V
     if (isNext && after.wanted === undefined) after = withoutRegister(after);
   }
   return settled(after);
+}
+
+/** Ends a failover once the next configuration is chosen, whichever it is, and sends it to every member (W2, W4). */
+function failoverDecided(agent: Coordinator, events: readonly ChangeEvent[], view: View): Coordinator {
+  const link = events.flatMap((event) => (event.kind === "decided" ? [event.link] : [])).at(0);
+  if (link === undefined || agent.wanted === undefined || link.configuration.epoch === agent.plan.startEpoch)
+    return agent;
+  const { chain } = extended(agent, link);
+  const stores = storesIn(membersOf(link.configuration));
+  const places = placesOf(view, quorumOf(stores));
+  const body = { kind: "adopt", links: chain } as const;
+  const question = view.ask({
+    attempt: agent.plan.name,
+    configuration: inForce(chain),
+    places,
+    body,
+    round: undefined,
+  });
+  return { ...asking({ ...agent, chain }, question), ...nothing, isDone: true };
 }
 
 /** The coordinator with these effects carried out, as far as they are sending. */
@@ -216,15 +242,14 @@ function carriedOut(agent: Coordinator, effect: Effect, view: View): Coordinator
 /** All members of the change, the old and the new ones. */
 function whom(
   { change }: Coordinator,
-  { stores }: View,
+  view: View,
 ): { readonly places: Readonly<Record<"all" | "old" | "new", readonly number[]>> } {
   const stage = change?.stage;
   const joint =
     stage?.kind === "joint" ? stage.link.configuration : stage?.kind === "leaving" ? stage.joint : undefined;
-  const placesOf = (members: readonly { readonly store: StoreId }[]): readonly number[] =>
-    stores.flatMap((store, place) => (members.some((member) => member.store === store) ? [place] : []));
+  const at = (members: readonly Member[]): readonly number[] => placesOf(view, quorumOf(storesIn(members)));
   if (joint === undefined) return { places: { all: [], old: [], new: [] } };
-  return { places: { all: placesOf(membersOf(joint)), old: placesOf(joint.old), new: placesOf(joint.new) } };
+  return { places: { all: at(membersOf(joint)), old: at(joint.old), new: at(joint.new) } };
 }
 
 /** Once a majority has adopted the successor, nothing is left to decide and only timeouts remain. */

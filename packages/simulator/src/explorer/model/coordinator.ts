@@ -4,14 +4,19 @@ import {
   type NodeId,
   beginChange,
   dataQuorum,
+  levelOf,
+  majorityOfVoters,
   membersOf,
+  registerQuorum,
   resumeChange,
   stepChange,
   stepName,
+  votersIn,
 } from "@quorate/membership";
 import { quorumOf } from "@quorate/synod";
 import { type AgentStep, type View, heard, inForce, sending } from "./agent.ts";
 import { copySteps } from "./coordinator-copy.ts";
+import { failoverSteps } from "./coordinator-failover.ts";
 import { registerSteps } from "./coordinator-register.ts";
 import {
   type Coordinator,
@@ -31,7 +36,7 @@ import { members } from "./members.ts";
 import { cluster } from "./store.ts";
 import { describeConfiguration } from "./text.ts";
 
-/** Creates a coordinator that has finished probing and is about to propose the joint configuration. */
+/** Creates a coordinator. Unless its plan has a `startEpoch`, it is about to propose the joint configuration. */
 export function coordinator(plan: CoordinatorPlan, chain: Chain): Coordinator {
   const drawnRegister = { epoch: 0, counter: 0 };
   const idle: Coordinator = {
@@ -44,15 +49,29 @@ export function coordinator(plan: CoordinatorPlan, chain: Chain): Coordinator {
     drawnData: drawnRegister,
     sent: [],
   };
+  return plan.startEpoch === undefined ? probed(idle) : idle;
+}
+
+/** Starts the plan's change from the coordinator's current configuration, and answers its probes. */
+function probed(idle: Coordinator): Coordinator {
+  const { plan, chain } = idle;
   const current = chain.at(-1);
   if (plan.target === undefined || current === undefined) return idle;
   const wanted = members(plan.target);
-  const target = wanted.map(({ node, address }) => ({ node, address }));
+  const target = wanted.map(({ node, address, role }) => ({ node, address, role }));
+  const level = levelOf(current.configuration);
   const request = { target, replace: [] as readonly NodeId[], dryRun: false, expectedEpoch: undefined, allowDegraded };
   let step = beginChange({ current, request, cluster, version: 1, self, ids: idsOf(idle), limits, now: 0 });
   const events: readonly ChangeEvent[] = [
     ...wanted.map((each): ChangeEvent => {
-      const answer = { node: each.node, store: each.store, stage: "blank", cluster: undefined, version: 1 } as const;
+      const answer = {
+        node: each.node,
+        store: each.store,
+        stage: "blank",
+        cluster: undefined,
+        version: 1,
+        level,
+      } as const;
       return { kind: "probed", address: each.address, answer };
     }),
     ...[...membersOf(current.configuration), ...wanted].map(({ store }): ChangeEvent => ({ kind: "reached", store })),
@@ -66,6 +85,8 @@ export function coordinator(plan: CoordinatorPlan, chain: Chain): Coordinator {
 
 /** Every step the coordinator may take next. */
 export function stepsOfCoordinator(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
+  if (isWaiting(agent)) return [...start(agent, view), ...failoverSteps(agent, view)];
+  if (agent.isDone && agent.plan.startEpoch !== undefined) return [];
   return [
     ...registerSteps(agent, view),
     ...copySteps(agent, view),
@@ -76,6 +97,21 @@ export function stepsOfCoordinator(agent: Coordinator, view: View): readonly Age
     ...crash(agent),
     ...resume(agent, view),
   ];
+}
+
+/** Whether the coordinator waits for the epoch from which it starts. */
+function isWaiting({ plan, change, wanted, isDone, incarnation }: Coordinator): boolean {
+  return plan.startEpoch !== undefined && change === undefined && wanted === undefined && !isDone && incarnation === 0;
+}
+
+function start(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] {
+  const { name, target, startEpoch } = agent.plan;
+  if (target === undefined) return [];
+  return view.chains.flatMap((chain) => {
+    const from = chain.at(-1)?.configuration;
+    if (from?.kind !== "stable" || from.epoch !== startEpoch) return [];
+    return [{ agent: probed({ ...agent, chain }), label: `${name} starts a change to ${target}` }];
+  });
 }
 
 /** Receives a set of responses, if it is sufficient to make progress. */
@@ -119,9 +155,10 @@ function ask(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] 
   const stage = change?.stage;
   if (stage?.kind !== "joint" && stage?.kind !== "leaving") return [];
   const joint = stage.kind === "joint" ? stage.link.configuration : stage.joint;
-  const adopting = dataQuorum(stage.link.configuration);
+  const { configuration } = stage.link;
+  const adopting = configuration.kind === "stable" ? registerQuorum(configuration) : dataQuorum(configuration);
   const parts = [
-    { part: "list", quorum: quorumOf(joint.old.map(({ store }) => store)), what: "lists" },
+    { part: "list", quorum: majorityOfVoters(votersIn(joint.old)), what: "lists" },
     { part: "install", quorum: quorumOf(joint.new.map(({ store }) => store)), what: "installs what was decided" },
     { part: "adopt", quorum: adopting, what: `sends adopt ${describeConfiguration(stage.link.configuration)}` },
   ] as const;

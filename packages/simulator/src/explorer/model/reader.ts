@@ -1,4 +1,4 @@
-import type { Chain } from "@quorate/membership";
+import { type Chain, unchangedSince } from "@quorate/membership";
 import type { Ballot } from "@quorate/synod";
 import { type AgentStep, type Asking, type View, heard, inForce, placesOf, sending } from "./agent.ts";
 import { dataKey } from "./question.ts";
@@ -62,7 +62,7 @@ function conclude(agent: Reader, view: View): readonly AgentStep<Reader>[] {
   const configuration = inForce(chain);
   const { core } = view;
   return heard(view, reading.question, "observed").flatMap((answers): AgentStep<Reader>[] => {
-    const verdict = core.readVerdict(core.dataQuorum(configuration), core.ballotEpoch(configuration.epoch), answers);
+    const verdict = core.readVerdict(core.dataQuorum(configuration), core.ballotEpoch(unchangedSince(chain)), answers);
     if (verdict.kind !== "value" && verdict.kind !== "absent") return [];
     const accepted = verdict.kind === "value" ? verdict.accepted : undefined;
     const label = `${plan.name} returns ${accepted === undefined ? "absence" : `the value of ${nameOfBallot(accepted)}`}`;

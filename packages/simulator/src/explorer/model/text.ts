@@ -37,9 +37,9 @@ export function nameOfChain(chain: Chain): string {
   return name;
 }
 
-/** A configuration for people. */
+/** Describes a configuration. A suspended voter is in brackets. */
 export function describeConfiguration(configuration: Configuration): string {
   const { epoch } = configuration;
   const sets = configuration.kind === "stable" ? [configuration.members] : [configuration.old, configuration.new];
-  return `${configuration.kind}(${sets.map((members) => members.map(({ store }) => store).join("")).join("|")})@${epoch}`;
+  return `${configuration.kind}(${sets.map((members) => members.map(({ store, role }) => (role === "suspended" ? `[${store}]` : store)).join("")).join("|")})@${epoch}`;
 }

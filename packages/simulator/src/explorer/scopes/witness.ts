@@ -1,0 +1,133 @@
+import type { Chain } from "@quorate/membership";
+import type { Counters } from "../model/agent.ts";
+import type { Agent } from "../model/agents.ts";
+import { appending, deleting, founded } from "../model/build.ts";
+import { collector } from "../model/collector.ts";
+import type { CoordinatorPlan } from "../model/coordinator-state.ts";
+import type { OperationPlan } from "../model/proposer.ts";
+import { reader } from "../model/reader.ts";
+import { type Scope, administrator, model, o, writer, x, y } from "./scope.ts";
+
+/** The voters a and b, and the witness w. */
+const pair: Chain = founded("abw");
+const start = { chain: pair, kinds: ["a", "b", "w"], first: o };
+
+/** A voter that fails over to itself from the configuration of `epoch`. */
+function failover(survivor: string, epoch: number, counter: number, more: Partial<CoordinatorPlan> = {}): Agent {
+  const plan = { name: survivor.toUpperCase(), target: undefined, survivor, startEpoch: epoch, dataCounters: {} };
+  return administrator({ ...plan, registerCounters: { [epoch]: [counter] }, ...more }, pair);
+}
+
+/** The coordinator of a membership change from the configuration of `epoch`, which copies the data. */
+function change(target: string, epoch: number, more: Partial<CoordinatorPlan> = {}): Agent {
+  const registerCounters = { [epoch]: [2], [epoch + 1]: [2] };
+  return administrator(
+    { target, startEpoch: epoch, registerCounters, dataCounters: {}, catchUp: "copies", ...more },
+    pair,
+  );
+}
+
+function write(name: string, counters: Counters, operations: readonly OperationPlan[]): Agent {
+  return writer(name, counters, operations, {}, pair);
+}
+
+const read = (): Agent => reader({ kind: "reader", name: "R", reads: 1, readsAtOnce: true }, pair);
+
+/** S9: two voters and a witness (W1 to W7). */
+export const witness: readonly Scope[] = [
+  {
+    name: "S9 failover",
+    about: "either voter fails over; a write before, a write after, and a read in either epoch",
+    statesMax: 1_500_000,
+    ends: "fixpoint",
+    system: (core) =>
+      model(core, start, [
+        failover("a", 1, 2),
+        failover("b", 1, 3),
+        write("P", { 1: [2] }, x),
+        write("Q", { 2: [3] }, y),
+        read(),
+      ]),
+  },
+  {
+    name: "S9 race",
+    about: "both voters fail over concurrently, with every message on the configuration register interleaved",
+    statesMax: 1_500_000,
+    ends: "fixpoint",
+    system: (core) =>
+      model(core, start, [
+        failover("a", 1, 2, { atOnce: "nothing", registerCounters: { 1: [2, 4] } }),
+        failover("b", 1, 3, { atOnce: "nothing" }),
+      ]),
+  },
+  {
+    name: "S9 rivals",
+    about: "two unfinished writes precede a failover, and the survivor reads without rewriting",
+    statesMax: 1_500_000,
+    ends: "fixpoint",
+    system: (core) =>
+      model(core, start, [
+        failover("a", 1, 2),
+        write("P", { 1: [2] }, x),
+        write("Q", { 1: [3] }, y),
+        read(),
+        change("abw", 2),
+        write("S", { 4: [2] }, [appending("z")]),
+      ]),
+  },
+  {
+    name: "S9 return",
+    about: "a writes alone, b returns or its return is aborted, and b then fails over",
+    statesMax: 1_500_000,
+    ends: "fixpoint",
+    system: (core) =>
+      model(core, start, [
+        failover("a", 1, 2),
+        write("P", { 1: [2], 2: [2], 3: [2] }, x),
+        change("abw", 2, { aborts: true, dataCounters: { 3: [4] } }),
+        failover("b", 4, 2),
+        write("Q", { 5: [3] }, y),
+      ]),
+  },
+  {
+    name: "S9 delete",
+    about: "the key is deleted and garbage-collected around a failover and a return",
+    statesMax: 1_500_000,
+    ends: "fixpoint",
+    system: (core) =>
+      model(core, start, [
+        failover("a", 1, 2),
+        write("P", { 1: [2], 2: [2] }, [deleting("d")]),
+        collector({ kind: "collector", name: "G", counters: { 1: [4], 2: [4] }, preparesAtOnce: true }, pair),
+        change("abw", 2),
+        write("Q", { 4: [3] }, y),
+      ]),
+  },
+  {
+    name: "S9 replace",
+    about: "a new voter replaces the suspended one, and then fails over",
+    statesMax: 1_500_000,
+    ends: "fixpoint",
+    system: (core) =>
+      model(core, { ...start, kinds: ["a", "b", "c", "w"] }, [
+        failover("a", 1, 2),
+        write("P", { 1: [2], 2: [2] }, x),
+        change("acw", 2),
+        failover("c", 4, 2),
+        write("Q", { 5: [3] }, y),
+      ]),
+  },
+  {
+    name: "S9 convert",
+    about: "a third voter replaces the witness, in a race with a failover",
+    statesMax: 1_500_000,
+    ends: "fixpoint",
+    system: (core) =>
+      model(core, { ...start, kinds: ["a", "b", "c", "w"] }, [
+        failover("a", 1, 3),
+        change("abc", 1),
+        write("P", { 1: [2], 2: [2] }, x),
+        write("Q", { 3: [3] }, y),
+      ]),
+  },
+];
