@@ -107,7 +107,7 @@ describe("npm run explore", () => {
 
   it("lists the scopes with what they are about", slow, async () => {
     const { code, output } = await explore("--list");
-    for (const family of ["S1", "S2", "S3", "S4", "S5", "S6", "S7", "S8", "2016"]) {
+    for (const family of ["S1", "S2", "S3", "S4", "S5", "S6", "S7", "S8", "W", "2016"]) {
       expect(output).toMatch(new RegExp(`^${family}`, "m"));
     }
     expect(code).toBe(0);

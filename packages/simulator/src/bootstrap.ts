@@ -1,4 +1,3 @@
-import type { Target } from "@quorate/replica";
 import type { ActorOptions } from "./cluster.ts";
 import type { SimNode } from "./world/node.ts";
 
@@ -12,7 +11,7 @@ export async function born(options: ActorOptions): Promise<void> {
   if (plan.birth === "form-with") return bornAsAList(options, former, nodes);
   await cluster.call(former, (replica) => replica.form());
   if (nodes.length === 1) return;
-  const target = targetsOf(options, nodes);
+  const target = nodes.map((node) => node.targetWith(plan.witness ? nodes.at(-1) : undefined));
   const request = { target, replace: [], expectedEpoch: undefined, dryRun: false };
   await cluster.call(former, (replica) => replica.reconfigure(request, () => {}, Number.POSITIVE_INFINITY));
 }
@@ -22,7 +21,7 @@ export async function born(options: ActorOptions): Promise<void> {
  */
 async function bornAsAList(options: ActorOptions, former: SimNode, nodes: readonly SimNode[]): Promise<void> {
   const { plan, cluster, stream, watch, time } = options;
-  const initial = { members: targetsOf(options, nodes), token: `token ${plan.seed}` };
+  const initial = { members: nodes.map((node) => node.target), token: `token ${plan.seed}` };
   if (plan.formerDies) {
     time.after(stream.between(1, 60), () => {
       if (isBorn(former, nodes)) return;
@@ -41,10 +40,6 @@ async function bornAsAList(options: ActorOptions, former: SimNode, nodes: readon
     await time.sleep(20);
   }
   watch.reach("an initial list was committed");
-}
-
-function targetsOf({ plan }: ActorOptions, nodes: readonly SimNode[]): readonly Target[] {
-  return nodes.map((node) => node.targetWith(plan.witness ? nodes.at(-1) : undefined));
 }
 
 function isBorn(former: SimNode, nodes: readonly SimNode[]): boolean {

@@ -51,9 +51,11 @@ export function planWith(drawn: Plan, difference: Readonly<Record<string, unknow
     );
   }
   const plan = changed(drawn, difference, "plan") as WholePlan;
-  if (plan.witness && (plan.nodes < 2 || plan.nodes > 3 || plan.upgrades > 0)) {
+  const { witness, nodes, birth, upgrades } = plan;
+  if (witness && (nodes < 2 || nodes > 3 || birth !== "form" || upgrades > 0)) {
+    const got = JSON.stringify({ nodes, birth, upgrades });
     throw new TypeError(
-      `plan.witness requires 2 or 3 nodes and no upgrades, got nodes ${plan.nodes} and upgrades ${plan.upgrades}; set witness to false`,
+      `plan.witness requires 2 or 3 nodes, birth "form" and no upgrades, got ${got}; set witness to false`,
     );
   }
   return plan;

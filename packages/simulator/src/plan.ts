@@ -127,7 +127,7 @@ export interface Plan {
   readonly firstLevel?: number;
   /** How many links of the configuration chain each store retains (T4); drawn from the seed unless given. */
   readonly retainedLinks?: number;
-  /** Whether the last node of the initial cluster is a witness. Requires two or three nodes, and no `upgrades`. */
+  /** Whether the last node of the initial cluster is a witness. Requires two or three nodes, `form`, and no `upgrades`. */
   readonly witness?: boolean;
   /** The probability that a membership change asks for a layout with a witness. */
   readonly witnessChanges?: number;
@@ -222,6 +222,7 @@ export function withWitness(plan: WholePlan, stream: Stream): WholePlan {
     witnessChanges: stream.pick([0.6, 1]),
     drills: stream.pick([0, 1, 2]),
     nodes: 3,
+    birth: witness ? "form" : plan.birth,
     earlier: 0,
     upgrades: witness ? 0 : plan.upgrades,
     changes: witness ? plan.changes : plan.changes + 1,

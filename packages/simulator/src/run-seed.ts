@@ -10,7 +10,7 @@ import { judge, judgeBank } from "./watching/judge.ts";
 import { finish } from "./liveness.ts";
 import { runPhase } from "./phase.ts";
 import { checkedPlan } from "./plan-with.ts";
-import { type Plan, type WholePlan, planOf } from "./plan.ts";
+import { type Plan, type WholePlan, planOf, withWitness } from "./plan.ts";
 import { streamOf } from "./random.ts";
 import type { Situation } from "./watching/sometimes.ts";
 import { Spectator } from "./spectator.ts";
@@ -53,12 +53,12 @@ const calmMsMax = 30_000;
 export const birthMsMax = 30_000;
 
 /**
- * Generates the plan for a seed. Throws a TypeError unless the seed is an integer
+ * Generates the plan for a seed. Seeds that end in 4 or 9 use a witness. Throws a TypeError unless the seed is an integer
  * in [0, 2^53).
  */
 export function planOfSeed(seed: number): WholePlan {
   const plan = votersOnlyPlanOf(seed);
-  return plan;
+  return seed % 5 === 4 ? withWitness(plan, streamOf(seed).fork("witness")) : plan;
 }
 
 /** Generates the plan for a seed, without a witness. */

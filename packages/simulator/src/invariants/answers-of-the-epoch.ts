@@ -1,6 +1,6 @@
 import type { Frame } from "@quorate/replica";
 import type { StoreId } from "@quorate/synod";
-import type { StoreView, Witness } from "./witness.ts";
+import { type StoreView, type Witness, configurationKey } from "./witness.ts";
 import type { Invariant } from "./invariant.ts";
 import { isOfRegisters } from "./of-registers.ts";
 
@@ -13,16 +13,24 @@ export function answersOfTheEpoch(): Invariant {
   const late = new Set<string>();
   /** Frames that arrived before the adoption, and the receiving store. Their requests may be answered after it. */
   const inTime = new WeakMap<Frame, StoreId>();
+  /** Heartbeats that arrived in time. They repeat one attempt, so a response may belong to any of its requests. */
+  const heartbeats = new Set<string>();
   return {
     name: "answers belong to the adopted epoch",
     rule: "R2, R5",
     onArrived: (frame: Frame, { id, configuration }: StoreView) => {
       const { from, epoch, messages } = frame;
-      if (epoch >= (configuration?.epoch ?? 0)) return void inTime.set(frame, id);
+      if (epoch >= (configuration?.epoch ?? 0)) {
+        for (const { body, attempt } of messages) {
+          if (body.kind === "read" && body.key === configurationKey) heartbeats.add(`${from.process} ${attempt} ${id}`);
+        }
+        return void inTime.set(frame, id);
+      }
       // A duplicate of a frame that was already processed, in the same batch as the adoption (R4).
       if (inTime.get(frame) === id) return;
       for (const { kind, attempt } of messages) {
-        if (kind === "question") late.add(`${from.process} ${attempt} ${id}`);
+        const request = `${from.process} ${attempt} ${id}`;
+        if (kind === "question" && !heartbeats.has(request)) late.add(request);
       }
     },
     onSent: ({ from, epoch, messages }: Frame, witness: Witness) => {

@@ -2,7 +2,7 @@ import { isQuorum, quorumOf, formatBallot } from "@quorate/synod";
 import { type DurableStep, type Witness, configurationKey } from "./witness.ts";
 import { hasReached } from "./has-reached.ts";
 import type { Invariant } from "./invariant.ts";
-import { voterStores } from "./layout.ts";
+import { survivorOf, voterStores } from "./layout.ts";
 
 /**
  * R5, R6, R9, W7: once a majority of a stable configuration's voters has adopted it, a majority holds, for every key, at
@@ -21,6 +21,9 @@ export function catchUpIsComplete(): Invariant {
       const adopted = members.filter((id) => hasReached(witness, id, configuration.epoch));
       if (!isQuorum(quorum, adopted)) return undefined;
       checked.add(configuration.epoch);
+      // A voter that adopts this epoch after it was suspended lacks the survivor's writes.
+      const later = [...witness.links.values()].filter((link) => link.configuration.epoch > configuration.epoch);
+      if (later.some((link) => survivorOf(link.configuration) !== undefined)) return undefined;
       for (const [key, ballot] of witness.chosen) {
         if (key === configurationKey || witness.isCollected(key, ballot)) continue;
         const holders = members.filter((id) => {

@@ -17,7 +17,10 @@ const bulkKinds: ReadonlySet<QuestionBody["kind"]> = new Set<QuestionBody["kind"
   "relay",
 ]);
 
-/** W1, R21, R22, R29: a witness or suspended voter is neither sent a request about user data nor answers one. */
+/**
+ * W1, R21, R22, R29: a witness or suspended voter is neither sent a request about user data nor answers one. A read that
+ * began before a suspension may still be sent to the suspended voter, which refuses it.
+ */
 export function onlyVotersHandleData(): Invariant {
   return {
     name: "only voters handle user data",
@@ -28,7 +31,7 @@ export function onlyVotersHandleData(): Invariant {
       const [sender, receiver] = [nonVoter(configuration, from.store), nonVoter(configuration, to)];
       if (sender === undefined && receiver === undefined) return undefined;
       for (const message of messages) {
-        if (message.kind === "question" && receiver !== undefined && isAboutData(message.body)) {
+        if (message.kind === "question" && receiver !== undefined && isMisdirected(message.body, receiver)) {
           return `${from.node} sent ${message.body.kind} to ${receiver.node}, which is ${receiver.role} at epoch ${epoch}`;
         }
         if (sender === undefined || !isOfRegisters(message)) continue;
@@ -132,6 +135,11 @@ function nonVoter(configuration: Configuration, store: StoreId | ""): Member | u
       ? configuration.members.find(isStore)
       : (configuration.new.find(isStore) ?? configuration.old.find(isStore));
   return member?.role === undefined ? undefined : member;
+}
+
+function isMisdirected(body: QuestionBody, { role }: Member): boolean {
+  const isRead = body.kind === "read" || (body.kind === "forward" && body.operations.every(({ command }) => !command));
+  return isAboutData(body) && !(isRead && role === "suspended");
 }
 
 function isAboutData(body: QuestionBody): boolean {

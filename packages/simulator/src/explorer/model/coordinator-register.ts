@@ -1,7 +1,7 @@
 import { configurationKey, decodeConfiguration, encodeConfiguration } from "@quorate/replica/steps";
 import { type Ballot, type ProposerId, type StoreId, isQuorum } from "@quorate/synod";
 import { type AgentStep, type View, countersLeft, heard, inForce, placesOf, sending } from "./agent.ts";
-import { type Coordinator, told } from "./coordinator-state.ts";
+import { type Coordinator, amongDeciders, told } from "./coordinator-state.ts";
 import { describeConfiguration, nameOfBallot } from "./text.ts";
 
 /** Rounds of the configuration register, as the stepper wants them (R9, R10). */
@@ -74,7 +74,10 @@ function isStuck({ plan, register, chain }: Coordinator, view: View): boolean {
 /** Sends a request, to be processed at any later time or by any majority in the same step. */
 function sent(agent: Coordinator, question: number, label: string, view: View): readonly AgentStep<Coordinator>[] {
   const quorum = view.core.registerQuorum(inForce(agent.chain));
-  return sending(agent, { question, quorum, atOnce: agent.plan.atOnce !== "nothing" }, label, view);
+  return amongDeciders(
+    sending(agent, { question, quorum, atOnce: agent.plan.atOnce !== "nothing" }, label, view),
+    view,
+  );
 }
 
 /** Ends the current round on the configuration register. */

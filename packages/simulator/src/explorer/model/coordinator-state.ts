@@ -12,7 +12,16 @@ import {
   storesIn,
 } from "@quorate/membership";
 import { type Ballot, type Register, type StoreId, compareBallots, quorumOf, zeroBallot } from "@quorate/synod";
-import { type Asking, type Counters, type Drawn, type View, asking, inForce, placesOf } from "./agent.ts";
+import {
+  type AgentStep,
+  type Asking,
+  type Counters,
+  type Drawn,
+  type View,
+  asking,
+  inForce,
+  placesOf,
+} from "./agent.ts";
 import { nameOfBallot, nameOfBytes, nameOfChain } from "./text.ts";
 
 /** The parameters of a membership change coordinator. */
@@ -25,6 +34,8 @@ export interface CoordinatorPlan {
   readonly survivor?: string;
   /** The epoch from which it starts, once a store has adopted it. Without it, a change starts in the initial state. */
   readonly startEpoch?: number;
+  /** The quorum that chooses, installs and first adopts its stable configurations, one letter each. Default: any. */
+  readonly deciders?: string;
   /** For rounds of the configuration register. */
   readonly registerCounters: Counters;
   /** For identity rounds of the catch-up. */
@@ -190,6 +201,16 @@ function withoutRegister(agent: Coordinator): Coordinator {
   const { register } = agent;
   const open = "question" in register ? agent.open.filter((question) => question !== register.question) : agent.open;
   return { ...agent, open, register: { kind: "none" } };
+}
+
+/** Keeps the steps in which only the plan's deciders process a request. */
+export function amongDeciders(
+  steps: readonly AgentStep<Coordinator>[],
+  { stores }: View,
+): readonly AgentStep<Coordinator>[] {
+  return steps.filter(({ agent: { plan }, taken }) =>
+    (taken?.places ?? []).every((place) => plan.deciders?.includes(stores[place] ?? "") ?? true),
+  );
 }
 
 /** Whether a broadcast request is processed in the step that sends it. */

@@ -22,6 +22,7 @@ import {
   type Coordinator,
   type CoordinatorPlan,
   allowDegraded,
+  amongDeciders,
   askingToo,
   carriedOutAll,
   higherRecord,
@@ -166,7 +167,8 @@ function ask(agent: Coordinator, view: View): readonly AgentStep<Coordinator>[] 
     const question = asked[part];
     if (question === undefined || !isAtOnce(plan, part) || view.answersTo(question).length > 0) return [];
     const waiting = { ...agent, open: agent.open.filter((each) => each !== question) };
-    const steps = sending(waiting, { question, quorum, atOnce: true }, `${plan.name} ${what}`, view);
+    const all = sending(waiting, { question, quorum, atOnce: true }, `${plan.name} ${what}`, view);
+    const steps = stage.kind === "leaving" ? amongDeciders(all, view) : all;
     // The others may come after them at any time.
     return part === "adopt" ? steps.map((step) => ({ ...step, agent: askingToo(waiting, question) })) : steps;
   });

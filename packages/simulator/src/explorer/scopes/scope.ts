@@ -13,7 +13,7 @@ import type { System } from "../system.ts";
 
 /** A configuration of the protocol that is small enough to model-check. */
 export interface Scope {
-  /** The scope's name, which starts with its family, S1 to S9. */
+  /** The scope's name, which starts with its family, S1 to S8 or W. */
   readonly name: string;
   readonly about: string;
   /** The state limit of a full run. */

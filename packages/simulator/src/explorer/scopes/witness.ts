@@ -14,15 +14,15 @@ const start = { chain: pair, kinds: ["a", "b", "w"], first: o };
 
 /** A voter that fails over to itself from the configuration of `epoch`. */
 function failover(survivor: string, epoch: number, counter: number, more: Partial<CoordinatorPlan> = {}): Agent {
-  const plan = { name: survivor.toUpperCase(), target: undefined, survivor, startEpoch: epoch, dataCounters: {} };
-  return administrator({ ...plan, registerCounters: { [epoch]: [counter] }, ...more }, pair);
+  const plan = { name: `F${survivor}`, target: undefined, survivor, startEpoch: epoch, dataCounters: {} };
+  return administrator({ ...plan, registerCounters: { [epoch]: [counter] }, deciders: `${survivor}w`, ...more }, pair);
 }
 
 /** The coordinator of a membership change from the configuration of `epoch`, which copies the data. */
 function change(target: string, epoch: number, more: Partial<CoordinatorPlan> = {}): Agent {
   const registerCounters = { [epoch]: [2], [epoch + 1]: [2] };
   return administrator(
-    { target, startEpoch: epoch, registerCounters, dataCounters: {}, catchUp: "copies", ...more },
+    { target, startEpoch: epoch, registerCounters, deciders: "aw", dataCounters: {}, catchUp: "copies", ...more },
     pair,
   );
 }
@@ -33,10 +33,10 @@ function write(name: string, counters: Counters, operations: readonly OperationP
 
 const read = (): Agent => reader({ kind: "reader", name: "R", reads: 1, readsAtOnce: true }, pair);
 
-/** S9: two voters and a witness (W1 to W7). */
+/** W: two voters and a witness (W1 to W7). */
 export const witness: readonly Scope[] = [
   {
-    name: "S9 failover",
+    name: "W failover",
     about: "either voter fails over; a write before, a write after, and a read in either epoch",
     statesMax: 1_500_000,
     ends: "fixpoint",
@@ -50,18 +50,15 @@ export const witness: readonly Scope[] = [
       ]),
   },
   {
-    name: "S9 race",
+    name: "W race",
     about: "both voters fail over concurrently, with every message on the configuration register interleaved",
     statesMax: 1_500_000,
     ends: "fixpoint",
     system: (core) =>
-      model(core, start, [
-        failover("a", 1, 2, { atOnce: "nothing", registerCounters: { 1: [2, 4] } }),
-        failover("b", 1, 3, { atOnce: "nothing" }),
-      ]),
+      model(core, start, [failover("a", 1, 2, { atOnce: "nothing" }), failover("b", 1, 3, { atOnce: "nothing" })]),
   },
   {
-    name: "S9 rivals",
+    name: "W rivals",
     about: "two unfinished writes precede a failover, and the survivor reads without rewriting",
     statesMax: 1_500_000,
     ends: "fixpoint",
@@ -71,61 +68,60 @@ export const witness: readonly Scope[] = [
         write("P", { 1: [2] }, x),
         write("Q", { 1: [3] }, y),
         read(),
-        change("abw", 2),
-        write("S", { 4: [2] }, [appending("z")]),
+        write("S", { 2: [2] }, [appending("z")]),
       ]),
   },
   {
-    name: "S9 return",
+    name: "W return",
     about: "a writes alone, b returns or its return is aborted, and b then fails over",
     statesMax: 1_500_000,
     ends: "fixpoint",
     system: (core) =>
       model(core, start, [
         failover("a", 1, 2),
-        write("P", { 1: [2], 2: [2], 3: [2] }, x),
+        write("P", { 2: [2], 3: [2] }, x),
         change("abw", 2, { aborts: true, dataCounters: { 3: [4] } }),
         failover("b", 4, 2),
         write("Q", { 5: [3] }, y),
       ]),
   },
   {
-    name: "S9 delete",
-    about: "the key is deleted and garbage-collected around a failover and a return",
+    name: "W delete",
+    about: "the sole voter deletes the key, which must not be garbage-collected before the other voter returns",
     statesMax: 1_500_000,
     ends: "fixpoint",
     system: (core) =>
       model(core, start, [
         failover("a", 1, 2),
-        write("P", { 1: [2], 2: [2] }, [deleting("d")]),
-        collector({ kind: "collector", name: "G", counters: { 1: [4], 2: [4] }, preparesAtOnce: true }, pair),
+        write("P", { 2: [2] }, [deleting("d")]),
+        collector({ kind: "collector", name: "G", counters: { 2: [4] }, preparesAtOnce: true }, pair),
         change("abw", 2),
         write("Q", { 4: [3] }, y),
       ]),
   },
   {
-    name: "S9 replace",
+    name: "W replace",
     about: "a new voter replaces the suspended one, and then fails over",
     statesMax: 1_500_000,
     ends: "fixpoint",
     system: (core) =>
       model(core, { ...start, kinds: ["a", "b", "c", "w"] }, [
         failover("a", 1, 2),
-        write("P", { 1: [2], 2: [2] }, x),
+        write("P", { 2: [2] }, x),
         change("acw", 2),
         failover("c", 4, 2),
         write("Q", { 5: [3] }, y),
       ]),
   },
   {
-    name: "S9 convert",
+    name: "W convert",
     about: "a third voter replaces the witness, in a race with a failover",
     statesMax: 1_500_000,
     ends: "fixpoint",
     system: (core) =>
       model(core, { ...start, kinds: ["a", "b", "c", "w"] }, [
-        failover("a", 1, 3),
-        change("abc", 1),
+        failover("b", 1, 3),
+        change("abc", 1, { deciders: "abw" }),
         write("P", { 1: [2], 2: [2] }, x),
         write("Q", { 3: [3] }, y),
       ]),

@@ -1,0 +1,162 @@
+import { describe, expect, it } from "vitest";
+import type { OperationError } from "./api/error.ts";
+import { type Remains, surveyOf } from "./archive/survey.ts";
+import { type MemoryDisk, createMemoryDisk, createMemoryStore } from "./memory/index.ts";
+import type { TestNode } from "./test-support/cluster.test-support.ts";
+import { type WitnessCluster, startWitnessCluster } from "./test-support/witness.test-support.ts";
+
+const startPair = (): Promise<WitnessCluster> => startWitnessCluster(1, { limits: { settleMs: 100 } });
+
+/** Isolates `b` until `a` has failed over. `b` does not learn of it. */
+async function suspendB({ a, b, w, isolate, untilLayout }: WitnessCluster): Promise<void> {
+  isolate(b);
+  await untilLayout("a b:suspended w:witness", a, w);
+}
+
+const everything = { from: "", end: undefined, entriesMax: 100, bytesMax: 1_000_000 };
+
+/** Starts every kind of range operation, and resolves with the errors. */
+function errorsOf({ now }: WitnessCluster, { replica }: TestNode): Promise<readonly unknown[]> {
+  const deadline = now() + 30_000;
+  const operations = [
+    () => replica.list(everything, deadline),
+    () => replica.snapshot({ ...everything, before: undefined }, deadline),
+    () => replica.readTogether(["k", "l"], 1_000, deadline),
+    () => replica.cut(deadline),
+    async () => {
+      const watch = replica.watch(everything);
+      while ((await watch.next()) !== undefined);
+    },
+  ];
+  const errorOf = ({ reason, outcome, metadata }: OperationError) => ({ reason, outcome, role: metadata["role"] });
+  return Promise.all(operations.map((start) => start().then(() => "succeeded", errorOf)));
+}
+
+function retryable(role: string): readonly unknown[] {
+  return Array.from({ length: 5 }, () => ({ reason: "NOT_READY", outcome: "not-applied", role }));
+}
+
+describe("lists, snapshots, backups and watches", () => {
+  it("are rejected by a witness", async () => {
+    const cluster = await startPair();
+    const { w } = cluster;
+    expect(await errorsOf(cluster, w)).toEqual(retryable("witness"));
+  });
+
+  it("that are running on a voter fail when it learns that it is suspended, and new ones are rejected", async () => {
+    const cluster = await startPair();
+    const { a, b } = cluster;
+    await cluster.put(a, "k", "old");
+    await suspendB(cluster);
+    await cluster.put(a, "k", "new");
+    expect(b.replica.status().role).toBe("voter");
+    const running = errorsOf(cluster, b);
+    await cluster.pause(1_000);
+    // The witness tells b of the failover, but b cannot return.
+    cluster.network.heal();
+    cluster.network.cut(a.address, b.address);
+    expect(await running).toEqual(retryable("suspended"));
+    expect(await errorsOf(cluster, b)).toEqual(retryable("suspended"));
+  });
+
+  it("continue on the survivor", async () => {
+    const cluster = await startPair();
+    const { a } = cluster;
+    const watch = a.replica.watch(everything);
+    expect(await watch.next()).toMatchObject([{ kind: "synced" }]);
+    await suspendB(cluster);
+    await cluster.put(a, "k", "new");
+    expect(await watch.next()).toMatchObject([{ kind: "put", key: "k" }]);
+    const snapshot = await a.replica.snapshot({ ...everything, before: undefined }, cluster.now() + 1_000);
+    expect(snapshot.entries).toMatchObject([{ key: "k" }]);
+    expect((await a.replica.cut(cluster.now() + 1_000)).members).toEqual(["a"]);
+  });
+});
+
+describe("a backup", () => {
+  it("reads both voters and not the witness", async () => {
+    const cluster = await startPair();
+    const { b } = cluster;
+    expect((await b.replica.cut(cluster.now() + 1_000)).members).toEqual(["a", "b"]);
+  });
+});
+
+describe("garbage collection", () => {
+  it("does not need the witness", async () => {
+    const cluster = await startPair();
+    const { a, b, w } = cluster;
+    w.crash();
+    await cluster.put(a, "k", "old");
+    await cluster.remove(a, "k");
+    await cluster.until("both voters have collected the key", () =>
+      [a, b].every(({ replica }) => replica.status().collection.collected > 0),
+    );
+    expect(a.replica.status().registers).toBe(1);
+  });
+
+  it("reports the suspended voter as the obstacle, and resumes after its return", async () => {
+    const cluster = await startPair();
+    const { a, b } = cluster;
+    await cluster.put(a, "k", "old");
+    await suspendB(cluster);
+    await cluster.remove(a, "k");
+    await cluster.pause(2_000);
+    expect(a.replica.status().collection).toEqual({ waiting: 1, blockedBy: ["b"], collected: 0 });
+    cluster.network.heal();
+    await cluster.until("the key is collected", () => a.replica.status().collection.collected > 0);
+    expect(await cluster.get(b, "k")).toBeUndefined();
+  });
+});
+
+describe("repair", () => {
+  const lagOf = ({ replica }: TestNode) => replica.status().standings.map(({ node, isBehind }) => [node, isBehind]);
+
+  it("compares only voters, and a restarted sole voter is not behind", async () => {
+    const cluster = await startPair();
+    const { a, w } = cluster;
+    expect(lagOf(a)).toEqual([
+      ["a", false],
+      ["b", false],
+    ]);
+    expect(lagOf(w)).toEqual([]);
+    await suspendB(cluster);
+    expect(lagOf(a)).toEqual([["a", false]]);
+    a.crash();
+    await a.restart();
+    expect(lagOf(a)).toEqual([["a", false]]);
+  });
+});
+
+describe("a rescue", () => {
+  /** Starts a cluster whose disks can be read directly. */
+  async function startWithDisks(): Promise<{ cluster: WitnessCluster; diskOf: (node: TestNode) => Promise<Remains> }> {
+    const disks: MemoryDisk[] = [];
+    const store = () => {
+      const disk = createMemoryDisk();
+      disks.push(disk);
+      return createMemoryStore(disk);
+    };
+    const cluster = await startWitnessCluster(1, { store });
+    const diskOf = async (node: TestNode): Promise<Remains> => {
+      const copy = createMemoryStore((disks[cluster.nodes.indexOf(node)] as MemoryDisk).clone());
+      return { head: await copy.open(), list: (...range) => copy.list(...range) };
+    };
+    return { cluster, diskOf };
+  }
+
+  it("is complete with the sole voter's disk, and reports loss without it", async () => {
+    const { cluster, diskOf } = await startWithDisks();
+    const { a, b, w } = cluster;
+    await suspendB(cluster);
+    expect(surveyOf([await diskOf(a)])).toMatchObject({ isMajority: true, missing: [{ node: "b" }] });
+    expect(surveyOf([await diskOf(b)])).toMatchObject({ isMajority: false, missing: [{ node: "a" }] });
+    expect(surveyOf([await diskOf(b), await diskOf(w)])).toMatchObject({ isMajority: false, missing: [{ node: "a" }] });
+  });
+
+  it("is rejected with only the witness's disk", async () => {
+    const { cluster, diskOf } = await startWithDisks();
+    expect(surveyOf([await diskOf(cluster.w)])).toMatch(
+      /requires the store of a voter, got only that of the witness w/,
+    );
+  });
+});
