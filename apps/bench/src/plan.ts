@@ -8,6 +8,7 @@ import { repairCell } from "./scenarios/repair.ts";
 import { replicationCell } from "./scenarios/replication.ts";
 import { keyCounts, scaleCell } from "./scenarios/scale.ts";
 import { wideAreaCell } from "./scenarios/wide-area.ts";
+import { witnessCell } from "./scenarios/witness.ts";
 import { applicationCell, applications, starvationCell } from "./workloads/applications.ts";
 import type { Cell } from "./workloads/cell.ts";
 import { listCell, listedKeys } from "./workloads/lists.ts";
@@ -56,6 +57,7 @@ const whole: readonly Cell[] = [
   ...transfers.map(transferCell),
   ...applications.map(applicationCell),
   starvationCell(),
+  witnessCell(),
 ];
 
 function cellsOf(mode: Mode): readonly Cell[] {

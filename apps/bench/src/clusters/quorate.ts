@@ -6,6 +6,8 @@ import type { StoreCluster, StoreNode } from "./cluster.ts";
 
 export interface QuorateOptions {
   readonly members: number;
+  /** Whether the last member is a witness. */
+  readonly hasWitness?: boolean;
   /** Routes peer traffic through these relays. By default the nodes connect directly. */
   readonly relays?: Relays;
 }
@@ -23,7 +25,7 @@ const READY_WITHIN_MS = 60_000;
 const UNREPAIRED = { QUORATE_UNSAFE_FAILPOINTS: "1", QUORATE_FAILPOINT: "repair-begin=sleep:600000" };
 
 /** Starts node processes n1, n2, … with default settings. Resolves when all are members. */
-export async function startQuorate({ members, relays }: QuorateOptions): Promise<QuorateCluster> {
+export async function startQuorate({ members, hasWitness = false, relays }: QuorateOptions): Promise<QuorateCluster> {
   const cluster = await createCluster({ flags: FLAGS });
   const nodes: StoreNode[] = [];
   const start = async (
@@ -42,7 +44,8 @@ export async function startQuorate({ members, relays }: QuorateOptions): Promise
   try {
     for (let index = 0; index < members; index++) {
       const [first] = nodes;
-      nodes.push(await start(`n${index + 1}`, first === undefined ? ["--form"] : ["--join", first.endpoint]));
+      const role = hasWitness && index === members - 1 ? ["--role", "witness"] : [];
+      nodes.push(await start(`n${index + 1}`, first === undefined ? ["--form"] : ["--join", first.endpoint, ...role]));
     }
   } catch (error) {
     await cluster.close();

@@ -5,6 +5,7 @@ import { membersContender, membersId } from "../scenarios/members.ts";
 import { repairId } from "../scenarios/repair.ts";
 import { scaleContender, scaleId } from "../scenarios/scale.ts";
 import { nearestMs, regions, wideAreaId } from "../scenarios/wide-area.ts";
+import { layouts, witnessId } from "../scenarios/witness.ts";
 import { contenders } from "../workloads/contenders.ts";
 import { listId } from "../workloads/lists.ts";
 import { sharedId } from "../workloads/shared.ts";
@@ -169,6 +170,13 @@ export const scenarioTargets: readonly Target[] = [
     required: 0.3,
     unit: "x",
     values: multiple(membersId, [membersContender(9), "perSecond"], [membersContender(3), "perSecond"]),
+  },
+  {
+    measure: "2 voters and a witness vs 3 voters: put throughput",
+    sense: "at least",
+    required: 1,
+    unit: "x",
+    values: multiple(witnessId, [layouts.witness, "perSecond"], [layouts.voters, "perSecond"]),
   },
   {
     measure: "catch-up time of a member that missed 1,000 writes among 100,000 keys",
