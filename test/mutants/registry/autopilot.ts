@@ -64,7 +64,7 @@ export const autopilot: readonly Mutant[] = [
     rule: "G6",
     breaks: "silence is counted across the observer's restart",
     rewrites: [{ file: observations, from: " && each.process === process", to: "" }],
-    killer: scripted(onReplicas, "before an observer's restart"),
+    killer: scripted(`${folder}/observations.test.ts`, "after the observer's restart"),
   },
   {
     name: "autopilot-moves-without-gain",
