@@ -1,4 +1,4 @@
-import { memberWith } from "@quorate/membership";
+import { type Stable, memberWith } from "@quorate/membership";
 import { OperationError, type Replica } from "@quorate/replica";
 import { readMemberToken } from "../security/member-token.ts";
 import { standingIn } from "./identity.ts";
@@ -67,7 +67,8 @@ async function askAll(bootstrap: Bootstrap, peers: Map<string, PeerClient>): Pro
   if (configuration === undefined || known === undefined || known === address) return undefined;
   if (configuration.kind === "joint") return "a membership change is in progress";
   const others = configuration.members.filter((member) => member.store !== store);
-  if (others.length === 0) return await moveAlone(bootstrap);
+  // A witness or a suspended voter cannot coordinate a change.
+  if (others.every(({ role }) => role !== undefined)) return await moveAlone(bootstrap, configuration);
   const obstacles: string[] = [];
   // If all members have moved, only the URLs on the command line are reachable.
   for (const url of new Set([...others.map((member) => member.address), ...urlsIn(options.bootstrapMode)])) {
@@ -103,10 +104,14 @@ async function askOnce(peer: PeerClient, { replica, options, address }: Bootstra
   }
 }
 
-/** The only member of a cluster makes the change itself. */
-async function moveAlone({ replica, options, address }: Bootstrap): Promise<string | undefined> {
-  const target = [{ node: replica.status().node, address }];
-  const request = { target, replace: [], expectedEpoch: undefined, dryRun: false };
+/** The only voter of a cluster makes the change itself. */
+async function moveAlone(
+  { replica, options, address }: Bootstrap,
+  { members, epoch }: Stable,
+): Promise<string | undefined> {
+  const { store } = replica.status();
+  const target = members.map((member) => (member.store === store ? { ...member, address } : member));
+  const request = { target, replace: [], expectedEpoch: epoch, dryRun: false };
   try {
     await replica.reconfigure(
       request,

@@ -1,9 +1,8 @@
 import { readdirSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
-import { type Configuration, memberWith, membersOf, registerQuorum, storesIn } from "@quorate/membership";
+import { isReplaceable, memberWith, membersOf } from "@quorate/membership";
 import { LostDataError, type ReplicaStatus } from "@quorate/replica";
 import { StoreError, asidePrefix, setAsideStore } from "@quorate/store-level";
-import { type StoreId, isQuorum } from "@quorate/synod";
 import { type Damage, type Membership, damageNote, memberNote, removedNote } from "../member-note.ts";
 
 /** The most damaged stores that are kept. The limit stops a failing disk from filling up with replacements. */
@@ -47,7 +46,7 @@ export async function noteDamage(directory: string, reason: string): Promise<Dam
       `the cluster has ${others}, so the store cannot be replaced and was left in place. If ` +
         "another program changed its files, such as a copy or sync tool, undo the change and restart. " +
         "Otherwise create a new cluster with --form in an empty --data-dir, and restore a backup with --restore. " +
-        "A cluster of three members replaces a damaged store automatically",
+        "A cluster of three members replaces a damaged store automatically, unless it is that of the only voter",
     );
   }
   const kept = damagedIn(directory);
@@ -98,16 +97,10 @@ export async function rememberMember(node: string, directory: string, status: Re
     stores: [store],
     address: self.address,
     others: others.map(({ address }) => address),
-    isDispensable: isDispensable(configuration, store),
+    isDispensable: isReplaceable(configuration, store),
   };
   if (!isDeepStrictEqual(await memberNote.read(directory), note)) await memberNote.write(directory, note);
   if ((await damageNote.read(directory)) !== undefined) await damageNote.remove(directory);
-}
-
-/** Whether the membership can change without this store (R10). */
-function isDispensable(configuration: Configuration, store: StoreId): boolean {
-  const others = storesIn(membersOf(configuration)).filter((other) => other !== store);
-  return isQuorum(registerQuorum(configuration), others);
 }
 
 /** The lost member when a replacement store is itself damaged. The cluster may have either store id. */
