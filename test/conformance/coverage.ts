@@ -10,7 +10,6 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
   // They change the membership of the cluster that all cases share.
   "test/cluster/resize.test.ts": [
     "Cluster/MemberAdd",
-    "Cluster/MemberChange",
     "Cluster/MemberRemove",
     "Cluster/MemberReplace",
     "Cluster/Reconfigure",
@@ -25,6 +24,7 @@ const testedElsewhere: Readonly<Record<string, readonly string[]>> = {
     "Autopilot/Disable",
     "GET /v1/autopilot",
   ],
+  "test/cluster/witness/operations.long.test.ts": ["Cluster/MemberChange"],
   "test/released/upgrade.long.test.ts": ["Cluster/Upgrade"],
   // They stream their responses.
   "test/cluster/watches.test.ts": ["Watch/Watch"],

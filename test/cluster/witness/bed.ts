@@ -55,11 +55,22 @@ export class WitnessBed {
   /** Starts a node on its previous address and data, if it had any, and resolves when it is ready. */
   async start(name: string, ...flags: readonly string[]): Promise<void> {
     if (!this.#addresses.has(name)) await this.move(name);
+    await within(`${name} to be ready`, withinMs, this.#spawn(name, flags).ready);
+  }
+
+  /** Restarts a node that may not become ready, and resolves when it accepts requests. */
+  async listen(name: string): Promise<void> {
+    this.#spawn(name, []);
+    const client = this.client([name]);
+    await eventually(`${name} to listen`, withinMs, () => client.health(this.url(name)));
+  }
+
+  #spawn(name: string, flags: readonly string[]): NodeProcess {
     const { port, url } = this.#addresses.get(name)!;
     const urls = ["--listen-url", `https://127.0.0.1:${port}`, "--advertise-url", url];
     const started = this.cluster.spawn(name, [...urls, ...flags], { env: flags.includes("--join") ? this.env : {} });
     this.#processes.set(name, started);
-    await within(`${name} to be ready`, withinMs, started.ready);
+    return started;
   }
 
   /** Gives a stopped node a new address. */

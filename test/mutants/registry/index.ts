@@ -22,6 +22,7 @@ import { newcomers } from "./newcomers.ts";
 import { outcomes } from "./outcomes.ts";
 import { relay } from "./relay.ts";
 import { repair } from "./repair.ts";
+import { roleServices } from "./role-services.ts";
 import { rounds } from "./rounds.ts";
 import { time } from "./time.ts";
 import { tls } from "./tls.ts";
@@ -61,6 +62,7 @@ export const mutants: readonly Mutant[] = [
   ...cuts,
   ...access,
   ...tls,
+  ...roleServices,
   ...clients,
 ];
 
