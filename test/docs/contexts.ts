@@ -280,6 +280,13 @@ export const contexts: Readonly<Record<string, PageContext>> = {
       "node resize.mts": { prints: /^n1 n6$/m },
     },
   },
+  "docs/operations/witness.md": {
+    blocks: {
+      "--form": { prints: /^w1,.*, witness, -$/m },
+      "kill -9": { prints: /^hello$[^]*^n2,.*, suspended, -$/m },
+      "--role voter": { prints: /^w2,.*, witness, -$/m },
+    },
+  },
   "docs/operations/upgrading.md": { setup: "start_node" },
   "docs/reference/performance.md": { blocks: { "npm run bench": listsWorkloads } },
   "apps/bench/README.md": { blocks: { "npm run bench": listsWorkloads } },
