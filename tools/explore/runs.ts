@@ -5,6 +5,7 @@ import {
   cutSystem,
   engineSystem,
   explore,
+  groupReadSystem,
   groupScopes,
   groupSystem,
   repairedTeachingEngine,
@@ -66,7 +67,10 @@ export const runs: readonly ExploreRun[] = [
       ends: "fixpoint",
       isWrong: false,
       good: "no violation in the production code",
-      run: (bound) => explore(groupSystem(scope), { statesMax: bound, depthMax }),
+      run: (bound) =>
+        scope.read === undefined
+          ? explore(groupSystem(scope), { statesMax: bound, depthMax })
+          : explore(groupReadSystem({ ...scope, read: scope.read }), { statesMax: bound, depthMax }),
     }),
   ),
   ...cutScopes.map(

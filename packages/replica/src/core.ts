@@ -388,7 +388,8 @@ function createServing(options: ReplicaOptions, voting: VotingParts): ServingPar
   const receiving = { self, host, inForce, ballots, proposer, commands, keyBytesMax, bounds };
   const forwardReceiver = new ForwardReceiver(receiving);
   const pendingMax = limits.pendingOperationsMax;
-  const transactions = new Transactions({
+  const transactions: Transactions = new Transactions({
+    read: (key, deadline, behind) => reader.read(key, deadline, undefined, behind),
     proposer,
     inForce,
     clock,

@@ -35,7 +35,7 @@ import type {
   ReplicaOptions,
   ReplicaStatus,
 } from "./api/replica.ts";
-import type { Transform } from "./api/transaction.ts";
+import type { Contents, Transform } from "./api/transaction.ts";
 import type { Watch, WatchQuery } from "./api/watching.ts";
 import { checkServing, notReady } from "./serving.ts";
 import { Unready } from "./api/unready.ts";
@@ -205,6 +205,16 @@ class OpenReplica implements Replica {
     this.#checkServing();
     for (const key of keys) checkKey(key, this.#options.limits.keyBytesMax);
     return await this.#core.snapshots.keys(keys, bytesMax, deadline);
+  }
+
+  async readWithoutLocks(
+    keys: readonly string[],
+    deadline: number,
+    isWanted?: (contents: Contents) => boolean,
+  ): Promise<Contents | undefined> {
+    this.#checkServing();
+    for (const key of keys) checkKey(key, this.#options.limits.keyBytesMax);
+    return await this.#core.transactions.readWithoutLocks(keys, deadline, isWanted);
   }
 
   async transact<Output>(

@@ -206,9 +206,13 @@ async function ask(replica: Replica, input: BankInput, { name, deadline, delay, 
     return { writes: new Map(writes), tags, output: contents };
   };
   const transform = delay === undefined ? resolve : (contents: Contents) => delay().then(() => resolve(contents));
-  const contents = await replica.transact(keys, transform, deadline, undefined, (key, became) => {
-    if (wrote.length > 0 && became?.revision !== undefined) see({ key, write: name, ...became });
-  });
+  // Sums with a delay take locks, so that groups also have members that only read.
+  const isLockFree = input.kind === "sum" && delay === undefined;
+  const contents =
+    (isLockFree ? await replica.readWithoutLocks?.(keys, deadline) : undefined) ??
+    (await replica.transact(keys, transform, deadline, undefined, (key, became) => {
+      if (wrote.length > 0 && became?.revision !== undefined) see({ key, write: name, ...became });
+    }));
   for (const [key, current] of contents) {
     if (current?.tag !== undefined)
       see({ key, write: current.tag, revision: current.revision, version: current.version });

@@ -16,6 +16,7 @@ import { idempotency } from "./idempotency.ts";
 import { learning } from "./learning.ts";
 import { levels } from "./levels.ts";
 import { listing } from "./listing.ts";
+import { lockFreeReads } from "./lock-free-reads.ts";
 import { locks } from "./locks.ts";
 import { machines } from "./machines.ts";
 import { newcomers } from "./newcomers.ts";
@@ -55,6 +56,7 @@ export const mutants: readonly Mutant[] = [
   ...transactions,
   ...relay,
   ...busyReads,
+  ...lockFreeReads,
   ...time,
   ...locks,
   ...ttl,

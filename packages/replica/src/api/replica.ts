@@ -19,7 +19,7 @@ import type { ListQuery, ListedEntry, Listing, SnapshotPart, SnapshotQuery } fro
 import type { AcceptorStore, Clock, Failpoint, Observer, Random, Room, Transport } from "./ports.ts";
 import type { Relay, RelayHandler } from "./relay.ts";
 import type { MemberStanding } from "./standing.ts";
-import type { Transform } from "./transaction.ts";
+import type { Contents, Transform } from "./transaction.ts";
 import type { Watch, WatchQuery } from "./watching.ts";
 
 /** The size limits and timeouts of a replica. */
@@ -333,6 +333,16 @@ export interface Replica {
    * format level 2, it rejects with RANGE_CHANGED instead. Rejects with VALUE_TOO_LARGE if several values together exceed `bytesMax`.
    */
   readTogether(keys: readonly string[], bytesMax: number, deadline: number): Promise<readonly ListedEntry[]>;
+  /**
+   * Reads several keys atomically without locking them (R23). Resolves with undefined if they keep changing, if more
+   * than one is absent, or if `isWanted` returns false. `isWanted` is first given this node's unconfirmed copies, so that
+   * an unwanted read sends no messages. It must not modify them.
+   */
+  readWithoutLocks?(
+    keys: readonly string[],
+    deadline: number,
+    isWanted?: (contents: Contents) => boolean,
+  ): Promise<Contents | undefined>;
   /**
    * Runs a serializable transaction on `keys`, and resolves with the output of the run of `transform` that committed
    * (R23).

@@ -9,6 +9,11 @@ export interface Resolution<Output> {
   readonly writes: ReadonlyMap<string, Uint8Array | undefined>;
   /** The metadata to store with the new payloads, by key. */
   readonly tags?: ReadonlyMap<string, string> | undefined;
+  /**
+   * Asks to run again after the later transactions of its group, if there are no writes and one of those changes a key.
+   * The caller then gets the latest values, on which a retry can succeed.
+   */
+  readonly prefersLatest?: boolean | undefined;
   /** The value returned to the caller. */
   readonly output: Output;
 }

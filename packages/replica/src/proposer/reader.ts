@@ -45,8 +45,16 @@ export class Reader {
     return this.#pending;
   }
 
-  /** See `Replica.read`. Pass `delays` only for a client's read, not for one that is part of another operation. */
-  async read(key: string, deadline: number, delays?: Delays): Promise<Current | undefined> {
+  /**
+   * See `Replica.read`. Pass `delays` only for a client's read, not for one that is part of another operation. `behind`
+   * may supply the content of a locked key, so that the read need not wait for the lock.
+   */
+  async read(
+    key: string,
+    deadline: number,
+    delays?: Delays,
+    behind?: (hold: Hold) => Promise<{ readonly current: Current | undefined } | undefined>,
+  ): Promise<Current | undefined> {
     const { pendingMax, clock } = this.#options;
     if (this.#pending >= pendingMax) {
       const detail = `too many pending reads (${this.#pending}, limit ${pendingMax}); try again`;
@@ -58,6 +66,8 @@ export class Reader {
       for (;;) {
         const found = await this.#read(key, deadline, startedAt);
         if (!(found instanceof HeldBy)) return found;
+        const known = behind && (await behind(found.hold));
+        if (known !== undefined) return copied(known.current);
         await this.#options.released(key, found.hold, deadline);
       }
     } finally {

@@ -28,6 +28,11 @@ export class Draft {
     return this.#writes.size > 0;
   }
 
+  /** Whether a key is locked, so that its content is known. */
+  has(key: string): boolean {
+    return this.#locked.has(key);
+  }
+
   /** Returns the current contents of some locked keys. The payloads must not be modified. */
   contentsOf(keys: readonly string[]): Contents {
     return new Map(keys.map((key) => [key, this.currentOf(key)]));

@@ -81,7 +81,26 @@ export class Evaluation {
       }
       isClosed ||= clock.now() >= this.#endMs || (!isChaining && this.draft.isChanged);
     }
+    if (!isClosed && isChaining && this.results.length > 1) await this.#refresh();
     this.#cancelTimer?.();
+  }
+
+  /** Moves the transactions that prefer the latest values, and whose keys have changed since, to the end. */
+  async #refresh(): Promise<void> {
+    for (const result of this.results.filter((each) => this.#isOutdated(each))) {
+      const { member } = result;
+      if (member.isDone() || this.#isOverdue()) continue;
+      const run = member.run(this.draft.contentsOf(member.keys));
+      while (run.verdict === undefined && !member.isDone() && !this.#isOverdue()) await this.#progress(run);
+      // The first result remains valid at its position if the second is late or does not fit.
+      if (run.verdict === undefined || member.isDone() || !this.#add(member, run.verdict)) continue;
+      this.results.splice(this.results.indexOf(result), 1);
+    }
+  }
+
+  #isOutdated({ member, verdict, isWriting, after }: Evaluated): boolean {
+    if (isWriting || verdict.kind !== "resolved" || verdict.resolution.prefersLatest !== true) return false;
+    return member.keys.some((key, index) => this.draft.currentOf(key)?.revision !== after[index]?.revision);
   }
 
   /** Adds a transaction's result. Returns false, and adds nothing, if its writes do not fit into the commit record. */

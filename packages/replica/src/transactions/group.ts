@@ -1,7 +1,9 @@
 import { compareKeys } from "../content/keys.ts";
 import type { Write } from "../content/marks.ts";
 import { Attempt, type AttemptOptions, isUnknown, unchanged } from "./attempt.ts";
+import type { Draft } from "./draft.ts";
 import { type Evaluated, Evaluation, type EvaluationOptions } from "./evaluation.ts";
+import type { Found, ReadableGroup } from "./lock-free-reader.ts";
 import type { Member } from "./member.ts";
 import type { TransactionQueue } from "./queue.ts";
 import type { OnKey, TransactionFailpoint } from "./settler.ts";
@@ -10,6 +12,8 @@ export interface GroupOptions extends AttemptOptions, EvaluationOptions {
   readonly queue: TransactionQueue<Member, Group>;
   /** Fails a transaction whose deadline has passed. */
   readonly expire: (member: Member) => void;
+  /** Receives the contents of a group's locked keys when it has committed them. */
+  readonly onCommitted: (draft: Draft, keys: Iterable<string>) => void;
   /** Hands a group's keys to the transactions that wait for them. */
   readonly release: (keys: ReadonlySet<string>) => void;
 }
@@ -31,7 +35,11 @@ const refusalsMax = 2;
  * Commits conflicting transactions of this node together (R23): locks the union of their keys, evaluates them in memory,
  * and decides all of them with one write. A transaction that the group cannot commit returns to the queue.
  */
-export class Group {
+export class Group implements ReadableGroup {
+  isOpen = true;
+  isCommitSent = false;
+  committed: Draft | undefined;
+  readonly #decision = Promise.withResolvers<void>();
   readonly #options: GroupOptions;
   readonly #keys = new Set<string>();
   /**
@@ -60,6 +68,14 @@ export class Group {
     this.#gather();
   }
 
+  get decided(): Promise<void> {
+    return this.#decision.promise;
+  }
+
+  lockedAs(key: string): Found | undefined {
+    return this.#attempt?.locked.get(key);
+  }
+
   /** Runs the group to its end. Never rejects. */
   async run(): Promise<void> {
     const cleanUp = await this.#commit().catch((error: unknown) => {
@@ -68,6 +84,7 @@ export class Group {
       // If the commit's outcome is unknown, keep the locks. Other operations resolve them from the primary key.
       return isUnknown(error) ? undefined : async () => await this.#attempt?.abandon();
     });
+    this.#decision.resolve();
     // Locks that cannot be released now are removed by the next operation that meets them.
     await cleanUp?.().catch(() => undefined);
     this.#release();
@@ -96,12 +113,18 @@ export class Group {
       if (writer?.keys.includes(key) === true) tell(writer, key, became);
     };
     const writeOf = (key: string) => (this.#isChaining ? draft.writeOf(key) : unassigned(draft.writeOf(key)));
+    this.isCommitSent = true;
     if (!(await attempt.decide(writeOf, this.#deadline(), onKey))) {
       for (const member of this.#members) member.aborts++;
       this.#keep(() => false);
       return abandon;
     }
     await this.#reach("txn-decided");
+    // Without chaining, the stored revisions differ from those in the draft.
+    if (this.#isChaining) {
+      this.committed = draft;
+      this.#options.onCommitted(draft, attempt.locked.keys());
+    }
     for (const result of results) answer(result, result.member !== writer);
     return () => attempt.finish(onKey, () => this.#release());
   }
@@ -113,6 +136,7 @@ export class Group {
     if (attempt.locked.has(home)) {
       await this.#reach("txn-home-held");
       this.#gather(({ keys }) => compareKeys(keys[0], home) >= 0);
+      this.isOpen = false;
       if (this.#members.some((member) => !member.isDone())) await this.#lockOthers(attempt);
     }
     const isLocked = ({ keys }: Member) => keys.every((key) => attempt.locked.has(key));

@@ -117,6 +117,7 @@ export class Member {
   }
 }
 
-function copied({ payload, revision, version, tag }: Current): Current {
+/** Returns a copy whose payload the caller may modify. */
+export function copied({ payload, revision, version, tag }: Current): Current {
   return { payload: copyFor(payload), revision, version, tag };
 }

@@ -83,6 +83,11 @@ export class TransactionQueue<Member extends Waiter, Group> {
     return this.#lines.size > 0 && this.#lines.has(key);
   }
 
+  /** Returns the group that is using a key. */
+  groupOf(key: string): Group | undefined {
+    return this.#lines.get(key)?.group;
+  }
+
   /** Whether any transaction waits for one of these keys. */
   isAwaited(keys: Iterable<string>): boolean {
     for (const key of keys) if (this.#lines.get(key)?.waiting[0] !== undefined) return true;

@@ -2,13 +2,14 @@ import { levelOf, transactionsLevel } from "@quorate/membership";
 import type { Register } from "@quorate/synod";
 import { type Delays, tellStep } from "../api/delays.ts";
 import { OperationError } from "../api/error.ts";
-import type { Transform } from "../api/transaction.ts";
+import type { Contents, Transform } from "../api/transaction.ts";
 import { type Hold, assignedLevel } from "../content/marks.ts";
 import type { ConfigurationInForce } from "../membership/configuration-in-force.ts";
 import { outdatedDetail } from "../operations/bounded-change.ts";
 import type { Proposer } from "../proposer/proposer.ts";
 import { doubtMs, noQuorum } from "./attempt.ts";
 import { Group, type GroupOptions } from "./group.ts";
+import { LockFreeReader, type LockFreeReaderOptions } from "./lock-free-reader.ts";
 import { Member } from "./member.ts";
 import { TransactionQueue } from "./queue.ts";
 import { TransactionRecovery, type TransactionRecoveryOptions } from "./recovery.ts";
@@ -20,6 +21,7 @@ export interface TransactionsOptions
   extends SettlerOptions,
     Omit<TurnsOptions, "settler">,
     Omit<TransactionRecoveryOptions, "settler">,
+    Pick<LockFreeReaderOptions, "read">,
     ResolutionBounds {
   readonly proposer: Pick<Proposer, "intervene" | "overload">;
   readonly inForce: Pick<ConfigurationInForce, "configuration">;
@@ -33,6 +35,9 @@ export class Transactions {
   readonly #recovery: TransactionRecovery;
   readonly #turns: Turns;
   readonly #queue = new TransactionQueue<Member, Group>();
+  readonly #lockFree: LockFreeReader;
+  /** The running groups, by transaction id. */
+  readonly #groupsById = new Map<string, Group>();
   readonly #groupOptions: GroupOptions;
   /** The running transactions, each with the function that cancels its timer. */
   readonly #running = new Map<Member, (() => void) | undefined>();
@@ -46,6 +51,11 @@ export class Transactions {
     this.#settler = new Settler(options);
     this.#recovery = new TransactionRecovery({ ...options, settler: this.#settler });
     this.#turns = new Turns({ ...options, settler: this.#settler });
+    this.#lockFree = new LockFreeReader({
+      ...options,
+      groupOf: (key) => this.#queue.groupOf(key),
+      groupNamed: (transaction) => this.#groupsById.get(transaction),
+    });
     this.#groupOptions = {
       ...options,
       settler: this.#settler,
@@ -53,6 +63,7 @@ export class Transactions {
       queue: this.#queue,
       requeue: (member) => this.#enqueue(member),
       expire: (member) => member.reject(this.#lateness(member)),
+      onCommitted: (draft, keys) => this.#lockFree.committed(draft, keys),
       release: (keys) => {
         this.#queue.release(keys);
         this.#start(keys);
@@ -92,6 +103,15 @@ export class Transactions {
       this.#enqueue(member);
     });
     return (await output) as Output;
+  }
+
+  /** See `Replica.readWithoutLocks`. */
+  readWithoutLocks(
+    keys: readonly string[],
+    deadline: number,
+    isWanted?: (contents: Contents) => boolean,
+  ): Promise<Contents | undefined> {
+    return this.#lockFree.read(keys, deadline, isWanted);
   }
 
   /** Resolves when the lock on a key may have been released; the caller must check again. Rejects at the deadline. */
@@ -175,7 +195,10 @@ export class Transactions {
       const first = this.#queue.ready(key);
       if (first === undefined) continue;
       const mayChain = inForce.configuration !== undefined && levelOf(inForce.configuration) >= assignedLevel;
-      void new Group(this.#groupOptions, first, `${process}.${++this.#groups}`, mayChain).run();
+      const id = `${process}.${++this.#groups}`;
+      const group = new Group(this.#groupOptions, first, id, mayChain);
+      this.#groupsById.set(id, group);
+      void group.run().then(() => this.#groupsById.delete(id));
     }
   }
 

@@ -63,6 +63,7 @@ function recorderFor({ slot, record }: RelayHeader): Recorder | undefined {
   const inner = record && recorderAt(record, recordsLevel);
   return {
     registers: [...(inner?.registers ?? []), slot.register],
+    recordsOnlyWrites: inner === undefined,
     around: (transform) => inSlot(slot, inner?.around(transform) ?? transform, encodedAnswer, declined),
   };
 }

@@ -60,24 +60,6 @@ export class RegisterUsers {
   }
 }
 
-/** The registers of the transactions that are locking and writing on this node. */
-export class BusyRegisters {
-  readonly #counts = new Map<string, number>();
-
-  hasAny(registers: readonly string[]): boolean {
-    return registers.some((register) => this.#counts.has(register));
-  }
-
-  /** Counts the start (1) or the end (-1) of a transaction. */
-  count(registers: readonly string[], step: 1 | -1): void {
-    for (const register of registers) {
-      const count = (this.#counts.get(register) ?? 0) + step;
-      if (count === 0) this.#counts.delete(register);
-      else this.#counts.set(register, count);
-    }
-  }
-}
-
 function remember<Value>(map: Map<string, Value>, register: string, value: Value): void {
   map.delete(register);
   map.set(register, value);

@@ -4,7 +4,7 @@ import type { StoreId } from "@quorate/synod";
 import type { BaseContext } from "../base/context.ts";
 import { type ErrorReason, ServiceError } from "../base/error.ts";
 import { randomId } from "../base/random.ts";
-import { BusyRegisters, HotRegisters, RegisterUsers, isAnyContended } from "./contention.ts";
+import { HotRegisters, RegisterUsers, isAnyContended } from "./contention.ts";
 import { type RelayHeader, decodeResult, encodeRequest, relayStatus } from "./relay-messages.ts";
 import { type Slot, closeSlot, openSession, sessionPrefix, sessionTtlMs } from "./relay-session.ts";
 
@@ -42,7 +42,6 @@ const requestBytesMax = 64 * 1024;
 export class Router {
   /** Used while this node is the coordinator. */
   readonly users: RegisterUsers = new RegisterUsers();
-  readonly busy: BusyRegisters = new BusyRegisters();
   readonly #hot = new HotRegisters();
   /** One per coordinator, so that coordinators do not compete for a session. */
   readonly #sessions = new Map<StoreId, OpenSession>();

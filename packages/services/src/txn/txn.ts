@@ -3,7 +3,6 @@ import type { Contents, Current, Resolution, Transform } from "@quorate/replica"
 import { type DueBy, afterDueAlarms, checkAlarms } from "../alarms/catch-up.ts";
 import { smallBytes } from "../base/byte-budget.ts";
 import { ServiceError } from "../base/error.ts";
-import { readRegister } from "../kv/kv.ts";
 import { type Operation, type Plan, type Refusal, type TxnContext, planOf, registersOf } from "./plan.ts";
 import type { RecordName, RelayHeader } from "./relay-messages.ts";
 import { leasePrefix } from "../leases/content.ts";
@@ -11,9 +10,6 @@ import { LeaseChanges } from "../leases/attach.ts";
 
 /** The size limit of the results. Standard gRPC clients reject messages above 4 MiB. */
 const answerBytesMax = 3 * 1024 * 1024;
-
-/** The number of optimistic read attempts before the registers are locked instead. */
-const readingTriesMax = 3;
 
 export type Answer = TxnAnswer<TxnStepAnswer>;
 
@@ -23,6 +19,8 @@ export interface Recorder {
   readonly registers: readonly string[];
   /** Lets the coordinator rebuild the recorder of an idempotency key. */
   readonly record?: RecordName;
+  /** Whether `around` neither stores nor replays the result of a transaction that writes nothing. */
+  readonly recordsOnlyWrites?: boolean;
   readonly around: (transform: Transform<Answer | Refusal>) => Transform<Answer | Refusal>;
 }
 
@@ -124,53 +122,50 @@ async function attempt(
   const named = registersOf(plan);
   const registers = [...named, ...new Set(operations.flatMap(({ lease }) => (lease ? [leasePrefix + lease.id] : [])))];
   if (registers.length === 0 && recorder === undefined) return { kind: "txn", succeeded: true, results: [] };
-  const { busy } = node.router;
-  // Groups of writers follow each other without a gap, so a read of their keys joins the next group instead of waiting.
-  const together = isReading && !busy.hasAny(registers) ? await readTogether(node, registers, deadline) : undefined;
-  if (together !== undefined) return (await resolve(plan, together, dueBy)).output;
   const replica = node.replica();
   const bytes = named.reduce((sum, register) => sum + (replica.sizeAtHand?.(register) ?? node.valueBytesMax), 0);
   const isLarge = bytes > smallBytes;
   if (isLarge) await node.answering.take(bytes, deadline);
-  // Readers do not count: they would otherwise keep each other taking locks.
-  const locked = isReading || (registers.length < 2 && recorder === undefined) ? [] : named;
-  busy.count(locked, 1);
   try {
+    const together = await readWithoutLocks(node, plan, isReading, registers, deadline, recorder);
+    if (together !== undefined) return (await resolve(plan, together, dueBy)).output;
     const transform = async (contents: Contents): Promise<Resolution<Answer | Refusal>> => {
       const resolution = await resolve(plan, contents, dueBy);
-      return isReading ? { writes: new Map(), output: resolution.output } : resolution;
+      return isReading ? { writes: new Map(), output: resolution.output, prefersLatest: true } : resolution;
     };
     if (recorder === undefined) return await replica.transact(registers, transform, deadline);
     return await replica.transact([...registers, ...recorder.registers], recorder.around(transform), deadline);
   } finally {
-    busy.count(locked, -1);
     if (isLarge) node.answering.give(bytes);
   }
 }
 
 /**
- * Reads registers atomically without locking them: a register with the same revision in two reads had it in between.
- * Returns undefined if they keep changing, or if more than one is absent. An absent register may have existed between
- * two reads, so only one can be checked, by reading it between the two reads of the others.
+ * Reads the registers of a transaction that only reads, or whose comparison fails and whose `failure` branch only reads.
+ * Resolves with undefined if the transaction has to lock its registers.
  */
-async function readTogether(
+async function readWithoutLocks(
   node: TxnContext,
+  { txn, compare, failure }: Plan,
+  isReading: boolean,
   registers: readonly string[],
   deadline: number,
+  recorder: Recorder | undefined,
 ): Promise<Contents | undefined> {
-  const read = async (some: readonly string[]): Promise<Contents> =>
-    new Map(await Promise.all(some.map(async (one) => [one, await readRegister(node, one, deadline)] as const)));
-  let before = await read(registers);
-  if (registers.length === 1) return before;
-  for (let tries = 0; tries < readingTriesMax; tries++) {
-    const absent = registers.filter((one) => before.get(one) === undefined);
-    if (absent.length > 1) return undefined;
-    const between = await read(absent);
-    const after = new Map([...(await read(registers.filter((one) => !absent.includes(one)))), ...between]);
-    if (registers.every((one) => before.get(one)?.revision === after.get(one)?.revision)) return before;
-    before = after;
-  }
-  return undefined;
+  const replica = node.replica();
+  if (isReading) return await replica.readWithoutLocks?.(registers, deadline);
+  const recordsFailure = recorder !== undefined && recorder.recordsOnlyWrites !== true;
+  // An idempotency record stores a failed comparison too, and a retry with a reservation must queue behind the writers
+  // that are ahead of it.
+  if (compare.length === 0 || recordsFailure || txn?.retry !== undefined) return undefined;
+  // A write of one register is an ordinary change, which takes no locks.
+  if ((registers.length < 2 && recorder === undefined) || failure.some(({ mayChange }) => mayChange)) return undefined;
+  const read = new Set([...compare, ...failure].map(({ register }) => register));
+  return await replica.readWithoutLocks?.([...read], deadline, (contents) => !holdsAll(compare, contents));
+}
+
+function holdsAll(compare: Plan["compare"], contents: Contents): boolean {
+  return compare.every(({ register, holds }) => holds(contents.get(register)));
 }
 
 /** Evaluates the transaction on these contents. Returns the final payload of each changed register, and the results. */
@@ -180,7 +175,7 @@ async function resolve(
   dueBy: DueBy,
 ): Promise<Resolution<Answer | Refusal>> {
   checkAlarms(contents, dueBy);
-  const succeeded = compare.every(({ register, holds }) => holds(contents.get(register)));
+  const succeeded = holdsAll(compare, contents);
   const writes = new Map<string, Uint8Array | undefined>();
   const tags = new Map<string, string>();
   const leases = new LeaseChanges(contents);
@@ -206,7 +201,7 @@ async function resolve(
     if (payload === undefined && contents.get(register) === undefined) writes.delete(register);
   }
   leases.addTo(writes);
-  return { writes, tags, output: { kind: "txn", succeeded, results } };
+  return { writes, tags, output: { kind: "txn", succeeded, results }, prefersLatest: !succeeded };
 }
 
 /** An earlier write as later operations see it. It has no revision until the transaction commits. */

@@ -251,7 +251,7 @@ function appended(draft: Draft, keys: readonly string[], letter: string): readon
 }
 
 /** The value that a read of the key would return. */
-function shown({ registers }: GroupState, key: string): string {
+export function shown({ registers }: GroupState, key: string): string {
   const { payload, marks } = registers[key]?.envelope ?? {};
   const note = marks?.hold && registers[marks.hold.home]?.envelope.marks?.note;
   const update = note?.transaction === marks?.hold?.transaction ? note?.rest.find((one) => one.key === key) : undefined;

@@ -8,6 +8,7 @@ export { scopes } from "./scopes/index.ts";
 export { type CutScope, type CutState, cutSystem } from "./cuts.ts";
 export { cutScopes } from "./scopes/cuts.ts";
 export { type GroupScope, type GroupState, groupSystem } from "./groups.ts";
+export { type GroupReadScope, type GroupReadState, groupReadSystem } from "./group-reads.ts";
 export { groupScopes } from "./scopes/groups.ts";
 export { transactionScopes } from "./scopes/transactions.ts";
 export type { Scope } from "./scopes/scope.ts";

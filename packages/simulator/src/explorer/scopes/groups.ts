@@ -5,6 +5,8 @@ export const groupScopes: readonly (GroupScope & {
   readonly name: string;
   readonly about: string;
   readonly statesMax: number;
+  /** The keys of a concurrent read without locks, if the scope has one. */
+  readonly read?: string;
 })[] = [
   {
     name: "S9 group",
@@ -22,5 +24,13 @@ export const groupScopes: readonly (GroupScope & {
     statesMax: 1_000_000,
     groups: { G: { "1": "ab", "2": "ac" }, H: { "3": "bc", "4": "bc" } },
     writes: [["c", "w"]],
+  },
+  {
+    name: "S9 read without locks",
+    about: "a read of two keys on a node whose group locks one of them, and a rival group that writes both",
+    statesMax: 1_000_000,
+    groups: { G: { "1": "ab" }, H: { "2": "bc" } },
+    writes: [],
+    read: "bc",
   },
 ];

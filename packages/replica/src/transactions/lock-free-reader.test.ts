@@ -1,0 +1,134 @@
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import type { Failpoint } from "../api/ports.ts";
+import type { Contents, Resolution } from "../api/transaction.ts";
+import { decodeText, encodeText } from "../content/text.ts";
+import { Proposer } from "../proposer/proposer.ts";
+import { Reader } from "../proposer/reader.ts";
+import type { TestNode } from "../test-support/cluster.test-support.ts";
+import { startVirtualCluster } from "../test-support/virtual-cluster.test-support.ts";
+
+/** Three nodes on which the keys a, b and c are "0". Groups and reads run on `n3`. */
+async function start(options: Parameters<typeof startVirtualCluster>[2] = {}) {
+  const hooks: { at: Failpoint } = { at: () => Promise.resolve() };
+  const cluster = await startVirtualCluster(["n1", "n2", "n3"], 1, { ...options, failpoint: (name) => hooks.at(name) });
+  onTestFinished(() => cluster.close());
+  onTestFinished(() => void vi.restoreAllMocks());
+  const [n1, , n3] = cluster.nodes as [TestNode, TestNode, TestNode];
+  for (const key of "abc") await cluster.put(n3, key, "0");
+  const deadline = () => cluster.now() + 5_000;
+  const write = (keys: string, text: string) => n3.replica.transact(keys.split(""), writing(text), deadline());
+  const contentsOf = (keys: string, isWanted?: (contents: Contents) => boolean) =>
+    n3.replica.readWithoutLocks!(keys.split(""), deadline(), isWanted);
+  const read = (...args: Parameters<typeof contentsOf>) => contentsOf(...args).then((found) => found && textsIn(found));
+  /** Runs a task once, while the next group is paused at a failpoint. */
+  const during = <Result>(failpoint: string, task: () => Promise<Result>) =>
+    new Promise<Result>((resolve) => {
+      hooks.at = async (name) => {
+        if (name !== failpoint) return;
+        hooks.at = () => Promise.resolve();
+        const running = task();
+        resolve(running);
+        await running;
+      };
+    });
+  return { cluster, n1, n3, deadline, write, contentsOf, read, during };
+}
+
+function writing(text: string): (contents: Contents) => Resolution<undefined> {
+  return (contents) => ({
+    writes: new Map([...contents.keys()].map((key) => [key, encodeText(text)])),
+    output: undefined,
+  });
+}
+
+function textsIn(contents: Contents): string {
+  return [...contents.values()].map((current) => (current === undefined ? "-" : decodeText(current.payload))).join("");
+}
+
+describe("a read without locks", () => {
+  it("runs no transaction step, and tolerates one absent key", async () => {
+    const { read } = await start();
+    const steps = vi.spyOn(Proposer.prototype, "intervene");
+    expect(await Promise.all([read("abc"), read("abx"), read("axy")])).toEqual(["000", "00-", undefined]);
+    expect(steps).not.toHaveBeenCalled();
+  });
+
+  it("sends nothing if the local copies are not wanted", async () => {
+    const { read } = await start();
+    const reads = vi.spyOn(Reader.prototype, "read");
+    expect(await read("ab", (contents) => textsIn(contents) !== "00")).toBeUndefined();
+    expect(reads).not.toHaveBeenCalled();
+  });
+
+  it("gets the result of a running group, with the stored revisions, and sends nothing", async () => {
+    const { n1, deadline, write, contentsOf } = await start();
+    const reads = vi.spyOn(Reader.prototype, "read");
+    const [, found] = await Promise.all([write("ab", "1"), contentsOf("ab")]);
+    expect(reads).not.toHaveBeenCalled();
+    for (const key of "ab") expect(found?.get(key)).toEqual(await n1.replica.read(key, deadline()));
+  });
+
+  it("returns the stored revisions below format level 4", async () => {
+    const { n1, deadline, write, contentsOf } = await start({ firstLevel: 3 });
+    const [, found] = await Promise.all([write("ab", "1"), contentsOf("ab")]);
+    for (const key of "ab") expect(found?.get(key)).toEqual(await n1.replica.read(key, deadline()));
+  });
+
+  it("sees a write that overtook a group whose commit was already sent", async () => {
+    const { cluster, n1, write, contentsOf, during } = await start();
+    let reading: ReturnType<typeof contentsOf> | undefined;
+    const paused = during("txn-decided", async () => {
+      await cluster.put(n1, "b", "2");
+      reading = contentsOf("ab");
+    });
+    await Promise.all([write("ab", "1"), paused]);
+    expect(textsIn((await reading)!)).toBe("12");
+  });
+
+  it("reads the old values behind the locks of a slow group, without aborting it", async () => {
+    const { n3, deadline, read } = await start();
+    let runs = 0;
+    const slow = async (contents: Contents) => {
+      runs++;
+      return { ...writing("1")(contents), output: await read("abc") };
+    };
+    expect(await n3.replica.transact(["a", "b"], slow, deadline())).toBe("000");
+    expect(runs).toBe(1);
+  });
+
+  it("does not read the old values behind the locks of a group that has committed", async () => {
+    const { write, read, during } = await start();
+    const [found] = await Promise.all([during("txn-decided", () => read("b")), write("ab", "1")]);
+    expect(found).toBe("1");
+  });
+
+  it("reads again if a transaction commits between the reads of two keys", async () => {
+    const { n1, deadline, write, read } = await start();
+    await write("ab", "1");
+    expect(await read("ab")).toBe("11");
+    const spy = vi.spyOn(Reader.prototype, "read");
+    const real = (...[key]: Parameters<Reader["read"]>) => n1.replica.read(key, deadline());
+    let first: ReturnType<Reader["read"]> | undefined;
+    spy.mockImplementationOnce((...args) => (first = Promise.resolve().then(() => real(...args))));
+    spy.mockImplementationOnce(async (...args) => {
+      await first;
+      await n1.replica.transact(["a", "b"], writing("2"), deadline());
+      return await real(...args);
+    });
+    expect(await read("ab")).toBe("22");
+  });
+});
+
+describe("a member that prefers the latest values", () => {
+  it("gets those of the last writer in its group", async () => {
+    const { n3, deadline, write } = await start();
+    const reading = (prefersLatest: boolean) =>
+      n3.replica.transact(
+        ["a", "b"],
+        (contents) => ({ writes: new Map(), output: textsIn(contents), prefersLatest }),
+        deadline(),
+      );
+    const [latest, inOrder] = await Promise.all([reading(true), reading(false), write("ab", "1"), write("bc", "2")]);
+    expect([latest, inOrder]).toEqual(["12", "00"]);
+  });
+});

@@ -1,0 +1,168 @@
+import type { Register } from "@quorate/synod";
+import type { Current } from "../api/change.ts";
+import type { Clock } from "../api/ports.ts";
+import type { Contents } from "../api/transaction.ts";
+import { decodeContent, revisionOf } from "../content/envelope.ts";
+import type { Hold } from "../content/marks.ts";
+import type { Draft } from "./draft.ts";
+import { evaluationMs } from "./evaluation.ts";
+import { copied } from "./member.ts";
+
+/** The content of a key. The wrapper distinguishes an absent key from an unknown one. */
+export interface Found {
+  readonly current: Current | undefined;
+}
+
+/** What a reader may learn from a running group of this node. */
+export interface ReadableGroup {
+  /** Whether the group still admits transactions that bring new keys. */
+  readonly isOpen: boolean;
+  /** Whether the commit may have been sent. */
+  readonly isCommitSent: boolean;
+  /** The contents that the group committed. Undefined until then, and if they are not known exactly. */
+  readonly committed: Draft | undefined;
+  /** Resolves when the group has committed or failed. */
+  readonly decided: Promise<void>;
+  /** Returns the content that a key had when the group locked it, if the lock is confirmed. */
+  lockedAs(key: string): Found | undefined;
+}
+
+export interface LockFreeReaderOptions {
+  /** A linearizable read. If it meets a lock, it returns the result of `behind`, or else waits for the lock. */
+  readonly read: (
+    key: string,
+    deadline: number,
+    behind: (hold: Hold) => Promise<Found | undefined>,
+  ) => Promise<Current | undefined>;
+  readonly registerOf: (key: string) => Promise<Register | undefined>;
+  /** Returns the group of this node that is using a key. */
+  readonly groupOf: (key: string) => ReadableGroup | undefined;
+  /** Returns the running group of this node with a transaction id. */
+  readonly groupNamed: (transaction: string) => ReadableGroup | undefined;
+  readonly phaseMs: () => number;
+  readonly clock: Clock;
+}
+
+/** The number of times that keys are read again before they are considered too busy. */
+const rereadsMax = 3;
+
+/** A healthy group decides within this many phases. */
+const decisionPhases = 6;
+
+/** The maximum number of keys whose last revision is remembered. */
+const knownMax = 4_096;
+
+/** Reads several keys atomically without locking them (R23). */
+export class LockFreeReader {
+  readonly #options: LockFreeReaderOptions;
+  /** Revisions that are known to have been committed. They may be outdated. */
+  readonly #revisions = new Map<string, string>();
+
+  constructor(options: LockFreeReaderOptions) {
+    this.#options = options;
+  }
+
+  /** See `Replica.readWithoutLocks`. */
+  async read(
+    keys: readonly string[],
+    deadline: number,
+    isWanted?: (contents: Contents) => boolean,
+  ): Promise<Contents | undefined> {
+    const groups = new Set(keys.flatMap((key) => this.#options.groupOf(key) ?? []));
+    // A group's commit proves that it still held its locks, but only to a reader that arrived before it was sent.
+    const provers = [...groups].filter((group) => !group.isCommitSent);
+    // A probable writer must not miss a group that it can join.
+    const mayJoin = isWanted !== undefined && [...groups].every((group) => group.isOpen);
+    if (mayJoin && !isWanted(await this.#estimate(keys))) return undefined;
+    // The groups are about to overwrite the keys, so earlier values would be of little use.
+    if (groups.size > 0) await this.#decisions([...groups], deadline);
+    const draft = provers.find(({ committed }) => keys.every((key) => committed?.has(key) === true))?.committed;
+    if (draft === undefined && isWanted !== undefined && !isWanted(await this.#estimate(keys))) return undefined;
+    const contents = draft === undefined ? await this.#collect(keys, deadline) : copiesOf(draft, keys);
+    return contents !== undefined && isWanted?.(contents) !== false ? contents : undefined;
+  }
+
+  /** Called when a group of this node has committed these contents. */
+  committed(draft: Draft, keys: Iterable<string>): void {
+    for (const key of keys) this.#remember(key, draft.currentOf(key));
+  }
+
+  /**
+   * Reads the keys until two consecutive results agree: a key that has the same revision at two times has it in between.
+   * Remembered revisions serve as the first result. An absent key may have existed in between, so only one can be
+   * checked, by reading it between two reads of the others.
+   */
+  async #collect(keys: readonly string[], deadline: number): Promise<Contents | undefined> {
+    const remembered = keys.map((key) => this.#revisions.get(key));
+    let before = await this.#readEach(keys, deadline);
+    const isConfirmed = (key: string, index: number) => before.get(key)?.revision === (remembered[index] ?? "");
+    if (keys.length === 1 || keys.every(isConfirmed)) return before;
+    for (let rereads = 0; rereads < rereadsMax; rereads++) {
+      const absent = keys.filter((key) => before.get(key) === undefined);
+      if (absent.length > 1) return undefined;
+      const between = await this.#readEach(absent, deadline);
+      const present = keys.filter((key) => !absent.includes(key));
+      const after = new Map([...(await this.#readEach(present, deadline)), ...between]);
+      if (keys.every((key) => before.get(key)?.revision === after.get(key)?.revision)) return before;
+      before = after;
+    }
+    return undefined;
+  }
+
+  async #readEach(keys: readonly string[], deadline: number): Promise<Contents> {
+    const read = (key: string) => this.#options.read(key, deadline, (hold) => this.#behind(key, hold, deadline));
+    const found = await Promise.all(keys.map(read));
+    return new Map(keys.map((key, index) => [key, found[index]]));
+  }
+
+  /** Returns the content of a key on which a read has just met a lock, if that lock belongs to a group of this node. */
+  async #behind(key: string, { transaction }: Hold, deadline: number): Promise<Found | undefined> {
+    const group = this.#options.groupNamed(transaction);
+    if (group === undefined) return undefined;
+    if (!group.isCommitSent) return group.lockedAs(key);
+    await this.#decisions([group], deadline);
+    return group.committed?.has(key) === true ? { current: group.committed.currentOf(key) } : undefined;
+  }
+
+  /** Waits for the groups to decide, but not for one that is blocked or slow. */
+  async #decisions(groups: readonly ReadableGroup[], deadline: number): Promise<void> {
+    const { clock, phaseMs } = this.#options;
+    const waitMs = Math.min(Math.max(evaluationMs, decisionPhases * phaseMs()), (deadline - clock.now()) / 2);
+    const { promise, resolve } = Promise.withResolvers<unknown>();
+    const cancel = clock.after(Math.max(0, waitMs), () => resolve(undefined));
+    void Promise.all(groups.map(({ decided }) => decided)).then(resolve);
+    await promise;
+    cancel();
+  }
+
+  /** Returns the probable contents of the keys without sending a message. They may be outdated or uncommitted. */
+  async #estimate(keys: readonly string[]): Promise<Contents> {
+    const { groupOf, registerOf } = this.#options;
+    const estimate = async (key: string): Promise<readonly [string, Current | undefined]> => {
+      const draft = groupOf(key)?.committed;
+      return [key, draft?.has(key) === true ? draft.currentOf(key) : storedIn(await registerOf(key))];
+    };
+    return new Map(await Promise.all(keys.map(estimate)));
+  }
+
+  #remember(key: string, current: Current | undefined): void {
+    if (this.#revisions.size >= knownMax) this.#revisions.clear();
+    if (current !== undefined) this.#revisions.set(key, current.revision);
+  }
+}
+
+function copiesOf(draft: Draft, keys: readonly string[]): Contents {
+  return new Map([...draft.contentsOf(keys)].map(([key, current]) => [key, current && copied(current)]));
+}
+
+/** Returns a register's content regardless of its lock. An undecodable value has none; a read reports the error. */
+function storedIn(register: Register | undefined): Current | undefined {
+  if (register?.value === undefined) return undefined;
+  try {
+    const content = decodeContent(register.value);
+    const { payload, version, tag } = content;
+    return payload && { payload, version, tag, revision: revisionOf(content) };
+  } catch {
+    return undefined;
+  }
+}

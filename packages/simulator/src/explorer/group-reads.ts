@@ -1,0 +1,128 @@
+import { textOf } from "../text.ts";
+import { type GroupScope, type GroupState, groupSystem, shown } from "./groups.ts";
+import type { Emit, System } from "./system.ts";
+
+/** The values of some keys. Values only grow, so each also serves as its own revision. */
+type Texts = Readonly<Record<string, string>>;
+
+/** A read without locks, on the node that coordinates the scope's first group. */
+interface Reader {
+  /** Whether it arrived before the group's commit was sent. */
+  readonly isEarly: boolean;
+  /** Every state that its keys have had since it arrived. */
+  readonly states: readonly string[];
+  /** The previous result, or the remembered revisions. */
+  readonly before: Texts;
+  readonly after: Texts;
+  /** The keys on which it has met the group's lock, and that it has not resolved yet. */
+  readonly met: string;
+}
+
+/** A state of the model of reads without locks. */
+export interface GroupReadState {
+  readonly groups: GroupState;
+  /** The contents with which the group's commit leaves its locked keys. */
+  readonly draft: Texts;
+  readonly isCommitted: boolean;
+  readonly reader: Reader | "idle" | "done";
+}
+
+/** The groups, writes and read to explore. */
+export interface GroupReadScope extends GroupScope {
+  /** The keys to read. */
+  readonly read: string;
+  /** A rule to break. */
+  readonly flaw?: "answers a late reader" | "reads behind a sent commit" | "reads once";
+}
+
+/** Adds a read without locks (R23) to the model of group commit. Its result must have been current during the read. */
+export function groupReadSystem(scope: GroupReadScope): System<GroupReadState> {
+  const groups = groupSystem(scope);
+  return {
+    initial: groups.initial.map((each) => ({ groups: each, draft: {}, isCommitted: false, reader: "idle" })),
+    expand: (state, emit) => {
+      const { reader } = state;
+      if (reader === "done") return;
+      groups.expand(state.groups, (next, label) => emit(followed(scope, state, next), label));
+      if (reader === "idle") arrive(scope, state, emit);
+      else read(scope, state, reader, emit);
+    },
+    key: (state) => JSON.stringify({ ...state, groups: groups.key(state.groups) }),
+    invariant: () => undefined,
+  };
+}
+
+function localOf({ coordinators }: GroupState): GroupState["coordinators"][number] {
+  return coordinators[0] as GroupState["coordinators"][number];
+}
+
+function isCommitSent(groups: GroupState): boolean {
+  return !["home", "others"].includes(localOf(groups).step);
+}
+
+function lockedAs(groups: GroupState, key: string): string | undefined {
+  const locked = localOf(groups).locked[key];
+  return locked && textOf(locked.current?.payload ?? new Uint8Array());
+}
+
+function stateOf({ read }: GroupReadScope, textAt: (key: string) => string | undefined): string {
+  return read.split("").map(textAt).join("|");
+}
+
+/** Applies a step of the groups, and records what the reader's node learns from it. */
+function followed(scope: GroupReadScope, state: GroupReadState, groups: GroupState): GroupReadState {
+  const { step, updates } = localOf(groups);
+  const drafted = updates.map(({ key, write }) => [
+    key,
+    write?.payload ? textOf(write.payload) : lockedAs(state.groups, key),
+  ]);
+  const draft = step === "decide" && !isCommitSent(state.groups) ? (Object.fromEntries(drafted) as Texts) : state.draft;
+  const next = { ...state, groups, draft, isCommitted: state.isCommitted || step === "finish" };
+  if (typeof state.reader === "string") return next;
+  const states = [...new Set([...state.reader.states, stateOf(scope, (key) => shown(groups, key))])];
+  return { ...next, reader: { ...state.reader, states } };
+}
+
+/** The reader's node may remember any committed revision of each key. */
+function arrive(scope: GroupReadScope, state: GroupReadState, emit: Emit<GroupReadState>): void {
+  let memories: readonly Texts[] = [{}];
+  for (const key of scope.read) {
+    const text = shown(state.groups, key);
+    const texts = Array.from({ length: text.length + 1 }, (_, length) => text.slice(0, length));
+    memories = memories.flatMap((memory) => texts.map((each) => ({ ...memory, [key]: each })));
+  }
+  const states = [stateOf(scope, (key) => shown(state.groups, key))];
+  const isEarly = !isCommitSent(state.groups);
+  for (const before of memories)
+    emit({ ...state, reader: { isEarly, states, before, after: {}, met: "" } }, "a read arrives");
+}
+
+function read(scope: GroupReadScope, state: GroupReadState, reader: Reader, emit: Emit<GroupReadState>): void {
+  const { groups, draft, isCommitted } = state;
+  const keys = scope.read.split("");
+  const to = (change: Partial<Reader>, label: string) => emit({ ...state, reader: { ...reader, ...change } }, label);
+  const answer = (texts: Texts, label: string): void => {
+    const result = stateOf(scope, (key) => texts[key]);
+    const broken = reader.states.includes(result) ? undefined : `the keys were never "${result}" during the read`;
+    emit({ ...state, reader: "done" }, label, broken);
+  };
+  if (isCommitted && (reader.isEarly || scope.flaw === "answers a late reader") && keys.every((key) => key in draft)) {
+    answer(draft, "the group answers the read");
+  }
+  const unread = keys.filter((key) => !(key in reader.after));
+  for (const key of unread) {
+    const { marks, payload = new Uint8Array() } = groups.registers[key]?.envelope ?? {};
+    const found = (text: string) => ({ after: { ...reader.after, [key]: text }, met: reader.met.replace(key, "") });
+    if (reader.met.includes(key)) {
+      const locked = scope.flaw === "reads behind a sent commit" ? textOf(payload) : lockedAs(groups, key);
+      const text = isCommitted && scope.flaw !== "reads behind a sent commit" ? draft[key] : locked;
+      if (text !== undefined) to(found(text), `the group supplies ${key}`);
+    } else if (marks?.hold === undefined) to(found(textOf(payload)), `the read finds ${key}`);
+    else if (marks.hold.transaction === localOf(groups).name)
+      to({ met: reader.met + key }, `the read meets a lock on ${key}`);
+  }
+  if (unread.length > 0) return;
+  const isConfirmed = scope.flaw === "reads once" || keys.every((key) => reader.before[key] === reader.after[key]);
+  if (isConfirmed) answer(reader.after, "the read ends");
+  else to({ before: reader.after, after: {} }, "the read starts again");
+}
