@@ -1,9 +1,12 @@
 import { isTransient } from "../error.ts";
 import { timeoutMsMax } from "../limits.ts";
-import { within } from "../wait.ts";
+import { now, within } from "../wait.ts";
 
-/** The number of calls that join the queue of one lock at the same time. */
+/** The number of concurrent calls that join a wait queue. */
 const joinsMax = 32;
+
+/** The key of the limit that all locks share. */
+const allLocks = Symbol("all locks");
 
 interface Joins {
   active: number;
@@ -13,18 +16,31 @@ interface Joins {
 }
 
 /**
- * Paces the calls that join a lock's wait queue. If hundreds arrived together, they would all exceed the timeout of an attempt,
+ * Paces the calls that join the wait queue of a lock. If hundreds arrived together, they would all exceed the timeout of an attempt,
  * and their retries would keep the node overloaded.
  */
 export class JoinLimiter {
-  private readonly locks = new Map<string, Joins>();
+  private readonly locks = new Map<string | typeof allLocks, Joins>();
 
   /**
    * Runs `join` when there is room, after `limitMs`, or when the signal is aborted. Its argument tells whether other calls are
    * delayed. In an outage all delayed calls start, so that they do not fail one batch at a time.
    */
-  async run<Result>(
+  run<Result>(
     name: string,
+    limitMs: number,
+    signal: AbortSignal | undefined,
+    join: (isBusy: boolean) => Promise<Result>,
+  ): Promise<Result> {
+    const endsAt = now() + limitMs;
+    // The calls of one lock queue among themselves first, so that a long queue does not delay other locks.
+    return this.limit(name, limitMs, signal, (isLockBusy) =>
+      this.limit(allLocks, endsAt - now(), signal, (isBusy) => join(isLockBusy || isBusy)),
+    );
+  }
+
+  private async limit<Result>(
+    name: string | typeof allLocks,
     limitMs: number,
     signal: AbortSignal | undefined,
     join: (isBusy: boolean) => Promise<Result>,
