@@ -2,6 +2,7 @@ import { type Mutant, scripted } from "../mutant.ts";
 
 const record = "packages/services/src/idempotency/record.ts";
 const recordTest = "apps/node/src/integration/idempotency.test.ts";
+const retentionTest = "packages/services/src/idempotency/retention.long.test.ts";
 
 /** Requests with an idempotency key. */
 export const idempotency: readonly Mutant[] = [
@@ -23,8 +24,39 @@ export const idempotency: readonly Mutant[] = [
     name: "record-of-any-user",
     rule: "R27",
     breaks: "a user gets the result that another user's idempotency key recorded",
-    rewrites: [{ file: record, from: " && (record.user ?? user) === user", to: "" }],
+    rewrites: [{ file: record, from: "(record.user ?? user) === user", to: "true" }],
     killer: scripted("apps/node/src/grpc/idempotency-client.test.ts", "are scoped to the user at format level 4"),
+  },
+  {
+    name: "collision-not-noted",
+    rule: "R16",
+    breaks: "a user's own record is missed once the first user's record has expired",
+    rewrites: [{ file: record, from: "{ ...first, successor: marker }", to: "first" }],
+    killer: scripted(retentionTest, "a retention period of their own"),
+  },
+  {
+    name: "collision-marker-overwritten",
+    rule: "R16",
+    breaks: "a record that replaces the collision marker hides the records of other users",
+    rewrites: [{ file: record, from: "{ ...record, successor: marker }", to: "record" }],
+    killer: scripted(
+      "apps/node/src/grpc/idempotency-client.test.ts",
+      "after a request without a user has taken the key",
+    ),
+  },
+  {
+    name: "collision-extends-retention",
+    rule: "R27",
+    breaks: "a user keeps another user's idempotency key in use by reusing it",
+    rewrites: [{ file: record, from: "if (level < recordsLevel) writes", to: "if (true) writes" }],
+    killer: scripted(retentionTest, "a retention period of their own"),
+  },
+  {
+    name: "embedded-key-unscoped",
+    rule: "R27",
+    breaks: "the idempotency keys of a program that embeds a node count for every user",
+    rewrites: [{ file: "packages/services/src/idempotency/idempotency.ts", from: "caller === system || ", to: "" }],
+    killer: scripted("apps/node/src/grpc/idempotency-client.test.ts", "a scope of their own in programs that embed"),
   },
   {
     name: "expiry-drops-condition",

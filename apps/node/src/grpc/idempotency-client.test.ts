@@ -2,7 +2,9 @@ import { Metadata, credentials, status } from "@grpc/grpc-js";
 import { type Client, connect } from "@quorate/client";
 import { defineMachine } from "@quorate/machine";
 import { clients } from "@quorate/protos/contract";
+import { system, withCaller } from "@quorate/services/internal";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { localNode } from "../embedded/local-node.ts";
 import { edgesOf, tokenOf } from "../integration/interfaces.test-support.ts";
 import { stableOf } from "@quorate/services/testing/memory-node.test-support";
 
@@ -126,14 +128,41 @@ describe("idempotency keys with authentication", () => {
     expect((await ada.get("k"))?.version).toBe(2);
   });
 
-  it("still count for the second user after the first user's record has expired", async () => {
-    const { ada, bob, enable, replica, records } = await setUp();
+  /** Ada and then Bob use one key, and Ada's record expires. */
+  async function afterFirstExpiry() {
+    const all = await setUp();
+    const { ada, bob, enable, replica, records } = all;
     await enable();
     await add(ada);
     const [first = ""] = records();
     await add(bob);
-    await replica.write(first, undefined);
+    const { successor } = JSON.parse(Buffer.from(replica.registers.get(first)!.payload).toString());
+    await replica.write(first, Buffer.from(JSON.stringify(successor)));
+    return all;
+  }
+
+  it("still count for the second user after the first user's record has expired", async () => {
+    const { ada, bob } = await afterFirstExpiry();
     expect([await add(bob), await add(ada), await add(bob)]).toEqual([2, 3, 2]);
+  });
+
+  it("still count for the second user after a request without a user has taken the key", async () => {
+    const { bob, change, enable, node } = await afterFirstExpiry();
+    await change({ kind: "disable" });
+    await node.access.ask(node.clock.now() + 50_000);
+    expect(await add(bob)).toBe(3);
+    await enable();
+    expect(await add(bob)).toBe(2);
+  });
+
+  it("have a scope of their own in programs that embed a node", async () => {
+    const { ada, enable, node } = await setUp();
+    await enable();
+    const embedded = localNode(withCaller(node, system), "");
+    const put = { kind: "put", key: "k", value: Buffer.from("v"), idempotencyKey: "1" } as const;
+    expect(await embedded.operate(put, 5_000)).toMatchObject({ version: 1 });
+    expect(await add(ada)).toBe(1);
+    expect(await embedded.operate(put, 5_000)).toMatchObject({ version: 1 });
   });
 
   it("count for every user if they were recorded without a user, as release 0.2.0 does", async () => {

@@ -62,11 +62,11 @@ it("relays only what the caller may do", async () => {
 });
 
 it("scopes the idempotency key of a relayed write to its user", async () => {
-  const { sender, other, send, ranThere } = await setUp();
+  const { sender, other, send } = await setUp();
   const versionOf = async (node: RequestContext, user: string) => (await send(node, user, [put], "key")).results[0];
   expect(await versionOf(sender, "ann")).toMatchObject({ version: 1 });
   expect(await versionOf(sender, "bob")).toMatchObject({ version: 2 });
-  expect(ranThere).toHaveBeenCalledTimes(2);
+  expect(sender.router.forwarded).toBe(2);
   expect(await versionOf(other, "ann")).toMatchObject({ version: 1 });
   expect(await versionOf(other, "bob")).toMatchObject({ version: 2 });
 });

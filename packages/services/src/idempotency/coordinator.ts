@@ -4,9 +4,9 @@ import { withCaller } from "../auth/context.ts";
 import { ServiceError, wireStatus } from "../base/error.ts";
 import { type Plan, type TxnContext, planOf, registersOf } from "../txn/plan.ts";
 import { type RelayHeader, decodeRequest, encodeResult, relayStatus } from "../txn/relay-messages.ts";
-import { inSlot } from "../txn/relay-session.ts";
+import { type Slot, inSlot } from "../txn/relay-session.ts";
 import { type Answer, type Recorder, runLocally } from "../txn/txn.ts";
-import { isFinal, recorderAt, recordsLevel } from "./record.ts";
+import { isFinal, recordsLevel, withRecorder } from "./record.ts";
 
 /** A larger result is not sent. It belongs to a transaction that wrote nothing, which the sender can repeat. */
 const resultBytesMax = 256 * 1024;
@@ -31,7 +31,7 @@ export async function coordinate(
   const plan = hasSameCode ? await planOf(node, txn, deadline).catch(() => undefined) : undefined;
   if (plan === undefined) return Uint8Array.of(relayStatus.declined);
   const isShared = node.router.users.relayed(registersOf(plan), origin, node.clock.now());
-  const result = await resultOf(node, plan, recorderFor(header), deadline);
+  const result = await resultOf(node, plan, header, deadline);
   if (typeof result === "number") return Uint8Array.of(result);
   if (result.length > resultBytesMax) return Uint8Array.of(relayStatus.declined);
   return Buffer.concat([Uint8Array.of(isShared ? relayStatus.doneShared : relayStatus.done), result]);
@@ -41,11 +41,12 @@ export async function coordinate(
 async function resultOf(
   node: TxnContext,
   plan: Plan,
-  recorder: Recorder | undefined,
+  { slot, record }: RelayHeader,
   deadline: number,
 ): Promise<Buffer | number> {
+  const run = (inner?: Recorder) => runLocally(node, plan, slot && recorderFor(slot, inner), deadline);
   try {
-    return encodeResult(await runLocally(node, plan, recorder, deadline));
+    return encodeResult(await (record === undefined ? run() : withRecorder(record, recordsLevel, run)));
   } catch (error) {
     if (isFinal(error) && error.outcome === "not-applied") {
       const { reason, message, outcome, metadata } = error;
@@ -58,9 +59,7 @@ async function resultOf(
 }
 
 /** Stores the result in the sender's session, and in the idempotency record if the request has a key. */
-function recorderFor({ slot, record }: RelayHeader): Recorder | undefined {
-  if (slot === undefined) return undefined;
-  const inner = record && recorderAt(record, recordsLevel);
+function recorderFor(slot: Slot, inner: Recorder | undefined): Recorder {
   return {
     registers: [...(inner?.registers ?? []), slot.register],
     recordsOnlyWrites: inner === undefined,

@@ -1,11 +1,13 @@
 import { levelOf } from "@quorate/membership";
 import { txnRequestOf } from "@quorate/protos/calls";
 import { type Txn, type TxnStep, type TxnStepAnswer, services } from "@quorate/protos/codecs";
+import { system } from "../auth/caller.ts";
 import { invalid } from "../base/error.ts";
 import { type Condition, checkText, shown, nameOfKey, conditionFailed } from "../kv/kv.ts";
 import { type Operation, type Plan, planOf, type TxnContext } from "../txn/plan.ts";
+import type { RecordName } from "../txn/relay-messages.ts";
 import { type Answer, type Recorder, answerOf, runPlan } from "../txn/txn.ts";
-import { isFinal, recordedError, recorderOf } from "./record.ts";
+import { isFinal, recordNameOf, recordedError, withRecorder } from "./record.ts";
 
 const keyBytesMax = 255;
 
@@ -27,8 +29,8 @@ export async function transactOnce(
   if (txn.preview) {
     throw invalid("preview", "a transaction preview (dry run) cannot have an idempotency key");
   }
-  const recorder = recorderFor(node, idempotencyKey, contentOf(txn));
-  return await runOnce(node, recorder, planOf(node, txn, deadline), deadline);
+  const record = recordFor(node, idempotencyKey, contentOf(txn));
+  return await runOnce(node, record, planOf(node, txn, deadline), deadline);
 }
 
 /** A precondition, and the text that identifies it in a retry. */
@@ -47,15 +49,15 @@ export async function runStep<Step extends TxnStep>(
   deadline: number,
 ): Promise<AnswerTo<Step["kind"]>> {
   const txn: Txn<TxnStep> = { kind: "txn", compare: [], success: [step], failure: [], preview: false };
-  const recorder =
-    idempotencyKey === undefined ? undefined : recorderFor(node, idempotencyKey, contentOf(txn, precondition?.text));
+  const record =
+    idempotencyKey === undefined ? undefined : recordFor(node, idempotencyKey, contentOf(txn, precondition?.text));
   const planning = planOf(node, txn, deadline).then((plan) => (precondition ? conditional(plan, precondition) : plan));
-  const { succeeded, results } = await (recorder === undefined
+  const { succeeded, results } = await (record === undefined
     ? runPlan(node, await planning, undefined, deadline)
-    : runOnce(node, recorder, planning, deadline));
+    : runOnce(node, record, planning, deadline));
   if (succeeded || precondition === undefined) return results[0] as AnswerTo<Step["kind"]>;
   const failure = conditionFailed(nameOf(step), precondition, (results[0] as AnswerTo<"get">).revision || undefined);
-  throw recorder === undefined ? failure : recordedError(failure);
+  throw record === undefined ? failure : recordedError(failure);
 }
 
 function nameOf(step: TxnStep): string {
@@ -77,10 +79,14 @@ function conditional({ success }: Plan, condition: Condition): Plan {
   };
 }
 
-function runOnce(node: TxnContext, recorder: Recorder, planning: Promise<Plan>, deadline: number): Promise<Answer> {
+function runOnce(node: TxnContext, record: RecordName, planning: Promise<Plan>, deadline: number): Promise<Answer> {
+  const once = (run: (recorder: Recorder) => Promise<Answer>): Promise<Answer> => {
+    const { configuration } = node.replica().status();
+    return withRecorder(record, configuration === undefined ? 1 : levelOf(configuration), run);
+  };
   return planning.then(
-    (plan) => runPlan(node, plan, recorder, deadline),
-    (error: unknown) => rejectOnce(node, recorder, error, deadline),
+    (plan) => once((recorder) => runPlan(node, plan, recorder, deadline)),
+    (error: unknown) => once((recorder) => rejectOnce(node, recorder, error, deadline)),
   );
 }
 
@@ -94,12 +100,12 @@ async function rejectOnce(node: TxnContext, recorder: Recorder, error: unknown, 
   return answerOf(await node.replica().transact(recorder.registers, rejecting, deadline));
 }
 
-function recorderFor(node: TxnContext, idempotencyKey: string, content: Uint8Array): Recorder {
+function recordFor(node: TxnContext, idempotencyKey: string, content: Uint8Array): RecordName {
   checkText("idempotency_key", idempotencyKey, keyBytesMax);
-  const { configuration } = node.replica().status();
   const { caller, access } = node;
-  const user = access.userIndex.users.isEnabled && !caller.isAnonymous ? (caller.actor ?? nodeScope) : undefined;
-  return recorderOf({ idempotencyKey, content, user, level: configuration === undefined ? 1 : levelOf(configuration) });
+  const isIdentified = caller === system || !caller.isAnonymous;
+  const user = access.userIndex.users.isEnabled && isIdentified ? (caller.actor ?? nodeScope) : undefined;
+  return recordNameOf({ idempotencyKey, content, user });
 }
 
 /** Without a `modifier` these are the bytes whose digest release 0.2.0 records. */

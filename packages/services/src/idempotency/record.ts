@@ -6,7 +6,7 @@ import { ServiceError, type ErrorReason, invalid } from "../base/error.ts";
 import type { Refusal } from "../txn/plan.ts";
 import type { RecordName } from "../txn/relay-messages.ts";
 import type { Answer, Recorder } from "../txn/txn.ts";
-import { type Lease, encoded, leasePrefix } from "../leases/content.ts";
+import { type Lease, amended, encoded, leaseIn, leasePrefix } from "../leases/content.ts";
 
 // Where and how the result of a request is stored under its idempotency key. Pure.
 
@@ -42,6 +42,10 @@ type Stored = Lease &
     readonly user?: string | undefined;
   };
 
+/** Replaces an expired shared record for one more retention period, if other users may have records of their own. */
+type Marker = Lease;
+const marker: Marker = { ttlMs: recordTtlMs, registers: [] };
+
 /** One request with an idempotency key. */
 export interface KeyedRequest {
   readonly idempotencyKey: string;
@@ -49,38 +53,65 @@ export interface KeyedRequest {
   readonly content: Uint8Array;
   /** Undefined while authentication is disabled. */
   readonly user: string | undefined;
-  /** The format level of the cluster. */
-  readonly level: number;
 }
 
-/** The recorder of a request with an idempotency key. */
-export function recorderOf({ idempotencyKey, content, user, level }: KeyedRequest): Recorder {
-  return recorderAt({ key: digestOf(idempotencyKey), request: digestOf(content), user }, level);
+/** Names the record of a request. */
+export function recordNameOf({ idempotencyKey, content, user }: KeyedRequest): RecordName {
+  return { key: digestOf(idempotencyKey), request: digestOf(content), user };
 }
+
+/** Ends a transaction, which has changed nothing, because it needs the user's own register too. */
+class KeyCollision extends Error {}
 
 /**
+ * Runs a request with its recorder, at the cluster's format level.
+ *
  * The first user of a key takes the key's shared register, the only one that release 0.2.0 and a node without
- * authentication read. Other users of the same key each have a register of their own.
+ * authentication read. Other users of the same key each have a register of their own. As long as such a record must be
+ * retained, the shared register shows that it may exist (R16). Most requests therefore lock only the shared register.
  */
-export function recorderAt(name: RecordName, level: number): Recorder {
+export async function withRecorder<Output>(
+  name: RecordName,
+  level: number,
+  run: (recorder: Recorder) => Promise<Output>,
+): Promise<Output> {
+  try {
+    return await run(recorderAt(name, level, false));
+  } catch (error) {
+    if (!(error instanceof KeyCollision)) throw error;
+    return await run(recorderAt(name, level, true));
+  }
+}
+
+function recorderAt(name: RecordName, level: number, hasCollided: boolean): Recorder {
   const { key, request, user } = name;
   // No lease id that a user can choose starts with "~".
   const shared = `${leasePrefix}~done.${key}`;
-  const own = user === undefined ? undefined : `${shared}.${digestOf(user)}`;
+  const own = hasCollided && user !== undefined ? `${shared}.${digestOf(user)}` : undefined;
 
-  function recordIn(contents: Contents): Stored | undefined {
-    if (own === undefined) return storedIn(contents.get(shared));
-    const records = [storedIn(contents.get(own)), storedIn(contents.get(shared))];
-    return records.find((record) => record !== undefined && (record.user ?? user) === user);
+  /** Whether a record counts for this user. */
+  function isVisible(record: Stored): boolean {
+    return user === undefined || (record.user ?? user) === user;
+  }
+
+  function mayHaveOwn(first: Stored | Marker | undefined): boolean {
+    if (first === undefined || user === undefined) return false;
+    return !isRecord(first) || first.successor !== undefined || !isVisible(first);
   }
 
   function recording(contents: Contents, result: Result): ReadonlyMap<string, Uint8Array> {
     const record: Stored = { ttlMs: recordTtlMs, registers: [], request, ...result, user };
     const taken = contents.get(shared);
-    if (taken === undefined || own === undefined) return new Map([[shared, encoded(record)]]);
+    const first = storedIn(taken);
+    if (taken === undefined || own === undefined || !isRecord(first)) {
+      // A record that replaces the marker takes over its job.
+      return new Map([[shared, encoded(first === undefined ? record : { ...record, successor: marker })]]);
+    }
     const writes = new Map([[own, encoded(record)]]);
     // A 0.2.0 node would apply a retry again once the shared record has expired, so that record is renewed.
     if (level < recordsLevel) writes.set(shared, taken.payload);
+    // No renewal: one user must not extend the retention of another user's record.
+    else if (first.successor === undefined) writes.set(shared, amended(taken, { ...first, successor: marker }));
     return writes;
   }
 
@@ -88,7 +119,10 @@ export function recorderAt(name: RecordName, level: number): Recorder {
     contents: Contents,
     transform: Transform<Answer | Refusal>,
   ): Promise<Resolution<Answer | Refusal>> {
-    const known = recordIn(contents);
+    const first = storedIn(contents.get(shared));
+    if (!hasCollided && mayHaveOwn(first)) throw new KeyCollision();
+    const records = own === undefined ? [first] : [storedIn(contents.get(own)), first];
+    const known = records.filter(isRecord).find(isVisible);
     if (known !== undefined) return { writes: new Map(), output: replay(known, request) };
     try {
       const { writes, tags, output } = await transform(contents);
@@ -115,8 +149,12 @@ export function isFinal(error: unknown): error is ServiceError {
   return error instanceof ServiceError && finalReasons.has(error.reason);
 }
 
-function storedIn(current: Current | undefined): Stored | undefined {
-  return current && (JSON.parse(Buffer.from(current.payload).toString()) as Stored);
+function storedIn(current: Current | undefined): Stored | Marker | undefined {
+  return current && leaseIn(current);
+}
+
+function isRecord(stored: Stored | Marker | undefined): stored is Stored {
+  return stored !== undefined && "request" in stored;
 }
 
 function replay(record: Stored, request: string): Answer | Refusal {

@@ -23,6 +23,8 @@ export interface Lease {
   readonly lockSpans?: readonly Span[] | undefined;
   /** The write that produced `version` was not a renewal; the last renewal produced `revision`. */
   readonly renewal?: { readonly revision: string; readonly version: number };
+  /** The lease that replaces this one when it ends. Format level 4. */
+  readonly successor?: Lease | undefined;
 }
 
 /** An entry in the wait queue of a lock. It counts as long as its lease lives. */

@@ -166,9 +166,9 @@ function ending(register: string, holds: Condition, contents: Contents): Resolut
   const current = contents.get(register);
   if (current === undefined) return { writes: nothing, output: { kind: "gone" } };
   if (!holds(current)) return { writes: nothing, output: { kind: "renewed", current } };
-  const { registers } = leaseIn(current);
+  const { registers, successor } = leaseIn(current);
   if (registers.some((each) => !contents.has(each))) return { writes: nothing, output: { kind: "more", registers } };
-  const writes = new Map<string, Uint8Array | undefined>([[register, undefined]]);
+  const writes = new Map<string, Uint8Array | undefined>([[register, successor && encoded(successor)]]);
   const id = register.slice(leasePrefix.length);
   for (const each of registers) {
     // A key that was overwritten without the lease no longer belongs to it.

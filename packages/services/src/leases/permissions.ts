@@ -39,7 +39,7 @@ export function checkOwner(node: LeaseContext, call: string, id: string, { owner
 export function checkAttach(node: LeaseContext, call: string, id: string, lease: Lease, register: string): void {
   checkOwner(node, call, id, lease);
   const owner = lease.owner === undefined ? undefined : node.access.userIndex.ofId(lease.owner);
-  if (owner === undefined || ownerFor(node) === undefined || owner.rights.allows("write", register)) return;
+  if (owner === undefined || !node.access.userIndex.users.isEnabled || owner.rights.allows("write", register)) return;
   // The owner could then neither renew nor revoke its lease.
   throw denial(
     node,

@@ -1,0 +1,75 @@
+import { streamOf } from "@quorate/simulator/services";
+import { expect, it, vi } from "vitest";
+import type { RequestContext } from "../assembly/services.ts";
+import { noCredentials, storedToken } from "../auth/caller.ts";
+import { type UsersChange, operator } from "../auth/change.ts";
+import { withCaller } from "../auth/context.ts";
+import { updateUsers } from "../auth/update-users.ts";
+import { leasePrefix } from "../leases/content.ts";
+import { routedCluster } from "../testing/routed-cluster.test-support.ts";
+import { put } from "../writes/write.ts";
+import { recordNameOf } from "./record.ts";
+
+const users = ["ann", "bob", "eve"];
+const retentionMs = 10 * 60_000;
+/** No multiple of this is close to the retention period, so a record is either retained or has been deleted. */
+const stepMs = 135_000;
+const seed = Number(process.env["SEED"] ?? 1);
+
+/** Three nodes with authentication. `write` resolves with the version that the request's first application produced. */
+async function setUp() {
+  const { clock, nodes } = await routedCluster();
+  const changes = users.flatMap((user): UsersChange[] => [
+    { kind: "addUser", user, id: `id of ${user}` },
+    { kind: "addToken", user, token: storedToken(user, 0) },
+    { kind: "giveRole", user, role: "admin" },
+  ]);
+  for (const change of [...changes, { kind: "enable" } as const]) {
+    await clock.run(updateUsers(nodes[0], change, operator, clock.now() + 5_000));
+  }
+  await clock.run(clock.sleep(1_500));
+  const write = async (node: RequestContext, user: string, idempotencyKey: string): Promise<number> => {
+    const context = withCaller(node, node.access.callerWith({ ...noCredentials, authorization: `Bearer ${user}` }));
+    return (await put(context, { key: "k", value: Buffer.from("v"), idempotencyKey }, clock.now() + 5_000)).version;
+  };
+  return { clock, nodes, write };
+}
+
+it("locks one record register for an authenticated user whose key no other user has", async () => {
+  const { clock, nodes, write } = await setUp();
+  const transact = vi.spyOn(nodes[0].replica(), "transact");
+  await clock.run(write(nodes[0], "ann", "key"));
+  expect(transact.mock.calls.map(([registers]) => registers.length)).toEqual([2]);
+});
+
+it("R16: users who share idempotency keys each have a retention period of their own", async () => {
+  const { clock, nodes, write } = await setUp();
+  const stream = streamOf(seed);
+  const requests = users.flatMap((user) => Array.from({ length: 20 }, (_, key) => [user, String(key)] as const));
+  const applied = new Map<string, { readonly version: number; readonly atMs: number }>();
+  for (const user of users) await clock.run(write(nodes[0], user, "never repeated"));
+  let applications = users.length;
+  for (let step = 0; step < 10; step++) {
+    const [atMs, before] = [clock.now(), applications];
+    const check = async ([user, key]: readonly [string, string]): Promise<void> => {
+      const name = `${user} with key ${key}`;
+      const versions = await Promise.all([0, 1].map(() => write(stream.pick(nodes), user, key)));
+      const [version = 0] = versions;
+      const last = applied.get(name);
+      if (last !== undefined && atMs - last.atMs < retentionMs) {
+        return expect(versions, `${name} is retained`).toEqual([last.version, last.version]);
+      }
+      expect(version, `${name} is unused`).toBeGreaterThan(before);
+      expect(versions, `${name} is applied once`).toEqual([version, version]);
+      applied.set(name, { version, atMs });
+      applications++;
+    };
+    await clock.run(Promise.all(requests.filter(() => stream.chance(0.3)).map(check)));
+    await clock.run(clock.sleep(stepMs));
+  }
+  const replica = nodes[0].replica();
+  expect(await clock.run(replica.read("kv/k", clock.now() + 5_000))).toMatchObject({ version: applications });
+  // Two retention periods have passed, so even the marker of a collision has been deleted.
+  const { key } = recordNameOf({ idempotencyKey: "never repeated", content: new Uint8Array(), user: undefined });
+  expect(await clock.run(replica.read(`${leasePrefix}~done.${key}`, clock.now() + 5_000))).toBeUndefined();
+}, 180_000);
