@@ -4,6 +4,7 @@ import { eventually, inParallel } from "../../cluster/support/bed.ts";
 import { pause } from "../faults/processes.ts";
 import type { Random } from "../random.ts";
 import { bankPrefix, bankProblem } from "./bank.ts";
+import { collect } from "./collect.ts";
 
 /** The `--machines` file that the alarms need. */
 export const reminderFile: string = fileURLToPath(new URL("../../cluster/leases/reminder.ts", import.meta.url));
@@ -64,7 +65,7 @@ export class ServiceLoad {
     const client = this.#connect(this.#options.random);
     try {
       await eventually("the expiry of all TTLs", settleMs, async () => {
-        const keys = await Array.fromAsync(client.listKeys({ prefix: "ttl/" }));
+        const keys = await collect(client.listKeys({ prefix: "ttl/" }));
         if (keys.length > 0) throw new Error(`${keys.join()} remain`);
         return true;
       });
@@ -116,7 +117,7 @@ export class ServiceLoad {
   }
 
   async #snapshot(client: Client): Promise<void> {
-    const entries = await Array.fromAsync(client.list({ prefix: bankPrefix, snapshot: true }));
+    const entries = await collect(client.list({ prefix: bankPrefix, snapshot: true }));
     this.#checkBank(
       "a snapshot",
       entries.map(({ value }) => value),

@@ -151,7 +151,7 @@ export class WitnessBed {
 
   async close(): Promise<void> {
     for (const client of this.#clients) client.close();
-    await Promise.all([...this.#processes.values()].map((node) => (node.running() ? node.kill() : undefined)));
+    await Promise.all([...this.#processes.values()].filter((node) => node.running()).map((node) => node.kill()));
     await this.cluster.close();
     await this.#network.close();
   }

@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, QuorateError } from "@quorate/client";
 import { expect, it, onTestFailed, onTestFinished } from "vitest";
+import { collect } from "../../chaos/load/collect.ts";
 import { eventually, inParallel } from "../support/bed.ts";
 import { WitnessBed, withinMs } from "./bed.ts";
 import { startWorkload } from "./workload.ts";
@@ -67,7 +68,7 @@ class Probe {
       if (this.writes === 0) continue;
       const key = `${this.#key}/${this.writes}`;
       const get = async () => (await client.get(key)) !== undefined;
-      const list = async () => (await Array.fromAsync(client.listKeys({ prefix: key }))).includes(key);
+      const list = async () => (await collect(client.listKeys({ prefix: key }))).includes(key);
       if ((await orUndefined(turn % 2 === 0 ? get() : list())) === false) this.staleReads.push(`${name} lacked ${key}`);
     }
   }
@@ -91,7 +92,7 @@ it(`survives ${faults} kills and isolations, of each node in turn, with ${keys} 
   const pauses: { fault: string; ms: number }[] = [];
 
   for (let round = 0; round < faults; round++) {
-    const victim = names[round % names.length]!;
+    const victim = names.at(round % names.length)!;
     const isKill = round % 2 === 0;
     const survivor = victim === "n1" ? "n2" : "n1";
     await bed.untilRoles(roles);

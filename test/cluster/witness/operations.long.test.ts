@@ -1,6 +1,7 @@
 import { readFile, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { collect } from "../../chaos/load/collect.ts";
 import { eventually, inParallel } from "../support/bed.ts";
 import { quorate } from "../support/cli.ts";
 import { WitnessBed, withinMs } from "./bed.ts";
@@ -69,7 +70,7 @@ describe("a cluster with TLS and authentication", { timeout: 4 * withinMs }, () 
     expect(violations).toEqual([]);
     const services = ["put", "increment", "transfer", "lock", "ttl", "alarm", "watch", "snapshot", "backup"];
     expect([...applied.keys()]).toEqual(expect.arrayContaining(services));
-    expect(await Array.fromAsync(bed.client(["w1"]).listKeys({ prefix: "key/" }))).toHaveLength(keys);
+    expect(await collect(bed.client(["w1"]).listKeys({ prefix: "key/" }))).toHaveLength(keys);
   });
 
   it("hands over when a voter shuts down, and serves everything with one voter", async () => {

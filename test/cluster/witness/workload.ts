@@ -35,7 +35,9 @@ export function startWorkload(bed: WitnessBed, names: () => readonly string[], w
       return {
         violations: [...histories, ...load.revisions.problems, ...bank.problems, ...(services?.problems ?? [])],
         applied: new Map(
-          outcomes.filter(([kind]) => / applied$/.test(kind)).map(([kind, count]) => [kind.split(" ")[0]!, count]),
+          outcomes
+            .filter(([kind]) => kind.endsWith(" applied"))
+            .map(([kind, count]) => [kind.replace(" applied", ""), count]),
         ),
       };
     },

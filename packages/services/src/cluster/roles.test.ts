@@ -1,4 +1,4 @@
-import type { NodeId } from "@quorate/replica";
+import type { NodeId, Target } from "@quorate/replica";
 import { describe, expect, it } from "vitest";
 import type { RequestContext } from "../assembly/services.ts";
 import type { StreamOperation } from "../api/operation.ts";
@@ -21,8 +21,10 @@ async function call(node: RequestContext, rpc: keyof typeof Cluster, request: ob
 async function withWitness(): Promise<VirtualCluster> {
   const cluster = await VirtualCluster.of(["a", "b"]);
   await cluster.start("w");
-  const target = ["a", "b", "w"].map((name) => ({ node: name as NodeId, address: name }));
-  await cluster.reconfigure("a", ["a", "b", "w"], { target: target.with(2, { ...target[2]!, role: "witness" }) });
+  const target = ["a", "b", "w"].map(
+    (name): Target => ({ node: name as NodeId, address: name, role: name === "w" ? "witness" : "voter" }),
+  );
+  await cluster.reconfigure("a", ["a", "b", "w"], { target });
   return cluster;
 }
 

@@ -4,9 +4,9 @@ import { readOptions } from "../settings/options.ts";
 import { gather } from "../settings/sources.ts";
 
 const self = { name: "n2", store: "new", address: "http://127.0.0.1:4271" };
-const other = { name: "n1", storeId: "s1", peerUrl: "http://127.0.0.1:4270" };
-const lost = { name: "n2", storeId: "old", peerUrl: "http://127.0.0.1:4271" };
-const itself = { name: "n2", storeId: "new", peerUrl: "http://127.0.0.1:4271" };
+const other = { name: "n1", storeId: "s1", peerUrl: "http://127.0.0.1:4270", role: "voter", zone: "" };
+const lost = { name: "n2", storeId: "old", peerUrl: "http://127.0.0.1:4271", role: "voter", zone: "" };
+const itself = { name: "n2", storeId: "new", peerUrl: "http://127.0.0.1:4271", role: "voter", zone: "" };
 
 describe("what a list of members says of a node", () => {
   it.each([
