@@ -16,6 +16,7 @@ const pages = [
   ["#code", "Network"],
   ["#lessons", undefined],
   ["#lesson=joint", "Lesson"],
+  ["#lesson=witness", "Cluster diagram"],
   ["#cluster", "Membership"],
   ["#trace", undefined],
 ] as const;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { connect } from "@quorate/client";
 import { type Cluster, startCluster } from "@quorate/demo";
 import type { Page } from "playwright-core";
-import { deliver, exchange, press, region } from "./support/acting.ts";
+import { button, deliver, exchange, press, region } from "./support/acting.ts";
 import { launchChromium } from "./support/chromium.ts";
 import { isReached, mainButton } from "./support/lesson.ts";
 import { smallerPng } from "./support/png.ts";
@@ -27,6 +27,7 @@ try {
     await shoot("space-time", `${site.url}#lesson=conflict`, spaceTime, "Time");
     await shoot("lesson", `${site.url}#lesson=conflict`, (page) => advance(page, 19));
     await shoot("joint", `${site.url}#lesson=joint`, (page) => advance(page, 20));
+    await shoot("witness", `${site.url}#lesson=witness`, witnessLesson);
     await shoot("cluster", `${site.url}#cluster`, clusterMode);
   } finally {
     await site.close();
@@ -92,6 +93,14 @@ async function spaceTime(page: Page): Promise<void> {
 /** Performs the first actions of a lesson. */
 async function advance(page: Page, actions: number): Promise<void> {
   for (let count = 0; count < actions; count++) await mainButton(page).click();
+  await page.mouse.move(0, 0);
+}
+
+async function witnessLesson(page: Page): Promise<void> {
+  for (const name of ["Write apple through n1", "Isolate n2 and write pear", "Wait for the failover"]) {
+    await button(page, "Lesson", name).click();
+  }
+  await button(page, "Lesson", "Read through n2").waitFor();
   await page.mouse.move(0, 0);
 }
 

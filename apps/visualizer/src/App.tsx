@@ -5,6 +5,7 @@ import { CodePage } from "./code/CodePage.tsx";
 import { LessonList } from "./code/lesson/LessonList.tsx";
 import { Opening } from "./code/panels/Opening.tsx";
 import { Page } from "./code/page.ts";
+import { witnessLesson } from "./lessons/index.ts";
 import { Lazy } from "./ui/Lazy.tsx";
 import { HelpSheet, Shell } from "./ui/Shell.tsx";
 import { tell } from "./ui/announce.ts";
@@ -13,6 +14,7 @@ import { share } from "./ui/share.ts";
 import { words } from "./ui/words.ts";
 
 const loadCluster = async () => (await import("./cluster/index.tsx")).ClusterPage;
+const loadWitnessLesson = async () => (await import("./cluster/index.tsx")).WitnessLesson;
 const loadTrace = async () => (await import("./cluster/index.tsx")).TracePage;
 const loadLive = async () => (await import("./live/index.tsx")).LivePage;
 
@@ -45,6 +47,7 @@ interface SectionProps {
 }
 
 function Section({ live, page, route, sharing }: SectionProps): JSX.Element {
+  if (isWitnessLesson(route)) return <Lazy key={witnessLesson.id} load={loadWitnessLesson} props={{}} />;
   switch (route.kind) {
     case "start":
       // When a node serves the page, the visitor is probably an operator.
@@ -65,11 +68,16 @@ function Section({ live, page, route, sharing }: SectionProps): JSX.Element {
   }
 }
 
+function isWitnessLesson(route: Route): boolean {
+  return route.kind === "lesson" && route.id === witnessLesson.id;
+}
+
 function showCluster(state: string): void {
   showHash(hashOf({ kind: "cluster", state }));
 }
 
 async function shareRoute(page: Page, route: Route, sharing: Sharing): Promise<void> {
+  if (isWitnessLesson(route)) return share(location.hash);
   switch (route.kind) {
     case "code":
     case "run":

@@ -3,7 +3,6 @@ import { stageLimits } from "@quorate/simulator/stage";
 import type { JSX, RefObject } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Button, Panel } from "../ui/controls.tsx";
-import { Badge } from "./panels/Badge.tsx";
 import { AskPanel } from "./panels/AskPanel.tsx";
 import { type Controller, firstOptions } from "./controller.ts";
 import { DiagramPanel } from "./panels/DiagramPanel.tsx";
@@ -13,11 +12,11 @@ import { onPageKey } from "./keyboard.ts";
 import { MembersPanel } from "./panels/MembersPanel.tsx";
 import { MessagesPanel } from "./panels/MessagesPanel.tsx";
 import { NodePanel } from "./panels/NodePanel.tsx";
-import { RingLegend, Stage } from "./panels/Stage.tsx";
+import { FrameLegend, RingLegend, Stage } from "./panels/Stage.tsx";
 import { type PageState, type Tab, newPageState, tabs } from "./state.ts";
 import { TimePanel } from "./panels/TimePanel.tsx";
 import { WallsPanel } from "./panels/WallsPanel.tsx";
-import { type FrameLook, lookWords, words } from "./words.ts";
+import { words } from "./words.ts";
 import "./parts.css";
 import "./cluster.css";
 
@@ -183,18 +182,6 @@ function TabBar({ state: { looks } }: { readonly state: PageState }): JSX.Elemen
         />
       ))}
     </div>
-  );
-}
-
-function FrameLegend(): JSX.Element {
-  return (
-    <ul class="frame-legend" aria-hidden="true">
-      {(Object.keys(lookWords) as FrameLook[]).map((look) => (
-        <li key={look}>
-          <Badge look={look} /> {lookWords[look]}
-        </li>
-      ))}
-    </ul>
   );
 }
 

@@ -87,7 +87,7 @@ export class Controller {
       this.message.value = refusal === undefined ? "" : words.cannot(refusal);
       if (refusal === undefined && bringsAbout.has(command.kind))
         await this.#playback?.advance({ kind: "consequences" });
-      this.#show();
+      this.show();
       return refusal === undefined;
     });
   }
@@ -97,7 +97,7 @@ export class Controller {
     return this.#doing(async () => {
       const isMoved = await this.#playback?.advance(how);
       if (isMoved === false && how.kind === "event") this.message.value = words.full;
-      this.#show();
+      this.show();
     });
   }
 
@@ -105,7 +105,7 @@ export class Controller {
     this.isRunning.value = false;
     return this.#doing(async () => {
       await this.#playback?.goTo(step);
-      this.#show();
+      this.show();
     });
   }
 
@@ -113,7 +113,7 @@ export class Controller {
     this.isRunning.value = false;
     return this.#doing(async () => {
       await this.#playback?.take(branch);
-      this.#show();
+      this.show();
     });
   }
 
@@ -137,7 +137,7 @@ export class Controller {
       // Time does not advance while no event is due. The remainder carries over to the next event.
       if (isMoved === true) this.#credit -= Math.max(0, after - before);
       this.#credit = Math.max(0, this.#credit);
-      if (isMoved === true) this.#show();
+      if (isMoved === true) this.show();
     }
     const { isQuiet } = this.view.value ?? { isQuiet: true };
     if (isQuiet && this.#wasBusy) this.isRunning.value = false;
@@ -153,10 +153,11 @@ export class Controller {
 
   async #take({ run, at }: Shared): Promise<void> {
     this.#playback = await Playback.open(run, at);
-    this.#show();
+    this.show();
   }
 
-  #show(): void {
+  /** Displays the playback's current state. Needed only after advancing the playback directly. */
+  show(): void {
     const playback = this.#playback;
     if (playback === undefined) return;
     const { view, run, last, branches } = playback;

@@ -109,6 +109,21 @@ export const words = {
   keys: "Keys",
   close: "Close",
   keySheet: "Keyboard shortcuts",
+  lesson: {
+    panel: "Lesson",
+    production: "This lesson runs the production replica",
+    progress: (done: number, steps: number): string => `${done} of ${steps} steps done`,
+    reached: "Goal reached",
+    skip: "Skip the animation",
+    again: "Start again",
+    explore: "Open in cluster mode",
+    playing: "A step is running.",
+    atStart: "This is the first step.",
+    disks: "State of each node",
+    role: "Role",
+    epoch: "Epoch",
+    valueOf: (key: string): string => `Stored ${key}`,
+  },
 } as const;
 
 function count(amount: number, one: string, many: string): string {
@@ -146,9 +161,13 @@ export function keyText(key: string): string {
 }
 
 /** A configuration as a line of the legend. */
-export function configurationText({ epoch, kind, members, old }: ConfigurationView): string {
-  if (kind === "stable") return `epoch ${epoch}, stable: ${members.join(" ")}`;
-  return `epoch ${epoch}, joint: ${old.join(" ")} and ${members.join(" ")}`;
+export function configurationText({ epoch, kind, members, old, roles, oldRoles }: ConfigurationView): string {
+  if (kind === "stable") return `epoch ${epoch}, stable: ${setText(members, roles)}`;
+  return `epoch ${epoch}, joint: ${setText(old, oldRoles)} and ${setText(members, roles)}`;
+}
+
+function setText(names: readonly string[], roles: ConfigurationView["roles"]): string {
+  return names.map((name) => (roles?.[name] === undefined ? name : `${name} (${roles[name]})`)).join(" ");
 }
 
 /** Describes a node's status, for its label and for screen readers. */

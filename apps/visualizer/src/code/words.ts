@@ -222,6 +222,7 @@ export const words = {
   brokenMoment: (why: string): string =>
     `Cannot replay the whole run in this link: ${why}. The run is shown up to that point.`,
 
+  productionLessons: "With the production replica",
   lessonsIntroduction:
     "Each lesson steps through one scenario on a diagram and builds on the previous ones. In most of them, the generals are proposers that update one shared value.",
   opening: {

@@ -10,6 +10,13 @@ export type { Lesson, LessonView, Question } from "./types.ts";
 /** All lessons, in the order in which they build on each other. */
 export const lessons: readonly Lesson[] = [...protocolLessons, ...brokenLessons, ...memberLessons, ...serviceLessons];
 
+/** The lesson that runs the production replica instead of displayed source code. Its script is in `cluster/lesson`. */
+export const witnessLesson = {
+  id: "witness",
+  title: "Two voters and a witness",
+  goal: "The cluster survives the loss of a voter, and no read returns stale data.",
+} as const;
+
 /** The lesson with this id, or undefined. */
 export function lessonOf(id: string): Lesson | undefined {
   return lessons.find((lesson) => lesson.id === id);

@@ -7,6 +7,8 @@ export interface StageOptions {
   readonly birth: "form" | "form-with";
   /** The network mode after bootstrap. */
   readonly mode: NetworkMode;
+  /** Whether the last initial member is a witness. Requires two or three nodes. Default: false. */
+  readonly hasWitness?: boolean;
 }
 
 /** `flow` delivers frames automatically when they are due. `held` delivers a frame only on a `deliver` command. */
@@ -120,6 +122,7 @@ const optionShape: Shape = {
   nodes: (value) => isId(value) && (value as number) >= 1 && (value as number) <= stageLimits.members,
   birth: isOneOf("form", "form-with"),
   mode: isOneOf("flow", "held"),
+  hasWitness: (value) => value === undefined || typeof value === "boolean",
 };
 
 /** Validates a run from an untrusted source, such as a URL or file. Throws a TypeError naming the invalid field. */

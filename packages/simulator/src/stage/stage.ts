@@ -77,9 +77,17 @@ export class Stage {
 
   /** Creates a stage with a newly bootstrapped cluster, at step 0. */
   static async open(options: StageOptions): Promise<Stage> {
-    const { seed, nodes, birth, mode } = options;
+    const { seed, nodes, birth, mode, hasWitness = false } = options;
+    if (hasWitness && (nodes < 2 || nodes > 3))
+      throw new TypeError(`a cluster with a witness must have 2 or 3 nodes, got ${nodes}`);
     const stream = streamOf(seed).fork("stage");
-    const plan: WholePlan = { ...planOf(seed, stream.fork("plan")), nodes, birth, ...calmly };
+    const plan: WholePlan = {
+      ...planOf(seed, stream.fork("plan")),
+      nodes,
+      birth,
+      ...calmly,
+      ...(hasWitness && withWitness),
+    };
     const stage = new Stage(plan, stream);
     await stage.#bear(plan, stream.fork("birth"));
     stage.#flights.set(mode);
@@ -289,3 +297,6 @@ const calmly = {
   // One round per key is more instructive than a page of copies.
   catchUp: "identity",
 } as const;
+
+/** A witness requires the newest format level from the start. */
+const withWitness = { witness: true, upgrades: 0, earlier: 0 } as const;

@@ -1,7 +1,7 @@
 import { type Configuration, isReserved } from "@quorate/replica";
 import { configurationKey, decodeConfiguration, decodeEnvelope } from "@quorate/replica/steps";
 import { type Ballot, type Register, compareBallots, isZeroBallot } from "@quorate/synod";
-import type { Message, Progress } from "@quorate/replica";
+import type { Member, Message, Progress } from "@quorate/replica";
 import type { SimNode } from "../world/node.ts";
 import { textOf } from "../text.ts";
 import type { Violation } from "../watching/watch.ts";
@@ -37,10 +37,14 @@ export interface ConfigurationView {
   readonly epoch: number;
   readonly id: string;
   readonly kind: "stable" | "joint";
-  /** The voting members, or the new set if joint. Includes members whose node has lost its store. */
+  /** The members, or the new set if joint. Includes members whose node has lost its store. */
   readonly members: readonly string[];
   /** The old set while joint; empty while stable. */
   readonly old: readonly string[];
+  /** The roles of the `members` that are not voters, by name. Absent if all are voters. */
+  readonly roles?: Readonly<Record<string, "witness" | "suspended">>;
+  /** Like `roles`, for `old`. */
+  readonly oldRoles?: Readonly<Record<string, "witness" | "suspended">>;
 }
 
 /** The lifecycle stage of a node (R12). `opening` means that its process is reading the store. */
@@ -128,7 +132,14 @@ export function configurationView(configuration: Configuration): ConfigurationVi
   const { epoch, id, kind } = configuration;
   const [members, old] =
     configuration.kind === "stable" ? [configuration.members, []] : [configuration.new, configuration.old];
-  return { epoch, id, kind, members: members.map(({ node }) => node), old: old.map(({ node }) => node) };
+  const [roles, oldRoles] = [rolesIn(members), rolesIn(old)];
+  const sets = { members: members.map(({ node }) => node), old: old.map(({ node }) => node) };
+  return { epoch, id, kind, ...sets, ...(roles && { roles }), ...(oldRoles && { oldRoles }) };
+}
+
+function rolesIn(members: readonly Member[]): ConfigurationView["roles"] {
+  const entries = members.flatMap(({ node, role }) => (role === undefined ? [] : [[node, role] as const]));
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
 /** Converts a node's process state and durable state for display. */
@@ -197,8 +208,10 @@ function registerView(
 }
 
 function configurationText(value: Uint8Array): string {
-  const { kind, members, old } = configurationView(decodeConfiguration(value));
-  return kind === "stable" ? members.join(" ") : `${old.join(" ")} → ${members.join(" ")}`;
+  const { kind, members, old, roles, oldRoles } = configurationView(decodeConfiguration(value));
+  const text = (set: readonly string[], rolesOfSet: ConfigurationView["roles"]): string =>
+    set.map((name) => (rolesOfSet?.[name] === undefined ? name : `${name} (${rolesOfSet[name]})`)).join(" ");
+  return kind === "stable" ? text(members, roles) : `${text(old, oldRoles)} → ${text(members, roles)}`;
 }
 
 function ballotView({ epoch, counter, proposer }: Ballot, nodeOf: (process: string) => string): BallotView {

@@ -103,7 +103,8 @@ function TextField({ label, text, lengthMax, isRequired, onText }: TextFieldProp
   );
 }
 
-function Operations({ operations }: { readonly operations: readonly OperationView[] }): JSX.Element {
+/** Lists the clients' operations and their results, newest first. */
+export function Operations({ operations }: { readonly operations: readonly OperationView[] }): JSX.Element {
   return (
     <ul class="operations" aria-label={words.asked}>
       {operations.length === 0 && <li class="note">{words.nothingAsked}</li>}

@@ -14,8 +14,20 @@ import {
   wallLines,
 } from "../geometry.ts";
 import { dataKeys } from "../registers.ts";
+import { isHeartbeat, roleOf, votersIn } from "../roles.ts";
 import type { PageState } from "../state.ts";
-import { configurationText, frameText, letters, lookOf, nodeText, stageWords, words } from "../words.ts";
+import {
+  type FrameLook,
+  configurationText,
+  frameText,
+  letters,
+  lookOf,
+  lookWords,
+  nodeText,
+  stageWords,
+  words,
+} from "../words.ts";
+import { Badge } from "./Badge.tsx";
 import "../stage.css";
 
 /** The distance of each ring from its nodes' centres. In a joint configuration, the new set is the outer ring. */
@@ -23,8 +35,14 @@ const ringDistance = { only: nodeRadius + 13, old: nodeRadius + 10, new: nodeRad
 /** The maximum number of keys shown under a node. */
 const keysMax = 8;
 
-/** Draws the cluster: rings around the member sets, nodes, partitions and in-flight frames. */
-export function Stage({ state }: { readonly state: PageState }): JSX.Element | null {
+interface StageProps {
+  readonly state: PageState;
+  /** Whether a lesson controls the cluster, so that heartbeats are hidden and the user cannot draw partitions. */
+  readonly isScripted?: boolean;
+}
+
+/** Draws the cluster: rings around the voter sets, nodes, partitions and in-flight frames. */
+export function Stage({ state, isScripted = false }: StageProps): JSX.Element | null {
   const { controller, looks } = state;
   const view = controller.view.value;
   const frame = useRef<SVGSVGElement>(null);
@@ -34,14 +52,15 @@ export function Stage({ state }: { readonly state: PageState }): JSX.Element | n
   const places = placesOf(names);
   // With reduced motion, in-flight frames are drawn at fixed queue positions.
   const isStill = view.mode === "held" || matchMedia("(prefers-reduced-motion: reduce)").matches;
-  const frames = placedFrames(view.frames, places, { ms: controller.drawnMs.value, isHeld: isStill });
+  const visible = isScripted ? view.frames.filter((each) => !isHeartbeat(each)) : view.frames;
+  const frames = placedFrames(visible, places, { ms: controller.drawnMs.value, isHeld: isStill });
 
   const pointerPlace = (event: PointerEvent) =>
     placeOfPointer(event, (event.currentTarget as Element).getBoundingClientRect());
   const onPointerDown = (event: PointerEvent) => {
     // Touch scrolls the page unless drawing mode is on.
     if (!looks.isDrawing.value && (event.pointerType !== "mouse" || event.target !== event.currentTarget)) return;
-    if (event.button !== 0) return;
+    if (event.button !== 0 || isScripted) return;
     (event.currentTarget as Element).setPointerCapture(event.pointerId);
     const place = pointerPlace(event);
     setDrawn({ from: place, to: place });
@@ -92,7 +111,8 @@ export function Stage({ state }: { readonly state: PageState }): JSX.Element | n
 export function RingLegend({ view }: { readonly view: StageView }): JSX.Element | null {
   const latest = view.chain.at(-1);
   if (latest === undefined) return null;
-  const { kind, epoch, old, members } = latest;
+  const { kind, epoch } = latest;
+  const [old, members] = [votersIn(latest.old, latest.oldRoles), votersIn(latest.members, latest.roles)];
   const line = (name: string, text: string) => (
     <li key={name}>
       <svg width="30" height="8" aria-hidden="true">
@@ -113,6 +133,19 @@ export function RingLegend({ view }: { readonly view: StageView }): JSX.Element 
   );
 }
 
+/** The legend of the frame letters. */
+export function FrameLegend(): JSX.Element {
+  return (
+    <ul class="frame-legend" aria-hidden="true">
+      {(Object.keys(lookWords) as FrameLook[]).map((look) => (
+        <li key={look}>
+          <Badge look={look} /> {lookWords[look]}
+        </li>
+      ))}
+    </ul>
+  );
+}
+
 type Places = ReturnType<typeof placesOf>;
 
 function rings({ chain }: StageView, places: Places): readonly JSX.Element[] {
@@ -128,8 +161,9 @@ function rings({ chain }: StageView, places: Places): readonly JSX.Element[] {
       )}
     />
   );
-  if (latest.kind === "stable") return [ring("only", latest.members)];
-  return [ring("new", latest.members), ring("old", latest.old)];
+  const voters = votersIn(latest.members, latest.roles);
+  if (latest.kind === "stable") return [ring("only", voters)];
+  return [ring("new", voters), ring("old", votersIn(latest.old, latest.oldRoles))];
 }
 
 function drawNode(node: NodeView, view: StageView, places: Places, { looks }: PageState): JSX.Element {
@@ -138,7 +172,9 @@ function drawNode(node: NodeView, view: StageView, places: Places, { looks }: Pa
   const select = () => (looks.node.value = name);
   const keys = dataKeys(view);
   const isSelected = looks.node.value === name;
-  const isPlain = stage === "member" && !isPaused;
+  const role = roleOf(view, name);
+  const isRunning = stage === "member" && !isPaused;
+  const isPlain = isRunning && (role === undefined || role === "voter");
   return (
     <g
       key={name}
@@ -161,7 +197,7 @@ function drawNode(node: NodeView, view: StageView, places: Places, { looks }: Pa
       </text>
       {!isPlain && (
         <text class="node-state" y="13">
-          {isPaused ? "paused" : stageWords[stage]}
+          {isRunning ? role : isPaused ? "paused" : stageWords[stage]}
         </text>
       )}
       {stage === "down" && <path class="node-cross" d="M-23 -23L23 23M-23 23L23 -23" />}

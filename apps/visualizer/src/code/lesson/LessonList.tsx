@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { lessons } from "../../lessons/index.ts";
+import { lessons, witnessLesson } from "../../lessons/index.ts";
 import { words } from "../words.ts";
 
 /** The index of all lessons. */
@@ -18,6 +18,15 @@ export function LessonList(): JSX.Element {
           </li>
         ))}
       </ol>
+      <h2>{words.productionLessons}</h2>
+      <ul>
+        <li>
+          <a href={`#lesson=${witnessLesson.id}`}>
+            <strong>{witnessLesson.title}</strong>
+            <span>{witnessLesson.goal}</span>
+          </a>
+        </li>
+      </ul>
     </main>
   );
 }

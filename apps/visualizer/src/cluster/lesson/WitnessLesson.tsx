@@ -1,0 +1,160 @@
+import { useSignal } from "@preact/signals";
+import type { StageView } from "@quorate/simulator/stage";
+import type { JSX } from "preact";
+import { useEffect, useMemo, useRef } from "preact/hooks";
+import { witnessLesson } from "../../lessons/index.ts";
+import { Button } from "../../ui/controls.tsx";
+import { hashOf } from "../../ui/routes.ts";
+import type { Controller } from "../controller.ts";
+import { Operations } from "../panels/AskPanel.tsx";
+import { FrameLegend, RingLegend, Stage } from "../panels/Stage.tsx";
+import { roleOf } from "../roles.ts";
+import { newPageState } from "../state.ts";
+import { words } from "../words.ts";
+import { play } from "./play.ts";
+import { lessonKey, lessonOptions, steps, storedValue, summary } from "./script.ts";
+import "../../code/lesson/lesson.css";
+import "../parts.css";
+import "./witness-lesson.css";
+
+const text = words.lesson;
+
+/** The lesson on the witness: a script that drives the production replica in the simulator. */
+export function WitnessLesson(): JSX.Element {
+  const state = useMemo(newPageState, []);
+  const { controller } = state;
+  const course = useCourse(controller);
+  const view = controller.view.value;
+  if (view === undefined) return <p class="notice">{words.loading}</p>;
+  const { done, isPlaying } = course;
+  const step = steps[done];
+  const explore = async () => (location.hash = hashOf({ kind: "cluster", state: await controller.link() }));
+  return (
+    <main class="lesson-page witness-lesson">
+      <section class="panel witness-stage" aria-label={words.stage}>
+        <RingLegend view={view} />
+        <Stage state={state} isScripted />
+        <FrameLegend />
+      </section>
+      <section class={`panel lesson ${step === undefined ? "is-reached" : ""}`} aria-label={text.panel}>
+        <header class="lesson-head">
+          <p class="lesson-number">{text.production}</p>
+          <h1>{witnessLesson.title}</h1>
+          <ol class="lesson-progress" aria-label={text.progress(done, steps.length)}>
+            {steps.map((_, index) => (
+              <li key={index} class={index < done ? "is-done" : index === done ? "is-now" : ""} />
+            ))}
+          </ol>
+        </header>
+        <div key={done} class="lesson-body" tabIndex={0}>
+          {step === undefined && (
+            <p class="lesson-reached">
+              <strong>{text.reached}</strong> {witnessLesson.goal}
+            </p>
+          )}
+          <p class="lesson-words">{step?.text ?? summary}</p>
+          <Disks view={view} />
+          <Operations operations={view.operations} />
+        </div>
+        <div class="lesson-actions">
+          <p class="lesson-detail is-bad" role="alert">
+            {view.violation?.detail ?? controller.message.value}
+          </p>
+          <div class="lesson-main">
+            <Button
+              kind="primary"
+              label={isPlaying ? text.skip : (step?.action ?? text.again)}
+              onPress={isPlaying ? course.skip : step === undefined ? () => course.goTo(0) : course.next}
+            />
+          </div>
+          <div class="lesson-others">
+            <Button
+              label={words.stepBack}
+              reason={isPlaying ? text.playing : done === 0 ? text.atStart : undefined}
+              onPress={() => course.goTo(done - 1)}
+            />
+            <Button label={text.explore} reason={isPlaying ? text.playing : undefined} onPress={() => void explore()} />
+          </div>
+        </div>
+      </section>
+    </main>
+  );
+}
+
+/** The position in the lesson, and the actions that change it. */
+interface Course {
+  /** The number of completed steps. */
+  readonly done: number;
+  readonly isPlaying: boolean;
+  readonly next: () => void;
+  /** Finishes the running step without animation. */
+  readonly skip: () => void;
+  /** Restarts the cluster and replays this many steps. */
+  readonly goTo: (done: number) => void;
+}
+
+function useCourse(controller: Controller): Course {
+  const done = useSignal(0);
+  const isPlaying = useSignal(false);
+  const isAnimated = useRef(false);
+  const draw = async (ms: number): Promise<void> => {
+    if (!isAnimated.current) return;
+    controller.show();
+    controller.drawnMs.value = ms;
+    await new Promise((resolve) => requestAnimationFrame(resolve));
+  };
+  const run = async (from: number, to: number): Promise<void> => {
+    if (isPlaying.peek()) return;
+    isPlaying.value = true;
+    try {
+      if (from === 0) await controller.begin(lessonOptions);
+      for (const step of steps.slice(from, to)) await play(controller, step, draw);
+      done.value = to;
+    } catch (error) {
+      controller.message.value = words.cannot(error instanceof Error ? error.message : String(error));
+    } finally {
+      isPlaying.value = false;
+    }
+  };
+  const skip = (): void => void (isAnimated.current = false);
+  const goTo = (to: number): void => {
+    skip();
+    void run(0, to);
+  };
+  const next = (): void => {
+    isAnimated.current = !matchMedia("(prefers-reduced-motion: reduce)").matches;
+    void run(done.peek(), done.peek() + 1);
+  };
+  useEffect(() => {
+    goTo(0);
+    return skip;
+  }, []);
+  return { done: done.value, isPlaying: isPlaying.value, next, skip, goTo };
+}
+
+/** What each node has on its disk. */
+function Disks({ view }: { readonly view: StageView }): JSX.Element {
+  return (
+    <table class="registers" aria-label={text.disks}>
+      <thead>
+        <tr>
+          {[words.node, text.role, text.epoch, text.valueOf(lessonKey)].map((head) => (
+            <th key={head} scope="col">
+              {head}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {view.nodes.map(({ name, adopted }) => (
+          <tr key={name}>
+            <th scope="row">{name}</th>
+            <td>{roleOf(view, name)}</td>
+            <td>{adopted?.epoch}</td>
+            <td>{storedValue(view, name) ?? words.nothing}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}

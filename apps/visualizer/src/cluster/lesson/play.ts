@@ -1,0 +1,31 @@
+import type { Controller } from "../controller.ts";
+import { isHeartbeat } from "../roles.ts";
+import type { Step } from "./script.ts";
+
+/** The virtual time between two drawings. It is fixed, so that a step ends in the same state at any frame rate. */
+const sliceMs = 0.5;
+/** The slice while only heartbeats are in flight. */
+const idleSliceMs = 5;
+/** No step takes this much virtual time. */
+const stepMsMax = 60_000;
+
+/**
+ * Applies the commands of a step and runs the cluster until the step is done. `draw` gets the virtual time, and is
+ * awaited while messages other than heartbeats are in flight. Rejects if the cluster does not reach the expected state.
+ */
+export async function play(controller: Controller, step: Step, draw: (ms: number) => Promise<void>): Promise<void> {
+  const { playback } = controller;
+  if (playback === undefined) throw new Error("the cluster has not started");
+  for (const command of step.commands) {
+    if (!(await controller.act(command))) throw new Error(controller.message.value);
+  }
+  const startMs = playback.view.nowMs;
+  for (let clockMs = startMs; !step.isDone(playback.view); ) {
+    if (clockMs > startMs + stepMsMax) throw new Error(`the step "${step.action}" did not finish`);
+    const isIdle = playback.view.frames.every(isHeartbeat);
+    if (!isIdle) await draw(clockMs);
+    clockMs += isIdle ? idleSliceMs : sliceMs;
+    await playback.advance({ kind: "time", ms: clockMs - playback.view.nowMs });
+  }
+  controller.show();
+}
