@@ -9,8 +9,7 @@ export interface SchedulerOptions {
   readonly act: (register: string) => Promise<void>;
 }
 
-/** Each member waits this much longer than the one ranked before it, plus a multiple of the observed lag. */
-const rankMs = 400;
+/** A member also waits for this multiple of the observed lag before it takes over. */
 const lagFactor = 3;
 /** The weight of a new lag sample that is lower than the current estimate. */
 const lagWeight = 0.05;
@@ -56,6 +55,7 @@ type Queue = Heap<ScheduledTask>;
  */
 export class Scheduler {
   readonly #clock: Clock;
+  readonly #rankMs: number;
   readonly #tasks = new Map<string, ScheduledTask>();
   /** The tasks that are not due yet, by due time. */
   readonly #pending: Queue = new Heap();
@@ -77,8 +77,10 @@ export class Scheduler {
   #cancelTimer = (): void => {};
   #isStopped = false;
 
-  constructor(clock: Clock) {
+  /** Each member waits `rankMs` longer than the one ranked before it. */
+  constructor(clock: Clock, rankMs = 400) {
     this.#clock = clock;
+    this.#rankMs = rankMs;
   }
 
   get size(): number {
@@ -171,7 +173,7 @@ export class Scheduler {
 
   /** Takes over the tasks that the `rank` members before this one have not completed in time. Returns when to continue. */
   #takeOver(rank: number, queue: Queue, now: number): number {
-    const waitMs = rank * (rankMs + lagFactor * this.#lagNow());
+    const waitMs = rank * (this.#rankMs + lagFactor * this.#lagNow());
     for (let steps = 0; ; steps++) {
       const task = queue.first;
       if (task === undefined) return Number.POSITIVE_INFINITY;

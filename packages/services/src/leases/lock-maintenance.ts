@@ -12,6 +12,9 @@ import { isCrowded, shifted, splitIntoPages } from "./queue-pages.ts";
 /** A free lock or an unused page is kept this long. Creating a lock costs an extra write, which a busy lock should not pay. */
 const idleMs = 5_000;
 
+/** No client waits for these tasks. An early takeover from a busy member would only compete with it for the register. */
+const takeoverMs = 5_000;
+
 /** Release 0.2.0 never deleted a lock, so a store may contain more unused locks than fit in memory. */
 const tasksMaxDefault = 100_000;
 
@@ -42,7 +45,7 @@ export class LockMaintenance {
     this.#clock = clock;
     this.#tasksMax = tasksMax;
     this.#hasLease = hasLease;
-    this.#tasks = new Scheduler(clock);
+    this.#tasks = new Scheduler(clock, takeoverMs);
   }
 
   /** The number of registers that have a task. */
